@@ -34,7 +34,8 @@ fi
 stamp="$venv/.installed-$(sha256sum "$requirements" | cut -c1-12)"
 if [ ! -e "$stamp" ]; then
   python=
-  for candidate in python3 python3.13 python3.12 python3.11; do
+  # Debian's own first: it is built with optimizations, which one of pyenv is not, and Ansible mostly computes.
+  for candidate in /usr/bin/python3 python3 python3.13 python3.12 python3.11; do
     if command -v "$candidate" > /dev/null && "$candidate" -c \
       'import ensurepip, sys; sys.exit(not (3, 11) <= sys.version_info[:2] <= (3, 13))' 2> /dev/null; then
       python=$candidate
