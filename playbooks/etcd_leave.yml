@@ -15,10 +15,9 @@
     k8n_leave: {}
   tasks:
     - name: Know who leaves
-      ansible.builtin.assert:
-        that: k8n_leave.member is defined
-        fail_msg: This is a step of k8n.cluster.apply, which ansible-playbook k8n.cluster.plan -b says beforehand.
-        quiet: true
+      ansible.builtin.import_tasks: tasks/step.yml
+      vars:
+        _k8n_step: "{{ k8n_leave }}"
 
     - name: Take it out
       k8n.cluster.etcd_removal:

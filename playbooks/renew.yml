@@ -16,6 +16,45 @@
 - name: Reach the hosts
   ansible.builtin.import_playbook: k8n.cluster.reach
 
+# First: such a kubelet does not start, and so starts no API server. Kubernetes' "Troubleshooting kubeadm" has this way.
+- name: Let kubelets in again whose certificates have ended
+  hosts: k8s_cluster:kube_control_plane:kube_node:calico_rr
+  gather_facts: false
+  become: true
+  # The plays below say what is wrong with a host that cannot be asked.
+  ignore_unreachable: true
+  vars:
+    _k8n_signer: "{{ groups['kube_control_plane'] | first }}"
+  tasks:
+    - name: Know whether this one is locked out
+      k8n.cluster.kubelet_login:
+      register: __k8n_locked_out
+
+    - name: Let it in
+      when: __k8n_locked_out.ended | default(false) is true
+      block:
+        - name: Have the first control plane host sign a certificate
+          ansible.builtin.command:
+            argv:
+              - "{{ hostvars[_k8n_signer].bin_dir | default('/usr/local/bin') }}/kubeadm"
+              - kubeconfig
+              - user
+              - "--config={{ hostvars[_k8n_signer].kube_config_dir | default('/etc/kubernetes') }}/kubeadm-config.yaml"
+              - --org=system:nodes
+              - "--client-name=system:node:{{ kube_override_hostname | default(inventory_hostname, true) | lower }}"
+          delegate_to: "{{ _k8n_signer }}"
+          # Else facts in its answer are those of the node.
+          delegate_facts: true
+          changed_when: false
+          # sshd allows ten sessions on one connection.
+          throttle: 5
+          no_log: true
+          register: __k8n_signed
+
+        - name: Give it to the kubelet
+          k8n.cluster.kubelet_login:
+            kubeconfig: "{{ __k8n_signed.stdout | default('') }}"
+
 # One after another, and none while the API server of the one before does not answer.
 - name: Renew the certificates of the control plane that end soon
   hosts: kube_control_plane

@@ -40,6 +40,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import (
     run,
     text,
     upgrade,
+    way_back,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._text.words import some
 
@@ -111,7 +112,12 @@ class ActionModule(ControllerAction):
         }
         newest = snapshots[-1] if snapshots else None
         gone = recovery.judge(cluster, record, firsts, newest)
-        if gone:
+        back = way_back.planned(cluster, record, newest)
+        if isinstance(back, model.Step):
+            made = made._replace(steps=(back,), refused=())
+        elif back:
+            made = made._replace(steps=(), refused=(back,))
+        elif gone:
             made = made._replace(steps=(), refused=((gone.lost, gone.first), *made.refused))
         path = folder / run.PLAN
         go = arguments["apply"] and bool(made.steps)
@@ -126,7 +132,7 @@ class ActionModule(ControllerAction):
         made = left
         say("\n" + "\n".join(text.lines(made, run.times(folder), changed.compared)) + "\n")
         if gone:
-            say("\n" + "\n".join(gone.lines) + "\n")
+            say("\n" + "\n".join(gone.lines if back else [*gone.lines, gone.way]) + "\n")
         if made.refused and not made.steps:
             raise RefusedError("", "Nothing was done; what is refused, and why, is said above.")
         if go and saved is None:

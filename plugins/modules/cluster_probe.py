@@ -102,6 +102,9 @@ etcd:
     quota_bytes:
       description: How large the database may get, in bytes, V(null) where the configuration does not say.
       type: int
+    empty:
+      description: Whether the member's database is missing, or has no key of Kubernetes.
+      type: bool
     service:
       description: The state of C(etcd.service) in the words of systemd, V(null) where there is none.
       type: str

@@ -27,6 +27,7 @@ _AT_ONCE = 4
 _PAGE = 500
 # Less than k8n_probe_timeout.
 _LIST_SECONDS = 60.0
+_COMMAND_SECONDS = 120.0
 
 
 class AskError(Exception):
@@ -77,6 +78,11 @@ def output(argv: Sequence[str], timeout: float, name: str, error: type[Exception
         said = [line for line in done["stderr"].splitlines() if line.strip()] or ["nothing said"]
         raise error(f"{name} ended with {done['rc']}: {said[-1][:_MAX_ERROR]}")
     return str(done["stdout"])
+
+
+def do(argv: Sequence[str], error: type[Exception]) -> str:
+    """As output(), for a command that takes two minutes at most and has no secret among its arguments."""
+    return output(argv, _COMMAND_SECONDS, f"'{' '.join(argv)}'", error)
 
 
 def ask_pages(

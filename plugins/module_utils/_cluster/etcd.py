@@ -9,8 +9,10 @@
 
 from __future__ import annotations
 
+import mmap
 import os
 from dataclasses import dataclass
+from pathlib import Path
 from typing import Any, Mapping
 
 from .._host.control_plane import flags
@@ -51,6 +53,7 @@ def collect(places: Places, timeout: float) -> dict[str, Any]:
             env.get("ETCD_QUOTA_BACKEND_BYTES")
             or flags(text(places.manifest) or "").get("quota-backend-bytes")
         ),
+        "empty": "ETCD_DATA_DIR" in env and is_empty(database(env)),
         "service": None,
         "status": None,
         "members": None,
@@ -79,6 +82,30 @@ def collect(places: Places, timeout: float) -> dict[str, Any]:
         }
     )
     return {**found, **answers, "service": state("etcd.service", timeout)}
+
+
+def data_dir(env: Mapping[str, str]) -> Path:
+    """Where the member with this environment keeps its data."""
+    return Path(env.get("ETCD_DATA_DIR") or "/var/lib/etcd")
+
+
+def database(env: Mapping[str, str]) -> Path:
+    """The file in which it keeps its keys."""
+    return data_dir(env) / "member" / "snap" / "db"
+
+
+def is_empty(path: Path) -> bool:
+    """Whether this database is missing or has no key of Kubernetes. One that cannot be read may have some.
+
+    An etcd that starts on a new disk makes the file before it fails. etcdutl would wait for the lock of one that runs.
+    """
+    try:
+        if not path.stat().st_size:
+            return True
+        with path.open("rb") as file, mmap.mmap(file.fileno(), 0, prot=mmap.PROT_READ) as content:
+            return content.find(b"/registry/") < 0
+    except OSError as exc:
+        return isinstance(exc, FileNotFoundError)
 
 
 def status(answer: Any) -> dict[str, Any]:

@@ -13,9 +13,7 @@ docs/operations/nodes.md has both done by hand.
 
 from __future__ import annotations
 
-import os
 import re
-import shutil
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Sequence
@@ -23,7 +21,8 @@ from typing import Sequence
 from .._host.control_plane import flags
 from .._host.files import assignments, text
 from . import etcd
-from .ask import AskError, ask, output
+from .ask import AskError, ask, do, output
+from .restarts import replace
 from .waiting import api_server_ill, until_well
 
 _ASK_SECONDS = 10.0
@@ -82,7 +81,7 @@ def tell(places: Places, is_first: bool, timeout: float) -> bool:
     changed = flags(before).get("etcd-servers") != members
     if changed:
         pods = _servers(places)
-        _replace(manifest, _FLAG.sub(lambda found: found.group(1) + members, before))
+        replace(manifest, _FLAG.sub(lambda found: found.group(1) + members, before))
         until_well(lambda: _not_restarted(places, pods), timeout, MembersError)
     # Also where nothing was to be done: an earlier run may have given up here, and the next host's restarts after this.
     until_well(
@@ -93,7 +92,7 @@ def tell(places: Places, is_first: bool, timeout: float) -> bool:
     if is_first:
         login = f"--kubeconfig={places.kube_config_dir}/admin.conf"
         argv = ["init", "phase", "upload-config", "kubeadm", f"--config={config}", login]
-        _do([f"{places.bin_dir}/kubeadm", *argv])
+        do([f"{places.bin_dir}/kubeadm", *argv], MembersError)
     return changed
 
 
@@ -130,20 +129,9 @@ def _ill(etcdctl: Sequence[str], but: str) -> str | None:
     return None
 
 
-def _replace(path: Path, content: str) -> None:
-    """In one moment, since the kubelet reads it at any time. It passes over names that begin with a dot."""
-    new = path.with_name(f".{path.name}")
-    new.touch(0o600)
-    new.write_text(content, encoding="utf-8")
-    shutil.copymode(str(path), str(new))
-    owner = path.stat()
-    os.chown(str(new), owner.st_uid, owner.st_gid)
-    os.replace(str(new), str(path))
-
-
 def _servers(places: Places) -> list[str]:
     argv = ["pods", "--namespace=kube-system", "--name=^kube-apiserver-", "--state=ready", "-q"]
-    return _do([f"{places.bin_dir}/crictl", *argv]).split()
+    return do([f"{places.bin_dir}/crictl", *argv], MembersError).split()
 
 
 def _not_restarted(places: Places, pods: Sequence[str]) -> str | None:
@@ -155,7 +143,3 @@ def _not_restarted(places: Places, pods: Sequence[str]) -> str | None:
     return (
         None if now and not {*now} & {*pods} else "the kubelet has not started its API server again"
     )
-
-
-def _do(argv: Sequence[str]) -> str:
-    return output(argv, _COMMAND_SECONDS, f"'{' '.join(argv)}'", MembersError)

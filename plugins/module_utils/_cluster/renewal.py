@@ -9,6 +9,7 @@
 
 from __future__ import annotations
 
+import base64
 import re
 import time
 from dataclasses import dataclass
@@ -16,16 +17,15 @@ from pathlib import Path
 from typing import Mapping, Sequence
 
 from .._host.files import text
-from .ask import output
+from . import restarts
+from .ask import do
 from .certificates import KUBEADM, KUBELET, dates, maker, of_kubernetes
 from .waiting import api_server_ill, until_well
 
 _DAY_SECONDS = 86400
-_COMMAND_SECONDS = 120.0
-# Static pods, by the names that kubelet gives them. kube-vip logs in with admin.conf as it was at its start.
-_READERS = "^(kube-apiserver|kube-controller-manager|kube-scheduler|kube-vip|etcd)-"
 # What two copies of a kubeconfig may differ in: one of them was renewed.
-_LOGIN = re.compile(r"client-(certificate|key)-data: \S+")
+_LOGIN = re.compile(r"client-(certificate|key)-data: (\S+)")
+_CURRENT = "kubelet-client-current.pem"
 
 
 class RenewalError(Exception):
@@ -72,6 +72,24 @@ def renew(places: Places, days: float, timeout: float) -> list[str]:
     return [*before]
 
 
+def is_locked_out(places: Places) -> bool:
+    """Whether the certificate that the kubelet logs in with has ended: then it cannot ask for another one."""
+    ends, _unreadable = dates([f"{places.kubelet}/{_CURRENT}"])
+    return any(each["not_after"] < time.time() for each in ends)
+
+
+def let_in(places: Places, kubeconfig: str) -> None:
+    """Give the kubelet the certificate and the key of this kubeconfig, and restart it. Raises RenewalError, OSError."""
+    found = dict(_LOGIN.findall(kubeconfig))
+    try:
+        pair = b"".join(base64.b64decode(found[each]) for each in ("certificate", "key"))
+    except (KeyError, ValueError) as exc:
+        raise RenewalError("the kubeconfig has no certificate with its key") from exc
+    # The kubelet renews it later only if it stays a link.
+    restarts.replace(Path(places.kubelet, _CURRENT).resolve(), pair.decode("ascii", "replace"))
+    _do(["systemctl", "restart", "kubelet"])
+
+
 def _ends(places: Places) -> dict[str, int]:
     patterns = of_kubernetes(places.kube_cert_dir, places.kube_config_dir, places.kubelet)
     return {
@@ -93,7 +111,7 @@ def _control_plane(places: Places, before: Mapping[str, int], timeout: float) ->
             "the kubelet does not run, and nothing else would start the API server again. Fix first what "
             "'journalctl -u kubelet' says"
         ) from exc
-    pods = _readers(places)
+    pods = restarts.pods(places.bin_dir, RenewalError)
     old = _ends(places)
     kubeadm = f"{places.bin_dir}/kubeadm"
     said = _do([kubeadm, "certs", "renew", "all", f"--cert-dir={places.kube_cert_dir}"])
@@ -102,30 +120,15 @@ def _control_plane(places: Places, before: Mapping[str, int], timeout: float) ->
     if new != old:
         if is_copy:
             login.write_bytes(admin.read_bytes())
-        until_well(lambda: _not_stopped(places, pods), timeout, RenewalError)
+        until_well(
+            lambda: restarts.not_stopped(places.bin_dir, pods, "the old certificates"),
+            timeout,
+            RenewalError,
+        )
     same = [path for path in before if maker(path) == KUBEADM and new.get(path) == before[path]]
     if same:
         why = [line for line in said.splitlines() if "can't be renewed" in line] or ["nothing"]
         raise RenewalError(f"kubeadm has not renewed {', '.join(same)}, and says: {why[0][:300]}")
-
-
-def _readers(places: Places) -> list[str]:
-    argv = ["pods", "--namespace=kube-system", f"--name={_READERS}", "-q"]
-    return _do([f"{places.bin_dir}/crictl", *argv]).split()
-
-
-def _not_stopped(places: Places, pods: Sequence[str]) -> str | None:
-    """Stop those of these pods that are still there, for the kubelet to start them again; why one did not stop."""
-    stop = [f"{places.bin_dir}/crictl", "rmp", "-f"]
-    try:
-        if left := [pod for pod in _readers(places) if pod in pods]:
-            _do([*stop, *left])
-    except RenewalError as exc:
-        return (
-            f"{exc}. What runs still has the old certificates, and no later run changes that: on this host run "
-            f"'{' '.join([*stop, *pods])}'"
-        )
-    return None
 
 
 def _kubelet(places: Places, timeout: float) -> None:
@@ -143,4 +146,4 @@ def _kubelet(places: Places, timeout: float) -> None:
 
 
 def _do(argv: Sequence[str]) -> str:
-    return output(argv, _COMMAND_SECONDS, f"'{' '.join(argv)}'", RenewalError)
+    return do(argv, RenewalError)

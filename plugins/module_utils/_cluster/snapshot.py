@@ -20,8 +20,10 @@ from typing import Any, Sequence
 
 from .._host.files import assignments, text
 from .ask import BARE, output
-from .etcd import Places, login
+from .etcd import Places, database, login
 
+# Its name in the archive.
+DATABASE = "snapshot.db"
 # Each key of Kubernetes lies below /registry/; those of the network plugin do not.
 _COUNT = ["get", "", "--from-key", "--count-only", "--write-out=fields"]
 _FOUND = re.compile(r'"Count"\s*:\s*([0-9]+)')
@@ -52,12 +54,10 @@ def save(
         raise SnapshotError(
             f"there is no etcd of Kubespray on this host: {missing[0] if missing else places.env} is not there"
         )
-    _check_room(
-        folder, Path(env.get("ETCD_DATA_DIR") or "/var/lib/etcd") / "member" / "snap" / "db"
-    )
+    _check_room(folder, database(env))
     etcdctl = [str(programs[1]), *tls]
     before = _count(etcdctl)
-    snapshot = folder / "snapshot.db"
+    snapshot = folder / DATABASE
     _do([*etcdctl, "snapshot", "save", str(snapshot)], timeout)
     keys = _tried(snapshot, folder / "tried", bin_dir, timeout)
     if not keys or keys < before * _LEAST:
@@ -71,9 +71,9 @@ def save(
     return {"keys": keys, "bytes": archive.stat().st_size}
 
 
-def _check_room(folder: Path, database: Path) -> None:
+def _check_room(folder: Path, file: Path) -> None:
     """etcd itself stops where its disk is full, which may be this one. The snapshot, what is restored, the archive."""
-    wanted = 3 * database.stat().st_size if database.is_file() else 0
+    wanted = 3 * file.stat().st_size if file.is_file() else 0
     free = shutil.disk_usage(str(folder)).free
     if free < wanted:
         raise SnapshotError(

@@ -13,10 +13,9 @@ import time
 from typing import Callable
 
 from .._host.control_plane import api_server
-from .ask import output
+from .ask import do
 from .static_pod import last_words
 
-_COMMAND_SECONDS = 120.0
 _PAUSE_SECONDS = 1.0
 
 
@@ -41,7 +40,7 @@ def api_server_ill(bin_dir: str, kube_config_dir: str, manifest: str) -> str | N
         "--request-timeout=5s", "get", "--raw", "/readyz",
     ]  # fmt: skip
     try:
-        output(argv, _COMMAND_SECONDS, f"'{' '.join(argv)}'", _SilentError)
+        do(argv, _SilentError)
     except _SilentError as exc:
         return f"its API server does not answer at {server} ({last_words('kube-apiserver') or exc})"
     return None

@@ -67,8 +67,6 @@ def _etcd(cluster: Cluster, was: str, now: str) -> Iterator[str]:
     is_other = versions.minor(was) != versions.minor(now)
     if is_other:
         yield f"etcd {now} cannot be undone: the way back is the snapshot."
-    # From 3.5 to 3.6 Kubespray stops all members at once: beside one of 3.5 that is asked for its health by HTTP, one
-    # of 3.6 would end.
     if is_other or (was != now and len(cluster.etcd) < 3):
         yield "There is no API for about 20 seconds while etcd restarts."
     elif was != now:

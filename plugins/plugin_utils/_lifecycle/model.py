@@ -18,11 +18,16 @@ from typing import Any, NamedTuple
 Refusal = tuple[str, str]
 LEAVE, JOIN, SETTLE = "leave", "join", "settle"
 ADD, RENEW, FORGET, REMOVE, SETTINGS = "add", "renew", "forget", "remove", "settings"
-# Alone in its plan.
-UPGRADE = "upgrade"
+# Each alone in its plan, but for the members of etcd, which may be upgraded before the rest.
+UPGRADE, UPGRADE_ETCD, RESTORE, REJOIN = "upgrade", "upgrade_etcd", "restore", "rejoin"
+FIRST = "first"
 # In their order: all others want etcd as the inventory has it, verify wants every host of that, and pods that are
 # evicted find their place on a new one. Settings come last, since a whole run before has brought most of them.
-_ETCD = {
+_SENTENCES = {
+    RESTORE: "Restore etcd on {}",
+    REJOIN: "Give {} the data of etcd again",
+    UPGRADE_ETCD: "Upgrade etcd on {}",
+    FIRST: "Make {} the first control plane host",
     LEAVE: "Take {} out of etcd",
     JOIN: "Add {} to etcd",
     SETTLE: "Tell all hosts that etcd is {}",
@@ -34,7 +39,7 @@ _TITLES = {
     REMOVE: "Remove the",
     SETTINGS: "Apply the settings",
 }
-ORDER = (*_ETCD, *_TITLES)
+ORDER = (*_SENTENCES, *_TITLES)
 # What to do where the cluster is unwell.
 VERIFY = "Run ansible-playbook k8n.cluster.verify -b, and fix what it finds"
 NO_NODES: Refusal = (
@@ -49,17 +54,17 @@ _LISTS = ("hosts", "effects", "loses", "members", "heads", "settings")
 
 
 class Step(NamedTuple):
-    """One playbook of Kubespray for these hosts, which are workers, control plane or members of etcd.
+    """One playbook for these hosts, which are workers, control plane or members of etcd.
 
     what is in ORDER, or UPGRADE, which is for all hosts and names none.
 
-    Where what is LEAVE, or what and playbook are RENEW, it is our own playbook of that name.
     addresses are those of hosts that are leaving. effects are sentences for a person, and no part of what makes two
     steps the same: pods come and go. loses are those pods that do not come again, nor their data.
 
     Of a step that changes etcd, through is the host of a member that stays. members and heads are the groups etcd and
     kube_control_plane that it is for, in their order.
     settings are the variables that a step is for, and tags those of the playbook that run, "" for all of it.
+    verifies is false where verify cannot pass after the step, since more is to be done first.
     """
 
     what: str
@@ -75,6 +80,12 @@ class Step(NamedTuple):
     heads: tuple[str, ...] = ()
     settings: tuple[str, ...] = ()
     tags: str = ""
+    verifies: bool = True
+
+    @property
+    def is_ours(self) -> bool:
+        """Whether its playbook is one of this collection, and not Kubespray's."""
+        return self.what in (LEAVE, FIRST, RESTORE, REJOIN) or self.playbook == RENEW
 
     @property
     def is_whole_run(self) -> bool:
@@ -86,8 +97,8 @@ class Step(NamedTuple):
         """What takes about as long."""
         if self.what == UPGRADE:
             return "Upgrade the cluster"
-        if self.what in _ETCD:
-            return _ETCD[self.what].format("...")
+        if self.what in _SENTENCES:
+            return _SENTENCES[self.what].format("...")
         if self.what == SETTINGS:
             return f"{_TITLES[SETTINGS]} by {self.tags or 'a whole run'}"
         if self.what == RENEW:
@@ -99,8 +110,8 @@ class Step(NamedTuple):
         names = ", ".join(self.hosts)
         if self.what == UPGRADE:
             return self.kind
-        if self.what in _ETCD:
-            return _ETCD[self.what].format(names)
+        if self.what in _SENTENCES:
+            return _SENTENCES[self.what].format(names)
         if self.what == SETTINGS:
             return f"{_TITLES[SETTINGS]} {', '.join(self.settings)}"
         if self.what == RENEW:
@@ -111,10 +122,10 @@ class Step(NamedTuple):
         """What is to be done now of a saved one, None where that was something else.
 
         A host that was reset, and not yet taken out of the cluster, looks dead: it goes as it was planned, so that
-        nothing is left running there. Certificates are renewed on one host after another. Where a part of a run was to
+        nothing is left running there. Some steps take one host after another. Where a part of a run was to
         bring settings, and was interrupted, hosts are no longer what was deployed: that part is still enough.
         """
-        if self.what == RENEW and {*self.hosts} <= {*saved.hosts}:
+        if self.what in (RENEW, REJOIN, UPGRADE_ETCD) and {*self.hosts} <= {*saved.hosts}:
             saved = saved._replace(hosts=self.hosts)
         if self._replace(effects=(), loses=()) == saved._replace(effects=(), loses=()):
             return self if {*self.loses} <= {*saved.loses} else None

@@ -24,8 +24,22 @@ from .._checks.deployed.model import ADOPT, Cluster, normal
 from .._checks.settings.kept import LEFT
 from .._inventory.deployed import Deployed
 from .._text.words import some
-from . import changes, leaving, members, renewals
-from .model import ADD, NO_NODES, ORDER, REMOVE, RENEW, VERIFY, WHOLE_RUN, Plan, Refusal, Step
+from . import changes, first, leaving, members, renewals
+from .model import (
+    ADD,
+    FORGET,
+    JOIN,
+    NO_NODES,
+    ORDER,
+    REMOVE,
+    RENEW,
+    SETTLE,
+    VERIFY,
+    WHOLE_RUN,
+    Plan,
+    Refusal,
+    Step,
+)
 
 _NODES = "docs/operations/nodes.md of Kubespray"
 _DEPLOY = "ansible-playbook k8n.cluster.deploy -b"
@@ -49,6 +63,8 @@ def make(
     """
     nodes = view.first(cluster, "nodes")
     refused = [(each["message"], each["fix"]) for each in differences if each["id"] != LEFT]
+    if not refused and (step := renewals.revival(cluster, nodes is None)):
+        return Plan((step,), (), standing(etcd_view(cluster)), made_from)
     if nodes is None:
         refused.append(NO_NODES)
         # Which may be why.
@@ -59,6 +75,11 @@ def make(
         change = members.change(cluster, record, groups)
         if change:
             refused += members.refused(cluster, record, change)
+        for each in first.planned(cluster, record):
+            if isinstance(each, Step):
+                steps.append(each)
+            else:
+                refused.append(each)
         others = [
             *leaving.planned(cluster, nodes, record, forecast, change),
             *renewals.planned(cluster, new),
@@ -68,15 +89,7 @@ def make(
         elif not refused:
             steps += members.steps(cluster, change, new)
         steps += (each for each in others if isinstance(each, Step))
-        # The control plane first: until it is what was written down, verify fails after any other step.
-        steps.sort(
-            key=lambda step: (
-                ORDER.index(step.what) > ORDER.index(ADD),
-                not step.control_plane,
-                ORDER.index(step.what),
-            )
-        )
-        steps = changes.combined(steps, changed, cluster)
+        steps = changes.combined(_in_order(steps), changed, cluster)
         if steps:
             refused += [
                 *_unwell(cluster, lost, new),
@@ -91,6 +104,28 @@ def make(
             steps = []
         refused += [*(each for each in others if not isinstance(each, Step)), *changed.refused]
     return Plan(tuple(steps), tuple(refused), standing(etcd_view(cluster)), made_from)
+
+
+def _in_order(steps: Iterable[Step]) -> list[Step]:
+    # The control plane first: until it is what was written down, verify fails after any other step.
+    made = sorted(
+        steps,
+        key=lambda step: (
+            ORDER.index(step.what) > ORDER.index(ADD),
+            not step.control_plane,
+            ORDER.index(step.what),
+        ),
+    )
+    for number, whole in enumerate(made):
+        if whole.what in (JOIN, SETTLE):
+            # The dead go before it: verify would wait for their pods.
+            dead = [step for step in made if step.what == FORGET]
+            return [
+                *made[:number],
+                *(step._replace(through=whole.through, verifies=False) for step in dead),
+                *(step for step in made[number:] if step not in dead),
+            ]
+    return made
 
 
 def _new(cluster: Cluster, record: Deployed | None) -> list[str]:

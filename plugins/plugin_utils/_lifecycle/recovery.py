@@ -5,10 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What is lost of etcd and the control plane, and what Kubespray's recover_control_plane.yml would do to the rest.
-
-It prints no way back: none has been tried on a real cluster.
-"""
+"""What is lost of etcd and the control plane, and what Kubespray's recover_control_plane.yml would do to the rest."""
 
 from __future__ import annotations
 
@@ -16,7 +13,7 @@ from collections.abc import Collection, Sequence
 from pathlib import Path
 from typing import NamedTuple
 
-from .._checks.deployed.etcd_view import View, in_pods, standing
+from .._checks.deployed.etcd_view import View, in_pods, is_empty, standing
 from .._checks.deployed.etcd_view import view as etcd_view
 from .._checks.deployed.model import Cluster
 from .._inventory import quorum
@@ -31,11 +28,12 @@ _FIRST = (
 
 
 class Lost(NamedTuple):
-    """What is lost, what to do before anything else, and the lines that say the rest."""
+    """What is lost, what to do before anything else, what Kubespray would do, and how to come to a plan."""
 
     lost: str
     first: str
     lines: Sequence[str]
+    way: str
 
 
 class Left(NamedTuple):
@@ -109,19 +107,31 @@ def judge(
         f"{_PLAYBOOK} does nothing for an etcd that is a pod of kubeadm's."
         if in_pods(cluster)
         else _verdict(cluster, found, firsts),
-        _keep(found, snapshot),
     ]
-    return Lost(f"Lost, or down: {some(found.lost)}. etcd: {state}", _FIRST, lines)
+    way = _way(cluster, found, snapshot)
+    return Lost(f"Lost, or down: {some(found.lost)}. etcd: {state}", _FIRST, lines, way)
 
 
-def _keep(found: Left, snapshot: Path | None) -> str:
-    """What may be all that is left of what Kubernetes knew."""
-    kept = [f"etcd's data on {some(found.members)}"] if found.members else []
-    kept += [str(snapshot)] if snapshot else []
-    what = " and ".join(kept) or (
-        "etcd's data folder, if the disk of a member can still be read: no member is alive, and .k8n/snapshots has none"
+def _way(cluster: Cluster, found: Left, snapshot: Path | None) -> str:
+    """How to say that something is lost for good, so that way_back.py or members.py has a step for it."""
+    parts = [part for host in cluster.etcd if (part := cluster.part(host, "etcd"))]
+    if in_pods(cluster) or not parts or found.lost_heads == cluster.control_plane:
+        kept = [f"etcd's data on {some(found.members)}"] if found.members else []
+        what = " and ".join([*kept, *([str(snapshot)] if snapshot else [])])
+        return (
+            "A plan has a way back only where etcd is a service, and one of its hosts and one of the control plane "
+            f"are left. Before you try one by hand, save {what or 'what can still be read of their disks'}."
+        )
+    if not snapshot and len(parts) == len(cluster.etcd) and all(map(is_empty, parts)):
+        return (
+            "No member has data, and .k8n/snapshots has no snapshot. Put one there, or a copy of the folder member "
+            "into the data folder of one member, and plan again."
+        )
+    return (
+        "The safe way: take a host that is lost out of the inventory, and name another one in its place. Where only "
+        "the data of a member is damaged, stop etcd there and move the folder member out of its data folder. Then plan "
+        "again."
     )
-    return f"No way back has been tried by this project. Before you try one, save {what}."
 
 
 def _verdict(cluster: Cluster, found: Left, firsts: Collection[str]) -> str:

@@ -15,6 +15,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._cluster.certificates 
     ETCD,
     KUBEADM,
     KUBELET,
+    ROTATED,
 )
 
 from .._checks.deployed.certificates import ending
@@ -40,6 +41,24 @@ def planned(cluster: Cluster, new: Collection[str]) -> Iterator[Planned]:
         yield Step(RENEW, hosts, RENEW, {}, {}, tuple(_effects(cluster, heads, kubelets)))
     if ETCD in by:
         yield Step(RENEW, tuple(by[ETCD]), "cluster", _REFRESH, {}, (WHOLE_RUN,))
+
+
+def revival(cluster: Cluster, is_silent: bool) -> Step | None:
+    """The step for a cluster that has stopped since certificates have ended; is_silent: no API server answers.
+
+    Nodes are not Ready then, and nothing else can be planned before it.
+    """
+    makers = (KUBEADM, ROTATED) if is_silent else (ROTATED,)
+    hosts = tuple(
+        host
+        for host in cluster.hosts
+        if any(each.ended and each.maker in makers for each in ending(cluster, host))
+    )
+    effect = (
+        "They have ended; nothing is lost. Kubelets that can no longer log in get a new certificate and restart. Then "
+        "the control plane restarts wherever its own are renewed, one host after another."
+    )
+    return Step(RENEW, hosts, RENEW, {}, {}, (effect,)) if hosts else None
 
 
 def api(cluster: Cluster) -> str:

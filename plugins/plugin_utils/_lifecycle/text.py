@@ -16,7 +16,7 @@ from .._checks.deployed.model import ADOPT
 from .._text.lines import counted
 from .._text.outside import printable
 from . import changes
-from .model import JOIN, LEAVE, RENEW, Plan
+from .model import JOIN, LEAVE, REJOIN, RESTORE, Plan
 
 
 def lines(plan: Plan, times: Mapping[str, float], compared: bool = True) -> Iterator[str]:
@@ -35,10 +35,9 @@ def lines(plan: Plan, times: Mapping[str, float], compared: bool = True) -> Iter
         every = step.playbook in ("cluster", "upgrade_cluster")
         limit = "" if every else f" --limit {','.join(step.hosts)}"
         tags = f" --tags {step.tags}" if step.tags else ""
-        ours = step.what == LEAVE or step.playbook == RENEW
         yield (
             f"   k8n.cluster.{step.playbook}"
-            if ours
+            if step.is_ours
             else f"   Kubespray's {step.playbook}.yml{limit}{tags}{variables}"
         )
         yield from (f"   {printable(each)}" for each in step.effects)
@@ -46,7 +45,7 @@ def lines(plan: Plan, times: Mapping[str, float], compared: bool = True) -> Iter
             minutes, seconds = divmod(round(times[step.kind]), 60)
             yield f"   The last step of this kind took {minutes}:{seconds:02}."
     if plan.steps:
-        moves = any(step.what in (LEAVE, JOIN) for step in plan.steps)
+        moves = any(step.what in (LEAVE, JOIN, RESTORE, REJOIN) for step in plan.steps)
         yield f"\netcd: {plan.etcd}{'' if moves else ' No step changes its members.'}"
     if not compared:
         yield (

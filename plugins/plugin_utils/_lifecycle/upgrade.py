@@ -18,18 +18,19 @@ from typing import Any, NamedTuple
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import Problem
 
 from .._checks.deployed import view
-from .._checks.deployed.etcd_view import standing
+from .._checks.deployed.etcd_view import in_pods, standing
 from .._checks.deployed.etcd_view import view as etcd_view
 from .._checks.deployed.model import ADOPT, Cluster
 from .._checks.deployed.shape import DRAIN, fits
 from .._checks.settings.kept import BY_UPGRADE, LEFT, controller
 from .._checks.settings.kept import UPGRADE as BY_HAND
 from .._inventory.deployed import FILE, Deployed
+from .._inventory.quorum import losses
 from .._kubespray import versions
 from .._text.outside import word
 from .._text.words import some
 from . import changes, interrupts, members, renewals
-from .model import MORE_PODS, NO_NODES, UPGRADE, VERIFY, Plan, Refusal, Step
+from .model import MORE_PODS, NO_NODES, UPGRADE, UPGRADE_ETCD, VERIFY, Plan, Refusal, Step
 
 _PATH = "ansible-playbook k8n.cluster.upgrade_path"
 # By default each run makes etcd's certificates again, and restarts its members for that.
@@ -93,14 +94,35 @@ def make(
             "Kubernetes": (runs, release.kubernetes),
             "etcd": (min(_etcd(cluster).values(), key=versions.order, default=""), release.etcd),
         }
+        steps = tuple(_members_first(cluster, release.etcd))
+        if steps:
+            versions_of["etcd"] = (release.etcd, release.etcd)
         effects = [*interrupts.of_upgrade(cluster, versions_of, drains)]
         if changed.reached:
             effects.append(changes.come_too(changed.reached))
         effects += (each["message"] for each in release.problems)
         loses = tuple(pod for drain in drains.values() for pod in drain["lost"])
-        steps = (Step(UPGRADE, (), "upgrade_cluster", _VARIABLES, {}, tuple(effects), loses=loses),)
+        steps += (
+            Step(UPGRADE, (), "upgrade_cluster", _VARIABLES, {}, tuple(effects), loses=loses),
+        )
         refused += changed.refused
     return Plan(steps, tuple(refused), standing(etcd_view(cluster)), made_from)
+
+
+def _members_first(cluster: Cluster, wanted: str) -> Iterator[Step]:
+    """For another minor release of etcd Kubespray stops all members at once: so it gets one at a time."""
+    runs = _etcd(cluster)
+    old = tuple(host for host in runs if versions.minor(runs[host]) < versions.minor(wanted))
+    if old and losses(len(runs)) and not in_pods(cluster):
+        effects = (
+            f"etcd {runs[old[0]]} to {wanted}. That cannot be undone: the way back is a snapshot, taken first.",
+            "Each member restarts without etcd's old API. Then each gets a run of its own, by --limit: the others keep "
+            "the majority, and the API goes on.",
+        )
+        yield Step(
+            UPGRADE_ETCD, old, "upgrade_cluster", {**_VARIABLES, "download_container": False}, {}, effects,
+            tags="download,etcd,facts", verifies=False,
+        )  # fmt: skip
 
 
 def _runs(cluster: Cluster) -> str:

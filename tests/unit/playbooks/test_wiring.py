@@ -243,7 +243,7 @@ def test_apply_plans_and_runs_its_steps_only_where_that_said_so() -> None:
 def test_the_control_plane_is_renewed_one_host_after_another_and_stops_at_the_first_that_fails() -> (
     None
 ):
-    _inventory, _reach, heads, others = entries("renew")
+    _inventory, _reach, _locked_out, heads, others = entries("renew")
     assert (heads["hosts"], heads["serial"], heads["any_errors_fatal"]) == (
         "kube_control_plane", 1, True
     )  # fmt: skip
@@ -280,7 +280,7 @@ def test_a_member_leaves_by_another_one(
     parts = re.split(r"hosts \(\d\):", ran.stdout)[1:]
     assert [part.split("play #")[0].split() for part in parts] == hosts, ran.stdout + ran.stderr
     # Whoever starts it by hand learns what it is.
-    assert plays[0]["tasks"][0]["ansible.builtin.assert"]["that"] == "k8n_leave.member is defined"
+    assert plays[0]["tasks"][0]["ansible.builtin.import_tasks"] == "tasks/step.yml"
 
 
 def test_nothing_is_reset_unless_somebody_has_named_the_cluster() -> None:

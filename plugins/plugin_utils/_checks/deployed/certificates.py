@@ -68,6 +68,8 @@ class Ending:
 
     @property
     def fix(self) -> str:
+        if self.ended and self.maker == ROTATED:
+            return f"{_RENEW}: a kubelet that can no longer log in cannot renew it by itself."
         return _FIXES[self.maker]
 
     @property

@@ -23,7 +23,7 @@ from ..._inventory import quorum
 from ..model import Check, Finding, Stage, Unknown
 from . import etcd_database
 from .etcd_database import NODES
-from .etcd_view import View, standing
+from .etcd_view import View, is_empty, standing
 from .etcd_view import view as view_of
 from .model import CLUSTER, Cluster, deployed, hosts_of, listed
 
@@ -59,6 +59,10 @@ _RESTART = {
     "/etc/kubernetes/manifests/etcd.yaml.",
 }
 _FIX = "Fix what 'journalctl -u etcd -n 50' says on this host, then run 'systemctl restart etcd' there."
+_EMPTY = (
+    "It has no data. If its disk is only not mounted, mount it and run 'systemctl restart etcd' on this host. If the "
+    "data is lost, run 'ansible-playbook k8n.cluster.plan -b' on the control node, which says how it comes back."
+)
 
 
 def judge(cluster: Cluster) -> Iterator[tuple[str, Finding]]:
@@ -153,7 +157,7 @@ def _health(
             "etcd_member_unhealthy",
             f"Its etcd member does not answer{_service(cluster, host)}: "
             f"{part['errors'].get('status', 'it says nothing')}. {standing(view)}",
-            _RESTART.get(part["service"], _FIX),
+            _EMPTY if is_empty(part) else _RESTART.get(part["service"], _FIX),
         )
         return
     addresses = cluster.addresses(host) | hosts_of(member["urls"] if member else ())
@@ -208,7 +212,7 @@ def _cluster(cluster: Cluster, view: View) -> Iterator[Finding]:
             f"{len(view.status)} of {count} members answer, {quorum.majority(count)} must agree on one. Nothing can "
             f"be written.",
             "Bring back the members that do not answer. If they are lost for good, 'ansible-playbook k8n.cluster.plan "
-            "-b' says what is left. Do not run Kubespray's recover_control_plane.yml: with etcd 3.6 it deletes the "
+            "-b' says the way back. Do not run Kubespray's recover_control_plane.yml: with etcd 3.6 it deletes the "
             "data that is left, and cannot restore it.",
         )
     terms = Counter(status["term"] for status in view.status.values())

@@ -110,6 +110,11 @@ def _members_of(cluster: Cluster, members: Mapping[str, Mapping[str, Any]]) -> d
     return found
 
 
+def is_empty(part: Mapping[str, Any]) -> bool:
+    """Whether the member of a host that has said this of etcd has no data."""
+    return part.get("empty") is True
+
+
 def in_pods(cluster: Cluster) -> bool:
     """Whether kubeadm runs etcd: that of Kubespray has its addresses in a file, which it reads."""
     parts = (cluster.part(host, "etcd") or {} for host in cluster.etcd)

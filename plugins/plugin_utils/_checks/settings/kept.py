@@ -78,8 +78,8 @@ CHECKS = (*HOST_CHECKS, *CLUSTER_CHECKS)
 _SILENT = f"No control plane host has said whether a cluster runs there, and there is no {FILE}."
 _GROUPS = {CONTROL_PLANE: "control plane", ETCD: "etcd"}
 _CHANGE = {
-    CONTROL_PLANE: "A new host comes last, and the first one cannot be replaced: without loadbalancer_apiserver "
-    "admin.conf on the others and what new hosts join by lead to its address, which no playbook of Kubespray changes.",
+    CONTROL_PLANE: "A new host comes last. To replace the first one, take it out of the inventory once another one is "
+    "part of the control plane, and run ansible-playbook k8n.cluster.plan -b.",
     ETCD: "To have its members change, run ansible-playbook k8n.cluster.plan -b, which says how.",
 }
 # What Kubespray would make of a live cluster without a word.
@@ -255,7 +255,7 @@ def _recorded(wanted: Wanted, record: Deployed) -> Iterator[tuple[str, Finding]]
         new = names[len(kept) :]
         if not names or names == was:
             continue
-        if group == ETCD or names[0] != was[0] or [*kept, *new] != names or there & set(new):
+        if group == ETCD or not kept or [*kept, *new] != names or there & set(new):
             yield group, _other(group, names, was, str(FILE))
         elif kept != was:
             yield group, _left([name for name in was if name not in kept], [*was, *new])

@@ -113,6 +113,8 @@ def test_everything_is_asked_with_the_certificate_that_kubespray_names(
     found = etcd.collect(there, 10.0)
 
     assert found.pop("service") == "active"
+    # Of this machine's own /var/lib/etcd.
+    del found["empty"]
     assert found == {
         "configured": True,
         "name": "etcd1",
@@ -205,6 +207,7 @@ def test_no_etcd_is_set_up(places, tmp_path):
         "name": None,
         "urls": [],
         "quota_bytes": None,
+        "empty": False,
         "service": None,
         "status": None,
         "members": None,
@@ -245,3 +248,13 @@ def test_an_etcdctl_that_hangs_is_ended(places, tmp_path):
     assert set(etcd.collect(there, 0.5)["errors"].values()) == {
         "it was still running after 0.5 seconds"
     }
+
+
+def test_a_database_is_empty_without_a_key_of_kubernetes(tmp_path):
+    path = tmp_path / "db"
+    assert etcd.is_empty(path)
+    for content, empty in ((b"", True), (b"\0members\0", True), (b"\0/registry/pods/a", False)):
+        path.write_bytes(content)
+        assert etcd.is_empty(path) is empty
+    # What cannot be read must not be replaced by a snapshot.
+    assert not etcd.is_empty(tmp_path)

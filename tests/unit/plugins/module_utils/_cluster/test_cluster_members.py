@@ -9,7 +9,7 @@ from __future__ import annotations
 import json
 
 import pytest
-from ansible_collections.k8n.cluster.plugins.module_utils._cluster import ask, etcd, members
+from ansible_collections.k8n.cluster.plugins.module_utils._cluster import etcd, members
 
 MANIFEST = """\
     - --advertise-address=10.0.1.11
@@ -27,22 +27,6 @@ etcd:
       caFile: /etc/ssl/etcd/ssl/ca.pem
 """
 NEW = "https://10.0.1.11:2379,https://10.0.1.13:2379"
-
-
-@pytest.fixture
-def programs(tmp_path, monkeypatch):
-    """A function that puts these programs there, by their names, each of which writes down how it was called."""
-    monkeypatch.setattr(ask, "BARE", ["/usr/bin/env", "-i", f"PATH={tmp_path}:/usr/bin:/bin"])
-    monkeypatch.setattr(etcd, "login", lambda _env, _certificates: ["--cacert=x"])
-
-    def put(**texts):
-        for name, text in texts.items():
-            path = tmp_path / name
-            path.write_text(f'#!/bin/sh\necho {name} "$@" >> {tmp_path}/ran\n{text}\n')
-            path.chmod(0o700)
-        return str(tmp_path)
-
-    return put
 
 
 def ran(folder):

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import base64
 import subprocess
 import time
 from pathlib import Path
@@ -237,3 +238,26 @@ def test_a_kubelet_with_a_signed_certificate_makes_none(host, tmp_path):
     (tmp_path / "pki" / "kubelet-server-current.pem").touch()
     assert str(tmp_path / "pki" / "kubelet.crt") in renewal.renew(places, 30, 0)
     assert renewal.ending(places, 30) == {}
+
+
+def test_a_kubelet_gets_a_new_login_behind_its_link(host, tmp_path, pems, monkeypatch):
+    places = host()
+    current, file = tmp_path / "pki" / "kubelet-client-current.pem", tmp_path / "pki" / "old.pem"
+    file.touch(0o600)
+    file.write_text(pems[10].read_text())
+    current.symlink_to(file)
+    assert not renewal.is_locked_out(places)
+    later = time.time() + 20 * 86400
+    monkeypatch.setattr(time, "time", lambda: later)
+    assert renewal.is_locked_out(places)
+    with pytest.raises(
+        renewal.RenewalError, match="the kubeconfig has no certificate with its key"
+    ):
+        renewal.let_in(places, "")
+
+    data = base64.b64encode(pems[100].read_bytes()).decode()
+    renewal.let_in(places, f"client-certificate-data: {data}\nclient-key-data: a2V5\n")
+
+    assert current.is_symlink()
+    assert (file.read_text(), file.stat().st_mode & 0o777) == (f"{pems[100].read_text()}key", 0o600)
+    assert ran(tmp_path) == ["systemctl restart kubelet"]

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Sequence
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
@@ -94,3 +95,22 @@ def with_worker(ready: str = "True") -> dict[str, Any]:
     }
     said["kubernetes"]["nodes"].append(node)
     return {HEAD: said}
+
+
+def without(*gone: str, up: bool = False, inventory: Cluster | None = None) -> Cluster:
+    """The recorded cluster without these hosts, or, where they are up, without the data of etcd on them."""
+    inventory = inventory or cluster()
+    said = json.loads(json.dumps({**inventory.found}))
+    majority = len([host for host in GROUPS["etcd"] if host not in gone]) > len(GROUPS["etcd"]) // 2
+    for host in GROUPS["etcd"]:
+        part = said[host]["etcd"]
+        if host in gone:
+            part.update(status=None, members=None, health=None, service="failed", empty=True)
+            continue
+        for each in part["health"]:
+            if not majority or any(ip(other) in each["url"] for other in gone):
+                each["error"] = "context deadline exceeded"
+        if not majority:
+            part["status"].update(leader="0", errors=["etcdserver: no leader"])
+    found = {host: part for host, part in said.items() if up or host not in gone}
+    return replace(inventory, found=found, unseen={host: "x" for host in gone if not up})

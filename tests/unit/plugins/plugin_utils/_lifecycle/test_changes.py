@@ -20,9 +20,9 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings.ch
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import (
     changes,
     model,
-    run,
     text,
 )
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.commands import commands
 from recorded_cluster import HOSTS, NEW, cluster, planned
 
 FILES = {
@@ -118,7 +118,7 @@ def test_the_smallest_part_runs_on_all_hosts(root: Path, tmp_path: Path) -> None
         f"   {KUBELET}",
         "   Pods of add-ons are replaced where their manifests change.",
     ]
-    assert run.commands(step, ["a.yml"], tmp_path) == [
+    assert commands(step, ["a.yml"], tmp_path) == [
         ["k8n.cluster.preflight"],
         ["k8n.cluster.kubespray", "--tags", step.tags],
         ["k8n.cluster.verify", "-e", '{"k8n_verify_after_deploy": true}'],
@@ -129,7 +129,7 @@ def test_the_smallest_part_runs_on_all_hosts(root: Path, tmp_path: Path) -> None
 def test_what_others_read_takes_a_whole_run(root: Path, tmp_path: Path) -> None:
     (step,) = steps(set_to(root, mtu=1, max_pods=2), set_to(root))
     assert (step.tags, step.variables, step.effects) == ("", {}, (model.WHOLE_RUN,))
-    ran = run.commands(step, ["a.yml"], tmp_path)
+    ran = commands(step, ["a.yml"], tmp_path)
     assert ran == [["k8n.cluster.snapshot"], ["k8n.cluster.deploy"]]
 
 

@@ -24,6 +24,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import (
     text,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import plan as planning
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.commands import commands
 from recorded_cluster import DRAIN, GROUPS, HEAD, HOSTS, NEW, RECORDED, cluster, ip, planned, record
 
 ONE, TWO, _HEAD = GROUPS["etcd"]
@@ -169,16 +170,18 @@ def test_somebody_who_has_left_and_is_wanted_back_joins_again() -> None:
     assert recovery.judge(inventory, record(), {ONE, HEAD}, None) is None
 
 
-def test_a_dead_member_is_replaced_and_then_its_node_removed() -> None:
+def test_a_dead_member_and_its_node_go_before_the_new_one_comes(tmp_path: Path) -> None:
     found = said(silent=[TWO])
     for node in found[HEAD]["kubernetes"]["nodes"]:
         node["ready"] = "Unknown" if node["name"] == TWO else node["ready"]
     made = plan(wanting(ONE, HEAD, NEW, hosts=[ONE, HEAD, NEW], found=found), ONE, HEAD, NEW)
     assert titles(made) == [
-        f"Take {TWO} out of etcd", f"Add {NEW} to etcd", f"Remove the dead worker {TWO}"
+        f"Take {TWO} out of etcd", f"Remove the dead worker {TWO}", f"Add {NEW} to etcd"
     ]  # fmt: skip
     # Nothing can be done on it.
     assert made.steps[0].variables == {"member": IDS["etcd2"], "host": ""}
+    # verify would miss the new member.
+    assert [each[0] for each in commands(made.steps[1], [], tmp_path)] == ["k8n.cluster.kubespray"]
 
 
 def test_a_living_member_that_leaves_the_inventory_is_reset_after_it_is_none() -> None:
@@ -209,7 +212,7 @@ def test_without_a_new_member_all_hosts_are_told_who_is_left(tmp_path: Path) -> 
     assert (
         made.steps[1].effects[0].endswith("etcd then has 1 member: 1 must answer, none may fail.")
     )
-    assert run.commands(made.steps[2], [], tmp_path, checked=True)[1] == ["k8n.cluster.kubespray"]
+    assert commands(made.steps[2], [], tmp_path, checked=True)[1] == ["k8n.cluster.kubespray"]
 
 
 @pytest.mark.parametrize(

@@ -17,6 +17,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import block
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed.model import Cluster
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import deployed
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import model, run, text
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.commands import commands
 from recorded_cluster import (
     DRAIN,
     GROUPS,
@@ -95,7 +96,7 @@ def new_host(*groups: str) -> Cluster:
 def test_a_new_host_of_the_control_plane_joins_by_deploy_after_a_snapshot(tmp_path: Path) -> None:
     (step,) = planned(new_host("kube_control_plane")).steps
     assert step.title == f"Add the control plane host {NEW}"
-    assert run.commands(step, ["a.yml"], tmp_path) == [
+    assert commands(step, ["a.yml"], tmp_path) == [
         ["k8n.cluster.snapshot"],
         ["k8n.cluster.deploy"],
     ]
@@ -129,7 +130,7 @@ def test_a_control_plane_host_leaves(tmp_path: Path) -> None:
     made = planned(cluster(found=said), {NEW: DRAIN}, differences=[LEFT], known=known)
     (step,) = made.steps
     assert step.title == f"Remove the control plane host {NEW}"
-    ran = run.commands(step, ["a.yml"], tmp_path)
+    ran = commands(step, ["a.yml"], tmp_path)
     assert [each[0].rpartition(".")[2] for each in ran] == [
         "snapshot", "kubespray", "kubespray", "kubespray", "adopt"
     ]  # fmt: skip
@@ -204,7 +205,7 @@ def test_a_worker_that_is_dead_is_forced_out_and_not_waited_for(tmp_path: Path) 
         "drain_timeout": "30s",
     }
     # Kubespray gathers no facts for that.
-    assert FACTS not in run.commands(step, ["a.yml"], tmp_path)
+    assert FACTS not in commands(step, ["a.yml"], tmp_path)
     # Its kubelet is there, and says that something else is wrong.
     (step,) = planned(cluster(found=with_worker("False")), {NEW: DRAIN}, known=record(NEW)).steps
     assert "reset_nodes" not in step.variables

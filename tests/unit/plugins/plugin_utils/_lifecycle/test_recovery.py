@@ -12,7 +12,6 @@ What recover_control_plane.yml would do is asked of the tasks of the installed K
 
 from __future__ import annotations
 
-import json
 from dataclasses import replace
 from pathlib import Path
 from typing import Any
@@ -24,43 +23,41 @@ from ansible.plugins.test.core import TestModule as CoreTests
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed.model import Cluster
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import recovery
 from ansible_collections.k8n.cluster.tests.unit.real_kubespray import ROOT, needs_kubespray
-from recorded_cluster import GROUPS, HEAD, HOSTS, NEW, RECORDED, cluster, ip, planned, record
+from recorded_cluster import (
+    GROUPS,
+    HEAD,
+    HOSTS,
+    NEW,
+    RECORDED,
+    cluster,
+    planned,
+    record,
+    without,
+)
 
 ETCD = GROUPS["etcd"]
 OTHERS = [host for host in ETCD if host != HEAD]
 ARCHIVE = Path("/home/me/prod/.k8n/snapshots/2026-12-19T01-00-00Z.tar.gz")
 FIRSTS = {ETCD[0], HEAD}
 PLAYBOOK = "Kubespray's recover_control_plane.yml"
-SAVE = "No way back has been tried by this project. Before you try one, save "
+SAVE = (
+    "A plan has a way back only where etcd is a service, and one of its hosts and one of the control plane are left. "
+    "Before you try one by hand, save "
+)
+SAFE = (
+    "The safe way: take a host that is lost out of the inventory, and name another one in its place. Where only the "
+    "data of a member is damaged, stop etcd there and move the folder member out of its data folder. Then plan again."
+)
 DESTROYS = (
     f"DO NOT RUN {PLAYBOOK}. Without a majority of etcd it deletes the data of the first host in the group etcd, then "
     "fails to restore it: etcd 3.6 has no 'etcdctl snapshot restore'."
 )
 
 
-def without(*gone: str, up: bool = False, inventory: Cluster | None = None) -> Cluster:
-    """The recorded cluster without these hosts, or, where they are up, without the data of etcd on them."""
-    inventory = inventory or cluster()
-    said = json.loads(json.dumps({**inventory.found}))
-    majority = len([host for host in ETCD if host not in gone]) > len(ETCD) // 2
-    for host in ETCD:
-        part = said[host]["etcd"]
-        if host in gone:
-            part.update(status=None, members=None, health=None, service="failed")
-            continue
-        for each in part["health"]:
-            if not majority or any(ip(other) in each["url"] for other in gone):
-                each["error"] = "context deadline exceeded"
-        if not majority:
-            part["status"].update(leader="0", errors=["etcdserver: no leader"])
-    found = {host: part for host, part in said.items() if up or host not in gone}
-    return replace(inventory, found=found, unseen={host: "x" for host in gone if not up})
-
-
 def told(inventory: Cluster, snapshot: Path | None = ARCHIVE) -> list[str]:
     found = recovery.judge(inventory, record(), FIRSTS, snapshot)
     assert found is not None
-    return [*found.lines]
+    return [*found.lines, found.way]
 
 
 def test_nothing_is_lost() -> None:
@@ -108,22 +105,15 @@ def test_two_of_three_members_are_lost(up: bool) -> None:
     assert found.lost == (
         f"Lost, or down: {', '.join(OTHERS)}. etcd: 1 of 3 members answer, 2 must: etcd has stopped."
     )
-    assert found.lines[1:] == [DESTROYS, f"{SAVE}etcd's data on {HEAD}."]
+    assert (found.lines[1], found.way) == (DESTROYS, SAFE)
 
 
-@pytest.mark.parametrize(
-    ("snapshot", "left"),
-    [
-        (ARCHIVE, str(ARCHIVE)),
-        (
-            None,
-            "etcd's data folder, if the disk of a member can still be read: no member is alive, and .k8n/snapshots "
-            "has none",
-        ),
-    ],
-)
-def test_the_data_of_all_members_is_lost(snapshot: Path | None, left: str) -> None:
-    assert told(without(*ETCD, up=True), snapshot)[1:] == [DESTROYS, f"{SAVE}{left}."]
+def test_the_data_of_all_members_is_lost_and_there_is_no_snapshot() -> None:
+    assert told(without(*ETCD, up=True), None)[1:] == [
+        DESTROYS,
+        "No member has data, and .k8n/snapshots has no snapshot. Put one there, or a copy of the folder member into "
+        "the data folder of one member, and plan again.",
+    ]
 
 
 def test_the_certificates_have_ended_while_it_was_off() -> None:
@@ -132,9 +122,11 @@ def test_the_certificates_have_ended_while_it_was_off() -> None:
     silent = RECORDED["faults"]["api_server_in_a_loop"][HEAD]["kubernetes"]
     inventory = cluster(found={HEAD: {**said, "kubernetes": silent}})
     assert recovery.judge(inventory, record(), FIRSTS, ARCHIVE) is None
-    (_silent, (what, fix)) = planned(inventory).refused
-    assert what.startswith(f"{HEAD}: Certificates have ended: /etc/kubernetes/ssl/front-proxy")
-    assert fix.startswith("On the control node run 'ansible-playbook k8n.cluster.renew -b'")
+    made = planned(inventory)
+    assert [step.title for step in made.steps] == [
+        f"Renew the certificates of Kubernetes on {HEAD}"
+    ]
+    assert made.refused == ()
 
 
 def test_new_hosts_in_the_group_make_the_playbook_delete_the_data_of_a_healthy_etcd() -> None:

@@ -13,7 +13,8 @@ from typing import Any
 
 import pytest
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed.model import Cluster
-from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import model, run, text
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import model, text
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.commands import commands
 from recorded_cluster import (
     DRAIN,
     HEAD,
@@ -67,20 +68,20 @@ def test_those_of_kubeadm_and_kubelet_are_renewed_a_month_before_their_end(tmp_p
         f"   The kubelet restarts on {hosts}. Its pods go on.",
         "   The last step of this kind took 1:01.",
     ]
-    assert run.commands(step, [], tmp_path) == [
+    assert commands(step, [], tmp_path) == [
         ["k8n.cluster.renew"],
         ["k8n.cluster.verify", "-e", '{"k8n_verify_after_step": true}'],
     ]
     (tmp_path / "artifacts").mkdir()
     (tmp_path / "artifacts" / "admin.conf").touch()
-    assert run.commands(step, [], tmp_path)[1][3:] == ["-e", '{"k8n_fetch_kubeconfig": true}']
+    assert commands(step, [], tmp_path)[1][3:] == ["-e", '{"k8n_fetch_kubeconfig": true}']
 
 
 def test_those_of_etcd_are_renewed_by_kubespray_after_a_snapshot(tmp_path: Path) -> None:
     found = certificate(HEAD, f"/etc/ssl/etcd/ssl/member-{HEAD}.pem", 20)
     (step,) = planned(after(0, found=found)).steps
     assert step.title == f"Renew the certificates of etcd on {HEAD}"
-    assert run.commands(step, [], tmp_path) == [
+    assert commands(step, [], tmp_path) == [
         ["k8n.cluster.snapshot"],
         ["k8n.cluster.deploy", "-e", '{"force_etcd_cert_refresh": true}'],
     ]

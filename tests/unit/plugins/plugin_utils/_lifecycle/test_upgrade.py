@@ -23,6 +23,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import (
     text,
     upgrade,
 )
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.commands import commands
 from recorded_cluster import (
     DRAIN,
     HEAD,
@@ -82,7 +83,7 @@ def head(**changes: Any) -> dict[str, Any]:
 LAST = RECORDED["whole"][HEAD]["kubernetes"]["nodes"][-1]["name"]
 
 
-def test_an_upgrade_is_alone_in_its_plan_and_says_what_it_interrupts(tmp_path: Path) -> None:
+def test_an_upgrade_says_what_it_interrupts(tmp_path: Path) -> None:
     what_it_settles = [
         block("kubespray_changed", "Another one.", "Use it."),
         block("kubernetes_version_differs", "Another one.", "Use it."),
@@ -95,13 +96,16 @@ def test_an_upgrade_is_alone_in_its_plan_and_says_what_it_interrupts(tmp_path: P
     )
     assert made.refused == ()
     assert list(text.lines(made, {"Upgrade the cluster": 780})) == [
-        "PLAN: 1 step. Nothing was changed.",
-        "\n1. Upgrade the cluster",
+        "PLAN: 2 steps. Nothing was changed.",
+        f"\n1. Upgrade etcd on {', '.join(HOSTS)}",
+        "   Kubespray's upgrade_cluster.yml --tags download,etcd,facts -e "
+        """'{"force_etcd_cert_refresh": false, "download_container": false}'""",
+        "   etcd 3.6.10 to 3.7.1. That cannot be undone: the way back is a snapshot, taken first.",
+        "   Each member restarts without etcd's old API. Then each gets a run of its own, by --limit: the others keep "
+        "the majority, and the API goes on.",
+        "\n2. Upgrade the cluster",
         """   Kubespray's upgrade_cluster.yml -e '{"force_etcd_cert_refresh": false}'""",
-        "   Kubespray 2.31.0 to 2.32.0, Kubernetes 1.35.4 to 1.36.0, etcd 3.6.10 to 3.7.1. A snapshot of etcd comes "
-        "first.",
-        "   etcd 3.7.1 cannot be undone: the way back is the snapshot.",
-        "   There is no API for about 20 seconds while etcd restarts.",
+        "   Kubespray 2.31.0 to 2.32.0, Kubernetes 1.35.4 to 1.36.0. A snapshot of etcd comes first.",
         "   There is no API for up to a minute while kubeadm replaces the only API server. Pods go on.",
         "   Each node is drained, upgraded and opened again: the control plane one by one, then 2 workers, 1 at a time."
         " Pods to evict, as it is now: 9.",
@@ -111,9 +115,9 @@ def test_an_upgrade_is_alone_in_its_plan_and_says_what_it_interrupts(tmp_path: P
         "   The last step of this kind took 13:00.",
         f"\netcd: {made.etcd} No step changes its members.",
     ]
-    (step,) = made.steps
+    _members, step = made.steps
     assert step.loses == ("default/bare",)
-    assert run.commands(step, ["a.yml"], tmp_path) == [
+    assert commands(step, ["a.yml"], tmp_path) == [
         ["k8n.cluster.snapshot"],
         [
             "k8n.cluster.kubespray",
@@ -122,6 +126,21 @@ def test_an_upgrade_is_alone_in_its_plan_and_says_what_it_interrupts(tmp_path: P
         ],
         ["k8n.cluster.adopt", "-e", '{"k8n_verify_after_deploy": true}'],
     ]
+
+
+def test_members_that_are_still_old_get_a_run_each(tmp_path: Path) -> None:
+    done, *old = HOSTS
+    said = json.loads(json.dumps(RECORDED["whole"][done]))
+    said["etcd"]["status"]["version"] = RELEASE.etcd
+    now = planned(cluster(found={done: said}))
+    assert now.left_of(model.read(planned().text())) == now
+    snapshot, _facts, *runs = commands(now.steps[0], [], tmp_path)
+    assert snapshot == ["k8n.cluster.snapshot"]
+    assert [each[:3] for each in runs] == [
+        ["k8n.cluster.etcd_v2_off", "--limit", ",".join(old)],
+        *(["k8n.cluster.kubespray", "--limit", host] for host in old),
+    ]
+    assert runs[-1][-2:] == ["--tags", "download,etcd,facts"]
 
 
 def test_a_new_patch_of_etcd_restarts_one_member_after_another() -> None:
@@ -263,7 +282,7 @@ def test_changed_settings_come_with_it_and_what_no_run_does_is_said() -> None:
     stays = ("registry_enabled is off, and what it has made stays.", "Delete it by hand.")
     reached = {"kubelet_max_pods": Reach(frozenset({"node"}), False)}
     made = planned(changed=changes.Changes(reached, {}, (), (stays,)))
-    assert made.steps[0].effects[-1] == "Changed settings come in the same run: kubelet_max_pods."
+    assert made.steps[-1].effects[-1] == "Changed settings come in the same run: kubelet_max_pods."
     assert made.refused == (stays,)
 
 
@@ -271,7 +290,7 @@ def test_an_interrupted_upgrade_is_what_is_left_of_its_plan(tmp_path: Path) -> N
     saved = planned(forecast={**dict.fromkeys(HOSTS, QUIET), LAST: LOSING})
     now = planned(cluster(found=head(version="v1.36.0")))
     assert f"An interrupted upgrade goes on: Kubernetes 1.36.0 is already on {LAST}." in (
-        now.steps[0].effects
+        now.steps[-1].effects
     )
     assert now.left_of(model.read(saved.text())) == now
     # Meanwhile somebody has started a pod that nobody makes again.
@@ -291,7 +310,12 @@ def test_after_a_run_that_failed_the_nodes_are_opened_again(tmp_path: Path) -> N
         ("k8n.cluster.snapshot", []),
     ):
         ran.clear()
-        assert run.run(planned(), [], tmp_path, call, said.append) == 2
+        assert (
+            run.run(
+                planned(release=RELEASE._replace(etcd="3.6.10")), [], tmp_path, call, said.append
+            )
+            == 2
+        )
         assert ran[ran.index(fails) + 1 :] == after
     assert said[1] == (
         "\nSTOPPED in step 1 of 1 (Upgrade the cluster), at k8n.cluster.kubespray. The cluster goes on, some of it "

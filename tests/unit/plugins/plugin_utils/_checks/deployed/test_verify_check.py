@@ -42,7 +42,7 @@ CERTIFICATES = {
     "/etc/kubernetes/ssl/front-proxy-ca.crt": "Replace the authority",
     "/etc/ssl/etcd/ssl/ca.pem": "Replace the authority",
     "/etc/ssl/etcd/ssl/member-n1.pem": "Run k8n.cluster.deploy again",
-    "/var/lib/kubelet/pki/kubelet-client-current.pem": "'systemctl restart kubelet'",
+    "/var/lib/kubelet/pki/kubelet-client-current.pem": f"{RENEW}a kubelet that can no longer log in",
     "/var/lib/kubelet/pki/kubelet.crt": f"{RENEW}the kubelet makes a new one",
     # kubeadm renews none of these two.
     "/etc/kubernetes/kubelet.conf": "/etc/kubernetes/kubelet.conf && systemctl restart kubelet",

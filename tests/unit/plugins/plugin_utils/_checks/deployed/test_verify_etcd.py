@@ -88,7 +88,7 @@ def test_two_of_three_are_gone(cluster):
             "etcd_no_leader",
             "n1 knows no leader of etcd: 1 of 3 members answer, 2 must agree on one. Nothing can be written.",
             "Bring back the members that do not answer. If they are lost for good, 'ansible-playbook k8n.cluster.plan "
-            "-b' says what is left. Do not run Kubespray's recover_control_plane.yml: with etcd 3.6 it deletes the "
+            "-b' says the way back. Do not run Kubespray's recover_control_plane.yml: with etcd 3.6 it deletes the "
             "data that is left, and cannot restore it.",
         ),
     ) in found

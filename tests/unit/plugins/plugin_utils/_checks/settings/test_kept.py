@@ -203,10 +203,12 @@ def test_who_leaves_the_control_plane(tmp_path: Path) -> None:
     ]
     (moved,) = found(states={}, folder=tmp_path)
     assert moved["id"] == "cluster_member_moved"
-    # The first one is not like the others.
+    # The first one leaves by a plan, too, and does not stay as the second.
     two["kube_control_plane"] = ["n4", "n1"]
     (tmp_path / deployed.FILE).write_text(deployed.of_groups(two, addresses).text())
-    (moved,) = found({"kube_node": ["n1", "n2", "n3"]}, states={}, folder=tmp_path)
+    (left,) = found({"kube_node": ["n1", "n2", "n3"]}, states={}, folder=tmp_path)
+    assert (left["id"], left["severity"]) == ("control_plane_left", "block")
+    (moved,) = found({"kube_control_plane": ["n1", "n4"]}, states={}, folder=tmp_path)
     assert moved["id"] == "cluster_member_moved"
 
 

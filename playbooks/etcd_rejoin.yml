@@ -1,0 +1,33 @@
+---
+# SPDX-FileCopyrightText: 2026 k8n contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# A step of apply, which gives k8n_rejoin: the hosts of the members that have lost their data.
+- name: Reach the hosts
+  ansible.builtin.import_playbook: k8n.cluster.reach
+
+- name: Give members of etcd the data of the others
+  hosts: "{{ (k8n_rejoin | default({})).members | default('localhost') }}"
+  gather_facts: false
+  become: true
+  any_errors_fatal: true
+  strategy: linear
+  vars:
+    # Where it was left out. Not with default(), since a fact of a host beats that.
+    k8n_rejoin: {}
+    _k8n_step: "{{ k8n_rejoin }}"
+  tasks:
+    - name: Know what was planned
+      ansible.builtin.import_tasks: tasks/step.yml
+
+    # All of them first: etcd lets nobody join while a member is silent.
+    - name: Take them out of etcd
+      k8n.cluster.etcd_recovery:
+        state: left
+        bin_dir: "{{ bin_dir | default(omit) }}"
+      throttle: 1
+
+    - name: Let them join, one after another
+      k8n.cluster.etcd_recovery:
+        state: joined
+        bin_dir: "{{ bin_dir | default(omit) }}"
+      throttle: 1

@@ -1,0 +1,81 @@
+---
+# SPDX-FileCopyrightText: 2026 k8n contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# A step of apply, which gives k8n_restore: the hosts of all members, those of which one becomes the new etcd (sources),
+# the control plane (heads), and a snapshot where no member has data.
+- name: Reach the hosts
+  ansible.builtin.import_playbook: k8n.cluster.reach
+
+- name: Start a new etcd from what is left
+  hosts: "{{ (k8n_restore | default({})).members | default('localhost') }}"
+  gather_facts: false
+  become: true
+  any_errors_fatal: true
+  strategy: linear
+  vars:
+    # Where it was left out. Not with default(), since a fact of a host beats that.
+    k8n_restore: {}
+    _k8n_step: "{{ k8n_restore }}"
+    _k8n_source: >-
+      {{ (k8n_restore.sources | zip(k8n_restore.sources | map('extract', hostvars, ['__k8n_stopped', 'revision'])
+                                    | map('int'))
+          | max(attribute='1'))[0] }}
+    _k8n_archive: /var/lib/k8n-etcd-snapshot.tar.gz
+  tasks:
+    - name: Know what was planned
+      ansible.builtin.import_tasks: tasks/step.yml
+
+    - name: Stop all members
+      k8n.cluster.etcd_recovery:
+        state: stopped
+        bin_dir: "{{ bin_dir | default(omit) }}"
+      register: __k8n_stopped
+
+    # Before the new etcd starts: wherever this is cut off, the next plan finds one host with data.
+    - name: Put aside what the others have
+      k8n.cluster.etcd_recovery:
+        state: empty
+        bin_dir: "{{ bin_dir | default(omit) }}"
+      when: inventory_hostname != _k8n_source
+
+    - name: Restore the one that knows most
+      when: inventory_hostname == _k8n_source
+      block:
+        - name: Bring the snapshot there
+          ansible.builtin.copy:
+            src: "{{ k8n_restore.snapshot }}"
+            dest: "{{ _k8n_archive }}"
+            mode: "0600"
+            decrypt: false
+          diff: false
+          when: k8n_restore.snapshot | length > 0
+
+        - name: Restore and start it
+          k8n.cluster.etcd_recovery:
+            state: restored
+            archive: "{{ _k8n_archive if k8n_restore.snapshot else omit }}"
+            bin_dir: "{{ bin_dir | default(omit) }}"
+      always:
+        - name: Leave no snapshot on the host
+          ansible.builtin.file:
+            path: "{{ _k8n_archive }}"
+            state: absent
+
+    - name: Let the others join, one after another
+      k8n.cluster.etcd_recovery:
+        state: joined
+        bin_dir: "{{ bin_dir | default(omit) }}"
+      throttle: 1
+      when: inventory_hostname != _k8n_source
+
+# All at once: none of them has worked. The kubelet may wait five minutes before it starts one that has failed often.
+- name: Have the control plane read the restored etcd
+  hosts: "{{ (k8n_restore | default({})).heads | default('all:!all', true) }}"
+  gather_facts: false
+  become: true
+  tasks:
+    - name: Restart it
+      k8n.cluster.etcd_recovery:
+        state: followed
+        bin_dir: "{{ bin_dir | default(omit) }}"
+        kube_config_dir: "{{ kube_config_dir | default(omit) }}"

@@ -1,0 +1,9 @@
+---
+# SPDX-FileCopyrightText: 2026 k8n contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Of a playbook that only apply may run; _k8n_step is what apply has given to it.
+- name: Know that it was planned
+  ansible.builtin.assert:
+    that: _k8n_step | length > 0
+    fail_msg: This is a step of k8n.cluster.apply, which ansible-playbook k8n.cluster.plan -b says beforehand.
+    quiet: true

@@ -1,0 +1,109 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""What leads to the API server of the first control plane host leads to that of this host.
+
+Without a load balancer kubeadm writes the address of the first one into kubeconfigs and ConfigMaps, and no playbook of
+Kubespray changes it there.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+from pathlib import Path
+from typing import Iterator
+
+from .._host.control_plane import api_server
+from .._host.files import text
+from . import kubernetes, restarts
+from .ask import AskError, ask, do, output
+from .renewal import Places
+
+_ASK_SECONDS = 30.0
+_SERVER = re.compile(r"^( *server: https://)(\S+)", re.MULTILINE)
+_ENDPOINT = re.compile(r"^(controlPlaneEndpoint: [\"']?)([^\"'\s]+)", re.MULTILINE)
+_LOCAL = ("127.0.0.1:", "localhost:", "[::1]:")
+_OF_PODS = ("controller-manager.conf", "scheduler.conf")
+# Namespace, name and key. New hosts join by the first two.
+_MAPS = (
+    ("kube-public", "cluster-info", "kubeconfig", _SERVER),
+    ("kube-system", "kubeadm-config", "ClusterConfiguration", _ENDPOINT),
+    ("kube-system", "kube-proxy", "kubeconfig.conf", _SERVER),
+)
+
+
+class EndpointError(Exception):
+    """What was not done, and why."""
+
+
+def move(places: Places, is_first: bool, timeout: float, check_mode: bool) -> list[str]:
+    """Returns the files and ConfigMaps that led elsewhere; only the new first host changes ConfigMaps.
+
+    What restarts has timeout seconds to come. Raises EndpointError and OSError.
+    """
+    config = Path(places.kube_config_dir, "kubeadm-config.yaml")
+    # Kubespray writes the load balancer there, and without one the address of the host itself.
+    found = _ENDPOINT.search(text(config) or "")
+    if not found:
+        raise EndpointError(f"{config} has no controlPlaneEndpoint")
+    moved = [*_files(places, found[2], timeout, check_mode)]
+    return [*moved, *(_maps(places, found[2], check_mode) if is_first else ())]
+
+
+def _files(places: Places, endpoint: str, timeout: float, check_mode: bool) -> Iterator[str]:
+    folder = Path(places.kube_config_dir)
+    admin = folder / "admin.conf"
+    own = api_server(text(folder / "manifests" / "kube-apiserver.yaml") or "")
+    found = _SERVER.search(text(admin) or "")
+    if not found or found[2].startswith(_LOCAL) or found[2] in (endpoint, own.partition("//")[2]):
+        return
+    old = f"server: https://{found[2]}\n"
+    # admin.conf last: it tells a second run that the first one was cut off.
+    for path in (
+        *(folder / name for name in ("kubelet.conf", *_OF_PODS)),
+        Path(places.login),
+        admin,
+    ):
+        content = text(path) or ""
+        if old not in content:
+            continue
+        yield str(path)
+        if check_mode:
+            continue
+        restarts.replace(path.resolve(), content.replace(old, f"server: https://{endpoint}\n"))
+        if path.name == "kubelet.conf":
+            do(["systemctl", "restart", "kubelet"], EndpointError)
+        elif path.name in _OF_PODS:
+            restarts.restart(places.bin_dir, str(folder), "the old address", timeout, EndpointError)
+
+
+def _maps(places: Places, endpoint: str, check_mode: bool) -> Iterator[str]:
+    admin = f"{places.kube_config_dir}/admin.conf"
+    kubectl = kubernetes.Places(f"{places.bin_dir}/kubectl", admin).command
+    for namespace, name, key, pattern in _MAPS:
+        there = [*kubectl, f"--namespace={namespace}"]
+        # As a list, which is empty in a cluster without kube-proxy.
+        get = ["get", "configmaps", f"--field-selector=metadata.name={name}", "--output=json"]
+        try:
+            items = ask([*there, *get], _ASK_SECONDS)["items"]
+            content = "".join(each["data"][key] for each in items)
+        except (AskError, KeyError, TypeError) as exc:
+            raise EndpointError(f"the ConfigMap {name} cannot be read: {exc}") from exc
+        found = pattern.search(content)
+        if not found or found[2].startswith(_LOCAL) or found[2] == endpoint:
+            continue
+        yield f"{namespace}/{name}"
+        if check_mode:
+            continue
+        patch = json.dumps({"data": {key: content.replace(found[0], found[1] + endpoint)}})
+        argv = [*there, "patch", "configmap", name, f"--patch={patch}"]
+        output(argv, _ASK_SECONDS, f"'kubectl patch configmap {name}'", EndpointError)
+        if name == "kube-proxy":
+            # A rollout would wait for the pod on a host that is dead.
+            pods = ["pods", "--selector=k8s-app=kube-proxy", "--wait=false"]
+            do([*there, "delete", *pods], EndpointError)

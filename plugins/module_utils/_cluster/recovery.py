@@ -1,0 +1,244 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""The way back for the etcd member of this host: it starts a new etcd from what is left, or joins one without data.
+
+Nothing is deleted: what was in its data folder stays there, as member.before-TIME.
+Source: https://etcd.io/docs/v3.6/op-guide/recovery/ and runtime-configuration/.
+"""
+
+from __future__ import annotations
+
+import shutil
+import tarfile
+import time
+import zlib
+from pathlib import Path
+from typing import Any, Callable, Sequence
+
+from .._host.files import assignments, text
+from . import etcd, service
+from .ask import AskError, ask, do, output
+from .snapshot import DATABASE
+from .waiting import until_well
+
+_ASK_SECONDS = 10.0
+# Whoever has seen a later revision than the restored one must read all again. etcd's guide takes this number.
+_BUMP = 1_000_000_000
+# Below /run, so that a reboot forgets it, and Kubespray's own files stay as they are.
+_DROP_IN = Path("/run/systemd/system/etcd.service.d/k8n-join.conf")
+_NEEDED = (
+    "ETCD_NAME", "ETCD_INITIAL_ADVERTISE_PEER_URLS", "ETCD_INITIAL_CLUSTER", "ETCDCTL_CACERT", "ETCDCTL_CERT",
+)  # fmt: skip
+
+
+class RecoveryError(Exception):
+    """What was not done, and why."""
+
+
+class Member:
+    """The member that Kubespray has installed here as a service. All of it raises RecoveryError and OSError.
+
+    timeout is in seconds, for each thing that it waits for.
+    """
+
+    def __init__(self, bin_dir: str, timeout: float, env: str = etcd.Places.env) -> None:
+        self._bin, self._timeout = bin_dir, timeout
+        self._env = assignments(text(env) or "")
+        missing = [f"{name} in {env}" for name in _NEEDED if not self._env.get(name)]
+        programs = (Path(bin_dir, name) for name in ("etcdctl", "etcdutl"))
+        missing += (str(program) for program in programs if not program.exists())
+        if missing:
+            raise RecoveryError(f"there is no etcd of Kubespray on this host: no {missing[0]}")
+        self._name = self._env["ETCD_NAME"]
+        self._url = self._env["ETCD_INITIAL_ADVERTISE_PEER_URLS"]
+        self._data = etcd.data_dir(self._env)
+
+    def stop(self) -> bool:
+        """Stop it; whether it ran, or tried to."""
+        was = service.state("etcd.service", _ASK_SECONDS)
+        do(["systemctl", "stop", "etcd"], RecoveryError)
+        return was not in ("inactive", "failed")
+
+    def revision(self) -> int:
+        """How far the data of the stopped member goes; 0 where it has none."""
+        database = etcd.database(self._env)
+        if etcd.is_empty(database):
+            return 0
+        argv = [f"{self._bin}/etcdutl", "--write-out=json", "snapshot", "status", str(database)]
+        try:
+            return int(ask(argv, self._timeout)["revision"])
+        except (AskError, KeyError, TypeError, ValueError) as exc:
+            raise RecoveryError(
+                f"{database} cannot be read ({exc}). To go on without it, move {self._data}/member elsewhere"
+            ) from exc
+
+    def empty(self) -> bool:
+        """Put its data aside, so that it cannot go on with the old etcd; whether there was any."""
+        self.stop()
+        return self._put_aside()
+
+    def restore(self, archive: str | None) -> None:
+        """Start an etcd of this one member, from its own data or from an archive of k8n.cluster.snapshot."""
+        self.stop()
+        self._check_alone()
+        # On the same disk, for a rename.
+        work = self._data / "k8n-restore"
+        shutil.rmtree(str(work), ignore_errors=True)
+        self._data.mkdir(mode=0o700, parents=True, exist_ok=True)
+        work.mkdir(mode=0o700)
+        try:
+            source = (
+                [self._unpacked(archive, work)]
+                if archive
+                # Only a snapshot ends with a hash.
+                else [str(etcd.database(self._env)), "--skip-hash-check"]
+            )
+            argv = [
+                f"{self._bin}/etcdutl", "snapshot", "restore", *source, f"--data-dir={work}/new",
+                f"--name={self._name}", f"--initial-cluster={self._name}={self._url}",
+                f"--initial-advertise-peer-urls={self._url}", f"--bump-revision={_BUMP}", "--mark-compacted",
+                # Another id for the cluster: it does not listen to old members that come back.
+                f"--initial-cluster-token=k8n-{_now()}",
+            ]  # fmt: skip
+            output(argv, self._timeout, "etcdutl", RecoveryError)
+            self._put_aside()
+            (work / "new" / "member").rename(self._data / "member")
+        finally:
+            shutil.rmtree(str(work), ignore_errors=True)
+        self._start()
+
+    def leave(self) -> bool:
+        """Stop it, and take it out of etcd: one that has forgotten how it voted must not vote under its old id."""
+        changed = self.stop()
+        if own := self._own():
+            self._until(lambda: self._own() and self._tell("member", "remove", own["id"]))
+        return self._put_aside() or changed or bool(own)
+
+    def join(self) -> bool:
+        """Let it join as a learner, so that the others keep their majority until it has all data."""
+        own = self._own()
+        if own and not own["learner"]:
+            return False
+        add = ["member", "add", self._name, "--learner", f"--peer-urls={self._url}"]
+        # etcd refuses a change until all members have been in touch for five seconds.
+        self._until(lambda: self._own() or self._tell(*add))
+        # etcd compares the addresses only, and wants exactly those of its members.
+        peers = [
+            f"{self._name if self._url in each['urls'] else each['id']}={each['urls'][0]}"
+            for each in self._members()
+        ]
+        self._start_among(peers)
+        self._until(self._promote)
+        return True
+
+    def _promote(self) -> None:
+        own = self._own()
+        if own is None:
+            raise RecoveryError("somebody has taken it out of etcd again")
+        if own["learner"]:
+            self._tell("member", "promote", own["id"])
+
+    def _start_among(self, peers: Sequence[str]) -> None:
+        env = _DROP_IN.with_suffix(".env")
+        env.parent.mkdir(parents=True, exist_ok=True)
+        try:
+            env.write_text(
+                f"ETCD_INITIAL_CLUSTER_STATE=existing\nETCD_INITIAL_CLUSTER={','.join(peers)}\n",
+                encoding="utf-8",
+            )
+            _DROP_IN.write_text(f"[Service]\nEnvironmentFile={env}\n", encoding="utf-8")
+            do(["systemctl", "daemon-reload"], RecoveryError)
+            self._start()
+        finally:
+            _DROP_IN.unlink(missing_ok=True)
+            env.unlink(missing_ok=True)
+            do(["systemctl", "daemon-reload"], RecoveryError)
+
+    def _start(self) -> None:
+        """systemd returns when the member serves."""
+        try:
+            output(["systemctl", "start", "etcd"], self._timeout, "systemctl", RecoveryError)
+        except RecoveryError as exc:
+            raise RecoveryError(
+                "etcd has not started. Fix what 'journalctl -u etcd -n 50' says on this host"
+            ) from exc
+
+    def _check_alone(self) -> None:
+        """Two etcds would each get a part of what the API servers write."""
+        if not self._others():
+            return
+        try:
+            said = ask([*self._etcdctl(), "endpoint", "status"], self._timeout)
+        except AskError:
+            return
+        raise RecoveryError(
+            f"a member of the old etcd still runs at {said[0]['Endpoint']}. Write its host back into the inventory, "
+            "or switch it off"
+        )
+
+    def _unpacked(self, archive: str, folder: Path) -> str:
+        """The database in it. Snapshots outlive a reset, so it may be that of an earlier cluster."""
+        authority = Path(self._env["ETCDCTL_CACERT"])
+        try:
+            with tarfile.open(archive) as tar:
+                theirs = tar.extractfile(str(authority).lstrip("/"))
+                database = tar.extractfile(DATABASE)
+                if not (theirs and database) or theirs.read() != authority.read_bytes():
+                    raise RecoveryError(
+                        f"the snapshot is of another cluster: its {authority} is not that of this host"
+                    )
+                with (folder / DATABASE).open("wb") as file:
+                    shutil.copyfileobj(database, file)
+        except (EOFError, KeyError, tarfile.TarError, zlib.error) as exc:
+            raise RecoveryError(
+                "the snapshot is damaged. Move it out of .k8n/snapshots, and the next plan takes the one before"
+            ) from exc
+        return str(folder / DATABASE)
+
+    def _put_aside(self) -> bool:
+        folder = self._data / "member"
+        if not folder.exists():
+            return False
+        folder.rename(self._data / f"member.before-{_now()}")
+        return True
+
+    def _others(self) -> list[str]:
+        """Where the other members serve clients. Kubespray has no variable for either port."""
+        urls = (each.partition("=")[2] for each in self._env["ETCD_INITIAL_CLUSTER"].split(","))
+        return [f"{url.rpartition(':')[0]}:2379" for url in urls if url != self._url]
+
+    def _etcdctl(self) -> list[str]:
+        tls = etcd.login({**self._env, "ETCDCTL_ENDPOINTS": ",".join(self._others())}, "")
+        return [f"{self._bin}/etcdctl", *(tls or ()), "--write-out=json"]
+
+    def _tell(self, *words: str) -> None:
+        name = f"'etcdctl {' '.join(words)}'"
+        output([*self._etcdctl(), *words], _ASK_SECONDS, name, RecoveryError)
+
+    def _members(self) -> list[dict[str, Any]]:
+        try:
+            return etcd.members(ask([*self._etcdctl(), "member", "list"], _ASK_SECONDS))
+        except (AskError, AttributeError, KeyError, TypeError, ValueError) as exc:
+            raise RecoveryError(f"the other members do not answer: {exc}") from exc
+
+    def _own(self) -> dict[str, Any] | None:
+        return next((each for each in self._members() if self._url in each["urls"]), None)
+
+    def _until(self, attempt: Callable[[], object]) -> None:
+        def wrong() -> str | None:
+            try:
+                attempt()
+            except RecoveryError as exc:
+                return str(exc)
+            return None
+
+        until_well(wrong, self._timeout, RecoveryError)
+
+
+def _now() -> str:
+    return time.strftime("%Y-%m-%dT%H-%M-%SZ", time.gmtime())

@@ -1,0 +1,66 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""Change a file of the control plane on this host, and restart the pods that read theirs only when they start."""
+
+from __future__ import annotations
+
+import os
+import shutil
+from pathlib import Path
+from typing import Sequence
+
+from .._host.files import text
+from .ask import AskError, do
+from .waiting import api_server_ill, until_well
+
+# Static pods, by the names that kubelet gives them. kube-vip logs in with admin.conf as it was at its start.
+_PODS = "^(kube-apiserver|kube-controller-manager|kube-scheduler|kube-vip|etcd)-"
+
+
+def replace(path: Path, content: str) -> None:
+    """In one moment, since the kubelet reads it at any time. It passes over names that begin with a dot."""
+    new = path.with_name(f".{path.name}")
+    new.touch(0o600)
+    new.write_text(content, encoding="utf-8")
+    shutil.copymode(str(path), str(new))
+    owner = path.stat()
+    os.chown(str(new), owner.st_uid, owner.st_gid)
+    os.replace(str(new), str(path))
+
+
+def pods(bin_dir: str, error: type[Exception]) -> list[str]:
+    """The ids of the control plane's pods. Raises error."""
+    argv = ["pods", "--namespace=kube-system", f"--name={_PODS}", "-q"]
+    return do([f"{bin_dir}/crictl", *argv], error).split()
+
+
+def not_stopped(bin_dir: str, old: Sequence[str], has: str) -> str | None:
+    """Stop those of these pods that are still there, for the kubelet to start them again; why one did not stop.
+
+    has says what they would go on with.
+    """
+    stop = [f"{bin_dir}/crictl", "rmp", "-f"]
+    try:
+        if left := [pod for pod in pods(bin_dir, AskError) if pod in old]:
+            do([*stop, *left], AskError)
+    except AskError as exc:
+        return (
+            f"{exc}. What runs still has {has}, and no later run changes that: on this host run "
+            f"'{' '.join([*stop, *old])}'"
+        )
+    return None
+
+
+def restart(
+    bin_dir: str, kube_config_dir: str, has: str, timeout: float, error: type[Exception]
+) -> None:
+    """Restart all of them, and wait up to timeout seconds for the API server. Raises error."""
+    old = pods(bin_dir, error)
+    until_well(lambda: not_stopped(bin_dir, old, has), timeout, error)
+    manifest = text(Path(kube_config_dir, "manifests", "kube-apiserver.yaml")) or ""
+    until_well(lambda: api_server_ill(bin_dir, kube_config_dir, manifest), timeout, error)

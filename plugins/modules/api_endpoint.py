@@ -1,0 +1,88 @@
+#!/usr/bin/python
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: api_endpoint
+short_description: Let a control plane host do without the first one
+version_added: 0.1.0
+author:
+  - The k8n maintainers (@k8n)
+description:
+  - Without a load balancer kubeadm writes the address of the first control plane host into C(admin.conf) on the others,
+    and into the ConfigMaps by which new hosts join. No playbook of Kubespray changes it there.
+  - This module writes the address of the host itself in its place, and restarts what has used the old one. With a load
+    balancer it changes nothing.
+  - The playbook C(k8n.cluster.api_endpoint) runs it on one host of the control plane after another.
+  - It must run as root, so with C(become).
+extends_documentation_fragment:
+  - k8n.cluster.attributes.changes
+  - k8n.cluster.places.login
+options:
+  first:
+    description:
+      - Whether this host becomes the first one. Then its address also goes into the ConfigMaps C(cluster-info),
+        C(kubeadm-config) and, unless that uses the balancer of each node, C(kube-proxy).
+    type: bool
+    default: false
+  timeout:
+    description: How many seconds the API server may take to come back, where it restarts.
+    type: float
+    default: 300.0
+seealso:
+  - module: k8n.cluster.etcd_servers
+"""
+
+EXAMPLES = r"""
+- name: Have new hosts join by this one
+  k8n.cluster.api_endpoint:
+    first: true
+  become: true
+"""
+
+RETURN = r"""
+moved:
+  description: The files and the ConfigMaps that led to another host.
+  returned: success
+  type: list
+  elements: str
+  sample: [/etc/kubernetes/admin.conf, kube-public/cluster-info]
+"""
+
+import signal
+
+from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.k8n.cluster.plugins.module_utils._arguments import LOGIN
+from ansible_collections.k8n.cluster.plugins.module_utils._cluster.endpoint import (
+    EndpointError,
+    move,
+)
+from ansible_collections.k8n.cluster.plugins.module_utils._cluster.renewal import Places
+
+
+def main() -> None:
+    """Change what leads elsewhere, or say what does."""
+    module = AnsibleModule(
+        argument_spec={
+            "first": {"type": "bool", "default": False},
+            **LOGIN,
+            "timeout": {"type": "float", "default": 300.0},
+        },
+        supports_check_mode=True,
+    )
+    given = module.params
+    places = Places(given["bin_dir"], given["kube_config_dir"])
+    # Where the control node goes away, what has a new file still restarts.
+    signal.signal(signal.SIGHUP, signal.SIG_IGN)
+    try:
+        moved = move(places, given["first"], given["timeout"], module.check_mode)
+    except (EndpointError, OSError) as exc:
+        module.fail_json(msg=f"This host may still need the first control plane host: {exc}.")
+    module.exit_json(changed=bool(moved), moved=moved)
+
+
+if __name__ == "__main__":
+    main()

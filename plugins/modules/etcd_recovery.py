@@ -1,0 +1,121 @@
+#!/usr/bin/python
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: etcd_recovery
+short_description: Bring back the etcd member of a host after data was lost
+version_added: 0.1.0
+author:
+  - The k8n maintainers (@k8n)
+description:
+  - These are the steps of the playbooks C(k8n.cluster.etcd_restore) and C(k8n.cluster.etcd_rejoin), which
+    C(k8n.cluster.apply) runs. C(k8n.cluster.plan) says beforehand which of them is safe.
+  - It deletes nothing. What the member had stays in its data folder, as C(member.before-TIME).
+  - etcd must be one that Kubespray has installed as a service.
+  - It must run as root, so with C(become).
+extends_documentation_fragment:
+  - k8n.cluster.attributes.changes
+  - k8n.cluster.places.login
+attributes:
+  check_mode:
+    support: none
+  idempotent:
+    support: partial
+    details: V(restored) and V(followed) do their work each time.
+options:
+  state:
+    description: What the member is to be.
+    type: str
+    required: true
+    choices:
+      stopped: It does not run.
+      empty: It does not run, and its data is put aside.
+      restored: It is the only member of a new etcd, with its own data or with that of O(archive). This fails where
+        another member still runs.
+      left: It is empty, and no member of the etcd that the others are.
+      joined: It has joined the others, first as a learner, and has their data.
+      followed: For a control plane host, which need not be a member. Its pods restart and read the restored etcd.
+  archive:
+    description: For V(restored), a file on the host that M(k8n.cluster.etcd_snapshot) has made of this cluster.
+    type: path
+  timeout:
+    description: How many seconds each of restoring, starting and joining may take.
+    type: float
+    default: 300.0
+seealso:
+  - module: k8n.cluster.etcd_snapshot
+  - name: Disaster recovery
+    description: What etcd's own guide says.
+    link: https://etcd.io/docs/v3.6/op-guide/recovery/
+"""
+
+EXAMPLES = r"""
+- name: Let a member that has lost its disk get the data of the others
+  k8n.cluster.etcd_recovery:
+    state: "{{ item }}"
+  loop: [left, joined]
+  become: true
+"""
+
+RETURN = r"""
+revision:
+  description: The last revision in the member's database, V(0) where it has no data.
+  returned: for O(state=stopped)
+  type: int
+  sample: 48211
+"""
+
+import signal
+from typing import Any, Mapping
+
+from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.k8n.cluster.plugins.module_utils._arguments import LOGIN
+from ansible_collections.k8n.cluster.plugins.module_utils._cluster.recovery import (
+    Member,
+    RecoveryError,
+)
+from ansible_collections.k8n.cluster.plugins.module_utils._cluster.restarts import restart
+
+
+def _reach(given: Mapping[str, Any]) -> dict[str, Any]:
+    state, bin_dir, timeout = given["state"], given["bin_dir"], given["timeout"]
+    if state == "followed":
+        restart(bin_dir, given["kube_config_dir"], "what the old etcd had", timeout, RecoveryError)
+        return {"changed": True}
+    member = Member(bin_dir, timeout)
+    if state == "stopped":
+        return {"changed": member.stop(), "revision": member.revision()}
+    if state == "restored":
+        member.restore(given["archive"])
+        return {"changed": True}
+    return {
+        "changed": {"empty": member.empty, "left": member.leave, "joined": member.join}[state]()
+    }
+
+
+def main() -> None:
+    """Bring the member into one state."""
+    states = ["stopped", "empty", "restored", "left", "joined", "followed"]
+    module = AnsibleModule(
+        argument_spec={
+            "state": {"type": "str", "required": True, "choices": states},
+            "archive": {"type": "path"},
+            **LOGIN,
+            "timeout": {"type": "float", "default": 300.0},
+        },
+    )
+    # Where the control node goes away, the data does not stay half moved.
+    signal.signal(signal.SIGHUP, signal.SIG_IGN)
+    try:
+        result = _reach(module.params)
+    except (RecoveryError, OSError) as exc:
+        module.fail_json(msg=f"The recovery of etcd stops here: {exc}.")
+    module.exit_json(**result)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,69 @@
+#!/usr/bin/python
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: kubelet_login
+short_description: Let a kubelet in again whose certificate has ended
+version_added: 0.1.0
+author:
+  - The k8n maintainers (@k8n)
+description:
+  - A kubelet renews the certificate that it logs in with. Where that ends while the host is off, it no longer can, and
+    does not start.
+  - This module says whether that is so. With O(kubeconfig) it gives the kubelet a new one, and restarts it.
+  - The playbook C(k8n.cluster.renew) runs it on all nodes.
+  - It must run as root, so with C(become).
+extends_documentation_fragment:
+  - k8n.cluster.attributes.changes
+options:
+  kubeconfig:
+    description: What C(kubeadm kubeconfig user) has printed for this node on a control plane host.
+    type: str
+seealso:
+  - module: k8n.cluster.certificate_renewal
+"""
+
+EXAMPLES = r"""
+- name: Know whether the kubelet is locked out
+  k8n.cluster.kubelet_login:
+  become: true
+"""
+
+RETURN = r"""
+ended:
+  description: Whether its certificate had ended.
+  returned: success
+  type: bool
+  sample: false
+"""
+
+from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.k8n.cluster.plugins.module_utils._cluster.renewal import (
+    Places,
+    RenewalError,
+    is_locked_out,
+    let_in,
+)
+
+
+def main() -> None:
+    """Look, and let it in where there is something to log in with."""
+    module = AnsibleModule(
+        argument_spec={"kubeconfig": {"type": "str", "no_log": True}}, supports_check_mode=True
+    )
+    ended, kubeconfig = is_locked_out(Places()), module.params["kubeconfig"]
+    changed = ended and kubeconfig is not None
+    try:
+        if changed and not module.check_mode:
+            let_in(Places(), kubeconfig)
+    except (RenewalError, OSError) as exc:
+        module.fail_json(msg=f"The kubelet still cannot log in: {exc}.")
+    module.exit_json(changed=changed, ended=ended)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,67 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What led to the first control plane host leads to this one. The programs are stand-ins."""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+from ansible_collections.k8n.cluster.plugins.module_utils._cluster import endpoint, renewal
+
+FIRST, OWN = "10.0.1.11:6443", "10.0.1.12:6443"
+
+
+def kubeconfig(server):
+    return f"clusters:\n- cluster:\n    server: https://{server}\n"
+
+
+@pytest.fixture
+def host(programs, tmp_path):
+    """A function that makes a host that has joined by one address, and for which Kubespray has written another."""
+
+    def make(joined, written):
+        data = {
+            "kubeconfig": kubeconfig(joined),
+            "ClusterConfiguration": f"controlPlaneEndpoint: {joined}\n",
+            "kubeconfig.conf": kubeconfig("127.0.0.1:6443"),
+        }
+        for name, text in {
+            "kubeadm-config.yaml": f'controlPlaneEndpoint: "{written}"\n',
+            "admin.conf": kubeconfig(joined),
+            "kubelet.conf": kubeconfig(joined),
+            "scheduler.conf": kubeconfig(OWN),
+            "login": kubeconfig("another.cluster:6443"),
+            "maps": json.dumps({"items": [{"data": data}]}),
+        }.items():
+            (tmp_path / name).write_text(text)
+        folder = programs(kubectl=f"cat {tmp_path}/maps", systemctl="")
+        return renewal.Places(folder, folder, login=f"{folder}/login")
+
+    return make
+
+
+@pytest.mark.parametrize("check_mode", [False, True])
+def test_only_what_led_to_the_first_one_changes(host, tmp_path, check_mode):
+    assert endpoint.move(host(FIRST, OWN), True, 5, check_mode) == [
+        f"{tmp_path}/kubelet.conf",
+        f"{tmp_path}/admin.conf",
+        "kube-public/cluster-info",
+        "kube-system/kubeadm-config",
+    ]
+    assert (tmp_path / "admin.conf").read_text() == kubeconfig(FIRST if check_mode else OWN)
+    ran = (tmp_path / "ran").read_text()
+    assert ran.count("systemctl restart kubelet") == (0 if check_mode else 1)
+    assert ran.count(OWN) == (0 if check_mode else 2)
+
+
+def test_a_second_run_changes_nothing(host):
+    places = host(FIRST, OWN)
+    assert endpoint.move(places, False, 5, False)
+    assert endpoint.move(places, False, 5, False) == []
+
+
+def test_a_load_balancer_stays(host):
+    assert endpoint.move(host("lb.example:8383", "lb.example:8383"), True, 5, False) == []

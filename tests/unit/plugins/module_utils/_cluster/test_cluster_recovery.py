@@ -1,0 +1,95 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""No data is lost where a recovery of etcd cannot go on. The programs are stand-ins: tests/e2e has the real ones."""
+
+from __future__ import annotations
+
+import tarfile
+
+import pytest
+from ansible_collections.k8n.cluster.plugins.module_utils._cluster import recovery
+
+RESTORES = 'for each; do case $each in --data-dir=*) to=${each#*=}/member/snap; mkdir -p $to; cp "$3" $to/db;; esac; done'
+OLD = "/registry/old"
+
+
+@pytest.fixture
+def member(programs, tmp_path):
+    """A function that makes one of two members, with data, and with these programs."""
+    (tmp_path / "data/member/snap").mkdir(parents=True)
+    (tmp_path / "data/member/snap/db").write_text(OLD)
+    (tmp_path / "ca.pem").write_text("ours")
+    (tmp_path / "env").write_text(
+        f"ETCD_DATA_DIR={tmp_path}/data\nETCD_NAME=etcd1\nETCD_INITIAL_ADVERTISE_PEER_URLS=https://a:2380\n"
+        "ETCD_INITIAL_CLUSTER=etcd1=https://a:2380,etcd2=https://b:2380\n"
+        f"ETCDCTL_CACERT={tmp_path}/ca.pem\nETCDCTL_CERT=x\n"
+    )
+
+    def make(**texts):
+        folder = programs(**{"etcdctl": "false", "etcdutl": RESTORES, "systemctl": "", **texts})
+        return recovery.Member(folder, 60, str(tmp_path / "env"))
+
+    return make
+
+
+def archive(folder, authority):
+    path = folder / "etcd.tar.gz"
+    with tarfile.open(path, "w:gz") as tar:
+        for name, content in (("snapshot.db", "saved"), (f"{folder}/ca.pem", authority)):
+            (folder / "part").write_text(content)
+            tar.add(folder / "part", name)
+    return str(path)
+
+
+def databases(folder):
+    """What each folder in the data folder holds, by its name without the time."""
+    return {
+        each.name.partition("-")[0]: (each / "snap/db").read_text()
+        for each in (folder / "data").iterdir()
+    }
+
+
+def refusal(made, source, folder):
+    with pytest.raises(recovery.RecoveryError) as caught:
+        made.restore(source)
+    assert databases(folder) == {"member": OLD}
+    return str(caught.value)
+
+
+def test_what_was_there_stays_beside_what_is_restored(member, tmp_path):
+    member().restore(archive(tmp_path, "ours"))
+    assert databases(tmp_path) == {"member": "saved", "member.before": OLD}
+    assert "--bump-revision=1000000000 --mark-compacted" in (tmp_path / "ran").read_text()
+
+
+def test_the_snapshot_of_an_earlier_cluster_is_refused(member, tmp_path):
+    assert refusal(member(), archive(tmp_path, "theirs"), tmp_path) == (
+        f"the snapshot is of another cluster: its {tmp_path}/ca.pem is not that of this host"
+    )
+
+
+def test_a_snapshot_that_was_cut_off_is_refused(member, tmp_path):
+    path = archive(tmp_path, "ours")
+    with open(path, "r+b") as file:
+        file.truncate(100)
+    assert refusal(member(), path, tmp_path).startswith("the snapshot is damaged. Move it out of ")
+
+
+def test_no_second_etcd_starts_beside_one_that_runs(member, tmp_path):
+    made = member(etcdctl="""echo '[{"Endpoint": "https://b:2379"}]'""")
+    assert refusal(made, None, tmp_path).startswith(
+        "a member of the old etcd still runs at https://b:2379. "
+    )
+
+
+def test_a_full_disk_leaves_the_data_in_its_place(member, tmp_path):
+    made = member(etcdutl="echo no space left >&2; false")
+    assert refusal(made, None, tmp_path) == "etcdutl ended with 1: no space left"
+
+
+def test_a_member_keeps_its_data_where_the_others_do_not_answer(member, tmp_path):
+    with pytest.raises(recovery.RecoveryError, match=r"^the other members do not answer: "):
+        member().leave()
+    assert databases(tmp_path) == {"member": OLD}

@@ -1,0 +1,58 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The first control plane host has left the inventory; tests/e2e/test_lost_hosts.py carries that out."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+from typing import Any
+
+from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import deployed
+from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory.mistakes import Mistakes
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import run
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.commands import commands
+from recorded_cluster import HEAD, HOSTS, NEW, RECORDED, cluster, ip, planned, record, with_worker
+
+KNOWN = record(NEW)._replace(control_plane=(deployed.Member(NEW, ip(NEW)), *record().control_plane))
+
+
+def dead_first() -> dict[str, Any]:
+    found = with_worker("Unknown")
+    found[HEAD]["kubernetes"]["nodes"][-1]["roles"] = ["control-plane"]
+    return found
+
+
+def test_the_next_one_takes_its_place_before_it_leaves(tmp_path: Path) -> None:
+    made = planned(cluster(found=dead_first()), known=KNOWN)
+    assert [step.title for step in made.steps] == [
+        f"Make {HEAD} the first control plane host",
+        f"Remove the dead control plane host {NEW}",
+    ]
+    assert commands(made.steps[0], [], tmp_path) == [
+        ["k8n.cluster.snapshot", "--limit", HEAD],
+        ["k8n.cluster.api_endpoint", "--limit", HEAD],
+    ]
+
+
+def test_that_is_written_down_so_that_the_rest_of_the_plan_still_fits(tmp_path: Path) -> None:
+    (tmp_path / ".k8n").mkdir()
+    (tmp_path / deployed.FILE).write_text(KNOWN.text())
+    inventory = cluster(found=dead_first())
+    saved = planned(inventory, known=KNOWN)
+    assert run.run(saved, [], tmp_path, lambda words: words[0] == "k8n.cluster.kubespray", print)
+    now = planned(inventory, known=deployed.read(tmp_path, Mistakes()))
+    assert now.steps == saved.steps[1:]
+    assert now.left_of(saved) == now
+
+
+def test_it_stays_where_workers_know_no_other_api_server() -> None:
+    worker = json.loads(json.dumps(RECORDED["whole"][HOSTS[0]]))
+    worker["kubelet"]["login"]["server"] = f"https://{ip(NEW)}:6443"
+    made = planned(cluster(found={**dead_first(), HOSTS[0]: worker}), known=KNOWN)
+    assert made.steps == ()
+    assert made.refused[0][0] == (
+        f"{NEW} stays the first control plane host: the kubelets of {HOSTS[0]} know no other API server."
+    )

@@ -1,0 +1,122 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Which step brings etcd back, and when there is none; tests/e2e/test_recovery.py carries them out."""
+
+from __future__ import annotations
+
+import json
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed.model import Cluster
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import model, run, way_back
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.commands import commands
+from recorded_cluster import GROUPS, HEAD, cluster, record, without
+
+ONE, TWO, _HEAD = ETCD = GROUPS["etcd"]
+ARCHIVE = Path("/prod/.k8n/snapshots/2026-12-19T01-00-00Z.tar.gz")
+VERIFY = ["k8n.cluster.verify", "-e", '{"k8n_verify_after_step": true}']
+
+
+def step_for(inventory: Cluster, snapshot: Path = ARCHIVE) -> model.Step:
+    step = way_back.planned(inventory, record(), snapshot)
+    assert isinstance(step, model.Step)
+    return step
+
+
+def stopped(*hosts: str, empty: tuple[str, ...] = ()) -> Cluster:
+    """These members have their data, and do not run."""
+    inventory = without(*hosts, *empty, up=True)
+    for host in hosts:
+        inventory.found[host]["etcd"]["empty"] = False
+    return inventory
+
+
+@pytest.mark.parametrize(
+    "inventory",
+    [cluster(), stopped(ONE), stopped(*ETCD), stopped(ONE, empty=(TWO,)), without(ONE, TWO)],
+    ids=["whole", "one stopped", "all stopped", "a majority has data", "out of reach"],
+)
+def test_what_may_only_be_down_is_not_restored(inventory: Cluster) -> None:
+    assert way_back.planned(inventory, record(), ARCHIVE) is None
+
+
+def test_no_snapshot_is_restored_while_a_host_that_may_have_data_is_out_of_reach() -> None:
+    inventory = without(*ETCD, up=True)
+    found = {host: said for host, said in inventory.found.items() if host != ONE}
+    assert way_back.planned(replace(inventory, found=found), record(), ARCHIVE) is None
+
+
+def test_one_member_without_data_joins_again(tmp_path: Path) -> None:
+    step = step_for(without(ONE, up=True))
+    assert step.title == f"Give {ONE} the data of etcd again"
+    assert commands(step, [], tmp_path) == [
+        ["k8n.cluster.snapshot", "--limit", HEAD],
+        ["k8n.cluster.etcd_rejoin", "-e", json.dumps({"k8n_rejoin": {"members": [ONE]}})],
+        VERIFY,
+    ]
+
+
+def test_a_member_that_was_cut_off_as_a_learner_joins_again() -> None:
+    inventory = without()
+    for said in inventory.found.values():
+        for member in said["etcd"]["members"]:
+            member["learner"] = member["name"] == "etcd2"
+    assert step_for(inventory).title == f"Give {TWO} the data of etcd again"
+
+
+def test_nobody_joins_while_another_member_is_silent() -> None:
+    inventory = without(ONE, up=True)
+    more = {"id": "abc", "name": "etcd4", "urls": [], "started": True, "learner": False}
+    inventory.found[TWO]["etcd"]["members"].append(more)
+    assert way_back.planned(inventory, record(), ARCHIVE) == (
+        f"{ONE} cannot get the data of etcd again: etcd lets nobody join while etcd4 does not answer.",
+        f"Bring that member back. If it is lost for good, run 'etcdctl.sh member remove abc' on {TWO}.",
+    )
+
+
+@pytest.mark.parametrize(
+    "inventory", [without(ONE, HEAD, up=True), stopped(TWO, empty=(ONE, HEAD))]
+)
+def test_the_last_member_counts_before_a_snapshot(inventory: Cluster, tmp_path: Path) -> None:
+    step = step_for(inventory)
+    assert step.effects[1] == (
+        f"A new etcd starts from the data of {TWO}. The last writes are lost if they had not come there yet."
+    )
+    given = {"sources": [TWO], "snapshot": "", "members": ETCD, "heads": [HEAD]}
+    assert commands(step, [], tmp_path) == [
+        ["k8n.cluster.etcd_restore", "-e", json.dumps({"k8n_restore": given})],
+        VERIFY,
+    ]
+
+
+def test_only_the_snapshot_that_was_planned_is_restored() -> None:
+    inventory = without(*ETCD, up=True)
+    step = step_for(inventory)
+    assert (
+        step.effects[1] == f"A new etcd starts from {ARCHIVE}. ALL THAT WAS WRITTEN SINCE IS LOST."
+    )
+    (saved,) = model.read(model.Plan((step,), (), "", "").text()).steps
+    assert step.left_of(saved) == step
+    assert step_for(inventory, Path("/older.tar.gz")).left_of(saved) is None
+    assert step.left_of(step_for(without(ONE, TWO, up=True))) is None
+    assert way_back.planned(inventory, record(), None) is None
+
+
+def test_hosts_that_have_left_the_inventory_are_lost_for_good(tmp_path: Path) -> None:
+    inventory = without(ONE, TWO)
+    step = step_for(replace(inventory, hosts={HEAD: inventory.hosts[HEAD]}))
+    assert step.title == f"Restore etcd on {HEAD}"
+    assert step.effects[0].startswith(f"Keep {ONE}, {TWO} off for good: ")
+    assert VERIFY not in commands(step, [], tmp_path)
+    (tmp_path / ".k8n").mkdir()
+    (tmp_path / run.PLAN).touch()
+    said: list[str] = []
+    assert run.run(model.Plan((step,), (), "", ""), [], tmp_path, lambda _: 0, said.append) == 0
+    assert said[-1] == (
+        "\nDONE: 1 of 1 steps. The cluster does not have the hosts of the inventory yet: run ansible-playbook "
+        "k8n.cluster.plan -b."
+    )
