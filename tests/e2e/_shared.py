@@ -25,10 +25,15 @@ IN_TURN = (
     "test_members.py",
     "test_two_members.py",
     "test_grows.py",
+    "test_upgrade_three.py",
+    "test_recovery.py",
+    # Leaves one host.
+    "test_lost_hosts.py",
 )
 ONE = ["10.107.11.11", "10.107.11.12"]
 THREE = ["10.107.1.11", "10.107.1.12", "10.107.2.11", "10.107.2.12"]
-PAIR = ["10.107.61.11", "10.107.62.11", "10.107.62.12", "10.107.62.13"]
+PAIR = ["10.107.61.11", "10.107.62.11", "10.107.62.12", "10.107.62.13", "10.107.62.14"]
+STACKED = ["10.107.65.11", "10.107.65.12", "10.107.65.13", "10.107.65.14"]
 
 
 def one(closed: Callable[..., LabCluster]) -> LabCluster:
@@ -49,4 +54,11 @@ def pair(closed: Callable[..., LabCluster]) -> LabCluster:
     """Two hosts in two subnets, both of them members of etcd."""
     made = closed("e2e-pair", PAIR, etcd=2, vars=NO_DOWNLOADS)
     made.listed(PAIR[:2])
+    return made
+
+
+def stacked(closed: Callable[..., LabCluster], release: str = "") -> LabCluster:
+    """Three hosts, each of them control plane, member of etcd and worker; release is as for closed."""
+    made = closed("e2e-stacked", STACKED, release, control_plane=STACKED[:3], workers="all")
+    made.listed(STACKED[:3])
     return made

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A cluster of two hosts, both members of etcd, gets two workers by plan and apply. One leaves again, one has died."""
+"""A cluster of two hosts, both members of etcd, gets three workers by plan and apply. One leaves, one has died."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from _cluster import APPLY, PLAN, LabCluster, assert_etcd_healthy, well
 from _kubernetes import items, ready, settles, whole
 from _shared import PAIR, pair
 
-FIRST, SECOND, THIRD, FOURTH = (f"node-{address.replace('.', '-')}" for address in PAIR)
+FIRST, SECOND, THIRD, FOURTH, FIFTH = (f"node-{address.replace('.', '-')}" for address in PAIR)
 KEPT = (
     "manifests/kube-apiserver.yaml", "manifests/kube-controller-manager.yaml", "kubelet-config.yaml",
 )  # fmt: skip
@@ -56,10 +56,10 @@ def test_workers_come_and_go(cluster: LabCluster) -> None:
 
     cluster.listed(PAIR)
     cluster.sets("etcd", None)
-    # Of four hosts three would be members, had there been no cluster.
+    # Of five hosts three would be members, had there been no cluster.
     assert cluster.groups()["etcd"] == [FIRST, SECOND]
     planned = well(cluster.run(*PLAN))
-    assert f"1. Add the workers {THIRD}, {FOURTH}\n   Kubespray's scale.yml " in planned
+    assert f"1. Add the workers {THIRD}, {FOURTH}, {FIFTH}\n   Kubespray's scale.yml " in planned
     assert ready(cluster) == {FIRST, SECOND}
     assert "DONE: 1 of 1 steps" in well(cluster.run(*APPLY))
     assert ready(cluster) == set(cluster.hosts)
@@ -67,13 +67,13 @@ def test_workers_come_and_go(cluster: LabCluster) -> None:
     assert members(cluster) == list(cluster.hosts)
 
     cluster.off(FOURTH)
-    assert settles(lambda: ready(cluster) == {FIRST, SECOND, THIRD})
-    cluster.listed(PAIR[:2])
+    assert settles(lambda: ready(cluster) == {FIRST, SECOND, THIRD, FIFTH})
+    cluster.listed([*PAIR[:2], PAIR[4]])
     planned = well(cluster.run(*PLAN))
     assert f"1. Remove the dead worker {FOURTH}\n" in planned
     assert f"2. Remove the worker {THIRD}\n" in planned
     assert "DONE: 2 of 2 steps" in well(cluster.run(*APPLY))
-    assert {node["metadata"]["name"] for node in items(cluster, "nodes")} == {FIRST, SECOND}
-    assert members(cluster) == [FIRST, SECOND]
+    assert {node["metadata"]["name"] for node in items(cluster, "nodes")} == {FIRST, SECOND, FIFTH}
+    assert members(cluster) == [FIRST, SECOND, FIFTH]
     assert_etcd_healthy(cluster, [FIRST, SECOND])
     assert "PLAN: nothing to do." in well(cluster.run(*PLAN))

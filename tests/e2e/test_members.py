@@ -6,11 +6,10 @@
 
 from __future__ import annotations
 
-import itertools
-import shlex
 from collections.abc import Callable
 
 import pytest
+from _asked import outages
 from _cluster import (
     APPLY,
     ETCDCTL,
@@ -63,16 +62,9 @@ def test_a_member_is_replaced_while_etcd_is_written_to(cluster: LabCluster) -> N
 
     # By two members that stay: one of them may be restarting.
     put = f"{ETCDCTL} --endpoints https://{THREE[2]}:2379 --command-timeout 3s put k8n-e2e x"
-    loop = f"while sleep 1; do {put} && date +%s >> /run/k8n-writes; done"
-    cluster.said(FIRST, f"echo {shlex.quote(loop)} | sudo tee /run/k8n-writes.sh")
-    cluster.said(FIRST, "sudo systemd-run --quiet --unit=k8n-writes sh /run/k8n-writes.sh")
-    applied = cluster.run(*APPLY)
-    cluster.said(FIRST, "sudo systemctl stop k8n-writes")
-    assert "DONE: 2 of 2 steps" in well(applied)
-    times = [int(each) for each in cluster.said(FIRST, "cat /run/k8n-writes").split()]
-    longest = max(later - earlier for earlier, later in itertools.pairwise(times))
-    print(f"Without a write to etcd: {longest} s at most, in {times[-1] - times[0]} s")
-    assert longest < MOST_SECONDS
+    with outages(cluster, FIRST, put) as away:
+        assert "DONE: 2 of 2 steps" in well(cluster.run(*APPLY))
+    assert max(away, default=0) < MOST_SECONDS
 
     assert ready(cluster) == set(cluster.hosts)
     assert cluster.groups()["etcd"] == [FIRST, THIRD, FOURTH]

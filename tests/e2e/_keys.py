@@ -1,0 +1,36 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What etcd has before a recovery, it has after it."""
+
+from __future__ import annotations
+
+import uuid
+from collections.abc import Iterator
+from contextlib import contextmanager
+
+from _cluster import ETCDCTL, Cluster
+from _kubernetes import kubectl
+
+# What ends by itself, with its time to live.
+_PASSING = ("/registry/events/", "/registry/masterleases/", "/registry/certificatesigningrequests/")
+
+
+def _keys(cluster: Cluster, host: str, passing: tuple[str, ...]) -> set[str]:
+    said = cluster.said(host, f"{ETCDCTL} get '' --from-key --keys-only")
+    return {key for key in said.split() if not key.startswith((*_PASSING, *passing))}
+
+
+@contextmanager
+def all_keys_kept(cluster: Cluster, host: str, *passing: str) -> Iterator[None]:
+    """Each member has in the end every key that this one has now, but for those that begin with any of passing."""
+    # No earlier snapshot has it.
+    name = f"written-{uuid.uuid4()}"
+    kubectl(cluster, f"create configmap {name}", host)
+    before = _keys(cluster, host, passing)
+    yield
+    for member in cluster.groups()["etcd"]:
+        assert before - _keys(cluster, member, passing) == set(), member
+    kubectl(cluster, f"get configmap {name}")
+    print(f"All {len(before)} keys are there.")

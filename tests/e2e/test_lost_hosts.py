@@ -1,0 +1,92 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Of three hosts, each control plane and member of etcd, the first one is lost for good; later two at once."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+
+import pytest
+from _asked import api, outages
+from _cluster import APPLY, PLAN, VERIFY, LabCluster, assert_hosts, well
+from _keys import all_keys_kept
+from _kubernetes import KUBECTL, items, kubectl, settles, whole
+from _shared import STACKED, stacked
+
+FIRST, SECOND, THIRD, FOURTH = (f"node-{address.replace('.', '-')}" for address in STACKED)
+# What goes with a node, or with its pods.
+OF_NODES = [f"/registry/{kind}/" for kind in ("pods", "minions", "csinodes", "leases")]
+
+
+@pytest.fixture(scope="module")
+def cluster(closed: Callable[..., LabCluster]) -> LabCluster:
+    return whole(stacked(closed))
+
+
+def only(cluster: LabCluster, addresses: list[str]) -> None:
+    cluster.listed(addresses)
+    for option in ("control_plane", "etcd"):
+        cluster.sets(option, addresses)
+
+
+def silent(cluster: LabCluster, asked: str) -> set[str]:
+    """The nodes of which the API server of this host hears nothing; its admin.conf may lead to one of them."""
+    said = cluster.said(asked, f"{KUBECTL} --server https://127.0.0.1:6443 get nodes")
+    return {line.split()[0] for line in said.splitlines() if "NotReady" in line}
+
+
+def titles(cluster: LabCluster) -> list[str]:
+    """Those of the steps of a new plan."""
+    lines = well(cluster.run(*PLAN)).splitlines()
+    return [line[3:] for line in lines if line[:1].isdigit() and line[1:3] == ". "]
+
+
+def assert_whole(cluster: LabCluster) -> None:
+    assert [node["metadata"]["name"] for node in items(cluster, "nodes")] == [*cluster.hosts]
+    assert_hosts(cluster)
+    assert "PLAN: nothing to do." in well(cluster.run(*PLAN))
+
+
+def test_a_new_host_takes_the_place_of_the_first_one(cluster: LabCluster) -> None:
+    with all_keys_kept(cluster, SECOND, *OF_NODES):
+        cluster.off(FIRST)
+        assert "2 of 3 members answer, 2 must" in " ".join(cluster.run(*VERIFY).output.split())
+        refused = cluster.run(*PLAN).output
+        assert f"\nREFUSED: Lost, or down: {FIRST}." in refused
+        assert "The safe way: take a host that is lost out of the inventory" in refused
+        assert settles(lambda: silent(cluster, SECOND) == {FIRST})
+        only(cluster, STACKED[1:])
+        assert titles(cluster) == [
+            f"Make {SECOND} the first control plane host",
+            f"Take {FIRST} out of etcd",
+            f"Remove the dead control plane host {FIRST}",
+            f"Add {FOURTH} to etcd",
+        ]
+        with outages(cluster, SECOND, api(STACKED[1:])) as away:
+            assert "DONE: 4 of 4 steps, and the cluster is verified." in well(cluster.run(*APPLY))
+    assert_whole(cluster)
+    maps = "configmap/kubeadm-config configmap/kube-proxy -n kube-system"
+    for what in (maps, "configmap/cluster-info -n kube-public"):
+        assert STACKED[0] not in kubectl(cluster, f"get {what} -o yaml")
+    # etcd may have to elect another leader, for which it waits five to ten seconds.
+    assert max(away, default=0) < 15
+
+
+def test_one_host_is_left_of_three(cluster: LabCluster) -> None:
+    left, *lost = cluster.hosts
+    with all_keys_kept(cluster, left, *OF_NODES):
+        for host in lost:
+            cluster.off(host)
+        only(cluster, [cluster.hosts[left]])
+        assert settles(lambda: cluster.run(*PLAN).code == 0)
+        assert titles(cluster) == [f"Restore etcd on {left}"]
+        assert "does not have the hosts of the inventory yet" in well(cluster.run(*APPLY))
+        assert settles(lambda: silent(cluster, left) == {*lost})
+        assert titles(cluster) == [
+            *(f"Remove the dead control plane host {host}" for host in lost),
+            f"Tell all hosts that etcd is {left}",
+        ]
+        assert "DONE: 3 of 3 steps, and the cluster is verified." in well(cluster.run(*APPLY))
+    assert_whole(cluster)
