@@ -41,7 +41,7 @@
               - user
               - "--config={{ hostvars[_k8n_signer].kube_config_dir | default('/etc/kubernetes') }}/kubeadm-config.yaml"
               - --org=system:nodes
-              - "--client-name=system:node:{{ kube_override_hostname | default(inventory_hostname, true) | lower }}"
+              - "--client-name=system:node:{{ __k8n_locked_out.node }}"
           delegate_to: "{{ _k8n_signer }}"
           # Else facts in its answer are those of the node.
           delegate_facts: true

@@ -6,8 +6,19 @@
 
 from __future__ import annotations
 
+from typing import Any
+
+from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible import without_facts
 from ansible_collections.k8n.cluster.plugins.plugin_utils._host_module import HostModule
 
 
 class ActionModule(HostModule):
     """Glue: the module of the same name."""
+
+    def run(
+        self, tmp: str | None = None, task_vars: dict[str, Any] | None = None
+    ) -> dict[str, Any]:
+        variables = task_vars or {}
+        host = variables["inventory_hostname"]
+        name = without_facts.of_hosts(variables["hostvars"])[host].get("kube_override_hostname")
+        return {**super().run(tmp, task_vars), "node": str(name or host).lower()}

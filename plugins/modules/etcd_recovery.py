@@ -33,7 +33,7 @@ options:
     required: true
     choices:
       stopped: It does not run.
-      empty: It does not run, and its data is put aside.
+      empty: It does not run, and its data is put aside. This fails where another member still runs.
       restored: It is the only member of a new etcd, with its own data or with that of O(archive). This fails where
         another member still runs.
       left: It is empty, and no member of the etcd that the others are.

@@ -39,6 +39,11 @@ ended:
   returned: success
   type: bool
   sample: false
+node:
+  description: The name of its node, by the inventory alone. A host must not choose as whom it logs in.
+  returned: success
+  type: str
+  sample: node-10-10-1-3
 """
 
 from ansible.module_utils.basic import AnsibleModule

@@ -64,7 +64,9 @@ def ask_a_service(cluster: LabCluster, host: str) -> None:
 def assert_no_request_lost(cluster: Cluster, host: str) -> None:
     """Of those since ask_a_service(); what that has started goes."""
     answers = cluster.said(host, f"cat {_ASKED}/log").split()
-    kubectl(cluster, "delete daemonset/asker deployment/web service/web pdb/web")
+    kubectl(
+        cluster, "delete --cascade=foreground daemonset/asker deployment/web service/web pdb/web"
+    )
     print(f"Requests to the Service: {len(answers)}, lost: {answers.count('lost')}")
     assert answers.count("ok") > 100
     assert answers.count("lost") == 0

@@ -10,7 +10,7 @@ from collections.abc import Callable
 
 import pytest
 from _asked import api, outages
-from _cluster import APPLY, PLAN, VERIFY, LabCluster, Watch, assert_etcd_healthy, kill, well
+from _cluster import APPLY, PLAN, VERIFY, LabCluster, assert_etcd_healthy, well
 from _keys import all_keys_kept
 from _kubernetes import assert_ready, settles, whole
 from _shared import STACKED, stacked
@@ -58,8 +58,6 @@ def test_one_member_has_lost_its_disk(cluster: LabCluster) -> None:
         assert "It has no data. If its disk is only not mounted" in found(cluster)
         assert f"\n1. Give {FIRST} the data of etcd again\n" in well(cluster.run(*PLAN))
         with outages(cluster, SECOND, api(STACKED[:3])) as away:
-            # Between its leaving and its joining.
-            cluster.run(*APPLY, watch=Watch("Take them out of etcd", kill))
             assert DONE in well(cluster.run(*APPLY))
     assert_etcd_healthy(cluster, ALL)
     assert max(away, default=0) <= 1

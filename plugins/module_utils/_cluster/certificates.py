@@ -32,6 +32,8 @@ _NAMED = 5
 KUBEADM, KUBELET, ROTATED, LOGIN, AUTHORITY, ETCD, OTHER = (
     "kubeadm", "kubelet", "rotated", "login", "authority", "etcd", "other",
 )  # fmt: skip
+# What the kubelet logs in with. Once that has ended, the kubelet can no longer ask for another one.
+CLIENT = "kubelet-client-current.pem"
 _MAKERS = {
     "kubelet.crt": KUBELET,
     "kubelet.conf": LOGIN,

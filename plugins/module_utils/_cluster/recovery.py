@@ -80,6 +80,7 @@ class Member:
     def empty(self) -> bool:
         """Put its data aside, so that it cannot go on with the old etcd; whether there was any."""
         self.stop()
+        self._check_alone()
         return self._put_aside()
 
     def restore(self, archive: str | None) -> None:

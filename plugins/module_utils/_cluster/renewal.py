@@ -19,13 +19,12 @@ from typing import Mapping, Sequence
 from .._host.files import text
 from . import restarts
 from .ask import do
-from .certificates import KUBEADM, KUBELET, dates, maker, of_kubernetes
+from .certificates import CLIENT, KUBEADM, KUBELET, dates, maker, of_kubernetes
 from .waiting import api_server_ill, until_well
 
 _DAY_SECONDS = 86400
 # What two copies of a kubeconfig may differ in: one of them was renewed.
 _LOGIN = re.compile(r"client-(certificate|key)-data: (\S+)")
-_CURRENT = "kubelet-client-current.pem"
 
 
 class RenewalError(Exception):
@@ -74,7 +73,7 @@ def renew(places: Places, days: float, timeout: float) -> list[str]:
 
 def is_locked_out(places: Places) -> bool:
     """Whether the certificate that the kubelet logs in with has ended: then it cannot ask for another one."""
-    ends, _unreadable = dates([f"{places.kubelet}/{_CURRENT}"])
+    ends, _unreadable = dates([f"{places.kubelet}/{CLIENT}"])
     return any(each["not_after"] < time.time() for each in ends)
 
 
@@ -86,7 +85,7 @@ def let_in(places: Places, kubeconfig: str) -> None:
     except (KeyError, ValueError) as exc:
         raise RenewalError("the kubeconfig has no certificate with its key") from exc
     # The kubelet renews it later only if it stays a link.
-    restarts.replace(Path(places.kubelet, _CURRENT).resolve(), pair.decode("ascii", "replace"))
+    restarts.replace(Path(places.kubelet, CLIENT).resolve(), pair.decode("ascii", "replace"))
     _do(["systemctl", "restart", "kubelet"])
 
 
@@ -111,7 +110,7 @@ def _control_plane(places: Places, before: Mapping[str, int], timeout: float) ->
             "the kubelet does not run, and nothing else would start the API server again. Fix first what "
             "'journalctl -u kubelet' says"
         ) from exc
-    pods = restarts.pods(places.bin_dir, RenewalError)
+    restarts.pods(places.bin_dir, RenewalError)
     old = _ends(places)
     kubeadm = f"{places.bin_dir}/kubeadm"
     said = _do([kubeadm, "certs", "renew", "all", f"--cert-dir={places.kube_cert_dir}"])
@@ -120,6 +119,8 @@ def _control_plane(places: Places, before: Mapping[str, int], timeout: float) ->
     if new != old:
         if is_copy:
             login.write_bytes(admin.read_bytes())
+        # Only now: one that has started meanwhile has the old ones, too.
+        pods = restarts.pods(places.bin_dir, RenewalError)
         until_well(
             lambda: restarts.not_stopped(places.bin_dir, pods, "the old certificates"),
             timeout,

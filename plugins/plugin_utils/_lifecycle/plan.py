@@ -63,7 +63,7 @@ def make(
     """
     nodes = view.first(cluster, "nodes")
     refused = [(each["message"], each["fix"]) for each in differences if each["id"] != LEFT]
-    if not refused and (step := renewals.revival(cluster, nodes is None)):
+    if not refused and (step := renewals.revival(cluster)):
         return Plan((step,), (), standing(etcd_view(cluster)), made_from)
     if nodes is None:
         refused.append(NO_NODES)

@@ -12,12 +12,13 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator
 
 from ansible_collections.k8n.cluster.plugins.module_utils._cluster.certificates import (
+    CLIENT,
     ETCD,
     KUBEADM,
     KUBELET,
-    ROTATED,
 )
 
+from .._checks.deployed import view
 from .._checks.deployed.certificates import ending
 from .._checks.deployed.model import Cluster
 from .._text.words import some
@@ -43,12 +44,13 @@ def planned(cluster: Cluster, new: Collection[str]) -> Iterator[Planned]:
         yield Step(RENEW, tuple(by[ETCD]), "cluster", _REFRESH, {}, (WHOLE_RUN,))
 
 
-def revival(cluster: Cluster, is_silent: bool) -> Step | None:
-    """The step for a cluster that has stopped since certificates have ended; is_silent: no API server answers.
+def revival(cluster: Cluster) -> Step | None:
+    """The step for a cluster that has stopped since certificates have ended.
 
     Nodes are not Ready then, and nothing else can be planned before it.
     """
-    makers = (KUBEADM, ROTATED) if is_silent else (ROTATED,)
+    ready = {node["ready"] for node in view.nodes_of(cluster).values()}
+    makers = (CLIENT,) if ready == {"True"} else (KUBEADM, CLIENT)
     hosts = tuple(
         host
         for host in cluster.hosts

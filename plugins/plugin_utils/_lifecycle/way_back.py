@@ -13,7 +13,7 @@ has taken its host out of the inventory.
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from pathlib import Path
 
 from .._checks.deployed.etcd_view import View, in_pods, is_empty
@@ -42,9 +42,10 @@ def planned(cluster: Cluster, record: Deployed | None, snapshot: Path | None) ->
     empty = [
         host for host in hosts if is_empty(parts[host]) or (etcd.of(host) or {}).get("learner")
     ]
-    led = [host for host in etcd.status if host not in (*etcd.without_leader, *empty)]
+    led = [host for host in etcd.status if host not in etcd.without_leader]
+    # An etcd with a leader works, whatever its files look like.
     made = (
-        _rejoin(cluster, etcd, empty, led)
+        _rejoin(cluster, etcd, empty, [host for host in led if host not in empty])
         if led
         else _restore(cluster, record, hosts, empty, snapshot)
     )
@@ -58,7 +59,7 @@ def _rejoin(
     cluster: Cluster, etcd: View, empty: Sequence[str], led: Sequence[str]
 ) -> Planned | None:
     """led are the hosts whose members have data and a leader."""
-    if not empty or etcd.members is None:
+    if not (empty and led) or etcd.members is None:
         return None
     silent = {*etcd.members} - {*etcd.answering} - {*map(etcd.member_of.get, empty)}
     if silent:
@@ -84,10 +85,16 @@ def _restore(
     hosts: Sequence[str],
     empty: Sequence[str],
     snapshot: Path | None,
-) -> Step | None:
+) -> Planned | None:
     sources = [host for host in hosts if host not in empty]
     if len(sources) >= majority(len(record.etcd)) or not (sources or snapshot):
         return None
+    if others := [host for host in _may_have_data(cluster, record) if host not in hosts]:
+        return (
+            f"etcd is not restored: {some(others)} may have its data, too, and would go on with the old etcd.",
+            "Start etcd there, with the host in the group etcd. If it is lost for good, switch it off, and take it out "
+            "of the inventory.",
+        )
     effects = [f"No data of etcd is on {some(empty)}. {_MOUNT}"] if empty else []
     if gone := [member.name for member in record.etcd if member.name not in hosts]:
         effects.append(
@@ -105,3 +112,13 @@ def _restore(
     variables = {"sources": sources or [hosts[0]], "snapshot": "" if sources else str(snapshot)}
     heads = tuple(each.name for each in record.control_plane if each.name in cluster.found)
     return Step(RESTORE, tuple(hosts), "etcd_restore", variables, {}, tuple(effects), heads=heads)
+
+
+def _may_have_data(cluster: Cluster, record: Deployed) -> Iterator[str]:
+    """Members that have left only the group etcd, and those in it: one may have joined and not be written down yet."""
+    written = {member.name for member in record.etcd}
+    for host in cluster.hosts:
+        part = cluster.part(host, "etcd")
+        has_none = part and (not part["configured"] or is_empty(part))
+        if (host in written or host in cluster.etcd) and not has_none:
+            yield host

@@ -16,6 +16,7 @@ from typing import Any
 
 from ansible_collections.k8n.cluster.plugins.module_utils._cluster.certificates import (
     AUTHORITY,
+    CLIENT,
     ETCD,
     KUBEADM,
     KUBELET,
@@ -38,6 +39,7 @@ _DAY_SECONDS = 86400
 _ID = HOST_CHECKS[0].id
 _RENEW = "On the control node run 'ansible-playbook k8n.cluster.renew -b'"
 _FIXES = {
+    CLIENT: f"{_RENEW}: a kubelet that can no longer log in cannot renew it by itself.",
     KUBEADM: f"{_RENEW}: it renews them on one control plane host after another, and restarts what reads them only at "
     "its start. Then copy /etc/kubernetes/admin.conf again to wherever else you use it.",
     # Self-signed for a year. The kubelet makes it where it is missing, and no part of Kubernetes verifies it.
@@ -68,8 +70,6 @@ class Ending:
 
     @property
     def fix(self) -> str:
-        if self.ended and self.maker == ROTATED:
-            return f"{_RENEW}: a kubelet that can no longer log in cannot renew it by itself."
         return _FIXES[self.maker]
 
     @property
@@ -79,13 +79,14 @@ class Ending:
 
 
 def ending(cluster: Cluster, host: str) -> list[Ending]:
-    """By maker, and whether they have ended."""
+    """By maker, and whether they have ended; CLIENT stands for the maker where a kubelet is locked out."""
     days = cluster.thresholds["certificate_days"]
     found: dict[tuple[str, bool], list[str]] = {}
     for each in (cluster.part(host, "certificates") or {"first": ()})["first"]:
         if each["not_after"] < cluster.now + days * _DAY_SECONDS:
-            key = maker(each["path"]), each["not_after"] < cluster.now
-            found.setdefault(key, []).append(_end(each))
+            ended = each["not_after"] < cluster.now
+            by = CLIENT if ended and each["path"].endswith(CLIENT) else maker(each["path"])
+            found.setdefault((by, ended), []).append(_end(each))
     when = {True: "have ended", False: f"end within {days:g} days"}
     return [
         Ending(by, ended, f"Certificates {when[ended]}: {listed(ends)}.")

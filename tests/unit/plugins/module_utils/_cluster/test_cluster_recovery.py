@@ -11,7 +11,9 @@ import tarfile
 import pytest
 from ansible_collections.k8n.cluster.plugins.module_utils._cluster import recovery
 
-RESTORES = 'for each; do case $each in --data-dir=*) to=${each#*=}/member/snap; mkdir -p $to; cp "$3" $to/db;; esac; done'
+RESTORES = """for each; do
+  case $each in --data-dir=*) to=${each#*=}/member/snap; mkdir -p $to; cp "$3" $to/db;; esac
+done"""
 OLD = "/registry/old"
 
 
@@ -79,6 +81,8 @@ def test_a_snapshot_that_was_cut_off_is_refused(member, tmp_path):
 
 def test_no_second_etcd_starts_beside_one_that_runs(member, tmp_path):
     made = member(etcdctl="""echo '[{"Endpoint": "https://b:2379"}]'""")
+    with pytest.raises(recovery.RecoveryError):
+        made.empty()
     assert refusal(made, None, tmp_path).startswith(
         "a member of the old etcd still runs at https://b:2379. "
     )

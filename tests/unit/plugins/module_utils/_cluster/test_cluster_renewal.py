@@ -96,6 +96,7 @@ def test_all_are_renewed_and_what_reads_them_starts_again(host, tmp_path, pems):
         listed,
         f"kubeadm certs renew all --cert-dir={tmp_path}/ssl",
         listed,
+        listed,
         "crictl rmp -f a b",
         "systemctl restart kubelet",
         f"kubectl --kubeconfig={tmp_path}/config/admin.conf --server=https://10.0.1.11:6443 --request-timeout=5s get "

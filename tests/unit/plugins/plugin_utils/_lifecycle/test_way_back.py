@@ -120,3 +120,25 @@ def test_hosts_that_have_left_the_inventory_are_lost_for_good(tmp_path: Path) ->
         "\nDONE: 1 of 1 steps. The cluster does not have the hosts of the inventory yet: run ansible-playbook "
         "k8n.cluster.plan -b."
     )
+
+
+def test_an_etcd_that_works_is_not_restored_whatever_its_files_look_like() -> None:
+    inventory = without()
+    for said in inventory.found.values():
+        said["etcd"]["empty"] = True
+    assert way_back.planned(inventory, record(), ARCHIVE) is None
+
+
+def test_no_second_etcd_starts_beside_hosts_that_could_go_on_with_the_first() -> None:
+    down = stopped(ONE, TWO, empty=(HEAD,))
+    workers = {
+        name: host if name == HEAD else replace(host, groups=host.groups - {"etcd"})
+        for name, host in down.hosts.items()
+    }
+    grown = record()._replace(etcd=record().etcd[2:])
+    for inventory, known in ((replace(down, hosts=workers), record()), (down, grown)):
+        refused = way_back.planned(inventory, known, ARCHIVE)
+        assert refused is not None
+        assert refused[0] == (
+            f"etcd is not restored: {ONE}, {TWO} may have its data, too, and would go on with the old etcd."
+        )
