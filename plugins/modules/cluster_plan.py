@@ -13,15 +13,15 @@ author:
 description:
   - Says which playbook of Kubespray does what for which hosts, in which order, what it interrupts, and what is refused
     and why. It writes that to C(.k8n/plan.json) beside the inventory, with a digest of what it was made from.
-  - Workers are added and removed, and so are hosts of the control plane, but for the first one. Members of etcd come
+  - Workers are added and removed, and so are hosts of the control plane, also the first one. Members of etcd come
     and go one at a time, after a snapshot, while a majority of them answers. Certificates that end soon are renewed.
   - Changed settings of Kubespray come with a run of all of its C(cluster.yml) where one is planned anyway. Else the
     part of it that reads them brings them. C(.k8n/settings.json) beside the inventory says what was set before; without
     it none is found, and the plan says so.
   - Everything else that differs is refused, with what to do instead.
   - Where another Kubespray is installed than the cluster was made with, it plans the upgrade to that, and nothing else.
-  - Where members of etcd or hosts of the control plane do not answer, it plans nothing. It says what Kubespray's
-    C(recover_control_plane.yml) would do to what is left.
+  - Where members of etcd or hosts of the control plane do not answer, it says what Kubespray's
+    C(recover_control_plane.yml) would do to what is left. Where their data is lost, it plans how etcd comes back.
   - Works on the control node and contacts no host. Run it once, with C(run_once).
 extends_documentation_fragment:
   - k8n.cluster.attributes

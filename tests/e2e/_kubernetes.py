@@ -94,7 +94,7 @@ def whole(cluster: LabCluster) -> LabCluster:
     """The same, deployed: by the file before, whose own pods go, or else now. What follows is not about downloads."""
     cluster.sets("vars", NO_DOWNLOADS)
     if cluster.is_deployed:
-        kubectl(cluster, "delete daemonset,service web --ignore-not-found")
+        kubectl(cluster, "delete daemonset,service web --ignore-not-found --cascade=foreground")
     else:
         well(cluster.run(*DEPLOY))
     return cluster
