@@ -15,6 +15,7 @@ description:
   - These are the steps of the playbooks C(k8n.cluster.etcd_restore) and C(k8n.cluster.etcd_rejoin), which
     C(k8n.cluster.apply) runs. C(k8n.cluster.plan) says beforehand which of them is safe.
   - It deletes nothing. What the member had stays in its data folder, as C(member.before-TIME).
+  - V(restored) and V(followed) do their work each time.
   - etcd must be one that Kubespray has installed as a service.
   - It must run as root, so with C(become).
 extends_documentation_fragment:
@@ -23,9 +24,6 @@ extends_documentation_fragment:
 attributes:
   check_mode:
     support: none
-  idempotent:
-    support: partial
-    details: V(restored) and V(followed) do their work each time.
 options:
   state:
     description: What the member is to be.

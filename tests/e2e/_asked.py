@@ -91,8 +91,11 @@ def _workload(image: str) -> list[dict[str, Any]]:
             {
                 **container,
                 "readinessProbe": {"httpGet": {"path": "/", "port": 8080}, "periodSeconds": 2},
-                # Until no node sends it anything any longer.
-                "lifecycle": {"preStop": {"exec": {"command": ["sleep", "10"]}}},
+                # Until no node sends it anything any longer. As the first process haproxy ignores SIGTERM, for which
+                # Kubespray's drain would wait five minutes.
+                "lifecycle": {
+                    "preStop": {"exec": {"command": ["sh", "-c", "sleep 10 && kill -USR1 1"]}}
+                },
             }
         ],
     }

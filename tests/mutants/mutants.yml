@@ -41,6 +41,10 @@
   find: "if any(step.what != RENEW for step in steps):"
   put: "if not steps:"
   tests: [plugins/plugin_utils/_lifecycle/test_renewals.py]
+- file: plugins/plugin_utils/_lifecycle/way_back.py
+  find: "len(sources) >= majority"
+  put: "len(sources) > majority"
+  tests: [plugins/plugin_utils/_lifecycle/test_way_back.py]
 - file: plugins/plugin_utils/_lifecycle/recovery.py
   find: "return healthy < unhealthy"
   put: "return healthy <= unhealthy"
@@ -90,7 +94,7 @@
   put: "elif runs and runs > wanted.kubernetes:"
   tests: [plugins/plugin_utils/_checks/settings/test_kept.py]
 - file: plugins/plugin_utils/_checks/settings/kept.py
-  find: "if group == ETCD or names[0] != was[0] or"
+  find: "if group == ETCD or not kept or"
   put: "if group == ETCD or"
   tests: [plugins/plugin_utils/_checks/settings/test_kept.py]
 - file: plugins/plugin_utils/_checks/host/system.py

@@ -217,9 +217,9 @@ class Member:
         tls = etcd.login({**self._env, "ETCDCTL_ENDPOINTS": ",".join(self._others())}, "")
         return [f"{self._bin}/etcdctl", *(tls or ()), "--write-out=json"]
 
-    def _tell(self, *words: str) -> None:
+    def _tell(self, *words: str) -> str:
         name = f"'etcdctl {' '.join(words)}'"
-        output([*self._etcdctl(), *words], _ASK_SECONDS, name, RecoveryError)
+        return output([*self._etcdctl(), *words], _ASK_SECONDS, name, RecoveryError)
 
     def _members(self) -> list[dict[str, Any]]:
         try:

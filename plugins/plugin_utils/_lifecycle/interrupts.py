@@ -43,9 +43,10 @@ def of_upgrade(
     # Kubespray's own share, where serial is not given.
     at_once = max(1, workers // 5)
     evicted = sum(drain["pods"] for drain in drains.values())
+    then = f", then {counted(workers, 'worker')}, {at_once} at a time" if workers else ""
     yield (
-        "Each node is drained, upgraded and opened again: the control plane one by one, then "
-        f"{counted(workers, 'worker')}, {at_once} at a time. Pods to evict, as it is now: {evicted}."
+        f"Each node is drained, upgraded and opened again: the control plane one by one{then}. Pods to evict, as it is "
+        f"now: {evicted}."
     )
     for host, drain in drains.items():
         losses = [f"{text}: {some(drain[key])}" for key, text in LOSSES.items() if drain[key]]

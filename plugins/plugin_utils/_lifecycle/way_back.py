@@ -107,8 +107,8 @@ def _restore(
         )
     else:
         effects.append(f"A new etcd starts from {snapshot}. ALL THAT WAS WRITTEN SINCE IS LOST.")
-    others = "The other members join it one after another, then the" if hosts[1:] else "Then the"
-    effects += [f"{others} control plane restarts.", _KEPT]
+    then = "The other members join it one after another, then the" if hosts[1:] else "Then the"
+    effects += [f"{then} control plane restarts.", _KEPT]
     variables = {"sources": sources or [hosts[0]], "snapshot": "" if sources else str(snapshot)}
     heads = tuple(each.name for each in record.control_plane if each.name in cluster.found)
     return Step(RESTORE, tuple(hosts), "etcd_restore", variables, {}, tuple(effects), heads=heads)

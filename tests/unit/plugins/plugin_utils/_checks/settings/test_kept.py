@@ -210,6 +210,12 @@ def test_who_leaves_the_control_plane(tmp_path: Path) -> None:
     assert (left["id"], left["severity"]) == ("control_plane_left", "block")
     (moved,) = found({"kube_control_plane": ["n1", "n4"]}, states={}, folder=tmp_path)
     assert moved["id"] == "cluster_member_moved"
+    # The only one does not leave.
+    two["kube_control_plane"] = ["n4"]
+    (tmp_path / deployed.FILE).write_text(deployed.of_groups(two, addresses).text())
+    new = {"kube_control_plane": ["n5"], "kube_node": ["n1", "n2", "n3"]}
+    (moved,) = found(new, states={}, folder=tmp_path)
+    assert moved["id"] == "cluster_member_moved"
 
 
 def test_who_has_left_the_middle_of_the_control_plane_is_written_back_there(tmp_path: Path) -> None:
