@@ -132,7 +132,11 @@ class ActionModule(ControllerAction):
         made = left
         say("\n" + "\n".join(text.lines(made, run.times(folder), changed.compared)) + "\n")
         if gone:
-            say("\n" + "\n".join(gone.lines if back else [*gone.lines, gone.way]) + "\n")
+            say(
+                "\n"
+                + "\n".join([gone.verdict] if back else [gone.title, gone.verdict, gone.way])
+                + "\n"
+            )
         if made.refused and not made.steps:
             raise RefusedError("", "Nothing was done; what is refused, and why, is said above.")
         if go and saved is None:

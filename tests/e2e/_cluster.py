@@ -275,9 +275,7 @@ class LabCluster(Cluster):
         """Cut a host's power, and what is open to it from here: by itself ssh waits a minute for a silent host."""
         self.lab("off", host)
         # Without the kernel's help that minute passes.
-        subprocess.run(
-            ["ss", "-K", "dst", self.hosts[host]], stdout=subprocess.DEVNULL, check=False
-        )
+        subprocess.run(["ss", "-K", "dst", self.hosts[host]], capture_output=True, check=False)
 
     def login(self) -> dict[str, str]:
         """The inventory's variables by which Ansible logs in."""

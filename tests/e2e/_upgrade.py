@@ -49,6 +49,9 @@ def assert_upgraded(cluster: LabCluster, place: Place) -> None:
     for host in cluster.groups()["etcd"]:
         assert new["etcd"] in cluster.said(host, "sudo /proc/$(pidof etcd)/exe --version")
     assert not cordoned(cluster)
+    assert "https://127.0.0.1:" in kubectl(
+        cluster, "get configmap kube-proxy -n kube-system -o yaml"
+    )
     assert_hosts(cluster)
     assert_ready(cluster)
     assert "PLAN: nothing to do." in well(cluster.run(*PLAN))

@@ -106,7 +106,10 @@ def _kubesprays(step: Step) -> Iterator[list[str]]:
         yield from (_snapshot(step), _FACTS, ["k8n.cluster.etcd_v2_off", *_limit(*step.hosts)])
         yield from ([*_playbook(step, host), "--tags", step.tags] for host in step.hosts)
     elif step.what == UPGRADE:
-        yield from (_snapshot(step), _playbook(step), [_ADOPT, *_DEPLOYED])
+        yield from (_snapshot(step), _playbook(step))
+        if step.control_plane:
+            yield [KUBESPRAY, "--tags", "facts,kube-proxy"]
+        yield [_ADOPT, *_DEPLOYED]
     elif step.what == SETTINGS:
         yield from (["k8n.cluster.preflight"], [KUBESPRAY, "--tags", step.tags])
         # Then all that is there is what was deployed: changes.py plans a part of a run only where it was so before.

@@ -9,7 +9,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Sequence
+from collections.abc import Collection
 from pathlib import Path
 from typing import NamedTuple
 
@@ -28,11 +28,12 @@ _FIRST = (
 
 
 class Lost(NamedTuple):
-    """What is lost, what to do before anything else, what Kubespray would do, and how to come to a plan."""
+    """What is lost, and what to do first; then, under a title, what Kubespray would do, and the way to a plan."""
 
     lost: str
     first: str
-    lines: Sequence[str]
+    title: str
+    verdict: str
     way: str
 
 
@@ -102,14 +103,15 @@ def judge(
         return None
     etcd = etcd_view(cluster)
     state = standing(etcd) if etcd.members else "No member answers."
-    lines = [
+    return Lost(
+        f"Lost, or down: {some(found.lost)}. etcd: {state}",
+        _FIRST,
         f"RECOVERY, only where a host or its data is lost for good: {some(found.lost)}",
         f"{_PLAYBOOK} does nothing for an etcd that is a pod of kubeadm's."
         if in_pods(cluster)
         else _verdict(cluster, found, firsts),
-    ]
-    way = _way(cluster, found, snapshot)
-    return Lost(f"Lost, or down: {some(found.lost)}. etcd: {state}", _FIRST, lines, way)
+        _way(cluster, found, snapshot),
+    )
 
 
 def _way(cluster: Cluster, found: Left, snapshot: Path | None) -> str:

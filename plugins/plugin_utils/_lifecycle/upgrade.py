@@ -102,8 +102,14 @@ def make(
             effects.append(changes.come_too(changed.reached))
         effects += (each["message"] for each in release.problems)
         loses = tuple(pod for drain in drains.values() for pod in drain["lost"])
+        # kubeadm sends each kube-proxy to the first control plane host, and Kubespray undoes that only on workers.
+        only_heads = len(there) == len(cluster.control_plane) > 1
+        if only_heads:
+            effects.append(
+                "In the end each kube-proxy restarts, to ask its own host and not the first one."
+            )
         steps += (
-            Step(UPGRADE, (), "upgrade_cluster", _VARIABLES, {}, tuple(effects), loses=loses),
+            Step(UPGRADE, (), "upgrade_cluster", _VARIABLES, {}, tuple(effects), only_heads, loses),
         )
         refused += changed.refused
     return Plan(steps, tuple(refused), standing(etcd_view(cluster)), made_from)

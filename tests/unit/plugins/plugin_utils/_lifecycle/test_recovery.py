@@ -57,7 +57,7 @@ DESTROYS = (
 def told(inventory: Cluster, snapshot: Path | None = ARCHIVE) -> list[str]:
     found = recovery.judge(inventory, record(), FIRSTS, snapshot)
     assert found is not None
-    return [*found.lines, found.way]
+    return [found.title, found.verdict, found.way]
 
 
 def test_nothing_is_lost() -> None:
@@ -105,7 +105,7 @@ def test_two_of_three_members_are_lost(up: bool) -> None:
     assert found.lost == (
         f"Lost, or down: {', '.join(OTHERS)}. etcd: 1 of 3 members answer, 2 must: etcd has stopped."
     )
-    assert (found.lines[1], found.way) == (DESTROYS, SAFE)
+    assert (found.verdict, found.way) == (DESTROYS, SAFE)
 
 
 def test_the_data_of_all_members_is_lost_and_there_is_no_snapshot() -> None:

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Sequence
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
@@ -141,6 +142,20 @@ def test_members_that_are_still_old_get_a_run_each(tmp_path: Path) -> None:
         *(["k8n.cluster.kubespray", "--limit", host] for host in old),
     ]
     assert runs[-1][-2:] == ["--tags", "download,etcd,facts"]
+
+
+def test_without_workers_kube_proxy_is_taken_off_the_first_host(tmp_path: Path) -> None:
+    heads = {
+        name: replace(host, groups=host.groups | {"kube_control_plane"})
+        for name, host in cluster().hosts.items()
+    }
+    step = planned(replace(cluster(), hosts=heads)).steps[-1]
+    assert "opened again: the control plane one by one. Pods to evict" in step.effects[-2]
+    assert commands(step, [], tmp_path)[2] == [
+        "k8n.cluster.kubespray",
+        "--tags",
+        "facts,kube-proxy",
+    ]
 
 
 def test_a_new_patch_of_etcd_restarts_one_member_after_another() -> None:
