@@ -70,8 +70,8 @@ def test_a_new_host_takes_the_place_of_the_first_one(cluster: LabCluster) -> Non
     maps = "configmap/kubeadm-config configmap/kube-proxy -n kube-system"
     for what in (maps, "configmap/cluster-info -n kube-public"):
         assert STACKED[0] not in kubectl(cluster, f"get {what} -o yaml")
-    # etcd may have to elect another leader, for which it waits five to ten seconds.
-    assert max(away, default=0) < 15
+    # Kubespray restarts the second member that the API servers know before they have found the first one again.
+    assert max(away, default=0) < 60
 
 
 def test_one_host_is_left_of_three(cluster: LabCluster) -> None:

@@ -232,6 +232,8 @@ def _effects(cluster: Cluster, change: Change, before: int, new: Collection[str]
         yield _then(count)
     if change.join and before == 1:
         yield "Until the second member has started, neither etcd nor the API answers, for some seconds."
+    if change.join and len(change.stay) == 2 and len(cluster.control_plane) > 1:
+        yield "Until then the API servers know only two members: there may be no API for some seconds as these restart."
     if count % 2 == 0:
         yield "Of an even number Kubespray restarts half at once: for some seconds neither etcd nor the API answers."
     if others := [host for host in new if host not in change.join]:

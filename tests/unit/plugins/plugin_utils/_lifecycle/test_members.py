@@ -170,6 +170,15 @@ def test_somebody_who_has_left_and_is_wanted_back_joins_again() -> None:
     assert recovery.judge(inventory, record(), {ONE, HEAD}, None) is None
 
 
+def test_several_api_servers_may_be_away_too_while_a_member_is_replaced() -> None:
+    inventory = wanting(ONE, HEAD, NEW)
+    second = replace(inventory.hosts[ONE], groups=inventory.hosts[HEAD].groups)
+    made = plan(replace(inventory, hosts={**inventory.hosts, ONE: second}), ONE, HEAD, NEW)
+    assert made.steps[1].effects[2] == (
+        "Until then the API servers know only two members: there may be no API for some seconds as these restart."
+    )
+
+
 def test_a_dead_member_and_its_node_go_before_the_new_one_comes(tmp_path: Path) -> None:
     found = said(silent=[TWO])
     for node in found[HEAD]["kubernetes"]["nodes"]:
