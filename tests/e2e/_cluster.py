@@ -287,18 +287,29 @@ class LabCluster(Cluster):
 
 @dataclass
 class Watch:
-    """What is done to a run (a function of its process) once a task, or one of a role, has ended on a first host."""
+    """What is done to a run (a function of its process) once a result matches what, a regular expression."""
 
     what: str
     action: Callable[[subprocess.Popen[bytes]], None]
 
     def seen(self, record: Path) -> bool:
-        return self.what in record.read_text()
+        return re.search(self.what, record.read_text()) is not None
 
 
 def kill(process: subprocess.Popen[bytes]) -> None:
     """SIGKILL, which Ansible can neither catch nor tidy up after."""
     os.killpg(process.pid, signal.SIGKILL)
+
+
+def titles(cluster: Cluster) -> list[str]:
+    """Those of the steps of a new plan."""
+    return re.findall(r"^\d\. (.+)", well(cluster.run(*PLAN)), re.M)
+
+
+def apply_until(cluster: Cluster, what: str) -> None:
+    """Start apply, and kill it once a result matches this regular expression."""
+    ran = cluster.run(*APPLY, watch=Watch(what, kill))
+    assert ran.code == -signal.SIGKILL, ran.output[-5000:]
 
 
 def command_to_go_on(output: str) -> list[str]:

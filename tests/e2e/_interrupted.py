@@ -36,14 +36,14 @@ def interrupt(cluster: LabCluster, place: Place, command: list[str]) -> list[str
             time.sleep(place.later)
             kill(process)
 
-        ran = cluster.run(*command, watch=Watch(place.what, stop))
+        ran = cluster.run(*command, watch=Watch(re.escape(place.what), stop))
         assert ran.code == -9, ran.output[-5000:]
         # Up to there it went well: what the interruption before has left stopped nothing.
         assert {result.state for result in ran.results} <= {"passes", "not_run"}, failures(ran)
         # A killed run says nothing.
         return command
     host = place.power
-    ran = cluster.run(*command, watch=Watch(place.what, lambda _run: cluster.off(host)))
+    ran = cluster.run(*command, watch=Watch(re.escape(place.what), lambda _run: cluster.off(host)))
     cluster.lab("on", host)
     assert ran.code not in (0, -9), ran.output[-5000:]
     # A lost connection is a failure of the task where an action plugin of Ansible's own catches it.

@@ -21,7 +21,7 @@ IN_TURN = (
     "test_renew_and_reset.py",
     "test_three_hosts.py",
     "test_broken.py",
-    # Leaves other members of etcd, and a fourth host.
+    # Leaves the fourth host in the place of the third.
     "test_members.py",
     "test_two_members.py",
     "test_grows.py",

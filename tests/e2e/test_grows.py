@@ -2,7 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A cluster of two hosts, both members of etcd, gets three workers by plan and apply. One leaves, one has died."""
+"""A cluster of two hosts, both members of etcd, gets three workers by plan and apply.
+
+One has died; one leaves and comes back, and apply is killed in the middle of both.
+"""
 
 from __future__ import annotations
 
@@ -11,7 +14,7 @@ from collections.abc import Callable
 from pathlib import Path
 
 import pytest
-from _cluster import APPLY, PLAN, LabCluster, assert_etcd_healthy, well
+from _cluster import APPLY, PLAN, LabCluster, apply_until, assert_etcd_healthy, titles, well
 from _kubernetes import items, ready, settles, whole
 from _shared import PAIR, pair
 
@@ -45,7 +48,7 @@ def keep(cluster: LabCluster) -> None:
         Path(str(folder), Path(name).name).write_text(f"{text}\n", encoding="utf-8")
 
 
-def test_workers_come_and_go(cluster: LabCluster) -> None:
+def test_three_workers_come_at_once(cluster: LabCluster) -> None:
     keep(cluster)
     assert members(cluster) == [FIRST, SECOND]
     assert cluster.recorded()["versions"] == {
@@ -66,14 +69,26 @@ def test_workers_come_and_go(cluster: LabCluster) -> None:
     assert {host: cluster.said(host, SERVICES) for host in before} == before
     assert members(cluster) == list(cluster.hosts)
 
+
+def test_a_dead_worker_goes_and_one_that_is_up(cluster: LabCluster) -> None:
     cluster.off(FOURTH)
     assert settles(lambda: ready(cluster) == {FIRST, SECOND, THIRD, FIFTH})
     cluster.listed([*PAIR[:2], PAIR[4]])
-    planned = well(cluster.run(*PLAN))
-    assert f"1. Remove the dead worker {FOURTH}\n" in planned
-    assert f"2. Remove the worker {THIRD}\n" in planned
-    assert "DONE: 2 of 2 steps" in well(cluster.run(*APPLY))
+    assert titles(cluster) == [f"Remove the dead worker {FOURTH}", f"Remove the worker {THIRD}"]
+    # The first step is done, and the second node is drained.
+    apply_until(cluster, rf'Drain node .*"host": "{THIRD}"')
+    assert "DONE: 1 of 1 steps" in well(cluster.run(*APPLY))
+    assert cluster.on_host(THIRD, "test -e /etc/kubernetes").returncode == 1
     assert {node["metadata"]["name"] for node in items(cluster, "nodes")} == {FIRST, SECOND, FIFTH}
     assert members(cluster) == [FIRST, SECOND, FIFTH]
     assert_etcd_healthy(cluster, [FIRST, SECOND])
     assert "PLAN: nothing to do." in well(cluster.run(*PLAN))
+
+
+def test_a_worker_that_has_joined_half_is_finished(cluster: LabCluster) -> None:
+    cluster.listed([*PAIR[:3], PAIR[4]])
+    assert titles(cluster) == [f"Add the worker {THIRD}"]
+    apply_until(cluster, "/roles/kubernetes/node-label/")
+    assert f"Node already, and not written down as finished: {THIRD}." in well(cluster.run(*PLAN))
+    assert "DONE: 1 of 1 steps" in well(cluster.run(*APPLY))
+    assert ready(cluster) == set(members(cluster)) == set(cluster.hosts)

@@ -10,7 +10,7 @@ from collections.abc import Callable
 
 import pytest
 from _asked import api, outages
-from _cluster import APPLY, PLAN, VERIFY, LabCluster, assert_hosts, well
+from _cluster import APPLY, PLAN, VERIFY, LabCluster, assert_hosts, titles, well
 from _keys import all_keys_kept
 from _kubernetes import KUBECTL, items, kubectl, settles, whole
 from _shared import STACKED, stacked
@@ -35,12 +35,6 @@ def silent(cluster: LabCluster, asked: str) -> set[str]:
     """The nodes of which the API server of this host hears nothing; its admin.conf may lead to one of them."""
     said = cluster.said(asked, f"{KUBECTL} --server https://127.0.0.1:6443 get nodes")
     return {line.split()[0] for line in said.splitlines() if "NotReady" in line}
-
-
-def titles(cluster: LabCluster) -> list[str]:
-    """Those of the steps of a new plan."""
-    lines = well(cluster.run(*PLAN)).splitlines()
-    return [line[3:] for line in lines if line[:1].isdigit() and line[1:3] == ". "]
 
 
 def assert_whole(cluster: LabCluster) -> None:

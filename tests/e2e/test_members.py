@@ -2,21 +2,23 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Of three members of etcd the second one makes room for a new host, by plan and apply, and stays a worker."""
+"""A new host takes the place of the only control plane host, which is up and one of three members of etcd."""
 
 from __future__ import annotations
 
 from collections.abc import Callable
 
 import pytest
-from _asked import outages
+from _asked import api, outages
 from _cluster import (
     APPLY,
     ETCDCTL,
     PLAN,
     LabCluster,
+    apply_until,
     assert_etcd_healthy,
     assert_hosts,
+    titles,
     well,
 )
 from _kubernetes import kubectl, ready, settles, whole
@@ -24,18 +26,20 @@ from _shared import THREE, three
 
 # The third one is the control plane.
 FIRST, SECOND, THIRD, FOURTH = (f"node-{address.replace('.', '-')}" for address in THREE)
-MEMBERS = [THREE[0], THREE[2], THREE[3]]
+MEMBERS = [THREE[0], THREE[1], THREE[3]]
 # Members restart one after another, and where it was the leader the others wait five seconds before they elect one.
 MOST_SECONDS = 60
+API = api(THREE[2:])
 MANIFEST = "/etc/kubernetes/manifests/kube-apiserver.yaml"
 
 
 @pytest.fixture(scope="module")
 def cluster(closed: Callable[..., LabCluster]) -> LabCluster:
-    """Three hosts, all of them members, and then a list with a fourth one, which is to be one instead of the second."""
+    """Three hosts, all of them members, and then a list with a fourth one, which is to be one instead of the third."""
     made = whole(three(closed))
     made.listed(THREE)
     made.sets("etcd", MEMBERS)
+    made.sets("control_plane", THREE[2:])
     return made
 
 
@@ -57,26 +61,45 @@ def test_no_member_changes_while_another_one_is_down(cluster: LabCluster) -> Non
 
 def test_a_member_is_replaced_while_etcd_is_written_to(cluster: LabCluster) -> None:
     planned = well(cluster.run(*PLAN))
-    assert f"1. Take {SECOND} out of etcd\n   k8n.cluster.etcd_leave\n" in planned
+    assert f"1. Take {THIRD} out of etcd\n   k8n.cluster.etcd_leave\n" in planned
     assert f"2. Add {FOURTH} to etcd\n   Kubespray's cluster.yml" in planned
 
     # By two members that stay: one of them may be restarting.
-    put = f"{ETCDCTL} --endpoints https://{THREE[2]}:2379 --command-timeout 3s put k8n-e2e x"
-    with outages(cluster, FIRST, put) as away:
-        assert "DONE: 2 of 2 steps" in well(cluster.run(*APPLY))
-    assert max(away, default=0) < MOST_SECONDS
+    put = f"{ETCDCTL} --endpoints https://{THREE[1]}:2379 --command-timeout 3s put k8n-e2e x"
+    with outages(cluster, FIRST, put) as away, outages(cluster, SECOND, API) as no_api:
+        apply_until(cluster, "/roles/bootstrap_os/")
+        assert titles(cluster) == [f"Add {FOURTH} to etcd"]
+        assert "DONE: 1 of 1 steps" in well(cluster.run(*APPLY))
+    assert max([*away, *no_api], default=0) < MOST_SECONDS
 
     assert ready(cluster) == set(cluster.hosts)
-    assert cluster.groups()["etcd"] == [FIRST, THIRD, FOURTH]
+    assert cluster.groups()["etcd"] == [FIRST, SECOND, FOURTH]
     # etcd runs on these, and no longer on the one that has left.
     assert_hosts(cluster)
-    assert cluster.on_host(SECOND, "sudo test -e /var/lib/etcd/member").returncode == 1
-    names = {FIRST: "etcd1", THIRD: "etcd3", FOURTH: "etcd4"}
+    assert cluster.on_host(THIRD, "sudo test -e /var/lib/etcd/member").returncode == 1
+    names = {FIRST: "etcd1", SECOND: "etcd2", FOURTH: "etcd4"}
     assert cluster.recorded()["etcd_member_names"] == names
     servers = ",".join(f"https://{address}:2379" for address in MEMBERS)
     assert f"--etcd-servers={servers}\n" in cluster.said(THIRD, f"sudo cat {MANIFEST}")
     # From here the next host of the control plane takes them.
     told = kubectl(cluster, "get configmap kubeadm-config -n kube-system -o yaml")
-    assert [address in told for address in THREE] == [True, False, True, True]
-    assert len(list((cluster.directory / ".k8n" / "snapshots").iterdir())) == 2
+    assert [address for address in THREE if f"{address}:2379" in told] == MEMBERS
+    assert len(list((cluster.directory / ".k8n" / "snapshots").iterdir())) == 3
+    assert "PLAN: nothing to do." in well(cluster.run(*PLAN))
+
+
+def test_the_first_control_plane_host_leaves_while_the_api_answers(cluster: LabCluster) -> None:
+    cluster.listed(MEMBERS)
+    cluster.sets("control_plane", THREE[3:])
+    assert titles(cluster) == [
+        f"Make {FOURTH} the first control plane host",
+        f"Remove the control plane host {THIRD}",
+    ]
+    with outages(cluster, SECOND, API) as no_api:
+        assert "DONE: 2 of 2 steps" in well(cluster.run(*APPLY))
+    assert no_api == []
+    assert ready(cluster) == {FIRST, SECOND, FOURTH}
+    for host in (FIRST, SECOND):
+        balanced = cluster.said(host, "sudo cat /etc/haproxy/haproxy.cfg")
+        assert [address for address in THREE if address in balanced] == THREE[3:]
     assert "PLAN: nothing to do." in well(cluster.run(*PLAN))
