@@ -77,7 +77,7 @@ def test_a_member_is_replaced_while_etcd_is_written_to(cluster: LabCluster) -> N
     # etcd runs on these, and no longer on the one that has left.
     assert_hosts(cluster)
     assert cluster.on_host(THIRD, "sudo test -e /var/lib/etcd/member").returncode == 1
-    names = {FIRST: "etcd1", SECOND: "etcd2", FOURTH: "etcd4"}
+    names = {FIRST: "etcd1", SECOND: "etcd2", FOURTH: "etcd3"}
     assert cluster.recorded()["etcd_member_names"] == names
     servers = ",".join(f"https://{address}:2379" for address in MEMBERS)
     assert f"--etcd-servers={servers}\n" in cluster.said(THIRD, f"sudo cat {MANIFEST}")
