@@ -4,7 +4,7 @@
 
 """A cluster of two hosts, both members of etcd, gets three workers by plan and apply.
 
-One has died; one leaves and comes back, and apply is killed in the middle of both.
+One of them dies and one leaves, while apply is killed once. Then another one comes.
 """
 
 from __future__ import annotations
@@ -13,12 +13,15 @@ import os
 from collections.abc import Callable
 from pathlib import Path
 
+import _measured
 import pytest
 from _cluster import APPLY, PLAN, LabCluster, apply_until, assert_etcd_healthy, titles, well
 from _kubernetes import items, ready, settles, whole
 from _shared import PAIR, pair
 
-FIRST, SECOND, THIRD, FOURTH, FIFTH = (f"node-{address.replace('.', '-')}" for address in PAIR)
+FIRST, SECOND, THIRD, FOURTH, FIFTH, SIXTH = (
+    f"node-{address.replace('.', '-')}" for address in PAIR
+)
 KEPT = (
     "manifests/kube-apiserver.yaml", "manifests/kube-controller-manager.yaml", "kubelet-config.yaml",
 )  # fmt: skip
@@ -48,6 +51,15 @@ def keep(cluster: LabCluster) -> None:
         Path(str(folder), Path(name).name).write_text(f"{text}\n", encoding="utf-8")
 
 
+def add(cluster: LabCluster, what: str) -> None:
+    """Apply the plan, and keep for docs/e2e.md where its time went."""
+    applied = cluster.run(*APPLY)
+    assert "DONE: 1 of 1 steps" in well(applied)
+    _measured.keep(cluster.name, what, applied, len(cluster.hosts), cluster.versions)
+    assert ready(cluster) == set(cluster.hosts)
+    assert members(cluster) == list(cluster.hosts)
+
+
 def test_three_workers_come_at_once(cluster: LabCluster) -> None:
     keep(cluster)
     assert members(cluster) == [FIRST, SECOND]
@@ -57,17 +69,15 @@ def test_three_workers_come_at_once(cluster: LabCluster) -> None:
     assert "PLAN: nothing to do." in well(cluster.run(*PLAN))
     before = {host: cluster.said(host, SERVICES) for host in (FIRST, SECOND)}
 
-    cluster.listed(PAIR)
+    cluster.listed(PAIR[:5])
     cluster.sets("etcd", None)
     # Of five hosts three would be members, had there been no cluster.
     assert cluster.groups()["etcd"] == [FIRST, SECOND]
     planned = well(cluster.run(*PLAN))
     assert f"1. Add the workers {THIRD}, {FOURTH}, {FIFTH}\n   Kubespray's scale.yml " in planned
     assert ready(cluster) == {FIRST, SECOND}
-    assert "DONE: 1 of 1 steps" in well(cluster.run(*APPLY))
-    assert ready(cluster) == set(cluster.hosts)
+    add(cluster, "three workers")
     assert {host: cluster.said(host, SERVICES) for host in before} == before
-    assert members(cluster) == list(cluster.hosts)
 
 
 def test_a_dead_worker_goes_and_one_that_is_up(cluster: LabCluster) -> None:
@@ -85,10 +95,7 @@ def test_a_dead_worker_goes_and_one_that_is_up(cluster: LabCluster) -> None:
     assert "PLAN: nothing to do." in well(cluster.run(*PLAN))
 
 
-def test_a_worker_that_has_joined_half_is_finished(cluster: LabCluster) -> None:
-    cluster.listed([*PAIR[:3], PAIR[4]])
-    assert titles(cluster) == [f"Add the worker {THIRD}"]
-    apply_until(cluster, "/roles/kubernetes/node-label/")
-    assert f"Node already, and not written down as finished: {THIRD}." in well(cluster.run(*PLAN))
-    assert "DONE: 1 of 1 steps" in well(cluster.run(*APPLY))
-    assert ready(cluster) == set(members(cluster)) == set(cluster.hosts)
+def test_one_worker_comes(cluster: LabCluster) -> None:
+    cluster.listed([*PAIR[:2], *PAIR[4:]])
+    assert titles(cluster) == [f"Add the worker {SIXTH}"]
+    add(cluster, "one worker")

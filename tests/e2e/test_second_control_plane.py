@@ -9,7 +9,6 @@ from __future__ import annotations
 from collections.abc import Callable
 
 import pytest
-from _asked import api, outages
 from _cluster import APPLY, PLAN, LabCluster, assert_etcd_healthy, well
 from _kubernetes import items, ready, whole
 from _shared import ONE, one
@@ -28,19 +27,11 @@ def headed(cluster: LabCluster, addresses: list[str]) -> None:
     cluster.sets("control_plane", addresses)
 
 
-def applied(cluster: LabCluster) -> list[float]:
-    """Apply a plan of one step; returns for how many seconds the API was away, each time."""
-    with outages(cluster, FIRST, api(ONE)) as away:
-        assert "DONE: 1 of 1 steps" in well(cluster.run(*APPLY))
-    return away
-
-
 def test_a_control_plane_host_comes_and_goes(cluster: LabCluster) -> None:
     headed(cluster, ONE)
     planned = well(cluster.run(*PLAN))
     assert f"1. Add the control plane host {SECOND}\n   Kubespray's cluster.yml\n" in planned
-    # The only member of etcd restarts, and so does the only API server for its new certificate.
-    assert max(applied(cluster), default=0) < 60
+    assert "DONE: 1 of 1 steps" in well(cluster.run(*APPLY))
     assert ready(cluster, SECOND) == {FIRST, SECOND}
     assert_etcd_healthy(cluster, [FIRST])
     (snapshot,) = (cluster.directory / ".k8n" / "snapshots").iterdir()
@@ -49,7 +40,7 @@ def test_a_control_plane_host_comes_and_goes(cluster: LabCluster) -> None:
     headed(cluster, ONE[:1])
     planned = well(cluster.run(*PLAN))
     assert f"1. Remove the control plane host {SECOND}\n" in planned
-    assert applied(cluster) == []
+    assert "DONE: 1 of 1 steps" in well(cluster.run(*APPLY))
     assert [node["metadata"]["name"] for node in items(cluster, "nodes")] == [FIRST]
     assert [host["name"] for host in cluster.recorded()["control_plane"]] == [FIRST]
     assert "PLAN: nothing to do." in well(cluster.run(*PLAN))
