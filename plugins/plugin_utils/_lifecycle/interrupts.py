@@ -69,6 +69,8 @@ def _etcd(cluster: Cluster, was: str, now: str) -> Iterator[str]:
     if is_other:
         yield f"etcd {now} cannot be undone: the way back is the snapshot."
     if is_other or (was != now and len(cluster.etcd) < 3):
-        yield "There is no API for about 20 seconds while etcd restarts."
+        # Before another minor release Kubespray restarts the old one, to empty its store of version 2.
+        twice = ", which it does twice" if is_other else ""
+        yield f"There is no API for about 25 seconds while etcd restarts{twice}."
     elif was != now:
         yield "The members of etcd restart one after another."
