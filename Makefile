@@ -22,7 +22,7 @@ test-all: setup ## test, units and sanity on every ansible-core, every Kubespray
 	@.venv/bin/nox
 	@.venv/bin/nox -k 'units or sanity or gates'
 
-e2e: setup ## addresses to Ready nodes by the real Kubespray, in a closed place: all of it (two hours)
+e2e: setup ## addresses to Ready nodes by the real Kubespray, in a closed place: all of it (about four hours)
 	@.venv/bin/nox -s e2e
 
 e2e-one: setup ## the same for one host (five minutes, the first time fifteen)

@@ -6,5 +6,8 @@ minor_changes:
     what keeps the cluster from that and what it interrupts. ``apply`` takes a snapshot of etcd, runs
     ``upgrade_cluster``, opens the nodes that a failed run has left cordoned (playbook ``uncordon``), and goes on with
     one that was interrupted.
+  - apply - where all nodes are control plane, kube-proxy does not stay bound to the first host after an upgrade.
+  - apply - with fewer than three members of etcd an upgrade waits a minute before each drain, so that Services stop
+    sending requests to evicted pods.
   - deployed_check - returns ``upgrade``, whether other releases are wanted than those that were deployed.
   - kubespray_settings - returns the version of etcd.

@@ -35,6 +35,9 @@ from .model import MORE_PODS, NO_NODES, UPGRADE, UPGRADE_ETCD, VERIFY, Plan, Ref
 _PATH = "ansible-playbook k8n.cluster.upgrade_path"
 # By default each run makes etcd's certificates again, and restarts its members for that.
 _VARIABLES = {"force_etcd_cert_refresh": False}
+# Without etcd the controller manager ends, and its next one leads half a minute after etcd is back. Kubespray drains
+# at once: nobody would take the evicted pods out of their Services.
+_PAUSE = {"upgrade_node_pause_seconds": 60}
 
 
 class Release(NamedTuple):
@@ -108,8 +111,12 @@ def make(
             effects.append(
                 "In the end each kube-proxy restarts, to ask its own host and not the first one."
             )
+        variables: dict[str, object] = {**_VARIABLES}
+        if not in_pods(cluster) and not losses(len(cluster.etcd)):
+            variables |= _PAUSE
+            effects.append("Each drain waits a minute: the controller manager restarts with etcd.")
         steps += (
-            Step(UPGRADE, (), "upgrade_cluster", _VARIABLES, {}, tuple(effects), only_heads, loses),
+            Step(UPGRADE, (), "upgrade_cluster", variables, {}, tuple(effects), only_heads, loses),
         )
         refused += changed.refused
     return Plan(steps, tuple(refused), standing(etcd_view(cluster)), made_from)

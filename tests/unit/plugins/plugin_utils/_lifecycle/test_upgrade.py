@@ -19,7 +19,6 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import depl
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.reach import Reach
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import (
     changes,
-    interrupts,
     model,
     run,
     text,
@@ -161,10 +160,18 @@ def test_without_workers_kube_proxy_is_taken_off_the_first_host(tmp_path: Path) 
 
 @pytest.mark.parametrize(("etcd", "end"), [("3.6.12", "."), ("3.7.1", ", which it does twice.")])
 def test_the_only_member_of_etcd_takes_the_api_with_it(etcd: str, end: str) -> None:
-    alone = replace(cluster(), hosts={HEAD: cluster().hosts[HEAD]})
-    versions = {"Kubernetes": ("1.35.4", "1.36.0"), "etcd": ("3.6.10", etcd)}
-    said = [*interrupts.of_upgrade(alone, versions, {HEAD: QUIET})]
-    assert f"There is no API for about 25 seconds while etcd restarts{end}" in said
+    found = json.loads(json.dumps(RECORDED["whole"]))
+    its = found[HEAD]["etcd"]
+    its["members"] = [each for each in its["members"] if each["id"] == its["status"]["member"]]
+    hosts = {
+        name: host if name == HEAD else replace(host, groups=host.groups - {"etcd"})
+        for name, host in cluster(found=found).hosts.items()
+    }
+    known = made_with()._replace(etcd=made_with().control_plane)
+    alone = replace(cluster(found=found), hosts=hosts)
+    (step,) = planned(alone, RELEASE._replace(etcd=etcd), known).steps
+    assert f"There is no API for about 25 seconds while etcd restarts{end}" in step.effects
+    assert step.variables["upgrade_node_pause_seconds"] == 60
 
 
 def test_a_new_patch_of_etcd_restarts_one_member_after_another() -> None:
