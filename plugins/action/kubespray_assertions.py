@@ -6,7 +6,6 @@
 
 from __future__ import annotations
 
-import gc
 from typing import Any, ClassVar
 
 from ansible.errors import AnsibleError
@@ -38,9 +37,6 @@ class ActionModule(ControllerAction):
 
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         variables = self._task.get_variable_manager()
-        # Nearly all that is made here is needed until this process ends, with the task.
-        gc.freeze()
-        gc.set_threshold(100_000)
         # The same few hundred templates for each host.
         compiled_templates.enable()
         cleaned_facts.enable(variables)

@@ -28,9 +28,6 @@ Say = Callable[[str], None]
 AT_A_TIME = 2
 # The first that knows the tools of a go.mod.
 GO = (1, 24)
-# Less to compile: nothing for debuggers, which the linker drops anyway, and no inlining in Kubernetes' libraries, of
-# which most programs have a version of their own.
-_QUICK = ("-gcflags=all=-dwarf=false", "-gcflags=k8s.io/...=-dwarf=false -l")
 
 
 class BuildError(Exception):
@@ -176,7 +173,7 @@ def _compile(recipe: Recipe, module: str, version: str, packages: list[str], tar
         tags = ["-tags", recipe.tags] if recipe.tags else []
         out.mkdir()
         _go(
-            "build", "-trimpath", *_QUICK, *tags, "-ldflags", _ldflags(recipe, version), "-o", f"{out}/", *packages,
+            "build", "-trimpath", *tags, "-ldflags", _ldflags(recipe, version), "-o", f"{out}/", *packages,
             cwd=folder, env=env, what=f"{recipe.name} {version[1:]}",
         )  # fmt: skip
         for name, called in (recipe.names or {}).items():

@@ -30,8 +30,7 @@ def narrow(variables: Any, hosts: Collection[Any], flow: Flow) -> None:
     steps = [(part, step) for part in flow.plays for step in part.steps]
     read = {text for _part, step in steps for text in templates(step)}
     common = set(read)
-    scopes = {(id(part), _scope(step.task)): (part, step) for part, step in steps}
-    for part, step in scopes.values():
+    for part, step in steps:
         common |= texts(
             read,
             variables.get_vars(play=part.play, host=next(iter(part.hosts), None), task=step.task),
@@ -41,12 +40,6 @@ def narrow(variables: Any, hosts: Collection[Any], flow: Flow) -> None:
         own = "\n".join(texts(read, variables.get_vars(host=host)))
         facts = mentioned(_of(cache, host.name), common_text + own)
         narrowed[host.name] = cleaned_facts.unchanging(facts)
-
-
-def _scope(task: Any) -> tuple[object, ...]:
-    """What is the same for the tasks of a play that have the same variables."""
-    roles = [task._role, *(task.get_dep_chain() or ())]
-    return (*map(id, roles), repr(task.get_vars()), repr(task.get_include_params()))
 
 
 def texts(read: Iterable[str], variables: Mapping[str, Any]) -> set[str]:
