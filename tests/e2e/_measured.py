@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import itertools
 import json
 import re
 import time
@@ -39,14 +40,17 @@ def total_off(output: str) -> float:
     return max(abs(total / int(done[1]) - 1) for total in totals)
 
 
+def plays(ran: Ran) -> dict[str, int]:
+    """The seconds of each play; the start of a further run of Ansible counts for its first one."""
+    found: dict[str, float] = {}
+    for before, result in itertools.pairwise(ran.results):
+        found[result.play] = found.get(result.play, 0.0) + result.at - before.at
+    return {play: round(seconds) for play, seconds in found.items()}
+
+
 def keep(name: str, what: str, ran: Ran, hosts: int, versions: Mapping[str, str]) -> None:
     """Note one run: `name` is its test, `what` the run within it."""
     RESULTS.mkdir(parents=True, exist_ok=True)
-    plays: dict[str, float] = {}
-    before = ran.results[0].at if ran.results else 0.0
-    for result in ran.results:
-        plays[result.play] = plays.get(result.play, 0.0) + result.at - before
-        before = result.at
     tasks = {(result.play, result.place, result.task) for result in ran.results}
     kept = {
         "name": name,
@@ -56,7 +60,7 @@ def keep(name: str, what: str, ran: Ran, hosts: int, versions: Mapping[str, str]
         "seconds": round(ran.seconds),
         "tasks": len(tasks),
         "changed": sum(result.changed for result in ran.results),
-        "plays": {play: round(seconds) for play, seconds in plays.items()},
+        "plays": plays(ran),
         "versions": dict(versions),
     }
     path = RESULTS / f"{name}-{what}.json".replace(" ", "-")

@@ -19,7 +19,7 @@ from ansible.module_utils.compat.version import LooseVersion
 from ansible.release import __version__
 from jinja2 import Environment, nodes
 
-from . import template_engine
+from . import nested_variables, template_engine
 from .compiled_code import keep, kept, key_of
 
 # Later ones have an engine of their own.
@@ -36,6 +36,7 @@ def enable() -> None:
     # There is no setting for it: Jinja2 keeps only what comes from a loader, and its extensions cannot come from a
     # collection, since Ansible makes its first environment before it can find one.
     AnsibleEnvironment.compile = compile_once
+    nested_variables.enable()
 
 
 def compile_once(self: Environment, source: Any, *named: Any, **options: Any) -> Any:

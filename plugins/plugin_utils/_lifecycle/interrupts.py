@@ -14,6 +14,7 @@ from typing import Any
 
 from .._checks.deployed import view
 from .._checks.deployed.model import ADOPT, Cluster
+from .._inventory import quorum
 from .._kubespray import versions
 from .._text.lines import counted
 from .._text.words import some
@@ -68,7 +69,7 @@ def _etcd(cluster: Cluster, was: str, now: str) -> Iterator[str]:
     is_other = versions.minor(was) != versions.minor(now)
     if is_other:
         yield f"etcd {now} cannot be undone: the way back is the snapshot."
-    if is_other or (was != now and len(cluster.etcd) < 3):
+    if is_other or (was != now and not quorum.losses(len(cluster.etcd))):
         # Before another minor release Kubespray restarts the old one, to empty its store of version 2.
         twice = ", which it does twice" if is_other else ""
         yield f"There is no API for about 25 seconds while etcd restarts{twice}."

@@ -75,16 +75,20 @@ class Cost(NamedTuple):
     counted: Mapping[str, Any]
 
 
-def main(places: Sequence[str], settings: Sequence[str], rounds: int) -> int:
-    """Measure and print one table for each place."""
+def set_up() -> tuple[Path, _place.Place]:
+    """The installed Kubespray and all that it downloads; ends the program where there is none."""
     kubespray = _closed.installed(COLLECTIONS)
     if kubespray is None:
-        print("Kubespray is not installed; `make setup` says how it gets there.", file=sys.stderr)
-        return 2
+        sys.exit("Kubespray is not installed; `make setup` says how it gets there.")
     # For init, which makes the cluster's directory, and for asking Kubespray what it needs.
     os.environ["ANSIBLE_COLLECTIONS_PATH"] = os.pathsep.join(map(str, COLLECTIONS))
     os.environ["PATH"] = f"{Path(sys.executable).parent}:{os.environ['PATH']}"
-    closed = _place.make(print)
+    return kubespray, _place.make(print)
+
+
+def main(places: Sequence[str], settings: Sequence[str], rounds: int) -> int:
+    """Measure and print one table for each place."""
+    kubespray, closed = set_up()
     # Places that are the same hosts share them.
     for network in dict.fromkeys(PLACES[name].network for name in places):
         its = {name: PLACES[name] for name in places if PLACES[name].network == network}

@@ -13,6 +13,7 @@ of an audit.
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Collection, Iterable, Mapping
 from typing import Any
 
@@ -29,13 +30,13 @@ def narrow(variables: Any, hosts: Collection[Any], flow: Flow) -> None:
     variables._fact_cache = narrowed
     steps = [(part, step) for part in flow.plays for step in part.steps]
     read = {text for _part, step in steps for text in templates(step)}
-    common = set(read)
+    # All that a name stands for in any step. Most steps share most values, so each is looked through once.
+    values: defaultdict[str, dict[int, Any]] = defaultdict(dict)
     for part, step in steps:
-        common |= texts(
-            read,
-            variables.get_vars(play=part.play, host=next(iter(part.hosts), None), task=step.task),
-        )
-    common_text = "\n".join(common)
+        its = variables.get_vars(play=part.play, host=next(iter(part.hosts), None), task=step.task)
+        for name, value in its.items():
+            values[name][id(value)] = value
+    common_text = "\n".join(read | texts(read, values))
     for host in hosts:
         own = "\n".join(texts(read, variables.get_vars(host=host)))
         facts = mentioned(_of(cache, host.name), common_text + own)

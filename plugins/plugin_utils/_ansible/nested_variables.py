@@ -1,0 +1,103 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""While ansible-core 2.18 evaluates a variable, it evaluates each variable below that once.
+
+Kubespray's `downloads` leads to the same few versions and tables of checksums hundreds of times, and most tasks that
+download read it several times. Nothing is kept from one such reading to the next, and nothing that could come out
+otherwise the second time. The callback compiled_templates enables it; see docs/performance.md.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from contextlib import suppress
+from contextvars import ContextVar
+from dataclasses import dataclass, field
+from typing import Any
+
+# The filters and tests of Kubespray's variables whose result depends on their arguments alone.
+_PURE = frozenset({
+    "ansible.utils.ipaddr", "ansible.utils.ipwrap", "bool", "combine", "d", "default", "defined", "dict2items", "first",
+    "int", "join", "length", "list", "lower", "regex_replace", "select", "selectattr", "split", "string", "version",
+})  # fmt: skip
+
+
+@dataclass
+class _Reading:
+    """The evaluation of one variable. doubts counts what may differ from one use to the next, such as a lookup."""
+
+    variables: object
+    values: dict[str, Any] = field(default_factory=dict)
+    doubts: int = 0
+
+
+# Ansible's thread for results evaluates templates, too.
+_reading: ContextVar[_Reading | None] = ContextVar("reading", default=None)
+
+
+def enable() -> None:
+    """Do so in this process and in those that it forks from now on."""
+    from ansible.template import AnsibleJ2Vars, JinjaPluginIntercept  # a later Ansible has neither
+
+    if AnsibleJ2Vars.__getitem__.__module__ != __name__:
+        AnsibleJ2Vars.__getitem__ = _once(AnsibleJ2Vars.__getitem__)
+        JinjaPluginIntercept.__getitem__ = _noted(JinjaPluginIntercept.__getitem__)
+
+
+def _once(evaluate: Callable[[Any, str], Any]) -> Callable[[Any, str], Any]:
+    def variable(self: Any, name: str) -> Any:
+        of_template, variables, _globals = self.maps
+        reading = _reading.get()
+        if reading is None:
+            token = _reading.set(_Reading(variables))
+            try:
+                return evaluate(self, name)
+            finally:
+                _reading.reset(token)
+        if name == "vars":
+            # With it a template can change the variables themselves.
+            reading.variables = None
+        # hostvars and some lookups bring other variables of the same names.
+        is_same = variables is reading.variables and name not in of_template
+        if is_same and name in reading.values:
+            return _copy(reading.values[name])
+        before = reading.doubts
+        value = evaluate(self, name)
+        if name not in variables and name not in of_template:
+            # A function: lookup(), now().
+            reading.doubts += 1
+        elif is_same and reading.doubts == before:
+            with suppress(TypeError):
+                reading.values[name] = _copy(value)
+        return value
+
+    return variable
+
+
+def _noted(find: Callable[[Any, str], Any]) -> Callable[[Any, str], Any]:
+    def plugin(self: Any, name: str) -> Any:
+        found = find(self, name)
+        if name not in _PURE and (reading := _reading.get()):
+            reading.doubts += 1
+        return found
+
+    return plugin
+
+
+def _copy(value: Any) -> Any:
+    """A template may change the list that it gets. Raises TypeError for what is no plain data.
+
+    copy.deepcopy() would make each of Ansible's strings anew, which takes longer than to evaluate it.
+    """
+    if value is None or isinstance(value, (str, int, float)):
+        return value
+    if type(value) is dict:
+        return {key: _copy(each) for key, each in value.items()}
+    if type(value) is list:
+        return [_copy(each) for each in value]
+    raise TypeError(type(value))
