@@ -86,6 +86,7 @@
         settings: __k8n_settings
         differences: __k8n_deployed
         forecast: "{{ __k8n_forecast.nodes | default({}, true) }}"
+        checks: "{{ (_k8n_wanted.run | default({})).levels | default({}) }}"
         thresholds: "{{ (_k8n_wanted.run | default({})).thresholds | default({}) }}"
         apply: "{{ k8n_apply | bool }}"
       run_once: true

@@ -18,10 +18,17 @@
   vars:
     _k8n_folder: "/var/tmp/k8n-etcd-{{ __k8n_taken }}"
     _k8n_kept: "{{ __k8n_inventory.directory }}/.k8n/snapshots"
+    # Not of this host, a fact of which would decide what is deleted.
+    _k8n_count: "{{ hostvars['localhost'].k8n_snapshots_kept | default(5) }}"
   tasks:
     - name: Know where the inventory is
       k8n.cluster.inventory_check:
       register: __k8n_inventory
+
+    - name: Know how many to keep
+      ansible.builtin.fail:
+        msg: k8n_snapshots_kept is '{{ _k8n_count }}'. Give a whole number, such as 5, or 0 to keep all.
+      when: _k8n_count | string is not match('[0-9]+$')
 
     # Once: now() is another time in each task.
     - name: Name it
@@ -97,11 +104,12 @@
           delegate_to: localhost
           become: false
 
-        - name: Keep the last five
+        - name: Keep the newest ones
           ansible.builtin.file:
             path: "{{ item }}"
             state: absent
-          loop: "{{ (query('ansible.builtin.fileglob', _k8n_kept ~ '/*Z.tar.gz') | sort)[:-5] }}"
+          # [:-0] is nothing.
+          loop: "{{ (query('ansible.builtin.fileglob', _k8n_kept ~ '/*Z.tar.gz') | sort)[:-(_k8n_count | int)] }}"
           delegate_to: localhost
           become: false
 

@@ -34,6 +34,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings im
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import (
     changes,
     model,
+    obstacles,
     plan,
     recovery,
     releases,
@@ -57,6 +58,7 @@ class ActionModule(ControllerAction):
         "differences": {"type": "raw", "required": True},
         "forecast": {"type": "dict", "default": {}},
         "left_out": {"type": "list", "elements": "str", "default": []},
+        "checks": {"type": "dict", "default": {}},
         "thresholds": {"type": "dict", "default": {}},
         "apply": {"type": "bool", "default": False},
     }
@@ -65,9 +67,15 @@ class ActionModule(ControllerAction):
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         groups, hostvars = task_vars["groups"], task_vars["hostvars"]
         now = time.time()
-        thresholds = levels.read({}, arguments["thresholds"]).thresholds
+        wishes = levels.read(arguments["checks"], arguments["thresholds"])
         cluster, lost = gather.gather(
-            groups, hostvars, arguments["probes"], arguments["left_out"], thresholds, now, now
+            groups,
+            hostvars,
+            arguments["probes"],
+            arguments["left_out"],
+            wishes.thresholds,
+            now,
+            now,
         )
         left_out = [host for host in cluster.hosts if host in arguments["left_out"]]
         # No group of hosts has localhost, whose play is to have the steps follow.
@@ -101,7 +109,7 @@ class ActionModule(ControllerAction):
             changed,
         )
         if record and kept.is_upgrade(record, wanted):
-            release = _release(arguments["settings"], wanted)
+            release = _release(arguments["settings"], wanted, wishes)
             made = upgrade.make(cluster, lost, record, *found, release)
         else:
             made = plan.make(cluster, lost, record, *found)
@@ -176,16 +184,17 @@ class ActionModule(ControllerAction):
             raise RefusedError("", str(exc)) from exc
 
 
-def _release(settings: Mapping[str, Any], wanted: kept.Wanted) -> upgrade.Release:
+def _release(
+    settings: Mapping[str, Any], wanted: kept.Wanted, wishes: levels.Wishes
+) -> obstacles.Release:
     """What the installed Kubespray brings, by what kubespray_settings returned."""
     try:
         etcd_from = releases.etcd_from(Path(settings["kubespray"]["path"]))
     except (collection.KubesprayError, OSError) as exc:
         raise RefusedError("", str(exc)) from exc
     etcd = str(settings["etcd"]["version"] or "")
-    return upgrade.Release(
-        wanted.kubespray, wanted.kubernetes, etcd, etcd_from, settings["problems"]
-    )
+    problems = upgrade.problems(settings["problems"], wishes.levels)
+    return obstacles.Release(wanted.kubespray, wanted.kubernetes, etcd, etcd_from, problems)
 
 
 def _blocking(result: Mapping[str, Any]) -> Iterator[Problem]:

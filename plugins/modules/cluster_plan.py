@@ -53,6 +53,12 @@ options:
     type: list
     elements: str
     default: []
+  checks:
+    description:
+      - The user's own levels, as the variable C(k8n_checks) has them, for what an upgrade finds in the settings.
+      - There C(variable_unread) blocks, unless it has another level here.
+    type: dict
+    default: {}
   thresholds:
     description:
       - The user's own thresholds, as the variable C(k8n_thresholds) has them.

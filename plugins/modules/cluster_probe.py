@@ -102,6 +102,11 @@ etcd:
     quota_bytes:
       description: How large the database may get, in bytes, V(null) where the configuration does not say.
       type: int
+    v2_keys:
+      description: Up to 20 keys at the top of the v2 store; V(null) where etcd does not tell.
+      type: list
+      elements: str
+      returned: where the member answers and has the v2 API on
     empty:
       description: Whether the member's database is missing, or has no key of Kubernetes.
       type: bool

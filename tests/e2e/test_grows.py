@@ -4,18 +4,19 @@
 
 """A cluster of two hosts, both members of etcd, gets three workers by plan and apply.
 
-One of them dies and one leaves, while apply is killed once. Then another one comes.
+One of them dies and one leaves, while apply is killed once. Then another one comes, and apply is killed again.
 """
 
 from __future__ import annotations
 
+import json
 import os
 from collections.abc import Callable
 from pathlib import Path
 
 import _measured
 import pytest
-from _cluster import APPLY, PLAN, LabCluster, apply_until, assert_etcd_healthy, titles, well
+from _cluster import APPLY, PLAN, LabCluster, Ran, apply_until, assert_etcd_healthy, titles, well
 from _kubernetes import items, ready, settles, whole
 from _shared import PAIR, pair
 
@@ -51,13 +52,20 @@ def keep(cluster: LabCluster) -> None:
         Path(str(folder), Path(name).name).write_text(f"{text}\n", encoding="utf-8")
 
 
-def add(cluster: LabCluster, what: str) -> None:
-    """Apply the plan, and keep for docs/e2e.md where its time went."""
+def add(cluster: LabCluster) -> Ran:
+    """Apply the plan."""
     applied = cluster.run(*APPLY)
     assert "DONE: 1 of 1 steps" in well(applied)
-    _measured.keep(cluster.name, what, applied, len(cluster.hosts), cluster.versions)
     assert ready(cluster) == set(cluster.hosts)
     assert members(cluster) == list(cluster.hosts)
+    return applied
+
+
+def test_it_is_adopted_from_a_plain_inventory(cluster: LabCluster, tmp_path: Path) -> None:
+    hosts = str(tmp_path / "hosts.yaml")
+    well(cluster.run("ansible-inventory", "--list", "--yaml", "--export", "--output", hosts))
+    well(cluster.run("ansible-playbook", "-i", hosts, "-b", "k8n.cluster.adopt"))
+    assert json.loads((tmp_path / ".k8n" / "deployed.json").read_text()) == cluster.recorded()
 
 
 def test_three_workers_come_at_once(cluster: LabCluster) -> None:
@@ -76,7 +84,7 @@ def test_three_workers_come_at_once(cluster: LabCluster) -> None:
     planned = well(cluster.run(*PLAN))
     assert f"1. Add the workers {THIRD}, {FOURTH}, {FIFTH}\n   Kubespray's scale.yml " in planned
     assert ready(cluster) == {FIRST, SECOND}
-    add(cluster, "three workers")
+    _measured.keep(cluster.name, "three workers", add(cluster), 5, cluster.versions)
     assert {host: cluster.said(host, SERVICES) for host in before} == before
 
 
@@ -98,4 +106,7 @@ def test_a_dead_worker_goes_and_one_that_is_up(cluster: LabCluster) -> None:
 def test_one_worker_comes(cluster: LabCluster) -> None:
     cluster.listed([*PAIR[:2], *PAIR[4:]])
     assert titles(cluster) == [f"Add the worker {SIXTH}"]
-    add(cluster, "one worker")
+    # It is a node by then, and not finished.
+    apply_until(cluster, "/roles/kubernetes/node-label/")
+    assert f"not written down as finished: {SIXTH}." in well(cluster.run(*PLAN))
+    add(cluster)

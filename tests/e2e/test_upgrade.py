@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 from _asked import api, ask_a_service, assert_no_request_lost, outages
-from _cluster import APPLY, DEPLOY, PLAN, LabCluster, well
+from _cluster import APPLY, DEPLOY, PLAN, LabCluster, titles, well
 from _kubernetes import kubectl
 from _place import Place
 from _upgrade import OLD, VARIABLES, assert_upgraded, cordoned, install
@@ -20,6 +20,7 @@ ADDRESSES = ["10.107.64.11", "10.107.64.12"]
 FIRST = "node-10-107-64-11"
 # The only API server is away while it is replaced, and etcd's only member while it is.
 MOST_SECONDS = 30
+KEEP_ONE = ("-e", "k8n_snapshots_kept=1")
 
 
 @pytest.fixture(scope="module")
@@ -44,6 +45,22 @@ def test_another_kubespray_is_planned_as_an_upgrade(
     )
 
 
+def test_a_stale_variable_and_a_key_of_the_v2_store_block_until_they_are_gone(
+    cluster: LabCluster,
+) -> None:
+    login = "--cacert $ETCDCTL_CACERT --cert $ETCDCTL_CERT --key $ETCDCTL_KEY"
+    put = f"curl --fail {login} -X PUT -d value=x $ETCDCTL_ENDPOINTS/v2/keys/coreos.com/network"
+    cluster.said(FIRST, f"sudo sh -c '. /etc/etcd.env; {put}'")
+    refused = cluster.run(*PLAN, "-e", "ingress_nginx_enabled=true").output
+    assert (
+        "\nREFUSED: ingress_nginx_enabled is set, and nothing in this Kubespray reads it" in refused
+    )
+    assert "does not start with keys in the v2 store: coreos.com." in refused
+    cure = refused.partition(f"as root on {FIRST}: ")[2].splitlines()[0]
+    cluster.said(FIRST, f"sudo sh -c '{cure.replace('/KEY', '/coreos.com')}'")
+    assert titles(cluster) == ["Upgrade the cluster"]
+
+
 def test_an_upgrade_that_stops_half_way_leaves_no_node_cordoned(cluster: LabCluster) -> None:
     """At kubeadm's own check, which starts a Job: here none may be."""
     kubectl(cluster, "create quota no-jobs --hard=count/jobs.batch=0 --namespace kube-system")
@@ -62,10 +79,18 @@ def test_an_upgrade_that_stops_half_way_leaves_no_node_cordoned(cluster: LabClus
 def test_it_goes_on_to_the_end(cluster: LabCluster, place: Place) -> None:
     assert "An interrupted upgrade goes on: " in well(cluster.run(*PLAN))
     with outages(cluster, FIRST, api(ADDRESSES[:1])) as away:
-        assert "DONE: 1 of 1 steps" in well(cluster.run(*APPLY))
+        assert "DONE: 1 of 1 steps" in well(cluster.run(*APPLY, *KEEP_ONE))
     assert_upgraded(cluster, place)
     assert max(away) < MOST_SECONDS
 
 
 def test_no_request_to_the_service_was_lost(cluster: LabCluster) -> None:
     assert_no_request_lost(cluster, FIRST)
+
+
+def test_the_snapshot_of_the_first_attempt_has_outlived_the_upgrade(cluster: LabCluster) -> None:
+    folder = cluster.directory / ".k8n" / "snapshots"
+    _first, second = sorted(folder.iterdir())
+    well(cluster.run("ansible-playbook", "k8n.cluster.snapshot", "-b", *KEEP_ONE))
+    (left,) = folder.iterdir()
+    assert left > second

@@ -9,16 +9,21 @@
 
 from __future__ import annotations
 
+import http.client
+import json
 import mmap
 import os
+from contextlib import closing
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, Mapping
+from urllib.parse import urlsplit
 
 from .._host.control_plane import flags
 from .._host.files import assignments, text
 from .ask import ask, ask_all
 from .service import state
+from .tls import trusting
 
 _ENDPOINT = "https://127.0.0.1:2379"
 
@@ -81,7 +86,23 @@ def collect(places: Places, timeout: float) -> dict[str, Any]:
             "health": lambda: health(said("endpoint", "health", "--cluster")),
         }
     )
+    if answers["status"] and env.get("ETCD_ENABLE_V2") == "true":
+        found["v2_keys"] = v2_keys(env, timeout)
     return {**found, **answers, "service": state("etcd.service", timeout)}
+
+
+def v2_keys(env: Mapping[str, str], timeout: float) -> list[str] | None:
+    """The first keys at the top of the v2 store; None where etcd does not tell, as from 3.6 on."""
+    try:
+        context = trusting(None, env["ETCDCTL_CACERT"])
+        context.load_cert_chain(env["ETCDCTL_CERT"], env["ETCDCTL_KEY"])
+        where = urlsplit(env.get("ETCDCTL_ENDPOINTS") or _ENDPOINT).netloc
+        with closing(http.client.HTTPSConnection(where, timeout=timeout, context=context)) as asked:
+            asked.request("GET", "/v2/keys")
+            nodes = json.load(asked.getresponse())["node"].get("nodes", [])
+        return sorted(str(node["key"])[1:200] for node in nodes)[:20]
+    except (OSError, http.client.HTTPException, KeyError, ValueError):
+        return None
 
 
 def data_dir(env: Mapping[str, str]) -> Path:

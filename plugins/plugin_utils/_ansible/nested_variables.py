@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""While ansible-core 2.18 evaluates a variable, it evaluates each variable below that once.
+"""While ansible-core before 2.19 evaluates a variable, it evaluates each variable below that once.
 
 Kubespray's `downloads` leads to the same few versions and tables of checksums hundreds of times, and most tasks that
 download read it several times. Nothing is kept from one such reading to the next, and nothing that could come out

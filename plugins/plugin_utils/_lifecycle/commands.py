@@ -33,6 +33,7 @@ from .model import (
 # Hosts that the inventory no longer has, and Kubespray must know to remove them.
 LEAVING = Path(".k8n") / "leaving.yml"
 KUBESPRAY = "k8n.cluster.kubespray"
+_SNAPSHOT = "k8n.cluster.snapshot"
 _VERIFY, _ADOPT = CHECKS = ("k8n.cluster.verify", "k8n.cluster.adopt")
 
 
@@ -44,6 +45,8 @@ def _given(**variables: object) -> list[str]:
 # Kubespray's: it has not run on those that stay.
 _PATIENT = _given(k8n_verify_after_step=True)
 _DEPLOYED = _given(k8n_verify_after_deploy=True)
+# For adopt: what is on the hosts is Kubespray's, and a setting that no run brings stays a difference.
+_WHOLE = {"k8n_verify_after_deploy": True, "k8n_verify_after_step": True}
 # Kubespray asks the facts of all hosts, whatever the limit: for a new worker, and for no_proxy behind a proxy. Not by
 # itself: it knows of no waivers. Without what it would install on the others.
 _FACTS = [KUBESPRAY, *_given(k8n_playbook="facts"), "--skip-tags", "bootstrap_os"]
@@ -73,12 +76,19 @@ def commands(
     ]
 
 
+def takes_snapshot(step: Step) -> bool:
+    """Whether a snapshot of etcd is among its runs."""
+    return any(run[0] == _SNAPSHOT for run in commands(step, (), Path()))
+
+
 def _limit(*hosts: str) -> list[str]:
     return ["--limit", ",".join(hosts)] if any(hosts) else []
 
 
 def _snapshot(step: Step) -> list[str]:
-    return ["k8n.cluster.snapshot", *_limit(step.through)]
+    # Each attempt takes one, and only that of the first is the way back.
+    all_stay = _given(k8n_snapshots_kept=0) if step.what in (UPGRADE, UPGRADE_ETCD) else []
+    return [_SNAPSHOT, *_limit(step.through), *all_stay]
 
 
 def _playbook(step: Step, *hosts: str) -> list[str]:
@@ -109,7 +119,8 @@ def _kubesprays(step: Step) -> Iterator[list[str]]:
         yield from (_snapshot(step), _playbook(step))
         if step.control_plane:
             yield [KUBESPRAY, "--tags", "facts,kube-proxy"]
-        yield [_ADOPT, *_DEPLOYED]
+        # As Kubespray sets it for that run: the control plane has its new settings, too.
+        yield [_ADOPT, *_given(**_WHOLE, upgrade_cluster_setup=True)]
     elif step.what == SETTINGS:
         yield from (["k8n.cluster.preflight"], [KUBESPRAY, "--tags", step.tags])
         # Then all that is there is what was deployed: changes.py plans a part of a run only where it was so before.
@@ -146,6 +157,5 @@ def _etcd(step: Step, checked: bool) -> Iterator[list[str]]:
     # Not by deploy: its verify wants the API servers to know the members.
     yield [KUBESPRAY, *_given(**step.variables)]
     yield ["k8n.cluster.etcd_servers"]
-    # The record still has the members of before. As after deploy, what is on the hosts is Kubespray's.
-    after = _given(k8n_verify_after_deploy=True, k8n_verify_after_step=True)
-    yield [_ADOPT, *after]
+    # The record still has the members of before.
+    yield [_ADOPT, *_given(**_WHOLE)]

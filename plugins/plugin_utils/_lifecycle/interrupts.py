@@ -39,12 +39,15 @@ def of_upgrade(
     if len(cluster.control_plane) > 1:
         yield "The API servers are replaced one after another, and the API goes on."
     else:
-        yield "There is no API for up to a minute while kubeadm replaces the only API server. Pods go on."
+        yield (
+            "There is no API while kubeadm replaces the only API server: for up to a minute, or 20 seconds where it "
+            "runs with shutdown-send-retry-after (docs/lifecycle.md). Pods go on."
+        )
     workers = len([host for host in drains if host not in cluster.control_plane])
     # Kubespray's own share, where serial is not given.
     at_once = max(1, workers // 5)
     evicted = sum(drain["pods"] for drain in drains.values())
-    then = f", then {counted(workers, 'worker')}, {at_once} at a time" if workers else ""
+    then = f", then {counted(workers, 'worker')}, by default {at_once} at a time" if workers else ""
     yield (
         f"Each node is drained, upgraded and opened again: the control plane one by one{then}. Pods to evict, as it is "
         f"now: {evicted}."

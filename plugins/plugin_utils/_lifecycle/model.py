@@ -61,7 +61,7 @@ class Step(NamedTuple):
     addresses are those of hosts that are leaving. effects are sentences for a person, and no part of what makes two
     steps the same: pods come and go. loses are those pods that do not come again, nor their data.
 
-    Of a step that changes etcd, through is the host of a member that stays. members and heads are the groups etcd and
+    through is the host of a member that stays, which takes the snapshot. members and heads are the groups etcd and
     kube_control_plane that it is for, in their order.
     settings are the variables that a step is for, and tags those of the playbook that run, "" for all of it.
     verifies is false where verify cannot pass after the step, since more is to be done first.
@@ -126,7 +126,7 @@ class Step(NamedTuple):
         bring settings, and was interrupted, hosts are no longer what was deployed: that part is still enough.
         """
         if self.what in (RENEW, REJOIN, UPGRADE_ETCD) and {*self.hosts} <= {*saved.hosts}:
-            saved = saved._replace(hosts=self.hosts)
+            saved = saved._replace(hosts=self.hosts, through=self.through)
         if self._replace(effects=(), loses=()) == saved._replace(effects=(), loses=()):
             return self if {*self.loses} <= {*saved.loses} else None
         halfway = (self.what, saved.what) == (FORGET, REMOVE) and self.hosts == saved.hosts
@@ -157,6 +157,14 @@ class Plan(NamedTuple):
         steps = tuple(filter(None, map(Step.left_of, self.steps, rest)))
         fits = self.digest == saved.digest and len(steps) == len(self.steps)
         return self._replace(steps=steps) if fits else None
+
+
+def no_snapshot(title: str, way: str) -> Refusal:
+    """For a step that begins with a snapshot, where etcd is in pods; way is how it is done without a plan."""
+    return (
+        f"{title}: that begins with a snapshot, and k8n.cluster.snapshot takes none of an etcd in pods of kubeadm.",
+        f"Take one yourself, then {way}.",
+    )
 
 
 def read(text: str) -> Plan:

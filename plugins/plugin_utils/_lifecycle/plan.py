@@ -12,19 +12,21 @@ Nothing here contacts a host or changes anything.
 
 from __future__ import annotations
 
+import json
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import Problem
 
 from .._checks.deployed import view
-from .._checks.deployed.etcd_view import standing
+from .._checks.deployed.etcd_view import in_pods, standing
 from .._checks.deployed.etcd_view import view as etcd_view
 from .._checks.deployed.model import ADOPT, Cluster, normal
 from .._checks.settings.kept import LEFT
 from .._inventory.deployed import Deployed
 from .._text.words import some
 from . import changes, first, leaving, members, renewals
+from .commands import takes_snapshot
 from .model import (
     ADD,
     FORGET,
@@ -39,6 +41,7 @@ from .model import (
     Plan,
     Refusal,
     Step,
+    no_snapshot,
 )
 
 _NODES = "docs/operations/nodes.md of Kubespray"
@@ -99,11 +102,20 @@ def make(
             ]
         if any(step.what != RENEW for step in steps):
             refused += renewals.ended(cluster, new)
+        if not refused and in_pods(cluster):
+            refused += _without_snapshot(steps)
         if refused:
             # After each step verify wants the whole cluster to be well.
             steps = []
         refused += [*(each for each in others if not isinstance(each, Step)), *changed.refused]
     return Plan(tuple(steps), tuple(refused), standing(etcd_view(cluster)), made_from)
+
+
+def _without_snapshot(steps: Iterable[Step]) -> Iterator[Refusal]:
+    for step in filter(takes_snapshot, steps):
+        given = f" -e '{json.dumps(step.variables)}'" if step.variables else ""
+        way = f"run {_DEPLOY}{given}" if step.is_whole_run else f"follow {_NODES}, and run {ADOPT}"
+        yield no_snapshot(step.title, way)
 
 
 def _in_order(steps: Iterable[Step]) -> list[Step]:

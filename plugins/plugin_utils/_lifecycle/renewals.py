@@ -20,6 +20,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._cluster.certificates 
 
 from .._checks.deployed import view
 from .._checks.deployed.certificates import ending
+from .._checks.deployed.etcd_view import in_pods
 from .._checks.deployed.model import Cluster
 from .._text.words import some
 from .model import RENEW, WHOLE_RUN, Planned, Refusal, Step
@@ -39,7 +40,12 @@ def planned(cluster: Cluster, new: Collection[str]) -> Iterator[Planned]:
                 by[each.maker].append(host)
     heads, kubelets = by.get(KUBEADM, []), by.get(KUBELET, [])
     if hosts := tuple(host for host in cluster.hosts if host in {*heads, *kubelets}):
-        yield Step(RENEW, hosts, RENEW, {}, {}, tuple(_effects(cluster, heads, kubelets)))
+        step = Step(RENEW, hosts, RENEW, {}, {}, tuple(_effects(cluster, heads, kubelets)))
+        if heads and not in_pods(cluster):
+            through = min(cluster.etcd, key=lambda host: host not in cluster.control_plane)
+            effects = ("A snapshot of etcd comes first.", *step.effects)
+            step = step._replace(through=through, effects=effects)
+        yield step
     if ETCD in by:
         yield Step(RENEW, tuple(by[ETCD]), "cluster", _REFRESH, {}, (WHOLE_RUN,))
 

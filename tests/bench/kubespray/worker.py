@@ -50,6 +50,11 @@ def main() -> None:
         runs = (["kubernetes_sigs.kubespray.facts"], ["kubernetes_sigs.kubespray.scale", *limit])
         by_hand = sum(bench.run("b", ["-b", *run]).wall for run in runs)
         assert_ready(cluster)
+
+        well(cluster.run("ansible-playbook", "k8n.cluster.adopt", "-b"))
+        nothing = cluster.run(*APPLY)
+        assert "PLAN: nothing to do." in well(nothing)
+    print(f"apply with nothing to do, three hosts: {nothing.seconds:.1f} s")
     print(
         f"by hand {by_hand:.0f} s : apply {applied.seconds:.0f} s = {by_hand / applied.seconds:.2f}"
     )

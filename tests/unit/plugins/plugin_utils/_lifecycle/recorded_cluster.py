@@ -55,6 +55,14 @@ def cluster(names: Sequence[str] = HOSTS, found: dict[str, Any] | None = None) -
     return Cluster(hosts, there, {}, NOW, NOW, {"certificate_days": 30.0})
 
 
+def with_etcd(**said: object) -> Cluster:
+    """Each member has said this of etcd, in place of what was recorded."""
+    whole = RECORDED["whole"]
+    return cluster(
+        found={host: {**whole[host], "etcd": {**whole[host]["etcd"], **said}} for host in HOSTS}
+    )
+
+
 def record(*more: str) -> deployed.Deployed:
     names = [*HOSTS, *more]
     return deployed.of_groups({**GROUPS, "kube_node": names}, {name: ip(name) for name in names})

@@ -16,7 +16,13 @@ import pytest
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import block
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed.model import Cluster
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import deployed
-from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import model, run, text
+from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.reach import Reach
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import (
+    changes,
+    model,
+    run,
+    text,
+)
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.commands import commands
 from recorded_cluster import (
     DRAIN,
@@ -29,6 +35,7 @@ from recorded_cluster import (
     ip,
     planned,
     record,
+    with_etcd,
     with_worker,
 )
 
@@ -416,3 +423,21 @@ def test_a_plan_that_was_carried_out_is_no_longer_there(tmp_path: Path) -> None:
     assert said[-1] == "\nDONE: 2 of 2 steps, and the cluster is verified."
     assert not (tmp_path / run.PLAN).exists()
     assert sorted(run.times(tmp_path)) == ["Add the worker", "Remove the worker"]
+
+
+def test_with_etcd_in_pods_no_step_is_planned_whose_snapshot_would_fail() -> None:
+    def with_gates(reach: Reach) -> model.Plan:
+        changed = changes.Changes({"gates": reach}, {"gates": HOSTS}, (), ())
+        return planned(with_etcd(urls=[]), changed=changed)
+
+    assert with_gates(Reach(frozenset({"node"}), False)).refused == ()
+    made = with_gates(Reach(None, True))
+    assert made.steps == ()
+    assert made.refused == (
+        (
+            "Apply the settings gates: that begins with a snapshot, and k8n.cluster.snapshot takes none of an etcd in "
+            "pods of kubeadm.",
+            "Take one yourself, then run ansible-playbook k8n.cluster.deploy -b "
+            """-e '{"upgrade_cluster_setup": true}'.""",
+        ),
+    )

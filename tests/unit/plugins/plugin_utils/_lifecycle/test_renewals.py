@@ -59,22 +59,24 @@ def test_those_of_kubeadm_and_kubelet_are_renewed_a_month_before_their_end(tmp_p
     assert made.refused == ()
     (step,) = made.steps
     hosts = ", ".join(HOSTS)
-    assert list(text.lines(made, {step.kind: 61}))[:6] == [
+    assert list(text.lines(made, {step.kind: 61}))[:7] == [
         "PLAN: 1 step. Nothing was changed.",
         f"\n1. Renew the certificates of Kubernetes on {hosts}",
         "   k8n.cluster.renew",
+        "   A snapshot of etcd comes first.",
         f"   The control plane of {HEAD} restarts, and there is no API for some seconds, since it is the only one. "
         "Pods go on.",
         f"   The kubelet restarts on {hosts}. Its pods go on.",
         "   The last step of this kind took 1:01.",
     ]
     assert commands(step, [], tmp_path) == [
+        ["k8n.cluster.snapshot", "--limit", HEAD],
         ["k8n.cluster.renew"],
         ["k8n.cluster.verify", "-e", '{"k8n_verify_after_step": true}'],
     ]
     (tmp_path / "artifacts").mkdir()
     (tmp_path / "artifacts" / "admin.conf").touch()
-    assert commands(step, [], tmp_path)[1][3:] == ["-e", '{"k8n_fetch_kubeconfig": true}']
+    assert commands(step, [], tmp_path)[-1][3:] == ["-e", '{"k8n_fetch_kubeconfig": true}']
 
 
 def test_those_of_etcd_are_renewed_by_kubespray_after_a_snapshot(tmp_path: Path) -> None:

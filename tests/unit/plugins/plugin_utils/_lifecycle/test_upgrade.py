@@ -20,6 +20,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.reach impor
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import (
     changes,
     model,
+    obstacles,
     run,
     text,
     upgrade,
@@ -33,12 +34,15 @@ from recorded_cluster import (
     RECORDED,
     cluster,
     record,
+    with_etcd,
     with_worker,
 )
 
-RELEASE = upgrade.Release("2.32.0", "1.36.0", "3.7.1", ["3.5.26", "3.6.10"], [])
+RELEASE = obstacles.Release("2.32.0", "1.36.0", "3.7.1", ["3.5.26", "3.6.10"], [])
 CONTROLLER = "ansible-playbook k8n.cluster.controller -e k8n_dir=. -e kubespray_version=v2.31.0"
 BY_HAND = "ansible-playbook k8n.cluster.kubespray -b -e k8n_playbook=upgrade_cluster"
+# It deletes none: the one before the first attempt is the way back.
+SNAPSHOT = ["k8n.cluster.snapshot", "-e", '{"k8n_snapshots_kept": 0}']
 QUIET = {**DRAIN, "single": []}
 LOSING = {**QUIET, "lost": ["default/bare"], "data": ["default/cache-0"], "bound": ["default/db-0"]}
 
@@ -50,7 +54,7 @@ def made_with(kubespray: str = "2.31.0", *more: str) -> deployed.Deployed:
 
 def planned(
     inventory: Cluster | None = None,
-    release: upgrade.Release = RELEASE,
+    release: obstacles.Release = RELEASE,
     known: deployed.Deployed | None = None,
     forecast: dict[str, Any] | None = None,
     differences: Sequence[Problem] = (),
@@ -107,9 +111,10 @@ def test_an_upgrade_says_what_it_interrupts(tmp_path: Path) -> None:
         "\n2. Upgrade the cluster",
         """   Kubespray's upgrade_cluster.yml -e '{"force_etcd_cert_refresh": false}'""",
         "   Kubespray 2.31.0 to 2.32.0, Kubernetes 1.35.4 to 1.36.0. A snapshot of etcd comes first.",
-        "   There is no API for up to a minute while kubeadm replaces the only API server. Pods go on.",
-        "   Each node is drained, upgraded and opened again: the control plane one by one, then 2 workers, 1 at a time."
-        " Pods to evict, as it is now: 9.",
+        "   There is no API while kubeadm replaces the only API server: for up to a minute, or 20 seconds where it "
+        "runs with shutdown-send-retry-after (docs/lifecycle.md). Pods go on.",
+        "   Each node is drained, upgraded and opened again: the control plane one by one, then 2 workers, by default "
+        "1 at a time. Pods to evict, as it is now: 9.",
         f"   {LAST}: gone for good, since nothing makes them again: default/bare; what they keep in an emptyDir is "
         "lost: default/cache-0; away until the host is back, since their volumes are there: default/db-0.",
         "   weave_x is set, and nothing reads it.",
@@ -119,13 +124,17 @@ def test_an_upgrade_says_what_it_interrupts(tmp_path: Path) -> None:
     _members, step = made.steps
     assert step.loses == ("default/bare",)
     assert commands(step, ["a.yml"], tmp_path) == [
-        ["k8n.cluster.snapshot"],
+        SNAPSHOT,
         [
             "k8n.cluster.kubespray",
             "-e",
             '{"k8n_playbook": "upgrade_cluster", "force_etcd_cert_refresh": false}',
         ],
-        ["k8n.cluster.adopt", "-e", '{"k8n_verify_after_deploy": true}'],
+        [
+            "k8n.cluster.adopt",
+            "-e",
+            '{"k8n_verify_after_deploy": true, "k8n_verify_after_step": true, "upgrade_cluster_setup": true}',
+        ],
     ]
 
 
@@ -136,7 +145,7 @@ def test_members_that_are_still_old_get_a_run_each(tmp_path: Path) -> None:
     now = planned(cluster(found={done: said}))
     assert now.left_of(model.read(planned().text())) == now
     snapshot, _facts, *runs = commands(now.steps[0], [], tmp_path)
-    assert snapshot == ["k8n.cluster.snapshot"]
+    assert snapshot == SNAPSHOT
     assert [each[:3] for each in runs] == [
         ["k8n.cluster.etcd_v2_off", "--limit", ",".join(old)],
         *(["k8n.cluster.kubespray", "--limit", host] for host in old),
@@ -211,7 +220,7 @@ def test_a_new_patch_of_etcd_restarts_one_member_after_another() -> None:
     ids=["back", "two minors", "an older Kubernetes", "unknown"],
 )
 def test_only_the_next_release(
-    kubespray: str, release: upgrade.Release, refused: list[str]
+    kubespray: str, release: obstacles.Release, refused: list[str]
 ) -> None:
     made = planned(release=release, known=made_with(kubespray))
     assert made.steps == ()
@@ -236,10 +245,11 @@ def test_hosts_neither_come_nor_go_meanwhile() -> None:
         (f"{NEW} would join the cluster: not together with an upgrade.", back),
     )
     known = made_with("2.31.0", NEW)
-    for inventory in (cluster(), cluster(found=with_worker())):
-        assert planned(inventory, known=known).refused == (
-            (f"{NEW} would leave it: not together with an upgrade.", back),
-        )
+    dead = "A worker that is dead for good needs neither: run 'kubectl delete node NAME', and plan again."
+    assert planned(cluster(found=with_worker()), known=known).refused == (
+        (f"{NEW} would leave it: not together with an upgrade.", f"{back} {dead}"),
+    )
+    assert planned(known=known).refused == ()
     assert planned(etcd=HOSTS[:1]).refused == (
         ("The members of etcd would change: not together with an upgrade.", back),
     )
@@ -307,6 +317,39 @@ def test_settings_that_the_new_release_cannot_use_are_refused() -> None:
     wrong = block("kube_version_unknown", "kube_version is '1.30.0'.", "Take it out.")
     made = planned(release=RELEASE._replace(problems=[wrong]))
     assert made.refused == (("kube_version is '1.30.0'.", "Take it out."),)
+
+
+@pytest.mark.parametrize(
+    ("levels", "steps", "is_said"),
+    [({}, 0, True), ({"variable_unread": "warn"}, 2, True), ({"variable_unread": "off"}, 2, False)],
+)
+def test_a_stale_variable_blocks_unless_the_user_says_otherwise(
+    levels: dict[str, str], steps: int, is_said: bool
+) -> None:
+    stale = warn("variable_unread", "ingress_nginx_enabled is set.", "Remove it.")
+    made = planned(release=RELEASE._replace(problems=upgrade.problems([stale], levels)))
+    assert len(made.steps) == steps
+    assert (stale["message"] in made.text()) is is_said
+
+
+def test_keys_in_the_v2_store_are_refused_once() -> None:
+    ((what, fix),) = planned(with_etcd(v2_keys=["calico", "coreos.com"])).refused
+    assert what == (
+        "etcd 3.7.1 does not start with keys in the v2 store: calico, coreos.com. Kubernetes does not use them."
+    )
+    assert f"as root on {HOSTS[0]}: (. /etc/etcd.env; curl " in fix
+    assert planned(with_etcd(v2_keys=[])).refused == ()
+    assert planned(with_etcd(v2_keys=["calico"]), RELEASE._replace(etcd="3.5.26")).refused == ()
+
+
+def test_no_upgrade_is_planned_whose_snapshot_would_fail() -> None:
+    assert planned(with_etcd(urls=[])).refused == (
+        (
+            "Upgrade the cluster: that begins with a snapshot, and k8n.cluster.snapshot takes none of an etcd in pods "
+            "of kubeadm.",
+            f"Take one yourself, then run {BY_HAND}, and then ansible-playbook k8n.cluster.adopt -b.",
+        ),
+    )
 
 
 def test_changed_settings_come_with_it_and_what_no_run_does_is_said() -> None:

@@ -1,0 +1,232 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""What keeps a cluster from an upgrade."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Any, NamedTuple
+
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Problem
+
+from .._checks.deployed import view
+from .._checks.deployed.etcd_view import in_pods
+from .._checks.deployed.etcd_view import view as etcd_view
+from .._checks.deployed.model import ADOPT, Cluster
+from .._checks.deployed.shape import DRAIN, fits
+from .._checks.settings.kept import UPGRADE as BY_HAND
+from .._checks.settings.kept import controller
+from .._inventory.deployed import FILE, Deployed
+from .._kubespray import versions
+from .._text.outside import word
+from .._text.words import some
+from . import members, renewals
+from .model import (
+    MORE_PODS,
+    NO_NODES,
+    VERIFY,
+    Refusal,
+    no_snapshot,
+)
+
+_PATH = "ansible-playbook k8n.cluster.upgrade_path"
+# Half way there is no going back for it.
+_DEAD = (
+    " A worker that is dead for good needs neither: run 'kubectl delete node NAME', and plan again."
+)
+_DELETE_V2 = (
+    "(. /etc/etcd.env; curl --cacert $ETCDCTL_CACERT --cert $ETCDCTL_CERT --key $ETCDCTL_KEY -X DELETE "
+    '"$ETCDCTL_ENDPOINTS/v2/keys/KEY?recursive=true")'
+)
+
+
+class Release(NamedTuple):
+    """The versions that the installed Kubespray brings.
+
+    etcd_from are versions of etcd below which it refuses a member; problems are what it finds wrong with the settings.
+    """
+
+    kubespray: str
+    kubernetes: str
+    etcd: str
+    etcd_from: Sequence[str]
+    problems: Sequence[Problem]
+
+
+def of_cluster(
+    cluster: Cluster,
+    lost: Mapping[str, Problem],
+    record: Deployed,
+    forecast: Mapping[str, Any],
+    groups: Mapping[str, Sequence[str]],
+    release: Release,
+) -> Iterator[Refusal]:
+    """All at once; the arguments are those of upgrade.make()."""
+    made = record.versions.get("kubespray", "")
+    yield from _too_far(made, kubernetes_version(cluster, record), release)
+    if there := view.nodes_of(cluster):
+        yield from _moves(cluster, record, groups, made)
+        yield from _unwell(cluster, lost)
+        yield from members.unwell(cluster, None)
+        yield from _etcd_too_old(cluster, release, made)
+        yield from _v2_store(cluster, release)
+        yield from _undrained(there, forecast)
+    else:
+        yield NO_NODES
+    yield from renewals.ended(cluster, ())
+    if in_pods(cluster):
+        yield no_snapshot("Upgrade the cluster", f"run {BY_HAND}, and then {ADOPT}")
+
+
+def kubernetes_version(cluster: Cluster, record: Deployed) -> str:
+    """The oldest Kubernetes of an API server, which is what an upgrade starts from."""
+    parts = (cluster.part(host, "kubernetes") or {} for host in cluster.control_plane)
+    found = {part["version"].removeprefix("v") for part in parts if part.get("version")}
+    return min(found, key=versions.order, default=record.versions.get("kubernetes", ""))
+
+
+def _too_far(made: str, runs: str, release: Release) -> Iterator[Refusal]:
+    """Neither back, nor over a minor release."""
+    if not made:
+        yield (
+            f"{FILE} does not say which Kubespray made this cluster.",
+            f"Install that one, and run {ADOPT}.",
+        )
+        return
+    now = release.kubespray
+    if versions.order(now) < versions.order(made):
+        yield (
+            f"Kubespray {now} is installed, and the cluster was made with {made}: there is no way back.",
+            f"Use Kubespray {made}: {controller(made)}.",
+        )
+    elif _skips(made, now):
+        yield (
+            f"Kubespray {now} is installed, and the cluster was made with {made}: a minor release in between cannot be "
+            "left out.",
+            f"{_PATH} says which release comes next.",
+        )
+    if versions.order(release.kubernetes) < versions.order(runs):
+        yield (
+            f"The cluster runs Kubernetes {runs}, and {release.kubernetes} would be installed: there is no way back.",
+            f"Set kube_version: {runs}, or take it out.",
+        )
+    elif _skips(runs, release.kubernetes):
+        yield (
+            f"The cluster runs Kubernetes {runs}, and {release.kubernetes} would be installed: kubeadm leaves out no "
+            "minor release.",
+            f"{_PATH} says which lie between. Give each of them to plan and to apply: -e kube_version=VERSION.",
+        )
+
+
+def _skips(was: str, now: str) -> bool:
+    before, after = versions.minor(was), versions.minor(now)
+    if len(before) < 2 or len(after) < 2:
+        return False
+    return before[0] != after[0] or after[1] > before[1] + 1
+
+
+def _moves(
+    cluster: Cluster, record: Deployed, groups: Mapping[str, Sequence[str]], made: str
+) -> Iterator[Refusal]:
+    """Hosts that come or go, for which one release has to be that of all others."""
+    there = view.nodes_of(cluster)
+    known = {member.name for member in record.hosts} or {*cluster.hosts}
+    names = {node["name"] for node in there.values()}
+    joins = [host for host in cluster.kubelets if host not in there or host not in known]
+    # A worker that is no node any more has left.
+    holders = {member.name for member in (*record.control_plane, *record.etcd)}
+    leaves = [name for name in holders if name not in cluster.hosts]
+    leaves += [
+        node["name"]
+        for node in view.first(cluster, "nodes")
+        if node["name"] not in names and node["name"] not in leaves
+    ]
+    what = [
+        *([f"{some(joins)} would join the cluster"] if joins else []),
+        *([f"{some(sorted(leaves))} would leave it"] if leaves else []),
+    ]
+    if not what and members.change(cluster, record, groups):
+        what = ["The members of etcd would change"]
+    if what:
+        yield (
+            f"{' and '.join(what)}: not together with an upgrade.",
+            "Write the hosts back as they were, and change them after it. To change them first, go back to Kubespray "
+            f"{made}: {controller(made)}.{_DEAD if leaves else ''}",
+        )
+
+
+def _unwell(cluster: Cluster, lost: Mapping[str, Problem]) -> Iterator[Refusal]:
+    """After a run that has failed apply opens what was cordoned in it, so that no node may be cordoned before."""
+    for host, node in view.nodes_of(cluster).items():
+        if host in lost:
+            continue
+        if node["ready"] != "True":
+            yield (
+                f"{host} is not Ready.",
+                f"{VERIFY}. If an interrupted upgrade has left it so, go on with that by hand: {BY_HAND}.",
+            )
+        elif node["cordoned"]:
+            since = f" since {node['cordoned_since']}" if node["cordoned_since"] else ""
+            yield (
+                f"{host} is cordoned{since}, by somebody or by a killed upgrade. Kubespray would leave it so.",
+                f"{view.capital(view.on_admin(cluster, 'kubectl uncordon ' + word(node['name'])))}.",
+            )
+    for host, problem in lost.items():
+        yield f"{host}: {problem['message']}", problem["fix"]
+
+
+def etcd_versions(cluster: Cluster) -> dict[str, str]:
+    """The version that runs on each host."""
+    status = etcd_view(cluster).status
+    return {host: str(each["version"]) for host, each in status.items() if each.get("version")}
+
+
+def _etcd_too_old(cluster: Cluster, release: Release, made: str) -> Iterator[Refusal]:
+    """Kubespray says so itself, in the middle of the run."""
+    old: dict[str, list[str]] = {}
+    for host, version in etcd_versions(cluster).items():
+        was = versions.minor(version)
+        least = next((each for each in release.etcd_from if versions.minor(each) == was), "")
+        if was < versions.minor(release.etcd) and versions.order(version) < versions.order(least):
+            old.setdefault(least, []).append(f"{host} ({version})")
+    for least, hosts in old.items():
+        yield (
+            f"etcd must be {least} or newer before it becomes {release.etcd}, and is older on {some(hosts)}.",
+            f"Go back to Kubespray {made} ({controller(made)}), set etcd_version: {least}, and run {BY_HAND}.",
+        )
+
+
+def _v2_store(cluster: Cluster, release: Release) -> Iterator[Refusal]:
+    """Kubespray clears the log of the old API, and leaves its keys."""
+    for host in cluster.etcd if versions.minor(release.etcd) >= (3, 6) else ():
+        keys = (cluster.part(host, "etcd") or {}).get("v2_keys")
+        if keys and fits(keys, [str]):
+            yield (
+                f"etcd {release.etcd} does not start with keys in the v2 store: {some(map(word, keys))}. Kubernetes "
+                "does not use them.",
+                f"Save what you need of them. Then run for each KEY, as root on {host}: {_DELETE_V2}",
+            )
+            return
+
+
+def _undrained(
+    there: Mapping[str, Mapping[str, Any]], forecast: Mapping[str, Any]
+) -> Iterator[Refusal]:
+    unknown = []
+    for host, node in there.items():
+        drain = forecast.get(node["name"])
+        if not isinstance(drain, Mapping) or not fits(drain, DRAIN):
+            unknown.append(host)
+        elif drain["forbidden"]:
+            yield (
+                f"{host} cannot be drained: PodDisruptionBudgets let none of its pods go: {some(drain['forbidden'])}. "
+                "Kubespray would wait, and fail.",
+                MORE_PODS,
+            )
+    if unknown:
+        yield f"What a drain of {some(unknown)} would do is not known.", f"{VERIFY}."
