@@ -9,5 +9,6 @@ minor_changes:
   - apply - where all nodes are control plane, kube-proxy does not stay bound to the first host after an upgrade.
   - apply - with fewer than three members of etcd an upgrade waits a minute before each drain, so that Services stop
     sending requests to evicted pods.
+  - plan - refuses an upgrade while etcd's v2 store has keys, or a variable is set that the new release does not read.
   - deployed_check - returns ``upgrade``, whether other releases are wanted than those that were deployed.
   - kubespray_settings - returns the version of etcd.

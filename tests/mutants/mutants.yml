@@ -378,11 +378,11 @@
   find: "if name in _OF_ALL:"
   put: "if name == '':"
   tests: [plugins/plugin_utils/_report/test_batches_folder.py]
-- file: plugins/plugin_utils/_lifecycle/upgrade.py
+- file: plugins/plugin_utils/_lifecycle/obstacles.py
   find: "after[1] > before[1] + 1"
   put: "after[1] > before[1] + 2"
   tests: [plugins/plugin_utils/_lifecycle/test_upgrade.py]
-- file: plugins/plugin_utils/_lifecycle/upgrade.py
+- file: plugins/plugin_utils/_lifecycle/obstacles.py
   find: 'elif node["cordoned"]:'
   put: "elif False:"
   tests: [plugins/plugin_utils/_lifecycle/test_upgrade.py]
