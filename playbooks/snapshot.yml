@@ -96,6 +96,14 @@
           delegate_to: localhost
           become: false
 
+        - name: Keep the keys of Kubernetes, which only the control plane has
+          ansible.builtin.import_tasks: tasks/pki.yml
+          when: inventory_hostname not in _k8n_heads
+          vars:
+            _k8n_heads: "{{ groups['kube_control_plane'] | default([inventory_hostname], true) }}"
+            _k8n_head: "{{ _k8n_heads | first }}"
+            _k8n_pki: "{{ _k8n_kept }}/{{ __k8n_taken }}.pki"
+
         # Under its name only when it is whole: what was cut off would be taken for the newest.
         - name: Keep it
           ansible.builtin.command:
@@ -108,8 +116,11 @@
           ansible.builtin.file:
             path: "{{ item }}"
             state: absent
-          # [:-0] is nothing.
-          loop: "{{ (query('ansible.builtin.fileglob', _k8n_kept ~ '/*Z.tar.gz') | sort)[:-(_k8n_count | int)] }}"
+          loop: "{{ _k8n_old + _k8n_old | map('regex_replace', 'tar.gz$', 'pki') | list }}"
+          vars:
+            _k8n_all: "{{ query('ansible.builtin.fileglob', _k8n_kept ~ '/*Z.tar.gz') | sort }}"
+            # [:-0] is nothing.
+            _k8n_old: "{{ _k8n_all[:-(_k8n_count | int)] }}"
           delegate_to: localhost
           become: false
 

@@ -23,6 +23,7 @@ from _shared import PAIR, pair
 FIRST, SECOND, THIRD, FOURTH, FIFTH, SIXTH = (
     f"node-{address.replace('.', '-')}" for address in PAIR
 )
+SNAPSHOT = ("ansible-playbook", "k8n.cluster.snapshot", "-b")
 KEPT = (
     "manifests/kube-apiserver.yaml", "manifests/kube-controller-manager.yaml", "kubelet-config.yaml",
 )  # fmt: skip
@@ -66,6 +67,18 @@ def test_it_is_adopted_from_a_plain_inventory(cluster: LabCluster, tmp_path: Pat
     well(cluster.run("ansible-inventory", "--list", "--yaml", "--export", "--output", hosts))
     well(cluster.run("ansible-playbook", "-i", hosts, "-b", "k8n.cluster.adopt"))
     assert json.loads((tmp_path / ".k8n" / "deployed.json").read_text()) == cluster.recorded()
+
+
+def test_a_member_that_is_no_control_plane_takes_a_snapshot_with_the_keys(
+    cluster: LabCluster,
+) -> None:
+    for _twice in range(2):
+        well(cluster.run(*SNAPSHOT, "--limit", SECOND, "-e", "k8n_snapshots_kept=1"))
+    keys, archive = sorted((cluster.directory / ".k8n" / "snapshots").iterdir())
+    assert archive.name == f"{keys.stem}.tar.gz"
+    assert [path.stat().st_mode & 0o777 for path in keys.iterdir()] == [0o600] * 6
+    key = cluster.said(FIRST, "sudo cat /etc/kubernetes/ssl/ca.key")
+    assert (keys / "ca.key").read_text().strip() == key
 
 
 def test_three_workers_come_at_once(cluster: LabCluster) -> None:

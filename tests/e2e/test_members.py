@@ -84,7 +84,7 @@ def test_a_member_is_replaced_while_etcd_is_written_to(cluster: LabCluster) -> N
     # From here the next host of the control plane takes them.
     told = kubectl(cluster, "get configmap kubeadm-config -n kube-system -o yaml")
     assert [address for address in THREE if f"{address}:2379" in told] == MEMBERS
-    assert len(list((cluster.directory / ".k8n" / "snapshots").iterdir())) == 3
+    assert len(list((cluster.directory / ".k8n" / "snapshots").glob("*.tar.gz"))) == 3
     assert "PLAN: nothing to do." in well(cluster.run(*PLAN))
 
 
