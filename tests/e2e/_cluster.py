@@ -88,6 +88,8 @@ class Cluster:
         """ssh: the options of ssh for a login on the hosts."""
         self.folder, self.ssh = folder, ssh
         self.hosts = _named(addresses)
+        # Also those that have left the list.
+        self._known = _named(addresses)
         self.directory = folder / "cluster"
         self._runs = 0
         self._groups: dict[str, list[str]] = {}
@@ -96,7 +98,7 @@ class Cluster:
     def on_host(self, host: str, command: str) -> subprocess.CompletedProcess[str]:
         """Run a shell text of the tests' own on a host, as its login, and return what came of it."""
         return subprocess.run(
-            ["ssh", *self.ssh, "-o", "ConnectTimeout=10", self.hosts[host], command],
+            ["ssh", *self.ssh, "-o", "ConnectTimeout=10", self._known[host], command],
             capture_output=True, text=True, check=False, timeout=120,
         )  # fmt: skip
 
@@ -157,6 +159,7 @@ class Cluster:
         nodes = "".join(f"  - {address}\n" for address in addresses)
         source.write_text(f"{head}nodes:\n{nodes}{''.join(others)}", encoding="utf-8")
         self.hosts = _named(addresses)
+        self._known |= self.hosts
 
     def sets(self, option: str, value: object) -> None:
         """Write an option of ip_list into the inventory, in place of what it was; None takes it out."""

@@ -26,13 +26,7 @@ from .._kubespray import versions
 from .._text.outside import word
 from .._text.words import some
 from . import members, renewals
-from .model import (
-    MORE_PODS,
-    NO_NODES,
-    VERIFY,
-    Refusal,
-    no_snapshot,
-)
+from .model import MORE_PODS, NO_NODES, VERIFY, Refusal, no_snapshot
 
 _PATH = "ansible-playbook k8n.cluster.upgrade_path"
 # Half way there is no going back for it.

@@ -28,12 +28,7 @@ from .._inventory.deployed import Deployed
 from .._inventory.quorum import losses
 from .._kubespray import versions
 from . import changes, interrupts, obstacles
-from .model import (
-    UPGRADE,
-    UPGRADE_ETCD,
-    Plan,
-    Step,
-)
+from .model import UPGRADE, UPGRADE_ETCD, Plan, Step
 from .obstacles import Release
 
 # By default each run makes etcd's certificates again, and restarts its members for that.
