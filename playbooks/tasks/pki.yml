@@ -6,6 +6,8 @@
 - name: Reach the first control plane host
   ansible.builtin.ping:
   delegate_to: "{{ _k8n_head }}"
+  # Facts in its answer would otherwise be those of the member.
+  delegate_facts: true
   # A snapshot is needed most when it is down.
   ignore_unreachable: true
   register: __k8n_reached
@@ -19,6 +21,7 @@
     fail_on_missing: false
   loop: [ca.crt, ca.key, front-proxy-ca.crt, front-proxy-ca.key, sa.key, sa.pub, secrets_encryption.yaml]
   delegate_to: "{{ _k8n_head }}"
+  delegate_facts: true
   vars:
     _k8n_its: "{{ hostvars[_k8n_head] }}"
     _k8n_config: "{{ _k8n_its.kube_config_dir | default('/etc/kubernetes') }}"
