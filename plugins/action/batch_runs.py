@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import importlib.util
+import os
 import sys
 from pathlib import Path
 from typing import Any, ClassVar
@@ -27,6 +28,18 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._text.lines import cou
 from ansible_collections.k8n.cluster.plugins.plugin_utils._text.words import MistakesError
 
 _OWN = "k8n.cluster"
+# The options of the command line that say how hosts are reached, and the settings that say the same there.
+_OPTIONS = {
+    "become": "ANSIBLE_BECOME",
+    "become_method": "ANSIBLE_BECOME_METHOD",
+    "become_user": "ANSIBLE_BECOME_USER",
+    "connection": "ANSIBLE_TRANSPORT",
+    "forks": "ANSIBLE_FORKS",
+    "remote_user": "ANSIBLE_REMOTE_USER",
+    "ssh_common_args": "ANSIBLE_SSH_COMMON_ARGS",
+    "ssh_extra_args": "ANSIBLE_SSH_EXTRA_ARGS",
+    "timeout": "ANSIBLE_TIMEOUT",
+}
 
 
 class ActionModule(ControllerAction):
@@ -42,8 +55,9 @@ class ActionModule(ControllerAction):
         folder, here = Path(arguments["src"]).absolute(), Path.cwd()
         machines = arguments["runners"]
         mistakes = _mistakes(machines, here)
+        shared = runners.shares_facts(C.CACHE_PLUGIN, C.CACHE_PLUGIN_CONNECTION or "", here)
         try:
-            jobs = runners.jobs(folder, here)
+            jobs = runners.jobs(folder, here, shared)
         except MistakesError as exc:
             mistakes += exc.mistakes
         if mistakes:
@@ -57,7 +71,7 @@ class ActionModule(ControllerAction):
                 files = [word[1:] for job in wanted for word in job.options if word.startswith("@")]
                 code = filter(None, map(collection.find, (_OWN, collection.COLLECTION)))
                 payload.write(root, here, folder, files, code, self._given())
-                sender = runners.Sender(folder, root)
+                sender = runners.Sender(folder, root, shared)
                 left = runners.share(wanted, machines, sender.run, sender.doing, say)
         except OSError as exc:
             raise RefusedError("", f"The batches cannot be sent: {exc}.") from exc
@@ -78,8 +92,10 @@ class ActionModule(ControllerAction):
         settings = {
             # ansible-runner would switch it off.
             "ANSIBLE_HOST_KEY_CHECKING": C.config.get_config_value("HOST_KEY_CHECKING"),
-            "ANSIBLE_REMOTE_USER": options.get("remote_user"),
-            "ANSIBLE_FORKS": options.get("forks"),
+            **{name: options.get(option) or None for option, name in _OPTIONS.items()},
+            "ANSIBLE_CACHE_PLUGIN": C.CACHE_PLUGIN,
+            "ANSIBLE_CACHE_PLUGIN_CONNECTION": C.CACHE_PLUGIN_CONNECTION,
+            "ANSIBLE_CACHE_PLUGIN_PREFIX": os.environ.get("ANSIBLE_CACHE_PLUGIN_PREFIX"),
         }
         secrets = {
             "ANSIBLE_CONNECTION_PASSWORD_FILE": self._play_context.password,

@@ -24,7 +24,7 @@ from .._files import private_file
 from .._text.lines import duration
 from .._text.words import MistakesError
 from . import answers, payload
-from .batches import AUDIT, PLAN, PREFLIGHT, PROGRAM, SCRIPT, VERIFY, plan_in, report_of
+from .batches import AUDIT, MERGED, PLAN, PROGRAM, SCRIPT, plan_in, report_of
 from .received import Received, receive
 
 # With the agent of whoever starts this. A machine that has lost its power is given up after a minute.
@@ -48,6 +48,8 @@ _LOST = {
     b"254": f"its ansible-runner was told to end {PROGRAM}",
     b"None": f"{PROGRAM} was killed there",
 }
+# The cache plugins whose connection is a folder.
+_IN_FILES = ("jsonfile", "pickle", "yaml")
 _TELL_SECONDS = 30
 _MOST_SAID = 2000
 
@@ -68,18 +70,29 @@ def command(runner: str) -> list[str]:
     return words if len(words) > 1 else [*_SSH, *words, *_RUNNER]
 
 
-def jobs(folder: Path, here: Path) -> list[Job]:
+def shares_facts(plugin: str, connection: str, here: Path) -> bool:
+    """Whether other machines may reach this fact cache: it is neither in memory nor in the directory here."""
+    name = plugin.rpartition(".")[2]
+    if name in _IN_FILES:
+        path = Path(connection)
+        return path.is_absolute() and not path.is_relative_to(here)
+    return name != "memory"
+
+
+def jobs(folder: Path, here: Path, shared_facts: bool = False) -> list[Job]:
     """The batches of a folder, with paths that are right wherever the directory here is. Raises MistakesError."""
     playbook, batches = plan_in(folder)
     commands = [words[words.index(PROGRAM) + 1 :] for _hosts, words in batches]
-    if playbook not in (PREFLIGHT, VERIFY):
-        why = (
-            "and the facts that it gathers would stay on the other machines"
-            if playbook == AUDIT
-            else "which may change hosts, and where a machine is lost its batch runs twice"
-        )
+    if playbook not in MERGED:
         raise MistakesError(
-            f"The batches of {folder} run {playbook}, {why}. Run them here: {folder / SCRIPT}"
+            f"The batches of {folder} run {playbook}, which may change hosts, and where a machine is lost its batch "
+            f"runs twice. Run them here: {folder / SCRIPT}"
+        )
+    if playbook == AUDIT and not shared_facts:
+        raise MistakesError(
+            f"The batches of {folder} run {playbook}, and the facts that it gathers would stay on the other machines. "
+            "Set fact_caching and fact_caching_connection to a redis or a folder that all of them reach "
+            f"(docs/scale.md), or run them here: {folder / SCRIPT}"
         )
     found = [
         Job(number, playbook, tuple(_relative(word, here) for word in words if word != playbook))
@@ -154,8 +167,10 @@ def share(
 class Sender:
     """Sends a batch with the payload to a machine, and puts its report into the folder of the batches."""
 
-    def __init__(self, folder: Path, root: Path) -> None:
+    def __init__(self, folder: Path, root: Path, shared_facts: bool = False) -> None:
         self._folder = folder
+        # With jsonfile, its default, ansible-runner keeps the facts in the run's own folder, whatever else is set.
+        self._cache = "" if shared_facts else "jsonfile"
         self._root = root
         self._tasks: dict[int, str] = {}
 
@@ -204,6 +219,7 @@ class Sender:
                     ident=payload.IDENT,
                     playbook=job.playbook,
                     cmdline=shlex.join(job.options),
+                    fact_cache_type=self._cache,
                     # All batches share that folder, into which it would write the command line.
                     suppress_env_files=True,
                 )

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import json
 import os
 import shlex
 import sys
@@ -15,6 +16,7 @@ import pytest
 import yaml
 from ansible_collections.k8n.cluster.plugins.action import batch_runs
 from ansible_collections.k8n.cluster.plugins.modules import batch_runs as docs
+from ansible_collections.k8n.cluster.tests.unit import apart
 from ansible_collections.k8n.cluster.tests.unit.plugins.action.test_batches_playbooks import (
     HOSTS,
     play,
@@ -67,6 +69,25 @@ def test_the_report_is_that_of_one_run_though_a_machine_is_lost(folder: Path) ->
         in output
     )
     assert "- Batch 2 has no report of n1. Run: ansible-playbook -i " in output
+
+
+def test_the_options_that_say_how_hosts_are_reached_go_along(folder: Path) -> None:
+    play(folder, "batches", k8n_batches_dir="batches")
+    program = folder / "there/ansible-playbook"
+    program.write_text(f"#!/bin/sh\nenv > {folder}/there/got\n")
+    program.chmod(0o755)
+    machines = [runner(folder).replace(" PATH=", f" PATH={folder}/there:")]
+    apart.ansible(
+        folder, "playbook", "-i", "hosts.yml", "k8n.cluster.run_batches", "-b", "--become-method", "su",
+        "--become-user", "toor", "-u", "admin", "-T", "7", "-f", "3", "-c", "other", "--ssh-common-args=-4",
+        "--ssh-extra-args=-C", "-e", json.dumps({"k8n_batch_runners": machines}),
+    )  # fmt: skip
+    wanted = (
+        "BECOME=True", "BECOME_METHOD=su", "BECOME_USER=toor", "REMOTE_USER=admin", "TIMEOUT=7", "FORKS=3",
+        "TRANSPORT=other", "SSH_COMMON_ARGS=-4", "SSH_EXTRA_ARGS=-C",
+    )  # fmt: skip
+    got = (folder / "there/got").read_text().splitlines()
+    assert [each for each in wanted if f"ANSIBLE_{each}" not in got] == []
 
 
 def test_mistakes_are_said(folder: Path) -> None:

@@ -75,21 +75,46 @@ def test_what_the_other_machines_would_not_have(here: Path) -> None:
 
 
 @pytest.mark.parametrize(
-    ("playbook", "why"),
+    ("plugin", "connection", "shared"),
     [
-        ("reboot.yml", "which may change hosts, and where a machine is lost its batch runs twice"),
-        (batches.AUDIT, "and the facts that it gathers would stay on the other machines"),
+        ("memory", "", False),
+        ("ansible.builtin.memory", "/mnt/facts", False),
+        ("jsonfile", ".k8n/facts", False),
+        ("ansible.builtin.jsonfile", "/home/me/prod/facts", False),
+        ("community.general.yaml", "~/facts", False),
+        ("jsonfile", "/mnt/facts", True),
+        ("community.general.redis", "cache.example.org:6379:0", True),
+    ],
+)
+def test_which_fact_cache_others_may_reach(plugin: str, connection: str, shared: bool) -> None:
+    assert runners.shares_facts(plugin, connection, Path("/home/me/prod")) is shared
+
+
+@pytest.mark.parametrize(
+    ("playbook", "shared", "why"),
+    [
+        (
+            "reboot.yml",
+            True,
+            "which may change hosts, and where a machine is lost its batch runs twice. Run",
+        ),
+        (
+            batches.AUDIT,
+            False,
+            "and the facts that it gathers would stay on the other machines. Set fact_caching and "
+            "fact_caching_connection to a redis or a folder that all of them reach (docs/scale.md), or run",
+        ),
     ],
 )
 def test_what_may_change_hosts_or_needs_facts_stays_here(
-    here: Path, playbook: str, why: str
+    here: Path, playbook: str, shared: bool, why: str
 ) -> None:
     folder = here / "batches"
     batches.write(folder, [["a"]], playbook, [], batches.shared_facts(playbook, folder))
     with pytest.raises(MistakesError) as raised:
-        runners.jobs(folder, here)
+        runners.jobs(folder, here, shared)
     assert raised.value.mistakes == (
-        f"The batches of {folder} run {playbook}, {why}. Run them here: {folder}/run.sh",
+        f"The batches of {folder} run {playbook}, {why} them here: {folder}/run.sh",
     )
 
 

@@ -1,0 +1,151 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""An audit in batches on workers of ansible-runner, whose facts come to the merge by redis or by a shared folder.
+
+The workers are processes of this machine that have nothing but what they are sent; one is reached over receptor.
+"""
+
+from __future__ import annotations
+
+import json
+import os
+import shlex
+import shutil
+import socket
+import subprocess
+import sys
+import time
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from pathlib import Path
+
+import pytest
+from conftest import run
+
+pytestmark = pytest.mark.usefixtures("kubespray")
+LAB = """\
+name: shared-facts
+hosts:
+  - {name: n1, address: 10.97.3.11}
+  - {name: n2, address: 10.97.3.12}
+"""
+# Only the facts of n2 show that it does not have this address.
+INVENTORY = """\
+[kube_control_plane]
+n1 ansible_host=10.97.3.11
+[etcd]
+n1
+[kube_node]
+n2 ansible_host=10.97.3.12 ip=10.97.3.99
+"""
+SECRET = "correct-horse"
+BIN = Path(sys.executable).parent
+
+
+@pytest.fixture(scope="module")
+def prod(boot: Callable[[str], Path], tmp_path_factory: pytest.TempPathFactory) -> Path:
+    """A cluster directory."""
+    state, here = boot(LAB), tmp_path_factory.mktemp("prod")
+    for name in (".k8n", "group_vars"):
+        (here / name).mkdir()
+    (here / ".k8n/init.json").write_text("{}")
+    shutil.copy(state / "vars.yml", here / "group_vars/all.yml")
+    (here / "hosts").write_text(INVENTORY)
+    (here / "ansible.cfg").write_text("[defaults]\ninventory = hosts\n")
+    return here
+
+
+@pytest.fixture(scope="module")
+def whole(prod: Path) -> str:
+    """What a single run decides."""
+    said = decided(run("ansible-playbook", "k8n.cluster.audit", "-b", cwd=prod).output)
+    assert "Stop if ip var does not match local ips" in said, said
+    return said
+
+
+def decided(output: str) -> str:
+    _before, task, rest = output.partition("TASK [Which of them are waived]")
+    assert task, output
+    return rest.partition("PLAY RECAP")[0]
+
+
+def worker(home: Path) -> list[str]:
+    return ["env", "-i", f"HOME={home}", f"PATH={BIN}:{os.defpath}", "ansible-runner", "worker"]
+
+
+def in_batches(prod: Path, runner: list[str], plugin: str, connection: str) -> str:
+    """What the batches and their merge say with this fact cache."""
+    cache = {"ANSIBLE_CACHE_PLUGIN": plugin, "ANSIBLE_CACHE_PLUGIN_CONNECTION": connection}
+    given = {
+        "k8n_batch_playbook": "k8n.cluster.audit",
+        "k8n_batches_dir": "batches",
+        "k8n_batch_runners": [shlex.join(runner)] * 2,
+    }
+    for playbook in ("k8n.cluster.batches", "k8n.cluster.run_batches"):
+        ran = run("ansible-playbook", playbook, "-b", "-e", json.dumps(given), cwd=prod, env=cache)
+    assert "2 of 2 batches | " in ran.output, ran.output
+    return ran.output
+
+
+def free_port() -> int:
+    with socket.create_server(("127.0.0.1", 0)) as server:
+        return int(server.getsockname()[1])
+
+
+@contextmanager
+def started(*argv: str, ready: list[str]) -> Iterator[None]:
+    """A server, from when that command succeeds."""
+    with subprocess.Popen(argv, stdout=subprocess.DEVNULL) as process:
+        try:
+            until = time.monotonic() + 120
+            while (said := run(*ready)).code:
+                assert time.monotonic() < until, said.output
+                time.sleep(0.2)
+            yield
+        finally:
+            process.kill()
+
+
+def test_by_redis(prod: Path, whole: str, tmp_path: Path) -> None:
+    port = str(free_port())
+    client = ["redis-cli", "-p", port, "--no-auth-warning", "-a", SECRET]
+    server = ["--bind", "127.0.0.1", "--port", port, "--requirepass", SECRET, "--save", ""]
+    # Debian's server is this program by another name; its own package would start a service on this machine.
+    program = tmp_path / "redis-server"
+    program.symlink_to("/usr/bin/redis-check-rdb")
+    with started(str(program), *server, ready=[*client, "ping"]):
+        said = in_batches(
+            prod, worker(tmp_path), "community.general.redis", f"127.0.0.1:{port}:0:{SECRET}"
+        )
+        assert "10.97.3.12" in run(*client, "get", "ansible_factsn2").output
+    assert decided(said) == whole
+    left = [path.read_text() for path in (prod / "batches").rglob("*") if path.is_file()]
+    assert SECRET not in "".join([said, *left])
+
+
+def test_by_a_folder(prod: Path, whole: str, tmp_path: Path) -> None:
+    assert decided(in_batches(prod, worker(tmp_path), "jsonfile", str(tmp_path / "share"))) == whole
+
+
+@pytest.mark.skipif(
+    not (shutil.which("receptor") and shutil.which("receptorctl")),
+    reason="receptor and receptorctl are not in the PATH: github.com/ansible/receptor",
+)
+def test_over_receptor(prod: Path, whole: str, tmp_path: Path) -> None:
+    port, control = free_port(), ["receptorctl", "--socket", f"{tmp_path}/sock"]
+    program, *words = worker(tmp_path)
+    here = started(
+        "receptor", "--node", "id=here", f"datadir={tmp_path}", "--tcp-listener", "bindaddr=127.0.0.1",
+        f"port={port}", "--control-service", f"filename={tmp_path}/sock", ready=[*control, "status"],
+    )  # fmt: skip
+    there = started(
+        "receptor", "--node", "id=r1", f"datadir={tmp_path}", "--tcp-peer", f"address=127.0.0.1:{port}",
+        "--control-service", "--work-command", "worktype=ansible-runner", f"command={program}",
+        f"params={shlex.join(words)}", ready=[*control, "ping", "--count", "1", "r1"],
+    )  # fmt: skip
+    submit = [*control, *shlex.split("work submit -f --rm --node r1 -p - ansible-runner")]
+    with here, there:
+        said = in_batches(prod, submit, "jsonfile", str(tmp_path / "share"))
+    assert decided(said) == whole
