@@ -11,6 +11,7 @@ of their own and are switched off. As root; see tests/bench/README.md.
 from __future__ import annotations
 
 import argparse
+import ipaddress
 import os
 import runpy
 import statistics
@@ -47,10 +48,11 @@ OWN_BUDGET = "{etcd_disk_slow: 'off', download_unreachable: 'off', registry_unre
 
 
 class Cost(NamedTuple):
-    """What a command took: seconds on the wall, and of this machine's cores for Ansible alone."""
+    """What a command took: seconds on the wall, and of CPU for Ansible alone; MiB of its largest process."""
 
     wall: float
     cpu: float
+    memory: float
 
 
 class Measured(NamedTuple):
@@ -79,7 +81,7 @@ def main(sizes: Sequence[int], rounds: int, forks: int) -> int:
     for size in sizes:
         subprocess.run([*FLEET, "up", str(size)], check=True, stdout=subprocess.DEVNULL)
         try:
-            costs = measure(size, rounds, forks)
+            costs = measure(rounds, forks)
         finally:
             subprocess.run([*FLEET, "down"], check=True)
         floor = costs[measured()[0].name].wall
@@ -95,17 +97,27 @@ def main(sizes: Sequence[int], rounds: int, forks: int) -> int:
     return int(missed)
 
 
-def measure(size: int, rounds: int, forks: int) -> dict[str, Cost]:
+def addresses() -> list[str]:
+    """Those of the fleet that is up."""
+    hosts = (STATE / "hosts").iterdir()
+    found = [path.name.removeprefix("node-").replace("-", ".") for path in hosts]
+    return sorted(found, key=ipaddress.IPv4Address)
+
+
+def write_inventory(folder: Path, hosts: Sequence[str], forks: int, more: str = "") -> None:
+    """Settings and inventory for these addresses; more are lines with options of ip_list."""
+    (folder / "ansible.cfg").write_text(CONFIG.format(forks=min(len(hosts), forks), folder=folder))
+    (folder / "nodes.k8n.yml").write_text(
+        f"plugin: k8n.cluster.ip_list\nnodes: [{', '.join(hosts)}]\n{more}"
+    )
+    (folder / "group_vars").mkdir()
+
+
+def measure(rounds: int, forks: int) -> dict[str, Cost]:
     """The median cost of each command on a fleet that is up; every round runs all of them."""
     with tempfile.TemporaryDirectory() as name:
         folder = Path(name)
-        hosts = sorted((STATE / "hosts").iterdir())
-        addresses = [path.name.removeprefix("node-").replace("-", ".") for path in hosts]
-        (folder / "ansible.cfg").write_text(CONFIG.format(forks=min(size, forks), folder=folder))
-        (folder / "nodes.k8n.yml").write_text(
-            f"plugin: k8n.cluster.ip_list\nnodes: [{', '.join(addresses)}]\n"
-        )
-        (folder / "group_vars").mkdir()
+        write_inventory(folder, addresses(), forks)
         (folder / "group_vars" / "all.yml").write_text((STATE / "vars.yml").read_text())
         commands = measured()
         run(commands[0].command, folder)  # opens the connections
@@ -114,10 +126,7 @@ def measure(size: int, rounds: int, forks: int) -> dict[str, Cost]:
             for command in commands:
                 spent[command.name].append(run(command.command, folder))
     return {
-        name: Cost(
-            statistics.median(cost.wall for cost in costs),
-            statistics.median(cost.cpu for cost in costs),
-        )
+        name: Cost(*map(statistics.median, zip(*costs, strict=True)))
         for name, costs in spent.items()
     }
 
@@ -141,7 +150,7 @@ def run(command: Sequence[str], folder: Path) -> Cost:
     # A host that blocks ends preflight with 2: what is measured is whether each was looked at.
     if os.waitstatus_to_exitcode(status) not in (0, 2) or "UNREACHABLE!" in said:
         sys.exit(f"{' '.join(command)} did not do its work:\n{said[-3000:]}")
-    return Cost(wall, usage.ru_utime + usage.ru_stime)
+    return Cost(wall, usage.ru_utime + usage.ru_stime, usage.ru_maxrss / 1024)
 
 
 def arguments() -> argparse.Namespace:

@@ -1,0 +1,175 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What a preflight of the fleet costs and finds in batches on two other hosts, against a single run.
+
+As root; see tests/bench/README.md.
+"""
+
+from __future__ import annotations
+
+import argparse
+import json
+import shlex
+import shutil
+import statistics
+import subprocess
+import sys
+import sysconfig
+import tempfile
+from collections.abc import Sequence
+from importlib.metadata import version
+from pathlib import Path
+from typing import Any, NamedTuple
+
+from preflight import FLEET, FORKS, OWN_BUDGET, STATE, Cost, addresses, run, write_inventory
+
+RUNNERS = 2
+# The control plane and etcd, which are a batch of their own.
+HEADS = ["10.116.1.11", "10.116.1.12", "10.116.1.13"]
+PACKAGES = ("ansible-core", "ansible-runner", "jmespath", "netaddr")
+THERE = "/opt/runner"
+# On a runner, in place of ansible-playbook: notes of each batch its hosts, seconds of CPU and the largest process.
+PLAYBOOK = f"""#!/usr/bin/python3
+import os, subprocess, sys
+limit = sys.argv[sys.argv.index("--limit") + 1][1:]
+_pid, status, used = os.wait4(subprocess.Popen(["python3", "-m", "ansible", "playbook", *sys.argv[1:]]).pid, 0)
+with open("{THERE}/costs", "a") as file:
+    print(len(open(limit).readlines()), used.ru_utime + used.ru_stime, used.ru_maxrss / 1024, file=file)
+sys.exit(os.waitstatus_to_exitcode(status))
+"""
+# By the host's place in the list. Those with one name are in different batches.
+FAULTS = {
+    1: "hostname twin",
+    4: "hostname twin",
+    5: "hostname twin",
+    6: "mkdir -p /etc/kubernetes/manifests && touch /etc/kubernetes/manifests/kube-apiserver.yaml",
+    7: "rm /usr/bin/python3*",
+    8: "rm /etc/sudoers.d/*",
+}
+
+
+class Batch(NamedTuple):
+    """What one batch took on its runner: seconds of CPU, and MiB of the largest process."""
+
+    hosts: float
+    cpu: float
+    memory: float
+
+
+def on(address: str, *command: str) -> list[str]:
+    """What runs a command on a host of the fleet, from where they can be reached."""
+    name = f"node-{address.replace('.', '-')}"
+    return ["ssh", "-F", str(STATE / "ssh_config"), name, shlex.join(command)]
+
+
+def as_root(address: str, script: str, given: bytes = b"") -> str:
+    argv = [*FLEET, "run", *on(address, "sudo", "sh", "-ec", script)]
+    return subprocess.run(argv, input=given, stdout=subprocess.PIPE, check=True).stdout.decode()
+
+
+def install(runners: Sequence[str], folder: Path) -> None:
+    """Give these hosts what docs/scale.md asks of a runner."""
+    python = as_root(runners[0], "python3 -V").split()[1]
+    subprocess.run(
+        [sys.executable, "-m", "pip", "install", "-q", "--target", str(folder), "--python-version", python,
+         "--only-binary=:all:", "--no-compile", *(f"{name}=={version(name)}" for name in PACKAGES)],
+        check=True,
+    )  # fmt: skip
+    utils = Path("ansible_collections/ansible/utils")
+    shutil.copytree(sysconfig.get_path("purelib") / utils, folder / utils)
+    (folder / "bin/ansible-playbook").write_text(PLAYBOOK)
+    packed = subprocess.run(["tar", "-cC", str(folder), "."], capture_output=True, check=True)
+    for runner in runners:
+        as_root(runner, f"mkdir {THERE}; tar -xC {THERE}; chown -R server {THERE}", packed.stdout)
+
+
+def findings(folder: Path) -> list[Any]:
+    """What the last run has found, and how each check has ended on each host."""
+    path = folder / "reports/preflight.json"
+    report = json.loads(path.read_text())
+    path.unlink()
+    return [
+        sorted((each["check"], each["severity"], each["hosts"]) for each in report["findings"]),
+        [{name: check["status"] for name, check in host["checks"].items()} for host in report["hosts"]],
+    ]  # fmt: skip
+
+
+def row(name: str, cost: Cost, batches: Sequence[Batch], same: str) -> None:
+    there = [sum(each.cpu for each in batches), max((each.memory for each in batches), default=0)]
+    numbers = "".join(f"{number:11.0f}" for number in (*cost, *there))
+    print(f"{name:<10}{numbers}  {same}", flush=True)
+
+
+def measure(folder: Path, size: int, counts: Sequence[int]) -> bool:
+    """Print the table; whether all runs have found the same."""
+    hosts, runners = addresses()[:size], addresses()[size:]
+    # The same forks everywhere: one check is about them.
+    write_inventory(folder, hosts, FORKS // RUNNERS, f"control_plane: {HEADS}\netcd: {HEADS}\n")
+    (folder / ".k8n").mkdir()
+    (folder / ".k8n/init.json").write_text("{}")
+    # The runners have none of this machine's files.
+    login = {
+        "ansible_user": "server",
+        "ansible_control_path_dir": "~/.ansible/cp",
+        "ansible_ssh_common_args": "-o UserKnownHostsFile=known_hosts",
+        # Each run opens its connections itself, wherever it is.
+        "ansible_ssh_args": "-o ControlMaster=auto -o ControlPersist=10",
+    }
+    (folder / "group_vars/all.yml").write_text(json.dumps(login))
+    shutil.copy(STATE / "known_hosts", folder)
+    for place, script in FAULTS.items():
+        as_root(hosts[place], script)
+    worker = f"env PYTHONPATH={THERE} PATH={THERE}/bin:/usr/bin python3 -m ansible_runner worker"
+    machines = {
+        "k8n_batch_runners": [shlex.join(on(runner, *worker.split())) for runner in runners]
+    }
+
+    def play(playbook: str, *options: str) -> Cost:
+        given = ["-e", f"{{k8n_checks: {OWN_BUDGET}}}", "--private-key", str(STATE / "id_ed25519")]
+        return run(["ansible-playbook", f"k8n.cluster.{playbook}", *given, *options], folder)
+
+    print(f"{'':<10}{'wall s':>11}{'CPU s':>11}{'MiB':>11}{'runners: s':>11}{'MiB':>11}")
+    cost = play("preflight")
+    whole = findings(folder)
+    row("one run", cost, [], ", ".join(sorted({check for check, *_rest in whole[0]})))
+    is_same, measured = True, []
+    for count in counts:
+        most = -(-(size - len(HEADS)) // (count - 1))
+        play("batches", "-e", f"k8n_batches_dir=batches k8n_batch_size={most}")
+        cost = play("run_batches", "-e", json.dumps(machines))
+        said = "".join(as_root(each, f"cat {THERE}/costs; rm {THERE}/costs") for each in runners)
+        batches = [Batch(*map(float, line.split())) for line in said.splitlines()]
+        found = findings(folder)
+        other = [
+            each for each in (*found[0], *whole[0]) if (each in whole[0]) != (each in found[0])
+        ]
+        row(f"{len(batches)} batches", cost, batches, "the same" if found == whole else f"OTHER: {other}")  # fmt: skip
+        is_same &= found == whole
+        measured += batches
+    for what, unit in (("cpu", "s of CPU"), ("memory", "MiB")):
+        line = statistics.linear_regression(
+            [each.hosts for each in measured], [getattr(each, what) for each in measured]
+        )
+        print(f"A batch takes {line.intercept:.1f} {unit}, and {line.slope:.3f} for each host.")
+    return is_same
+
+
+def main(size: int, counts: Sequence[int]) -> int:
+    """Measure a fleet; 1 where the batches have found something else than one run."""
+    subprocess.run([*FLEET, "up", str(size + RUNNERS)], check=True)
+    try:
+        with tempfile.TemporaryDirectory() as site, tempfile.TemporaryDirectory() as folder:
+            install(addresses()[size:], Path(site))
+            return int(not measure(Path(folder), size, counts))
+    finally:
+        subprocess.run([*FLEET, "down"], check=True)
+
+
+if __name__ == "__main__":
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("hosts", type=int, nargs="?", default=300)
+    parser.add_argument("--batches", type=int, nargs="+", default=[2, 4, 8], help="their numbers")
+    arguments = parser.parse_args()
+    sys.exit(main(arguments.hosts, arguments.batches))
