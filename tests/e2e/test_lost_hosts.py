@@ -61,6 +61,9 @@ def test_a_new_host_takes_the_place_of_the_first_one(cluster: LabCluster) -> Non
         with outages(cluster, SECOND, api(STACKED[1:])) as away:
             assert "DONE: 4 of 4 steps, and the cluster is verified." in well(cluster.run(*APPLY))
     assert_whole(cluster)
+    # Kubespray would count them again: etcd1, etcd2, etcd3.
+    names = cluster.recorded()["etcd_member_names"]
+    assert (names[SECOND], names[THIRD]) == ("etcd2", "etcd3")
     maps = "configmap/kubeadm-config configmap/kube-proxy -n kube-system"
     for what in (maps, "configmap/cluster-info -n kube-public"):
         assert STACKED[0] not in kubectl(cluster, f"get {what} -o yaml")
