@@ -440,21 +440,22 @@ def controller(session: nox.Session, kubespray: str) -> None:
 
 @nox.session(name="execution-environment", default=False)
 def execution_environment(session: nox.Session) -> None:
-    """The image for ansible-navigator and ansible-runner, built from Debian, and preflight of a real host in it."""
+    """The image for ansible-navigator and ansible-runner, built from Debian, and a real host to Ready in it."""
     session.install("-q", "-r", str(REQUIREMENTS / "execution-environment.txt"))
     session.run(
+        # Behind .venv, whose Ansible fits Kubespray and says what that downloads.
+        "env", f"PATH={os.environ['PATH']}{os.pathsep}{session.bin}",
         "python", "-m", "pytest", "-p", "no:cacheprovider",
         *chosen(session, "tests/integration/test_execution_environment.py"),
-        # Not ansible_environment(): ansible-navigator hands all ANSIBLE_ variables on to the container.
-        env={"K8N_EXECUTION_ENVIRONMENT": "yes"},
+        env={**ansible_environment(), "K8N_EXECUTION_ENVIRONMENT": "yes"}, external=True,
     )  # fmt: skip
 
 
 @nox.session(venv_backend="none", default=False)
 def bench(session: nox.Session) -> None:
-    """The speed of the inventory plugin, audit, preflight and the callbacks, each as ratios in one run."""
+    """The speed of the inventory plugin, audit, preflight, its batches and the callbacks, each as ratios in one run."""
     for script in (
-        "ip_list.py", "audit.py", "progress.py", "preflight.py", "control_node/bench.py",
+        "ip_list.py", "audit.py", "progress.py", "preflight.py", "batches.py", "control_node/bench.py",
     ):  # fmt: skip
         session.run(
             str(ROOT / ".venv/bin/python"), f"tests/bench/{script}",

@@ -1,7 +1,7 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# The image of extensions/execution_environment, built, and preflight in it. Not run on GitHub yet.
+# The image of extensions/execution_environment, built, and preflight and deploy in it. Not run on GitHub yet.
 name: execution environment
 "on":
   pull_request:
@@ -32,7 +32,7 @@ jobs:
       - uses: actions/checkout@v6
       - name: The checkout is another user's
         run: git config --global --add safe.directory "$PWD"
-      - name: Build it, and run preflight in it
+      - name: Build it, and run preflight in it; deploy, too, where there is Go
         run: |
           make setup
           .venv/bin/nox -s execution-environment

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The execution environment, built as its page says, and preflight in it; started by nox -s execution-environment."""
+"""The execution environment, built as its page says, and preflight and deploy in it: nox -s execution-environment."""
 
 from __future__ import annotations
 
@@ -11,15 +11,17 @@ import os
 import re
 import shutil
 import sys
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from pathlib import Path
 
 import pytest
 import yaml
 from conftest import NO_WAY_OUT, ROOT, Ran, run
 
-sys.path.insert(0, str(ROOT / "tests" / "lab"))
+sys.path += [str(ROOT / "tests" / "lab"), str(ROOT / "tests" / "e2e")]
 
+import _place
+import _programs
 from _guests import debian, podman
 
 pytestmark = pytest.mark.skipif(
@@ -33,9 +35,11 @@ IMAGE = "localhost/k8n-ee"
 BASE = "localhost/k8n-ee-base"
 LAB = """\
 name: ee
+kubernetes: true
 hosts:
   - {name: n1, address: 10.98.1.11}
 """
+GATEWAY = "10.98.1.1"
 
 
 def as_here(folder: Path, repository: Path) -> str:
@@ -119,11 +123,24 @@ def prod(
 
 
 def navigator(folder: Path, environment: dict[str, str], playbook: str, *options: str) -> Ran:
+    # It would hand them on to the container.
+    without = [f"--unset={name}" for name in os.environ if name.startswith("ANSIBLE_")]
     # The lab is closed to podman's own networks.
     return run(
-        "ansible-navigator", "run", playbook, "--container-options=--network=host", *options,
+        "env", *without, "ansible-navigator", "run", playbook, "--container-options=--network=host", *options,
         cwd=folder, env=environment,
     )  # fmt: skip
+
+
+def runner(prod: Path, lab: Path, environment: dict[str, str], folder: Path, *options: str) -> Ran:
+    settings = yaml.safe_load(SETTINGS.replace("/home/me/prod", str(prod)))
+    settings["container_options"].append("--network=host")
+    (folder / "env").mkdir()
+    (folder / "env/settings").write_text(json.dumps(settings))
+    (folder / "env/envvars").write_text(VARIABLES)
+    shutil.copy(lab / "id_ed25519", folder / "env/ssh_key")
+    (folder / "inventory").symlink_to(prod)
+    return run("ansible-runner", "run", str(folder), *options, env=environment)
 
 
 def findings(prod: Path) -> object:
@@ -144,15 +161,35 @@ def test_with_ansible_navigator(prod: Path, lab: Path, environment: dict[str, st
 def test_with_ansible_runner(
     prod: Path, lab: Path, environment: dict[str, str], tmp_path: Path
 ) -> None:
-    settings = yaml.safe_load(SETTINGS.replace("/home/me/prod", str(prod)))
-    settings["container_options"].append("--network=host")
-    (tmp_path / "env").mkdir()
-    (tmp_path / "env/settings").write_text(json.dumps(settings))
-    (tmp_path / "env/envvars").write_text(VARIABLES)
-    shutil.copy(lab / "id_ed25519", tmp_path / "env/ssh_key")
-    (tmp_path / "inventory").symlink_to(prod)
-    ran = run(
-        "ansible-runner", "run", str(tmp_path), "-p", "k8n.cluster.preflight", env=environment
-    )
+    ran = runner(prod, lab, environment, tmp_path, "-p", "k8n.cluster.preflight")
     assert ran.code == 0, ran.output
     assert findings(prod) == [], ran.output
+
+
+@pytest.fixture(scope="module")
+def served(prod: Path, kubespray: Path) -> Iterator[Path]:
+    """The same directory, with the files and images of tests/e2e in reach."""
+    if missing := _programs.missing_toolchain():
+        pytest.skip(missing)
+    place = _place.make(print)
+    for name, text in place.group_vars(GATEWAY).items():
+        (prod / "group_vars/k8s_cluster" / name).write_text(text)
+    with place.serve(GATEWAY):
+        yield prod
+
+
+def assert_ready(ran: Ran) -> None:
+    assert ran.code == 0, ran.output[-5000:]
+    assert "VERIFY: 1 of 1 host with nothing wrong." in ran.output
+    assert re.search(r"n1 +Ready +control-plane ", ran.output)
+
+
+def test_ansible_navigator_deploys(served: Path, lab: Path, environment: dict[str, str]) -> None:
+    key = str(lab / "id_ed25519")
+    assert_ready(navigator(served, environment, "site.yml", "-b", "--private-key", key))
+
+
+def test_ansible_runner_deploys(
+    served: Path, lab: Path, environment: dict[str, str], tmp_path: Path
+) -> None:
+    assert_ready(runner(served, lab, environment, tmp_path, "-p", "site.yml", "--cmdline=-b"))
