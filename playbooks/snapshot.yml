@@ -101,7 +101,6 @@
           when: inventory_hostname not in _k8n_heads
           vars:
             _k8n_heads: "{{ groups['kube_control_plane'] | default([inventory_hostname], true) }}"
-            _k8n_head: "{{ _k8n_heads | first }}"
             _k8n_pki: "{{ _k8n_kept }}/{{ __k8n_taken }}.pki"
 
         # Under its name only when it is whole: what was cut off would be taken for the newest.
@@ -120,7 +119,7 @@
           vars:
             _k8n_all: "{{ query('ansible.builtin.fileglob', _k8n_kept ~ '/*Z.tar.gz') | sort }}"
             # [:-0] is nothing.
-            _k8n_old: "{{ _k8n_all[:-(_k8n_count | int)] }}"
+            _k8n_old: "{{ _k8n_all[: -(_k8n_count | int)] }}"
           delegate_to: localhost
           become: false
 
