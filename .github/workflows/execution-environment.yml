@@ -28,11 +28,11 @@ jobs:
       - name: What comes before make
         run: |
           apt-get update -q
-          apt-get install -qy --no-install-recommends ca-certificates git make
+          apt-get install -qy --no-install-recommends ca-certificates git golang-go make
       - uses: actions/checkout@v6
       - name: The checkout is another user's
         run: git config --global --add safe.directory "$PWD"
-      - name: Build it, and run preflight in it; deploy, too, where there is Go
+      - name: Build it, and run preflight and deploy in it
         run: |
           make setup
           .venv/bin/nox -s execution-environment

@@ -45,8 +45,9 @@ class ActionModule(ControllerAction):
             results = {name: each.get(host) for name, each in found.items()}
             # One that has failed before it was asked is missing in the merge.
             if all(isinstance(each, Mapping) for each in results.values()):
-                address = quorum.address_of(Settled(task_vars["hostvars"][host]))
-                hosts[host] = answers.Said(address, results)
+                its = task_vars["hostvars"][host]
+                address = quorum.address_of(Settled(its))
+                hosts[host] = answers.Said(address, results, answers.gathered(its))
         path = Path(arguments["dest"]) / answers.FILE
         if self._task.check_mode:
             say("\nNothing is kept in check mode.\n")

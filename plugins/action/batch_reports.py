@@ -22,7 +22,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action imp
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import groups as _groups
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import quorum
-from ansible_collections.k8n.cluster.plugins.plugin_utils._report import batches
+from ansible_collections.k8n.cluster.plugins.plugin_utils._report import answers, batches
 from ansible_collections.k8n.cluster.plugins.plugin_utils._text.words import MistakesError
 
 
@@ -40,12 +40,15 @@ class ActionModule(ControllerAction):
             for host in _groups.hosts(task_vars["groups"])
         }
         folder = Path(arguments["src"]).absolute()
+        # Of a cache in memory there is more to say, below.
+        memory = C.CACHE_PLUGIN == "memory"
+        gathered = None if memory else lambda host: answers.gathered(hostvars[host])
         try:
-            found = batches.read(folder, hosts, datetime.now(timezone.utc))
+            found = batches.read(folder, hosts, datetime.now(timezone.utc), gathered)
         except MistakesError as exc:
             raise RefusedError(str(exc), "There is nothing to merge, as said above.") from exc
         environment = batches.shared_facts(found.playbook, folder)
-        if environment and C.CACHE_PLUGIN == "memory":
+        if environment and memory:
             raise RefusedError(
                 "",
                 "Ansible keeps facts in memory only, so that this run knows none that the batches have gathered. Put "

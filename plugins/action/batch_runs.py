@@ -70,8 +70,9 @@ class ActionModule(ControllerAction):
             with payload.folder() as root:
                 files = [word[1:] for job in wanted for word in job.options if word.startswith("@")]
                 code = filter(None, map(collection.find, (_OWN, collection.COLLECTION)))
-                payload.write(root, here, folder, files, code, self._given())
-                sender = runners.Sender(folder, root, shared)
+                given = self._given(any(job.needs_facts for job in wanted))
+                payload.write(root, here, folder, files, code, given)
+                sender = runners.Sender(folder, root)
                 left = runners.share(wanted, machines, sender.run, sender.doing, say)
         except OSError as exc:
             raise RefusedError("", f"The batches cannot be sent: {exc}.") from exc
@@ -86,17 +87,21 @@ class ActionModule(ControllerAction):
             say(bulleted([*said, "The same command runs what is missing."]), C.COLOR_WARN)
         return {"changed": True, "without_report": len(said)}
 
-    def _given(self) -> payload.Given:
+    def _given(self, with_cache: bool) -> payload.Given:
         options = context.CLIARGS
         key = options.get("private_key_file")
         settings = {
             # ansible-runner would switch it off.
             "ANSIBLE_HOST_KEY_CHECKING": C.config.get_config_value("HOST_KEY_CHECKING"),
             **{name: options.get(option) or None for option, name in _OPTIONS.items()},
-            "ANSIBLE_CACHE_PLUGIN": C.CACHE_PLUGIN,
-            "ANSIBLE_CACHE_PLUGIN_CONNECTION": C.CACHE_PLUGIN_CONNECTION,
-            "ANSIBLE_CACHE_PLUGIN_PREFIX": os.environ.get("ANSIBLE_CACHE_PLUGIN_PREFIX"),
         }
+        if with_cache:
+            # What ansible.cfg says of it goes with that file.
+            settings |= {
+                name: value
+                for name, value in os.environ.items()
+                if name.startswith("ANSIBLE_CACHE_")
+            }
         secrets = {
             "ANSIBLE_CONNECTION_PASSWORD_FILE": self._play_context.password,
             "ANSIBLE_BECOME_PASSWORD_FILE": self._play_context.become_pass,

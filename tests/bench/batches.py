@@ -48,6 +48,7 @@ FAULTS = {
     7: "rm /usr/bin/python3*",
     8: "rm /etc/sudoers.d/*",
 }
+FOUND = {"hostname_duplicate", "cluster_member_moved", "python_missing", "sudo_password_required"}
 
 
 class Batch(NamedTuple):
@@ -133,7 +134,10 @@ def measure(folder: Path, size: int, counts: Sequence[int]) -> bool:
     print(f"{'':<10}{'wall s':>11}{'CPU s':>11}{'MiB':>11}{'runners: s':>11}{'MiB':>11}")
     cost = play("preflight")
     whole = findings(folder)
-    row("one run", cost, [], ", ".join(sorted({check for check, *_rest in whole[0]})))
+    checks = {check for check, *_rest in whole[0]}
+    row("one run", cost, [], ", ".join(sorted(checks)))
+    if not checks >= FOUND:
+        sys.exit(f"It has not found {', '.join(FOUND - checks)}.")
     is_same, measured = True, []
     for count in counts:
         most = -(-(size - len(HEADS)) // (count - 1))

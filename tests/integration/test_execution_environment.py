@@ -189,7 +189,7 @@ def test_ansible_navigator_deploys(served: Path, lab: Path, environment: dict[st
     assert_ready(navigator(served, environment, "site.yml", "-b", "--private-key", key))
 
 
-def test_ansible_runner_deploys(
+def test_ansible_runner_deploys_again(
     served: Path, lab: Path, environment: dict[str, str], tmp_path: Path
 ) -> None:
     assert_ready(runner(served, lab, environment, tmp_path, "-p", "site.yml", "--cmdline=-b"))

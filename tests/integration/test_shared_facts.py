@@ -129,6 +129,27 @@ def test_by_a_folder(prod: Path, whole: str, tmp_path: Path) -> None:
     assert decided(in_batches(prod, worker(tmp_path), "jsonfile", str(tmp_path / "share"))) == whole
 
 
+def test_old_facts_do_not_count_where_a_worker_lacks_the_share(prod: Path, tmp_path: Path) -> None:
+    share = tmp_path / "share"
+    share.mkdir()
+    cache = {"ANSIBLE_CACHE_PLUGIN": "jsonfile", "ANSIBLE_CACHE_PLUGIN_CONNECTION": str(share)}
+    assert run("ansible", "all", "-m", "setup", cwd=prod, env=cache).code == 0
+    without = [
+        "unshare",
+        "--mount",
+        "sh",
+        "-c",
+        'mount -t tmpfs none "$0" && exec "$@"',
+        str(share),
+    ]
+    said = in_batches(prod, [*without, *worker(tmp_path)], "jsonfile", str(share))
+    assert (
+        "- The facts that batch 2 has gathered of n2 are not in the fact cache of this run. See that both reach the "
+        "same one (fact_caching_connection), and run that batch again."
+    ) in said
+    assert "There is nothing to merge" in said
+
+
 @pytest.mark.skipif(
     not (shutil.which("receptor") and shutil.which("receptorctl")),
     reason="receptor and receptorctl are not in the PATH: github.com/ansible/receptor",

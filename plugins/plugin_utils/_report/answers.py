@@ -39,10 +39,11 @@ _UNREADABLE = (OSError, OutsideError, ValueError, KeyError, TypeError, Attribute
 
 
 class Said(NamedTuple):
-    """What there is of a host: the address at which it was looked at, and results by name."""
+    """What there is of a host: the address at which it was looked at, results by name, and as gathered() says."""
 
     address: str
     results: Mapping[str, Any]
+    gathered: str = ""
 
 
 class Batch(NamedTuple):
@@ -58,6 +59,12 @@ def written(time: datetime) -> str:
     return time.strftime(_TIME)
 
 
+def gathered(variables: Mapping[str, Any]) -> str:
+    """When the facts among a host's variables were gathered, by its own clock in ISO 8601; "" where there are none."""
+    time = variables.get("ansible_date_time")
+    return str(time.get("iso8601_micro", "")) if isinstance(time, Mapping) else ""
+
+
 def _time(given: str) -> datetime:
     return datetime.strptime(given, _TIME).replace(tzinfo=timezone.utc)
 
@@ -68,6 +75,7 @@ def text(started: str, ended: datetime, hosts: Mapping[str, Said]) -> str:
     said = {
         host: {
             "address": each.address,
+            "gathered": each.gathered,
             "results": {name: _own(result) for name, result in each.results.items()},
         }
         for host, each in hosts.items()
@@ -91,7 +99,7 @@ def read(path: Path, names: Collection[str], now: datetime) -> Batch | None:
         hosts = {}
         for host, said in data["hosts"].items():
             results = {name: _as_now(dict(said["results"][name]), ago) for name in names}
-            hosts[host] = Said(str(said["address"]), results)
+            hosts[host] = Said(str(said["address"]), results, str(said.get("gathered", "")))
         # What it says may be longer ago than there are dates.
         return Batch(started, min(ended - started, _LONGEST), hosts)
     except _UNREADABLE:

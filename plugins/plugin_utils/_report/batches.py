@@ -11,7 +11,7 @@ from __future__ import annotations
 
 import json
 import shlex
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from datetime import datetime, timedelta
 from pathlib import Path
 from typing import Any, NamedTuple
@@ -138,10 +138,15 @@ def report_of(folder: Path, playbook: str, number: int) -> Path:
     return folder / str(number) / (answers.REPORT if playbook == PREFLIGHT else answers.FILE)
 
 
-def read(folder: Path, hosts: Mapping[str, str], now: datetime) -> Parts:
+def read(
+    folder: Path,
+    hosts: Mapping[str, str],
+    now: datetime,
+    gathered: Callable[[str], str] | None = None,
+) -> Parts:
     """What a folder's batches have left; hosts are those of the inventory, each with its address, "" for none.
 
-    Raises MistakesError.
+    gathered says of a host how new its facts in this run's cache are, as answers.gathered() does. Raises MistakesError.
     """
     again = _again(folder)
     playbook, planned = plan_in(folder)
@@ -169,6 +174,17 @@ def read(folder: Path, hosts: Mapping[str, str], now: datetime) -> Parts:
                 f"another cluster's, give another k8n_batches_dir; else run: {command}"
             )
             wanted = wanted - set(others)
+        if playbook == AUDIT and gathered:
+            stale = [
+                name for name in found if name in hosts and gathered(name) < found[name].gathered
+            ]
+            if stale:
+                found = {name: each for name, each in found.items() if name not in stale}
+                missing.append(
+                    f"The facts that batch {number} has gathered of {some(stale)} are not in the fact cache of this "
+                    "run. See that both reach the same one (fact_caching_connection), and run that batch again."
+                )
+                wanted = wanted - set(stale)
         for host, each in found.items():
             if host in hosts:
                 known.add(host)

@@ -61,6 +61,11 @@ class Job(NamedTuple):
     playbook: str
     options: tuple[str, ...]
 
+    @property
+    def needs_facts(self) -> bool:
+        """Whether the merge reads the facts that it gathers."""
+        return self.playbook == AUDIT
+
 
 def command(runner: str) -> list[str]:
     """What starts ansible-runner on a machine: that command, or ssh to a name alone. Raises ValueError."""
@@ -167,10 +172,8 @@ def share(
 class Sender:
     """Sends a batch with the payload to a machine, and puts its report into the folder of the batches."""
 
-    def __init__(self, folder: Path, root: Path, shared_facts: bool = False) -> None:
+    def __init__(self, folder: Path, root: Path) -> None:
         self._folder = folder
-        # With jsonfile, its default, ansible-runner keeps the facts in the run's own folder, whatever else is set.
-        self._cache = "" if shared_facts else "jsonfile"
         self._root = root
         self._tasks: dict[int, str] = {}
 
@@ -219,7 +222,8 @@ class Sender:
                     ident=payload.IDENT,
                     playbook=job.playbook,
                     cmdline=shlex.join(job.options),
-                    fact_cache_type=self._cache,
+                    # With jsonfile ansible-runner keeps the facts in the run's own folder, whatever else is set.
+                    fact_cache_type="" if job.needs_facts else "jsonfile",
                     # All batches share that folder, into which it would write the command line.
                     suppress_env_files=True,
                 )
