@@ -9,7 +9,7 @@ help: ## show this
 setup: ## system packages, .venv, Kubespray
 	@tests/setup.sh
 
-demo: setup ## real SSH hosts with three mistakes, fixed, then Kubespray to Ready nodes (11 minutes, the first time 30)
+demo: setup ## real SSH hosts with three mistakes, fixed, then Kubespray to Ready nodes (8 minutes, the first time 22)
 	@.venv/bin/python tests/demo/demo.py
 
 demo-down: setup ## remove everything that demo made

@@ -172,7 +172,9 @@ def served(prod: Path, kubespray: Path) -> Iterator[Path]:
     if missing := _programs.missing_toolchain():
         pytest.skip(missing)
     place = _place.make(print)
-    for name, text in place.group_vars(GATEWAY).items():
+    # The kubelet pulls its images itself, which takes a minute less.
+    files = {**place.group_vars(GATEWAY), "z-pull.yml": "download_container: false\n"}
+    for name, text in files.items():
         (prod / "group_vars/k8s_cluster" / name).write_text(text)
     with place.serve(GATEWAY):
         yield prod
