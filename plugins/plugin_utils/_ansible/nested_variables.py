@@ -96,8 +96,10 @@ def _copy(value: Any) -> Any:
     """
     if value is None or isinstance(value, (str, int, float)):
         return value
-    if type(value) is dict:
+    # A subclass would lose what it is in the copy.
+    kind = type(value)
+    if kind is dict:
         return {key: _copy(each) for key, each in value.items()}
-    if type(value) is list:
+    if kind is list:
         return [_copy(each) for each in value]
-    raise TypeError(type(value))
+    raise TypeError(kind)
