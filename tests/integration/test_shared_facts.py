@@ -71,7 +71,10 @@ def decided(output: str) -> str:
     return rest.partition("PLAY RECAP")[0]
 
 
-def worker(home: Path) -> list[str]:
+def worker(prod: Path) -> list[str]:
+    # Short, for the sockets of ssh: in a test's own folder they are too long, and no host is reached.
+    home = prod.parent / "home"
+    home.mkdir(exist_ok=True)
     return ["env", "-i", f"HOME={home}", f"PATH={BIN}:{os.defpath}", "ansible-runner", "worker"]
 
 
@@ -117,7 +120,7 @@ def test_by_redis(prod: Path, whole: str, tmp_path: Path) -> None:
     program.symlink_to("/usr/bin/redis-check-rdb")
     with started(str(program), *server, ready=[*client, "ping"]):
         said = in_batches(
-            prod, worker(tmp_path), "community.general.redis", f"127.0.0.1:{port}:0:{SECRET}"
+            prod, worker(prod), "community.general.redis", f"127.0.0.1:{port}:0:{SECRET}"
         )
         assert "10.97.3.12" in run(*client, "get", "ansible_factsn2").output
     assert decided(said) == whole
@@ -126,7 +129,7 @@ def test_by_redis(prod: Path, whole: str, tmp_path: Path) -> None:
 
 
 def test_by_a_folder(prod: Path, whole: str, tmp_path: Path) -> None:
-    assert decided(in_batches(prod, worker(tmp_path), "jsonfile", str(tmp_path / "share"))) == whole
+    assert decided(in_batches(prod, worker(prod), "jsonfile", str(tmp_path / "share"))) == whole
 
 
 def test_old_facts_do_not_count_where_a_worker_lacks_the_share(prod: Path, tmp_path: Path) -> None:
@@ -142,11 +145,11 @@ def test_old_facts_do_not_count_where_a_worker_lacks_the_share(prod: Path, tmp_p
         'mount -t tmpfs none "$0" && exec "$@"',
         str(share),
     ]
-    said = in_batches(prod, [*without, *worker(tmp_path)], "jsonfile", str(share))
+    said = in_batches(prod, [*without, *worker(prod)], "jsonfile", str(share))
     assert (
         "- The facts that batch 2 has gathered of n2 are not in the fact cache of this run. See that both reach the "
         "same one (fact_caching_connection), and run that batch again."
-    ) in said
+    ) in said, said
     assert "There is nothing to merge" in said
 
 
@@ -156,7 +159,7 @@ def test_old_facts_do_not_count_where_a_worker_lacks_the_share(prod: Path, tmp_p
 )
 def test_over_receptor(prod: Path, whole: str, tmp_path: Path) -> None:
     port, control = free_port(), ["receptorctl", "--socket", f"{tmp_path}/sock"]
-    program, *words = worker(tmp_path)
+    program, *words = worker(prod)
     here = started(
         "receptor", "--node", "id=here", f"datadir={tmp_path}", "--tcp-listener", "bindaddr=127.0.0.1",
         f"port={port}", "--control-service", f"filename={tmp_path}/sock", ready=[*control, "status"],
