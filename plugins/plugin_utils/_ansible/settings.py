@@ -28,6 +28,9 @@ LEAST_TIMEOUT_SECONDS = 30
 # kubeadm alone may take its own 300 s, and pulling all images longer.
 LEAST_TASK_TIMEOUT_SECONDS = 900
 
+# The fact caches whose connection is a folder.
+FILE_CACHES = ("jsonfile", "pickle", "yaml", "toml")
+
 # As long as Kubespray's own ansible.cfg keeps a connection open.
 CONTROL_PERSIST = "30m"
 # A Unix socket's path; ssh adds a random suffix of 17 characters while it makes one.

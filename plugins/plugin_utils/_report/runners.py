@@ -20,6 +20,7 @@ from datetime import datetime, timezone
 from pathlib import Path
 from typing import BinaryIO, NamedTuple, cast
 
+from .._ansible.settings import FILE_CACHES
 from .._files import private_file
 from .._text.lines import duration
 from .._text.words import MistakesError
@@ -48,8 +49,6 @@ _LOST = {
     b"254": f"its ansible-runner was told to end {PROGRAM}",
     b"None": f"{PROGRAM} was killed there",
 }
-# The cache plugins whose connection is a folder.
-_IN_FILES = ("jsonfile", "pickle", "yaml")
 _TELL_SECONDS = 30
 _MOST_SAID = 2000
 
@@ -78,7 +77,7 @@ def command(runner: str) -> list[str]:
 def shares_facts(plugin: str, connection: str, here: Path) -> bool:
     """Whether other machines may reach this fact cache: it is neither in memory nor in the directory here."""
     name = plugin.rpartition(".")[2]
-    if name in _IN_FILES:
+    if name in FILE_CACHES:
         path = Path(connection)
         return path.is_absolute() and not path.is_relative_to(here)
     return name != "memory"

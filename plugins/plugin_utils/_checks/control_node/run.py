@@ -17,14 +17,13 @@ from pathlib import Path
 
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import warn
 
+from ..._ansible.settings import FILE_CACHES
 from ..._text.words import some
 from ..model import Finding, Skipped, Unknown
 from ..probed import found
 from . import inventory, localhost
 from .values import Value
 
-# Kept in files: the others' "connection" is no path.
-_FILE_CACHES = ("jsonfile", "pickle", "yaml", "toml")
 _NO_CACHE = "memory"
 
 
@@ -70,7 +69,7 @@ def check_fact_cache(
             f"{plugin.change('jsonfile')}, and {place.place} to a folder of your own. Then, once without --limit: "
             "ansible-playbook kubernetes_sigs.kubespray.facts",
         )
-    if name not in _FILE_CACHES:
+    if name not in FILE_CACHES:
         yield Skipped("fact_cache_public", f"The fact cache {name} keeps no files.")
     elif folder and os.path.isdir(folder) and folder.stat().st_mode & stat.S_IWOTH:
         yield warn(
