@@ -19,3 +19,13 @@
       ansible.builtin.set_fact:
         ansible_ssh_common_args: "{{ lookup('k8n.cluster.kubespray_ssh_args') }}"
       when: ansible_ssh_common_args is undefined
+
+    # snapshot fetches keys there, and renew has a certificate signed.
+    - name: Send it there for control plane hosts that a limit leaves out, too
+      ansible.builtin.set_fact:
+        ansible_ssh_common_args: "{{ lookup('k8n.cluster.kubespray_ssh_args') }}"
+      loop: "{{ groups['kube_control_plane'] | default([]) }}"
+      delegate_to: "{{ item }}"
+      delegate_facts: true
+      run_once: true
+      when: hostvars[item].ansible_ssh_common_args is undefined

@@ -5,15 +5,6 @@
 # node. Not through the member of etcd that this runs for, which is not to have them. With delegate_facts, since facts
 # in an answer would otherwise be those of the member.
 
-# The playbook reach has not done that for hosts that a limit leaves out.
-- name: Send ssh through the bastion
-  ansible.builtin.set_fact:
-    ansible_ssh_common_args: "{{ lookup('k8n.cluster.kubespray_ssh_args') }}"
-  loop: "{{ _k8n_heads if 'bastion' in groups['all'] else [] }}"
-  delegate_to: "{{ item }}"
-  delegate_facts: true
-  when: hostvars[item].ansible_ssh_common_args is undefined
-
 - name: Fetch the keys of Kubernetes where that is possible
   ignore_errors: true  # noqa: ignore-errors # a snapshot is needed most when the control plane is ill
   ignore_unreachable: true

@@ -13,6 +13,7 @@ import sys
 from pathlib import Path
 
 import pytest
+import yaml
 from conftest import ROOT, Ran, run
 
 PLAIN = {"ANSIBLE_STDOUT_CALLBACK": "default"}
@@ -413,6 +414,19 @@ all:
 AS_USER = ", ansible_user: user"
 
 
+def ways(folder: Path, *words: str) -> set[str]:
+    """How ansible-playbook tries to reach the hosts of the folder's hosts.yaml."""
+    (folder / "ssh").write_text(FAKE_SSH)
+    (folder / "ssh").chmod(0o755)
+    log = folder / "ssh.log"
+    run(
+        "ansible-playbook", "-i", "hosts.yaml", "-b", *words,
+        cwd=folder,
+        env={**PLAIN, "ANSIBLE_SSH_EXECUTABLE": str(folder / "ssh"), "SSH_LOG": str(log), "ANSIBLE_SSH_RETRIES": "0"},
+    )  # fmt: skip
+    return set(log.read_text().split())
+
+
 @pytest.mark.parametrize(
     ("playbook", "own", "user", "way"),
     [
@@ -426,16 +440,26 @@ AS_USER = ", ansible_user: user"
 def test_hosts_behind_a_bastion_are_reached_as_kubespray_reaches_them(
     playbook: str, own: str, user: str, way: str, tmp_path: Path, kubespray: Path
 ) -> None:
-    (tmp_path / "ssh").write_text(FAKE_SSH)
-    (tmp_path / "ssh").chmod(0o755)
     (tmp_path / "hosts.yaml").write_text(BEHIND % (own, user))
-    log = tmp_path / "ssh.log"
-    run(
-        "ansible-playbook", "-i", "hosts.yaml", "-b", f"k8n.cluster.{playbook}", "-e", "k8n_between=false",
-        cwd=tmp_path,
-        env={**PLAIN, "ANSIBLE_SSH_EXECUTABLE": str(tmp_path / "ssh"), "SSH_LOG": str(log), "ANSIBLE_SSH_RETRIES": "0"},
-    )  # fmt: skip
-    assert set(log.read_text().split()) == {way}
+    assert ways(tmp_path, f"k8n.cluster.{playbook}", "-e", "k8n_between=false") == {way}
+
+
+def test_so_is_a_control_plane_host_that_a_limit_leaves_out(
+    tmp_path: Path, kubespray: Path
+) -> None:
+    """As snapshot and renew ask one."""
+    inventory = yaml.safe_load(BEHIND % ("", AS_USER))
+    inventory["all"]["children"]["kube_node"]["hosts"]["node2"] = {"ansible_host": "127.0.1.12"}
+    (tmp_path / "hosts.yaml").write_text(yaml.safe_dump(inventory))
+    asks = {
+        "hosts": "node2",
+        "gather_facts": False,
+        "tasks": [{"ping": {}, "delegate_to": "node1"}],
+    }
+    (tmp_path / "site.yml").write_text(
+        yaml.safe_dump([{"import_playbook": "k8n.cluster.reach"}, asks])
+    )
+    assert ways(tmp_path, "site.yml", "--limit", "node2") == {"bastion"}
 
 
 def test_a_bastion_of_which_kubespray_does_not_know_the_login(
