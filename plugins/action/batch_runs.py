@@ -23,7 +23,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action imp
     say,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import collection
-from ansible_collections.k8n.cluster.plugins.plugin_utils._report import payload, runners
+from ansible_collections.k8n.cluster.plugins.plugin_utils._report import batches, payload, runners
 from ansible_collections.k8n.cluster.plugins.plugin_utils._text.lines import counted
 from ansible_collections.k8n.cluster.plugins.plugin_utils._text.words import MistakesError
 
@@ -70,7 +70,7 @@ class ActionModule(ControllerAction):
             with payload.folder() as root:
                 files = [word[1:] for job in wanted for word in job.options if word.startswith("@")]
                 code = filter(None, map(collection.find, (_OWN, collection.COLLECTION)))
-                given = self._given(any(job.needs_facts for job in wanted))
+                given = self._given(any(batches.needs_facts(job.playbook) for job in wanted))
                 payload.write(root, here, folder, files, code, given)
                 sender = runners.Sender(folder, root)
                 left = runners.share(wanted, machines, sender.run, sender.doing, say)

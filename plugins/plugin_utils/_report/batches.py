@@ -56,12 +56,14 @@ class Parts(NamedTuple):
     old: list[str]
 
 
-def shared_facts(playbook: str, folder: Path) -> dict[str, str]:
-    """The environment in which all runs of a playbook know the facts that one of them has gathered.
+def needs_facts(playbook: str) -> bool:
+    """Whether a run wants the facts of hosts that a limit leaves out, as Kubespray does."""
+    return playbook not in (PREFLIGHT, VERIFY)
 
-    Kubespray, for one, wants those of the hosts that a limit leaves out. Preflight and verify read none.
-    """
-    if playbook in (PREFLIGHT, VERIFY):
+
+def shared_facts(playbook: str, folder: Path) -> dict[str, str]:
+    """The environment in which all runs of a playbook know the facts that one of them has gathered."""
+    if not needs_facts(playbook):
         return {}
     return {
         "ANSIBLE_CACHE_PLUGIN": "jsonfile",
@@ -165,35 +167,21 @@ def read(
     missing = []
     for number, (wanted, command) in enumerate(batches, 1):
         batch = _batch(folder, playbook, number, now)
-        found = {name: each for name, each in batch.hosts.items() if name in wanted}
-        # Names such as node1 are in many inventories.
-        if others := [name for name, each in found.items() if _is_other(each, hosts.get(name))]:
-            found = {name: each for name, each in found.items() if name not in others}
-            missing.append(
-                f"Batch {number} looked at {some(others)} at another address than this inventory has. If the folder is "
-                f"another cluster's, give another k8n_batches_dir; else run: {command}"
-            )
-            wanted = wanted - set(others)
-        if playbook == AUDIT and gathered:
-            stale = [
-                name for name in found if name in hosts and gathered(name) < found[name].gathered
-            ]
-            if stale:
-                found = {name: each for name, each in found.items() if name not in stale}
-                missing.append(
-                    f"The facts that batch {number} has gathered of {some(stale)} are not in the fact cache of this "
-                    "run. See that both reach the same one (fact_caching_connection), and run that batch again."
-                )
-                wanted = wanted - set(stale)
-        for host, each in found.items():
-            if host in hosts:
-                known.add(host)
-                for name, result in each.results.items():
-                    results[name][host] = result
-        if found:
+        found = {
+            name: each for name, each in batch.hosts.items() if name in wanted and name in hosts
+        }
+        usable, why = _usable(
+            found, hosts, gathered if needs_facts(playbook) else None, number, command
+        )
+        missing += why
+        known.update(usable)
+        for host, each in usable.items():
+            for name, result in each.results.items():
+                results[name][host] = result
+        if usable:
             began[number] = batch.started
             longest = max(longest, batch.took)
-        if left := [host for host in hosts if host in wanted - set(found)]:
+        if left := [host for host in hosts if host in wanted and host not in found]:
             missing.append(f"Batch {number} has no report of {some(left)}. Run: {command}")
     in_any = set().union(*(wanted for wanted, _command in batches))
     if new := [host for host in hosts if host not in in_any]:
@@ -239,8 +227,34 @@ def _batch(folder: Path, playbook: str, number: int, now: datetime) -> answers.B
     return found or answers.Batch(now, timedelta(), {})
 
 
-def _is_other(host: answers.Said, address: str | None) -> bool:
-    return bool(host.address and address) and host.address != address
+def _usable(
+    found: Mapping[str, answers.Said],
+    hosts: Mapping[str, str],
+    gathered: Callable[[str], str] | None,
+    number: int,
+    command: str,
+) -> tuple[dict[str, answers.Said], list[str]]:
+    """What counts of a batch's hosts, and sentences that say why the rest does not."""
+    usable, others, stale, why = {}, [], [], []
+    for name, each in found.items():
+        # Names such as node1 are in many inventories.
+        if each.address and hosts[name] and each.address != hosts[name]:
+            others.append(name)
+        elif gathered and gathered(name) < each.gathered:
+            stale.append(name)
+        else:
+            usable[name] = each
+    if others:
+        why.append(
+            f"Batch {number} looked at {some(others)} at another address than this inventory has. If the folder is "
+            f"another cluster's, give another k8n_batches_dir; else run: {command}"
+        )
+    if stale:
+        why.append(
+            f"The facts that batch {number} has gathered of {some(stale)} are not in the fact cache of this "
+            "run. See that both reach the same one (fact_caching_connection), and run that batch again."
+        )
+    return usable, why
 
 
 def _old(began: Mapping[int, datetime], now: datetime, runs: Sequence[str]) -> Iterator[str]:

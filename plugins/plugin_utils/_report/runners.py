@@ -25,7 +25,7 @@ from .._files import private_file
 from .._text.lines import duration
 from .._text.words import MistakesError
 from . import answers, payload
-from .batches import AUDIT, MERGED, PLAN, PROGRAM, SCRIPT, plan_in, report_of
+from .batches import MERGED, PLAN, PROGRAM, SCRIPT, needs_facts, plan_in, report_of
 from .received import Received, receive
 
 # With the agent of whoever starts this. A machine that has lost its power is given up after a minute.
@@ -60,11 +60,6 @@ class Job(NamedTuple):
     playbook: str
     options: tuple[str, ...]
 
-    @property
-    def needs_facts(self) -> bool:
-        """Whether the merge reads the facts that it gathers."""
-        return self.playbook == AUDIT
-
 
 def command(runner: str) -> list[str]:
     """What starts ansible-runner on a machine: that command, or ssh to a name alone. Raises ValueError."""
@@ -92,7 +87,7 @@ def jobs(folder: Path, here: Path, shared_facts: bool = False) -> list[Job]:
             f"The batches of {folder} run {playbook}, which may change hosts, and where a machine is lost its batch "
             f"runs twice. Run them here: {folder / SCRIPT}"
         )
-    if playbook == AUDIT and not shared_facts:
+    if needs_facts(playbook) and not shared_facts:
         raise MistakesError(
             f"The batches of {folder} run {playbook}, and the facts that it gathers would stay on the other machines. "
             "Set fact_caching and fact_caching_connection to a redis or a folder that all of them reach "
@@ -222,7 +217,7 @@ class Sender:
                     playbook=job.playbook,
                     cmdline=shlex.join(job.options),
                     # With jsonfile ansible-runner keeps the facts in the run's own folder, whatever else is set.
-                    fact_cache_type="" if job.needs_facts else "jsonfile",
+                    fact_cache_type="" if needs_facts(job.playbook) else "jsonfile",
                     # All batches share that folder, into which it would write the command line.
                     suppress_env_files=True,
                 )
