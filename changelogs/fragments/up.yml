@@ -15,7 +15,8 @@ minor_changes:
   - controller - it works beside what a user has on the control node, such as a broken collection, ``PIP_USER``, a HOME
     on NFS, or a PyPy. Where pip cannot install into the Python that runs Ansible, a fix names this playbook instead.
   - controller - the file ``activate`` in a copied cluster directory refuses to lead to the cluster that was copied.
-  - Hosts behind a host ``bastion`` are reached through it, as Kubespray's plays reach them.
+  - Hosts behind a host ``bastion`` are reached through it, as Kubespray's plays reach them; so are control plane hosts
+    that ``--limit`` leaves out, which ``snapshot`` and ``renew`` ask.
   - A variable ``k8n_*`` that nothing reads is an error that says what was meant. One that is meant for Kubespray, and
     that nothing in it reads, is named (``variable_unread``), also one of a product that Kubespray no longer installs.
   - ip_list - a range of addresses may go on beyond a /24 without ``zones``.
