@@ -31,7 +31,7 @@ class ActionModule(ControllerAction):
     """Glue: the inventory and this machine to plugin_utils/_inventory/batches, and what comes of it to files."""
 
     spec: ClassVar = {
-        "size": {"type": "int", "default": 100},
+        "size": {"type": "int"},
         "playbook": {"type": "str", "default": _files.PREFLIGHT},
         "dest": {"type": "path"},
     }
@@ -41,16 +41,17 @@ class ActionModule(ControllerAction):
         groups = roles.groups(task_vars["groups"], hostvars)
         hosts = _groups.hosts(groups)
         folder = arguments["dest"] and Path(arguments["dest"]).absolute()
-        _refuse_mistakes(arguments["size"], folder)
+        wanted = batches.size_by_cpu(len(hosts)) if arguments["size"] is None else arguments["size"]
+        _refuse_mistakes(wanted, folder)
         heads = {*groups.get(roles.CONTROL_PLANE, ()), *groups.get(roles.ETCD, ())}
         zones = {host: quorum.zone_of(hostvars[host]) for host in hosts}
         forks = context.CLIARGS.get("forks") or C.DEFAULT_FORKS
-        size = settings.hosts_of_a_run(arguments["size"], machine.available_mb(), forks)
+        size = settings.hosts_of_a_run(wanted, machine.available_mb(), forks)
         playbook = arguments["playbook"]
         found = batches.plan(hosts, heads, zones, size, playbook not in _files.MERGED)
         lines = [
             f"BATCHES: {len(found)} for {counted(len(hosts))}, at most {size} in each.",
-            *(["The free memory is not enough for more."] if size < arguments["size"] else []),
+            *(["The free memory is not enough for more."] if size < wanted else []),
             "",
             *batches.lines(found, heads, zones),
             "",

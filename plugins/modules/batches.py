@@ -24,9 +24,11 @@ seealso:
   - module: k8n.cluster.batch_reports
 options:
   size:
-    description: How many hosts a batch has at most. It has fewer where this machine has not enough free memory.
+    description:
+      - How many hosts a batch has at most. It has fewer where this machine has not enough free memory.
+      - By default it grows with the inventory, which each batch reads whole. It is 100 for up to about 500 hosts, 150
+        for 1,000, and 550 for 5,000.
     type: int
-    default: 100
   playbook:
     description:
       - The playbook that runs for each batch.

@@ -15,6 +15,20 @@ from collections.abc import Collection, Mapping, Sequence
 from .._text.lines import table
 from .._text.words import some
 
+# Seconds of CPU of one batch, measured with a preflight: docs/scale.md, "A model of more hosts".
+_START_SECONDS = 2.7
+_SECONDS_PER_HOST_OF_THE_INVENTORY = 0.003
+_SECONDS_PER_HOST_OF_THE_BATCH = 0.10
+
+
+def size_by_cpu(hosts: int) -> int:
+    """The size of a batch that spends three quarters of its CPU on its own hosts, to the nearest 50.
+
+    Each batch starts Ansible and reads all hosts of the inventory, so small ones waste more as it grows.
+    """
+    start = _START_SECONDS + hosts * _SECONDS_PER_HOST_OF_THE_INVENTORY
+    return 50 * round(3 * start / _SECONDS_PER_HOST_OF_THE_BATCH / 50)
+
 
 def split(hosts: Sequence[str], size: int) -> list[list[str]]:
     """The hosts in parts of about the same size, none larger; one empty part where there are none."""

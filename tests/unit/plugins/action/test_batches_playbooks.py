@@ -190,3 +190,13 @@ def test_the_documented_options_are_those_of_the_action(action: Any, docs: Any) 
     for each in options.values():
         del each["description"]
     assert options == action.ActionModule.spec
+
+
+def test_without_a_size_a_large_inventory_gets_larger_batches(folder: Path) -> None:
+    many = copy.deepcopy(HOSTS)
+    many["all"]["children"]["kube_node"]["hosts"] = {f"n{number}": {} for number in range(599)}
+    (folder / "hosts.yml").write_text(yaml.safe_dump(many))
+
+    _code, output = play(folder, "batches")
+
+    assert "BATCHES: 5 for 600 hosts, at most 150 in each.\n" in output

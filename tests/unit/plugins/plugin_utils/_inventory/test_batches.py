@@ -8,7 +8,11 @@ from collections import Counter
 
 import pytest
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.settings import hosts_of_a_run
-from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory.batches import plan, split
+from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory.batches import (
+    plan,
+    size_by_cpu,
+    split,
+)
 
 HEADS = ["cp1", "cp2", "cp3"]
 # Ten in each of three racks, in turn.
@@ -49,6 +53,11 @@ def test_of_etcd_and_the_control_plane_one_host_at_a_time_is_interrupted() -> No
 def test_without_workers_or_without_heads_no_batch_is_empty() -> None:
     assert plan(HEADS, HEADS, ZONES, 2, interrupts=False) == [["cp1", "cp3"], ["cp2"]]
     assert plan(["n1"], [], ZONES, 2, interrupts=True) == [["n1"]]
+
+
+@pytest.mark.parametrize(("hosts", "size"), [(1, 100), (480, 100), (1000, 150), (5000, 550)])
+def test_a_batch_grows_with_the_inventory_that_it_has_to_read(hosts: int, size: int) -> None:
+    assert size_by_cpu(hosts) == size
 
 
 @pytest.mark.parametrize(
