@@ -546,7 +546,8 @@ faults:
           Process 1 of this host is runit, not systemd, under which Kubespray runs etcd, containerd and kubelet.
         fix: >-
           Install an operating system with systemd on the host.
-        cure: {run: umount /proc/1/comm /run/systemd}
+        # Lazily: a login that is just ending may still have it open.
+        cure: {run: umount -l /proc/1/comm /run/systemd}
   - fault: shutting_down
     variables: {ansible_user: root}
     finds:
