@@ -155,8 +155,7 @@ def _make(name: str, tag: str, base: str, built: Mapping[str, Built], registry: 
         if content.entrypoint:
             lines.append(f"ENTRYPOINT {json.dumps(list(content.entrypoint))}")
         (folder / "Containerfile").write_text("\n".join(lines) + "\n", encoding="utf-8")
-        # Its look into the cache fails where another image is removed at that moment.
-        _lab.podman("build", "-q", "--pull=never", "--no-cache", "-t", image, folder)
+        _lab.build(image, folder)
     _lab.podman("push", "-q", "--tls-verify=false", image)
     _lab.podman("rmi", image)
 

@@ -12,6 +12,6 @@ from pathlib import Path
 sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "lab"))
 
 from _debian import sources
-from _guests import podman
+from _guests import build, podman
 
-__all__ = ["podman", "sources"]
+__all__ = ["build", "podman", "sources"]

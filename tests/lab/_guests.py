@@ -61,6 +61,12 @@ def podman(*argv: object, stdin: str | None = None, check: bool = True) -> str:
     return run("podman", *argv, stdin=stdin, check=check, env=env).stdout.strip()
 
 
+def build(name: str, folder: Path, *options: str) -> None:
+    """Build an image from the Containerfile of a folder, on a base that is here."""
+    # podman's look into its cache fails where another image is removed at that moment.
+    podman("build", "-q", "--pull=never", "--no-cache", "-t", name, *options, folder)
+
+
 def _cgroup_v1() -> bool:
     return not Path("/sys/fs/cgroup/cgroup.controllers").exists()
 
@@ -89,7 +95,7 @@ def _ensure_image(release: str) -> str:
     if podman("images", "-q", name):
         return name
     base = _base_image(release)
-    podman("build", "-q", "--pull=never", "-t", name, "--build-arg", f"BASE={base}", IMAGE_FILES)
+    build(name, IMAGE_FILES, "--build-arg", f"BASE={base}")
     return name
 
 

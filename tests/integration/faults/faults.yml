@@ -88,6 +88,7 @@ faults:
           Run the playbook k8n.cluster.prepare with -e prepare_sshd_max_sessions=8.
         cure: {take: (prepare_sshd_max_sessions=\d+), prepare: \1}
   - fault: login_sleeps
+    variables: &quick_login {k8n_thresholds: {name_server_ms: 2000, sudo_seconds: 8}}
     finds:
       - id: ssh_slow_connect
         severity: warn
@@ -106,6 +107,7 @@ faults:
           Set timeout = ... in the section [defaults] of ..., or run with --timeout=....
         cure: {take: Set (timeout = \d+) in, timeout: \1}
   - fault: slow_command
+    variables: *quick_login
     finds:
       - id: ssh_slow_connect
         severity: warn
@@ -119,6 +121,7 @@ faults:
             rm /etc/ssh/sshd_config.d/05-fault.conf
             systemctl reload ssh
   - fault: slow_reverse_lookup
+    variables: *quick_login
     finds:
       - id: ssh_slow_connect
         severity: warn

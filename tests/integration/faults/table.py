@@ -32,8 +32,9 @@ IN_CONTAINERS = (
 )
 # Settings of the lab's run without which healthy hosts of it would be reported; part of the page.
 RELAXED = """\
-# How long the one disk, a name server and a sudo take depends on what else the machine does.
-k8n_thresholds: {etcd_fsync_p99_ms: 1000, name_server_ms: 2000, sudo_seconds: 8}
+# How long the one disk, a name server, a sudo and a login take depends on what else the machine does.
+# The hosts whose fault is a slow login keep the default for that, 5 s.
+k8n_thresholds: {etcd_fsync_p99_ms: 1000, name_server_ms: 2000, sudo_seconds: 8, ssh_connect_seconds: 60}
 # The hosts are more than a machine with few cores has workers for. Their mirror answers everything with an empty file.
 # One of them has an API server, which makes it the whole control plane.
 k8n_checks: {forks_low: 'off', mirror_file_wrong: 'off', mirror_image_missing: 'off', cluster_member_moved: 'off'}
