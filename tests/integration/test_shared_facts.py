@@ -132,6 +132,21 @@ def test_by_a_folder(prod: Path, whole: str, tmp_path: Path) -> None:
     assert decided(in_batches(prod, worker(prod), "jsonfile", str(tmp_path / "share"))) == whole
 
 
+def test_kubespray_in_batches_has_the_facts_of_the_others(prod: Path) -> None:
+    (prod / "right").write_text(INVENTORY.replace(" ip=10.97.3.99", ""))
+    given = ("-e", "k8n_batch_playbook=k8n.cluster.kubespray k8n_batches_dir=limited")
+    assert run("ansible-playbook", "-i", "right", "k8n.cluster.batches", *given, cwd=prod).code == 0
+    # Its checks alone: these hosts have nothing to download from. That of resolv.conf needs tasks with other tags.
+    checks = ("-b", "--tags", "asserts", "-e", '{"disable_host_nameservers": true}')
+    first = json.loads((prod / "limited/batches.json").read_text())["batches"][0]["command"]
+    alone = run(*first, *checks, cwd=prod)
+    assert alone.code == 2
+    assert "Stop if any host not in '--limit' does not have a fact cache" in alone.output
+    ran = run("limited/run.sh", *checks, cwd=prod)
+    assert ran.code == 0, ran.output[-5000:]
+    assert ran.output.count("Stop if any host not in '--limit' does not have a fact cache]") == 2
+
+
 def test_old_facts_do_not_count_where_a_worker_lacks_the_share(prod: Path, tmp_path: Path) -> None:
     share = tmp_path / "share"
     share.mkdir()

@@ -17,6 +17,7 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from .._files import private_file
+from .._lifecycle.commands import FACTS, KUBESPRAY
 from .._text.words import MistakesError, some
 from . import answers
 
@@ -90,6 +91,12 @@ def _commands(
     return found
 
 
+def _first(playbook: str, inventories: Sequence[str]) -> list[list[str]]:
+    """What runs before the batches: Kubespray refuses a limit until it has the facts of the other hosts."""
+    of_kubespray = playbook == KUBESPRAY or playbook.startswith("kubernetes_sigs.kubespray.")
+    return [_ansible(inventories, *FACTS)] if of_kubespray else []
+
+
 def _ansible(inventories: Sequence[str], *words: str) -> list[str]:
     return ["ansible-playbook", *(word for each in inventories for word in ("-i", each)), *words]
 
@@ -108,12 +115,13 @@ def write(
     environment: Mapping[str, str],
 ) -> None:
     """Write the plan as JSON and as a script that runs in the directory that this is. Raises OSError."""
+    first = _first(playbook, inventories)
     runs = _commands(len(batches), playbook, inventories, folder)
     lines = [f"cd {shlex.quote(str(Path.cwd()))} || exit"]
     lines += [f"export {name}={shlex.quote(value)}" for name, value in environment.items()]
     # What is found in a batch is no reason to leave out the others; what interrupts hosts ends at the first failure.
     end = "" if playbook in MERGED else " || exit"
-    lines += [f"{_with_options(run)}{end}" for run in runs]
+    lines += [f"{_with_options(run)}{end}" for run in [*first, *runs]]
     if playbook in MERGED:
         # A run that fails, or a host that is lost, would leave what an earlier one has found to the merge.
         old = [report_of(folder, playbook, number) for number in range(1, len(batches) + 1)]
@@ -130,7 +138,8 @@ def write(
         {"hosts": list(hosts), "command": [*assigned(environment), *run]}
         for hosts, run in zip(batches, runs)
     ]
-    data = {"playbook": playbook, "batches": listed}
+    before = [[*assigned(environment), *run] for run in first]
+    data = {"playbook": playbook, "first": before, "batches": listed}
     private_file.write(folder / PLAN, json.dumps(data, indent=1) + "\n")
     private_file.write(folder / SCRIPT, _HEAD + "\n".join(lines) + "\n", 0o700)
 

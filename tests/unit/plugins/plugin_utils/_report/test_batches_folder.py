@@ -88,6 +88,30 @@ def test_what_interrupts_hosts_ends_at_the_first_failure(tmp_path: Path) -> None
     ]
 
 
+@pytest.mark.parametrize(
+    ("playbook", "with_facts"),
+    [
+        ("k8n.cluster.kubespray", True),
+        ("kubernetes_sigs.kubespray.cluster", True),
+        ("k8n.cluster.prepare", False),
+    ],
+)
+def test_kubespray_gets_the_facts_of_all_hosts_first(
+    tmp_path: Path, playbook: str, with_facts: bool
+) -> None:
+    batches.write(tmp_path, [["a"]], playbook, ["/i"], {"CACHE": "here"})
+    facts = (
+        """-i /i k8n.cluster.kubespray -e '{"k8n_playbook": "facts"}' --skip-tags bootstrap_os"""
+    )
+    *_head, before, _batch = (tmp_path / "run.sh").read_text().splitlines()
+    first = json.loads((tmp_path / "batches.json").read_text())["first"]
+    if with_facts:
+        assert before == f'ansible-playbook "$@" {facts} || exit'
+        assert first == [shlex.split(f"env CACHE=here ansible-playbook {facts}")]
+    else:
+        assert (before, first) == ("export CACHE=here", [])
+
+
 def test_the_reports_together_are_that_of_one_run(folder: Path) -> None:
     ran(folder, 1, "ab", 10, TWIN, OTHER)
     ran(folder, 2, "cd", 9, TWIN)
