@@ -133,7 +133,9 @@ def test_by_a_folder(prod: Path, whole: str, tmp_path: Path) -> None:
 
 
 def test_kubespray_in_batches_has_the_facts_of_the_others(prod: Path) -> None:
-    (prod / "right").write_text(INVENTORY.replace(" ip=10.97.3.99", ""))
+    # As ip_list makes it: Kubespray looks for the hosts that are left out in this group.
+    group = "[k8s_cluster:children]\nkube_control_plane\nkube_node\n"
+    (prod / "right").write_text(INVENTORY.replace(" ip=10.97.3.99", "") + group)
     given = ("-e", "k8n_batch_playbook=k8n.cluster.kubespray k8n_batches_dir=limited")
     assert run("ansible-playbook", "-i", "right", "k8n.cluster.batches", *given, cwd=prod).code == 0
     # Its checks alone: these hosts have nothing to download from. That of resolv.conf needs tasks with other tags.
@@ -141,7 +143,7 @@ def test_kubespray_in_batches_has_the_facts_of_the_others(prod: Path) -> None:
     first = json.loads((prod / "limited/batches.json").read_text())["batches"][0]["command"]
     alone = run(*first, *checks, cwd=prod)
     assert alone.code == 2
-    assert "Stop if any host not in '--limit' does not have a fact cache" in alone.output
+    assert "FAILS    limit_without_fact_cache: " in alone.output, alone.output
     ran = run("limited/run.sh", *checks, cwd=prod)
     assert ran.code == 0, ran.output[-5000:]
     assert ran.output.count("Stop if any host not in '--limit' does not have a fact cache]") == 2
