@@ -10,5 +10,6 @@ minor_changes:
   - apply - with fewer than three members of etcd an upgrade waits a minute before each drain, so that Services stop
     sending requests to evicted pods.
   - plan - refuses an upgrade while etcd's v2 store has keys, or a variable is set that the new release does not read.
+  - plan - refuses an upgrade while a member of etcd has not said its version.
   - deployed_check - returns ``upgrade``, whether other releases are wanted than those that were deployed.
   - kubespray_settings - returns the version of etcd.

@@ -67,6 +67,7 @@ def of_cluster(
         yield from _moves(cluster, record, groups, made)
         yield from _unwell(cluster, lost)
         yield from members.unwell(cluster, None)
+        yield from _etcd_untold(cluster)
         yield from _etcd_too_old(cluster, release, made)
         yield from _v2_store(cluster, release)
         yield from _undrained(there, forecast)
@@ -178,6 +179,27 @@ def etcd_versions(cluster: Cluster) -> dict[str, str]:
     """The version that runs on each host."""
     status = etcd_view(cluster).status
     return {host: str(each["version"]) for host, each in status.items() if each.get("version")}
+
+
+def _etcd_untold(cluster: Cluster) -> Iterator[Refusal]:
+    """A busy member may answer the others and not its own host. The steps would be those of an etcd without it."""
+    etcd, runs = etcd_view(cluster), etcd_versions(cluster)
+    answering = [host for host, member in etcd.member_of.items() if member in etcd.answering]
+    untold = {
+        "its version": [host for host in answering if host not in runs],
+        "the keys of its v2 store": [
+            host
+            for host, version in runs.items()
+            if versions.minor(version) < (3, 6)
+            and (cluster.part(host, "etcd") or {}).get("v2_keys", ()) is None
+        ],
+    }
+    for what, hosts in untold.items():
+        if hosts:
+            yield (
+                f"etcd on {some(hosts)} has not said {what}, on which the upgrade depends.",
+                "It may only have been busy: plan again. Else see 'journalctl -u etcd' there.",
+            )
 
 
 def _etcd_too_old(cluster: Cluster, release: Release, made: str) -> Iterator[Refusal]:

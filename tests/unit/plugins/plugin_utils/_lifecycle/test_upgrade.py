@@ -287,6 +287,29 @@ def test_no_upgrade_begins_while_a_member_of_etcd_or_a_host_is_away() -> None:
     ]
 
 
+@pytest.mark.parametrize(
+    ("version", "untold", "what"),
+    [
+        ("3.6.10", {"status": None}, "its version"),
+        ("3.5.26", {"v2_keys": None}, "the keys of its v2 store"),
+    ],
+)
+def test_no_upgrade_is_planned_without_what_a_busy_member_has_not_said(
+    version: str, untold: dict[str, None], what: str
+) -> None:
+    found = json.loads(json.dumps(RECORDED["whole"]))
+    found[LAST]["etcd"]["status"]["version"] = version
+    found[LAST]["etcd"].update(untold)
+    made = planned(cluster(found=found))
+    assert made.steps == ()
+    assert made.refused == (
+        (
+            f"etcd on {LAST} has not said {what}, on which the upgrade depends.",
+            "It may only have been busy: plan again. Else see 'journalctl -u etcd' there.",
+        ),
+    )
+
+
 def test_no_upgrade_begins_where_a_drain_would_fail_or_is_not_known() -> None:
     guarded = {**DRAIN, "forbidden": ["default/web"]}
     first, second, last = HOSTS
