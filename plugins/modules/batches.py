@@ -34,7 +34,8 @@ options:
       - The playbook that runs for each batch.
       - With any other, except C(k8n.cluster.audit) and C(k8n.cluster.verify), each host of etcd and the control plane
         has a batch of its own, since the playbook may interrupt it.
-      - Before C(k8n.cluster.kubespray), or a playbook of C(kubernetes_sigs.kubespray), the facts of all hosts are gathered.
+      - Before C(k8n.cluster.kubespray), or a playbook of C(kubernetes_sigs.kubespray), the script gathers the facts of
+        all hosts.
     type: str
     default: k8n.cluster.preflight
   dest:
