@@ -20,6 +20,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action imp
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import batches, quorum, roles
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import groups as _groups
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.commands import before_batches
 from ansible_collections.k8n.cluster.plugins.plugin_utils._report import batches as _files
 from ansible_collections.k8n.cluster.plugins.plugin_utils._text.lines import counted
 
@@ -69,8 +70,11 @@ class ActionModule(ControllerAction):
         # Else the runs share what the user has set.
         memory = C.CACHE_PLUGIN == "memory"
         environment = _files.shared_facts(playbook, folder) if memory else {}
+        inventories = context.CLIARGS["inventory"]
         try:
-            _files.write(folder, found, playbook, context.CLIARGS["inventory"], environment)
+            _files.write(
+                folder, found, playbook, inventories, environment, before_batches(playbook)
+            )
         except OSError as exc:
             text = f"{exc.filename or folder}: {exc.strerror}. Give another k8n_batches_dir."
             raise RefusedError("", f"The batches cannot be written: {text}") from exc

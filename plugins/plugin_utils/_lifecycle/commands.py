@@ -49,7 +49,13 @@ _DEPLOYED = _given(k8n_verify_after_deploy=True)
 _WHOLE = {"k8n_verify_after_deploy": True, "k8n_verify_after_step": True}
 # Kubespray asks the facts of all hosts, whatever the limit: for a new worker, and for no_proxy behind a proxy. Not by
 # itself: it knows of no waivers. Without what it would install on the others.
-FACTS = [KUBESPRAY, *_given(k8n_playbook="facts"), "--skip-tags", "bootstrap_os"]
+_FACTS = [KUBESPRAY, *_given(k8n_playbook="facts"), "--skip-tags", "bootstrap_os"]
+
+
+def before_batches(playbook: str) -> list[list[str]]:
+    """The arguments of each run that has to come before this playbook runs with a limit."""
+    of_kubespray = playbook == KUBESPRAY or playbook.startswith("kubernetes_sigs.kubespray.")
+    return [_FACTS] if of_kubespray else []
 
 
 def commands(
@@ -113,7 +119,7 @@ def _kubesprays(step: Step) -> Iterator[list[str]]:
     if step.is_whole_run:
         yield from (_snapshot(step), ["k8n.cluster.deploy", *_given(**step.variables)])
     elif step.what == UPGRADE_ETCD:
-        yield from (_snapshot(step), FACTS, ["k8n.cluster.etcd_v2_off", *_limit(*step.hosts)])
+        yield from (_snapshot(step), _FACTS, ["k8n.cluster.etcd_v2_off", *_limit(*step.hosts)])
         yield from ([*_playbook(step, host), "--tags", step.tags] for host in step.hosts)
     elif step.what == UPGRADE:
         yield from (_snapshot(step), _playbook(step))
@@ -127,14 +133,14 @@ def _kubesprays(step: Step) -> Iterator[list[str]]:
         yield [_VERIFY, *_DEPLOYED]
     elif step.what == ADD:
         yield from (["k8n.cluster.prepare", *_limit(*step.hosts)], ["k8n.cluster.preflight"])
-        yield from (FACTS, _playbook(step, *step.hosts), [_VERIFY, *_PATIENT])
+        yield from (_FACTS, _playbook(step, *step.hosts), [_VERIFY, *_PATIENT])
 
 
 def _removal(step: Step, inventories: Sequence[str]) -> Iterator[list[str]]:
     if step.control_plane:
         yield _snapshot(step)
     if step.what == REMOVE:
-        yield FACTS
+        yield _FACTS
     yield [*_playbook(step, *step.hosts), *(word for each in inventories for word in ("-i", each))]
     # Else a whole run follows.
     if step.control_plane and step.verifies:

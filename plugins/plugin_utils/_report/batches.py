@@ -17,7 +17,6 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from .._files import private_file
-from .._lifecycle.commands import FACTS, KUBESPRAY
 from .._text.words import MistakesError, some
 from . import answers
 
@@ -91,12 +90,6 @@ def _commands(
     return found
 
 
-def _first(playbook: str, inventories: Sequence[str]) -> list[list[str]]:
-    """What runs before the batches: Kubespray refuses a limit until it has the facts of the other hosts."""
-    of_kubespray = playbook == KUBESPRAY or playbook.startswith("kubernetes_sigs.kubespray.")
-    return [_ansible(inventories, *FACTS)] if of_kubespray else []
-
-
 def _ansible(inventories: Sequence[str], *words: str) -> list[str]:
     return ["ansible-playbook", *(word for each in inventories for word in ("-i", each)), *words]
 
@@ -113,9 +106,13 @@ def write(
     playbook: str,
     inventories: Sequence[str],
     environment: Mapping[str, str],
+    before: Sequence[Sequence[str]] = (),
 ) -> None:
-    """Write the plan as JSON and as a script that runs in the directory that this is. Raises OSError."""
-    first = _first(playbook, inventories)
+    """Write the plan as JSON and as a script that runs in the directory that this is. Raises OSError.
+
+    before are the arguments of each run that comes before the batches.
+    """
+    first = [_ansible(inventories, *words) for words in before]
     runs = _commands(len(batches), playbook, inventories, folder)
     lines = [f"cd {shlex.quote(str(Path.cwd()))} || exit"]
     lines += [f"export {name}={shlex.quote(value)}" for name, value in environment.items()]
@@ -138,8 +135,8 @@ def write(
         {"hosts": list(hosts), "command": [*assigned(environment), *run]}
         for hosts, run in zip(batches, runs)
     ]
-    before = [[*assigned(environment), *run] for run in first]
-    data = {"playbook": playbook, "first": before, "batches": listed}
+    commands = [[*assigned(environment), *run] for run in first]
+    data = {"playbook": playbook, "first": commands, "batches": listed}
     private_file.write(folder / PLAN, json.dumps(data, indent=1) + "\n")
     private_file.write(folder / SCRIPT, _HEAD + "\n".join(lines) + "\n", 0o700)
 

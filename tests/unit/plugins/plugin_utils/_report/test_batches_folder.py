@@ -16,6 +16,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import Problem, block, warn
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.commands import before_batches
 from ansible_collections.k8n.cluster.plugins.plugin_utils._report import (
     answers,
     batches,
@@ -99,7 +100,7 @@ def test_what_interrupts_hosts_ends_at_the_first_failure(tmp_path: Path) -> None
 def test_kubespray_gets_the_facts_of_all_hosts_first(
     tmp_path: Path, playbook: str, with_facts: bool
 ) -> None:
-    batches.write(tmp_path, [["a"]], playbook, ["/i"], {"CACHE": "here"})
+    batches.write(tmp_path, [["a"]], playbook, ["/i"], {"CACHE": "here"}, before_batches(playbook))
     facts = (
         """-i /i k8n.cluster.kubespray -e '{"k8n_playbook": "facts"}' --skip-tags bootstrap_os"""
     )
