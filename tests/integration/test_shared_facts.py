@@ -5,12 +5,14 @@
 """An audit in batches on workers of ansible-runner, whose facts come to the merge by redis or by a shared folder.
 
 The workers are processes of this machine that have nothing but what they are sent; one is reached over receptor.
+Kubespray's own batches share their facts, too.
 """
 
 from __future__ import annotations
 
 import json
 import os
+import re
 import shlex
 import shutil
 import socket
@@ -146,7 +148,8 @@ def test_kubespray_in_batches_has_the_facts_of_the_others(prod: Path) -> None:
     assert "FAILS    limit_without_fact_cache: " in alone.output, alone.output
     ran = run("limited/run.sh", *checks, cwd=prod)
     assert ran.code == 0, ran.output[-5000:]
-    assert ran.output.count("Stop if any host not in '--limit' does not have a fact cache]") == 2
+    passed = re.findall(r"does not have a fact cache\] \*+\nok: \[(\w+)\]", ran.output)
+    assert set(passed) == {"n1", "n2"}
 
 
 def test_old_facts_do_not_count_where_a_worker_lacks_the_share(prod: Path, tmp_path: Path) -> None:
