@@ -14,6 +14,7 @@ from collections.abc import Iterator, Sequence
 from pathlib import Path
 
 from .._inventory.roles import CONTROL_PLANE, ETCD
+from .._kubespray.collection import COLLECTION
 from .model import (
     ADD,
     BALANCERS,
@@ -54,7 +55,7 @@ _FACTS = [KUBESPRAY, *_given(k8n_playbook="facts"), "--skip-tags", "bootstrap_os
 
 def before_batches(playbook: str) -> list[list[str]]:
     """The arguments of each run that has to come before this playbook runs with a limit."""
-    of_kubespray = playbook == KUBESPRAY or playbook.startswith("kubernetes_sigs.kubespray.")
+    of_kubespray = playbook == KUBESPRAY or playbook.startswith(f"{COLLECTION}.")
     return [_FACTS] if of_kubespray else []
 
 

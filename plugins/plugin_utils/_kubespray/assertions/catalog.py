@@ -24,7 +24,7 @@ from typing import Any
 
 import yaml
 
-from ..collection import KubesprayError, install_command, unreadable
+from ..collection import COLLECTION, KubesprayError, install_command, unreadable
 from ..loader import Loader
 from .names import slug
 
@@ -238,7 +238,7 @@ def _target(text: Text) -> str:
         given = given if isinstance(given, Mapping) else {}
         name = str(given.get("name") or given.get("role") or "")
         # A role of its own collection may be named in full.
-        name = _pattern(name).removeprefix("kubernetes_sigs.kubespray.")
+        name = _pattern(name).removeprefix(f"{COLLECTION}.")
         return f"roles/{name}/tasks/{_pattern(str(given.get('tasks_from') or 'main')).removesuffix('.yml')}.y*ml"
     path = given.get("file") if isinstance(given, Mapping) else given
     folder = re.sub(r"^(.*?/tasks)/.*$", r"\1", text.place.file)
