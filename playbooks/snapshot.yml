@@ -6,13 +6,14 @@
 
 # On a member that is control plane, too, where there is one: that has all certificates. A limit chooses another one,
 # such as where the first is lost. Never on no host, which Ansible passes over with success: kubeadm's etcd needs no
-# group, and reset goes on after this.
+# group, and reset goes on after this. Here ansible_play_hosts_all is all that the limit leaves; the lookup
+# inventory_hostnames would find no host for --limit @FILE.
 - name: A snapshot of etcd
   hosts: >-
     {{ (groups['etcd'] | default([]) | select('in', groups['kube_control_plane'] | default([])) | list
-        + groups['etcd'] | default([]) + groups['kube_control_plane'] | default([]))
-       | select('in', query('ansible.builtin.inventory_hostnames', ansible_limit | default('all')))
-       | first | default(ansible_limit | default('localhost')) }}
+        + groups['etcd'] | default([]) + groups['kube_control_plane'] | default([])
+        + (ansible_play_hosts_all if ansible_limit is defined else []))
+       | select('in', ansible_play_hosts_all) | first | default('localhost') }}
   gather_facts: false
   become: true
   vars:

@@ -336,15 +336,21 @@ def test_what_a_failed_upgrade_had_cordoned_is_opened_by_the_host_that_kubespray
         ("", "", "localhost"),
         ("[etcd]\na\nb\n[kube_control_plane]\na\nb", "!a", "b"),
         ("[etcd]\na\n[kube_node]\nd", "d", "d"),
+        ("[etcd]\na\nb", "@only_b", "b"),
+        ("[etcd]\na\n[kube_node]\nb", "@only_b", "b"),
     ],
-    ids=["both", "separate", "kubeadm", "no inventory", "the first is lost", "no member"],
-)
+    ids=[
+        "both", "separate", "kubeadm", "no inventory", "the first is lost", "no member",
+        "a member in a file", "no member in a file",
+    ],
+)  # fmt: skip
 def test_a_snapshot_that_is_not_taken_fails(
     tmp_path: Path, inventory: str, limit: str, host: str
 ) -> None:
     """Where no host matched, the play was passed over, and a reset went on without the snapshot that was wanted."""
     play = entries("snapshot")[1]
     (tmp_path / "hosts").write_text(inventory)
+    (tmp_path / "only_b").write_text("b\n")
     (tmp_path / "play.yml").write_text(yaml.safe_dump([{"hosts": play["hosts"], "tasks": []}]))
     limited = ["--limit", limit] if limit else []
     ran = apart.ansible(tmp_path, "playbook", "-i", "hosts", "play.yml", "--list-hosts", *limited)
