@@ -34,6 +34,7 @@ UP = ("ansible-playbook", "k8n.cluster.up")
 VERIFY = ("ansible-playbook", "k8n.cluster.verify", "-b")
 PLAN = ("ansible-playbook", "k8n.cluster.plan", "-b")
 APPLY = ("ansible-playbook", "k8n.cluster.apply", "-b")
+ADOPT = ("ansible-playbook", "k8n.cluster.adopt", "-b")
 # ip_list's vars for what is not about downloads: kubelet pulls its images itself, without 26 tasks for each of them,
 # which take 15 to 50 s of a run of cluster.yml.
 NO_DOWNLOADS = {"all": {"download_container": False}}

@@ -16,7 +16,17 @@ from pathlib import Path
 
 import _measured
 import pytest
-from _cluster import APPLY, PLAN, LabCluster, Ran, apply_until, assert_etcd_healthy, titles, well
+from _cluster import (
+    ADOPT,
+    APPLY,
+    PLAN,
+    LabCluster,
+    Ran,
+    apply_until,
+    assert_etcd_healthy,
+    titles,
+    well,
+)
 from _kubernetes import items, ready, settles, whole
 from _shared import PAIR, pair
 
@@ -65,7 +75,7 @@ def add(cluster: LabCluster) -> Ran:
 def test_it_is_adopted_from_a_plain_inventory(cluster: LabCluster, tmp_path: Path) -> None:
     hosts = str(tmp_path / "hosts.yaml")
     well(cluster.run("ansible-inventory", "--list", "--yaml", "--export", "--output", hosts))
-    well(cluster.run("ansible-playbook", "-i", hosts, "-b", "k8n.cluster.adopt"))
+    well(cluster.run(*ADOPT, "-i", hosts))
     assert json.loads((tmp_path / ".k8n" / "deployed.json").read_text()) == cluster.recorded()
 
 

@@ -10,7 +10,7 @@ from collections.abc import Callable
 
 import _measured
 import pytest
-from _cluster import APPLY, PLAN, LabCluster, well
+from _cluster import ADOPT, APPLY, PLAN, LabCluster, well
 from _faults import Broken, Fault
 from _kubernetes import KUBECTL, kubectl, ready, settles, whole
 from _shared import one
@@ -90,7 +90,7 @@ def test_an_addon_that_is_switched_off_is_removed_by_hand(cluster: LabCluster) -
     kubectl(
         cluster, "-n kube-system delete rs/registry svc/registry cm/registry-config sa/registry"
     )
-    well(cluster.run("ansible-playbook", "k8n.cluster.adopt", "-b"))
+    well(cluster.run(*ADOPT))
     assert "PLAN: nothing to do." in well(cluster.run(*PLAN))
 
 

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Callable
 
 import pytest
-from _cluster import DEPLOY, NO_DOWNLOADS, PLAN, LabCluster, Ran, assert_hosts, well
+from _cluster import ADOPT, DEPLOY, NO_DOWNLOADS, PLAN, LabCluster, Ran, assert_hosts, well
 from _kubernetes import assert_ready, items, settles, verified
 
 ADDRESSES = ["10.107.6.11", "10.107.6.12", "10.107.6.13", "10.107.7.11", "10.107.8.11"]
@@ -87,5 +87,5 @@ def test_kubespray_in_batches_brings_a_setting_to_every_node(
     )
     assert_ready(cluster)
     # Else verify holds the setting against what was deployed.
-    well(cluster.run("ansible-playbook", "k8n.cluster.adopt", "-b"))
+    well(cluster.run(*ADOPT))
     verified(cluster, 5)
