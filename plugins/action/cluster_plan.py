@@ -18,7 +18,11 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible import termin
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.refused import RefusedError
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks import levels
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed import drift, gather
-from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.settings import kept
+from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.settings.wanted import (
+    Wanted,
+    is_upgrade,
+    wanted_by,
+)
 from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import (
     ControllerAction,
     say,
@@ -91,7 +95,7 @@ class ActionModule(ControllerAction):
             mistakes.raise_if_any()
         except IpListError as exc:
             raise RefusedError("", str(exc)) from exc
-        wanted = kept.wanted(groups, {}, arguments["settings"])
+        wanted = wanted_by(groups, {}, arguments["settings"])
         hosts = {
             name: [sorted(host.groups), sorted(cluster.addresses(name))]
             for name, host in cluster.hosts.items()
@@ -108,7 +112,7 @@ class ActionModule(ControllerAction):
             ),
             changed,
         )
-        if record and kept.is_upgrade(record, wanted):
+        if record and is_upgrade(record, wanted):
             release = _release(arguments["settings"], wanted, wishes)
             made = upgrade.make(cluster, lost, record, *found, release)
         else:
@@ -185,7 +189,7 @@ class ActionModule(ControllerAction):
 
 
 def _release(
-    settings: Mapping[str, Any], wanted: kept.Wanted, wishes: levels.Wishes
+    settings: Mapping[str, Any], wanted: Wanted, wishes: levels.Wishes
 ) -> obstacles.Release:
     """What the installed Kubespray brings, by what kubespray_settings returned."""
     try:

@@ -15,7 +15,7 @@ from ansible import context
 from ansible.utils.display import Display
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.refused import RefusedError
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.settled import Settled
-from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.settings import kept
+from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.settings.wanted import wanted_by
 from ansible_collections.k8n.cluster.plugins.plugin_utils._cluster_dir import record
 from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import (
     ControllerAction,
@@ -61,7 +61,7 @@ class ActionModule(ControllerAction):
         inventory = {**inventory, roles.ETCD: inventory.get(roles.ETCD) or heads}
         variables = {name: Settled(hostvars[name]) for name in groups.hosts(inventory)}
         addresses = {name: _address(variables[name], name) for name in variables}
-        wanted = kept.wanted(inventory, {}, arguments["settings"])
+        wanted = wanted_by(inventory, {}, arguments["settings"])
         before_this = deployed.read(Path(folder), Mistakes())
         made = deployed.of_groups(inventory, addresses)
         left = deployed.leaving(before_this, addresses, arguments["nodes"])

@@ -15,19 +15,19 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from pathlib import Path
 from types import MappingProxyType
-from typing import Any, NamedTuple
+from typing import Any
 
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import block
 
-from ..._inventory.deployed import FILE, Deployed, Settings, read, settings
+from ..._inventory.deployed import FILE, Deployed, Settings, read
 from ..._inventory.mistakes import IpListError, Mistakes
 from ..._inventory.roles import CONTROL_PLANE, ETCD
 from ..._text.outside import word
 from ..deployed.model import CLUSTER, hosts_of
-from ..deployed.model import addresses as addresses_in
 from ..model import HOST, INVENTORY, Check, Finding, Judged, Stage, Unknown, by_place
 from ..reasons import NO_SETTINGS
 from . import live
+from .wanted import Wanted, is_upgrade, wanted_by
 
 LEFT = "control_plane_left"
 _MOVED, _SETTING = "cluster_member_moved", "cluster_setting_changed"
@@ -88,61 +88,7 @@ _LOSES = {
     "containerd_storage_dir": "containerd would no longer know the containers that run",
 }
 _LOCAL = frozenset({"127.0.0.1", "::1", "localhost"})
-# The variables that say by which address Kubespray makes a host a member; without them it takes that of its facts.
-_MEMBERS_BY = ("access_ip", "ip", "access_ip6", "ip6")
 UPGRADE = "ansible-playbook k8n.cluster.kubespray -b -e k8n_playbook=upgrade_cluster"
-
-
-class Wanted(NamedTuple):
-    """groups are those of the inventory, in their order; hosts has the name of each host by each of its addresses.
-
-    settled is whether the inventory says by which address each host is a member; else its facts do. settings,
-    kubernetes and kubespray are those of the installed Kubespray, empty where that is not known.
-    """
-
-    groups: Mapping[str, Sequence[str]]
-    hosts: Mapping[str, str]
-    settled: bool
-    settings: Settings
-    kubernetes: str
-    kubespray: str
-
-
-def wanted(
-    groups: Mapping[str, Sequence[str]],
-    addresses: Mapping[str, Mapping[str, Any]],
-    found: Mapping[str, Any],
-) -> Wanted:
-    """addresses are each host's own variables of addresses; found is what kubespray_settings returned."""
-    network = found.get("network") or {}
-    try:
-        made = settings(
-            found.get("cluster_name"),
-            network.get("plugin"),
-            found.get("container_manager"),
-            network.get("services") or (),
-            network.get("pods") or (),
-        )
-    except ValueError:
-        # Kubespray's own assertion says which network is none.
-        made = {}
-    folders = found.get("directories") or {}
-    places = {
-        "etcd_data_dir": folders.get("etcd"),
-        "etcd_deployment_type": (found.get("etcd") or {}).get("deployment"),
-        "kube_config_dir": folders.get("config"),
-    }
-    if made.get("container_manager") == "containerd":
-        places["containerd_storage_dir"] = folders.get("containerd")
-    made = {**made, **{name: place for name, place in places.items() if place}}
-    return Wanted(
-        groups,
-        {each: host for host, variables in addresses.items() for each in addresses_in(variables)},
-        all(any(map(variables.get, _MEMBERS_BY)) for variables in addresses.values()),
-        made,
-        str(found.get("kube_version") or ""),
-        str((found.get("kubespray") or {}).get("version") or ""),
-    )
 
 
 def check(
@@ -156,12 +102,12 @@ def check(
     """What deployed_check returns; folder is that of the inventory, None where its record does not count.
 
     planned has the hosts that some groups are about to get, in their order: that is no difference. The rest is as for
-    wanted() and judge().
+    wanted_by() and judge().
     """
     mistakes = Mistakes()
     record = read(folder, mistakes) if folder else None
-    asked = wanted(groups, addresses, found)
-    said = by_place(judge(asked, record, states, planned))
+    wanted = wanted_by(groups, addresses, found)
+    said = by_place(judge(wanted, record, states, planned))
     try:
         mistakes.raise_if_any()
     except IpListError as exc:
@@ -174,23 +120,13 @@ def check(
     return {
         "hosts": {host: judged.as_dict() for host, judged in hosts.items()},
         "cluster": whole.as_dict(),
-        "upgrade": is_upgrade(record, asked),
+        "upgrade": is_upgrade(record, wanted),
     }
 
 
 def controller(release: str) -> str:
     """The command that puts this release of Kubespray in the place of the present one."""
     return f"ansible-playbook k8n.cluster.controller -e k8n_dir=. -e kubespray_version=v{release}"
-
-
-def is_upgrade(record: Deployed | None, wanted: Wanted) -> bool:
-    """Whether other releases are wanted than those that the cluster was deployed with.
-
-    Until the upgrade has ended and was written down, whatever runs meanwhile.
-    """
-    versions = record.versions if record else {}
-    now = {"kubespray": wanted.kubespray, "kubernetes": wanted.kubernetes}
-    return any(now[name] and versions.get(name, now[name]) != now[name] for name in now)
 
 
 def judge(

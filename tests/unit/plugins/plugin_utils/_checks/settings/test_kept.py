@@ -12,6 +12,7 @@ from typing import Any
 import pytest
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import Problem, block
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.settings import kept
+from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.settings.wanted import wanted_by
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import deployed
 
 HOSTS = ("n1", "n2", "n3", "n4")
@@ -42,7 +43,7 @@ def write(folder: Path, **versions: str) -> None:
     """What verify has written down of the cluster."""
     addresses = {name: each["ip"] for name, each in ADDRESSES.items()}
     made = deployed.of_groups(GROUPS, addresses)._replace(
-        settings=kept.wanted(GROUPS, ADDRESSES, SETTINGS).settings,
+        settings=wanted_by(GROUPS, ADDRESSES, SETTINGS).settings,
         versions={"kubernetes": "1.35.4", "kubespray": "2.31.0", **versions},
     )
     (folder / ".k8n").mkdir()
