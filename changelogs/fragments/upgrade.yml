@@ -11,5 +11,7 @@ minor_changes:
     sending requests to evicted pods.
   - plan - refuses an upgrade while etcd's v2 store has keys, or a variable is set that the new release does not read.
   - plan - refuses an upgrade while a member of etcd has not said its version.
+  - preflight, deploy, verify, plan - block where an unfinished upgrade has left a newer etcd or kubelet than the
+    installed Kubespray would put back (``upgrade_unfinished``).
   - deployed_check - returns ``upgrade``, whether other releases are wanted than those that were deployed.
   - kubespray_settings - returns the version of etcd.

@@ -30,11 +30,11 @@
   timeout: "{{ _k8n_wait | float | round(0, 'ceil') | int + __k8n_wanted.run.probe_timeout }}"
   register: __k8n_cluster_probe
 
-- name: Ask with what the control plane was made
+- name: Ask with what the control plane and etcd were made
   k8n.cluster.kubeadm_state:
     bin_dir: "{{ bin_dir | default(omit) }}"
     kube_config_dir: "{{ kube_config_dir | default(omit) }}"
     kube_cert_dir: "{{ kube_cert_dir | default(omit) }}"
   timeout: "{{ __k8n_wanted.run.probe_timeout }}"
-  when: "'kube_control_plane' in group_names"
+  when: "'kube_control_plane' in group_names or 'etcd' in group_names"
   register: __k8n_kubeadm

@@ -196,9 +196,8 @@ def _release(
         etcd_from = releases.etcd_from(Path(settings["kubespray"]["path"]))
     except (collection.KubesprayError, OSError) as exc:
         raise RefusedError("", str(exc)) from exc
-    etcd = str(settings["etcd"]["version"] or "")
     problems = upgrade.problems(settings["problems"], wishes.levels)
-    return obstacles.Release(wanted.kubespray, wanted.kubernetes, etcd, etcd_from, problems)
+    return obstacles.Release(wanted.kubespray, wanted.kubernetes, wanted.etcd, etcd_from, problems)
 
 
 def _blocking(result: Mapping[str, Any]) -> Iterator[Problem]:

@@ -14,6 +14,7 @@ description:
   - Finds where a live cluster and its inventory disagree, which no playbook of Kubespray does. These are the hosts of
     the control plane and the etcd members, their order and who is first, the cluster's name, address families, the
     networks of pods and services, the network plugin, the container engine, Kubernetes and Kubespray.
+  - Finds an etcd or a kubelet that an unfinished upgrade has left, where this Kubespray would put an older one back.
   - What the cluster is comes from the control plane hosts themselves and from C(.k8n/deployed.json) beside the
     inventory, which M(k8n.cluster.cluster_record) writes. Before a first installation there is neither.
   - Works on the control node and contacts no host. Run it once, with C(run_once). It never fails.
@@ -71,7 +72,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 hosts:
-  description: For each host with an API server what was found out about it, with the keys of RV(cluster).
+  description: For each host with an API server or etcd what was found out about it, with the keys of RV(cluster).
   type: dict
   returned: always
   sample:

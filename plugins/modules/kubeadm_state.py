@@ -99,6 +99,16 @@ control_plane:
     runtime:
       description: The socket of the container engine.
       type: str
+versions:
+  description:
+    - The version of the program C(kubelet) on a host of the control plane, and of C(etcd) on a member that is a
+      service. An upgrade replaces these first.
+    - A program that is not there has no key; one that does not say its version has V(null).
+  returned: success
+  type: dict
+  sample:
+    etcd: 3.6.10
+    kubelet: 1.35.4
 """
 
 from ansible.module_utils.basic import AnsibleModule

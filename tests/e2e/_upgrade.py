@@ -30,16 +30,21 @@ def cordoned(cluster: LabCluster) -> str:
     return kubectl(cluster, "get nodes --field-selector=spec.unschedulable=true -o name")
 
 
+def version_of(kubespray: Path) -> str:
+    """That of the Kubespray that is installed there."""
+    return str(json.loads((kubespray / "MANIFEST.json").read_text())["collection_info"]["version"])
+
+
 def install(cluster: LabCluster, place: Place, kubespray: Path) -> str:
     """Do what upgrade_path prints for this Kubespray, and take the settings of its place; returns its version."""
-    version = json.loads((kubespray / "MANIFEST.json").read_text())["collection_info"]["version"]
+    version = version_of(kubespray)
     assert versions(cluster) == {f"v{cluster.versions['kubernetes']}"}
     cluster.install(f"v{version}")
     given = {"k8n_dir": ".", "k8n_known_hosts": str(cluster.state / "known_hosts")}
     well(cluster.run("ansible-playbook", "k8n.cluster.init", "-e", json.dumps(given)))
     for name, text in place.group_vars(cluster.gateway).items():
         (cluster.directory / "group_vars" / "k8s_cluster" / name).write_text(text)
-    return str(version)
+    return version
 
 
 def assert_upgraded(cluster: LabCluster, place: Place) -> None:

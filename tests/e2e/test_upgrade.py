@@ -6,15 +6,16 @@
 
 from __future__ import annotations
 
+import shutil
 from collections.abc import Callable
 from pathlib import Path
 
 import pytest
 from _asked import api, ask_a_service, assert_no_request_lost, outages
-from _cluster import APPLY, DEPLOY, PLAN, LabCluster, titles, well
+from _cluster import APPLY, DEPLOY, PLAN, VERIFY, LabCluster, titles, well
 from _kubernetes import kubectl
 from _place import Place
-from _upgrade import OLD, VARIABLES, assert_upgraded, cordoned, install
+from _upgrade import OLD, VARIABLES, assert_upgraded, cordoned, install, version_of
 
 ADDRESSES = ["10.107.64.11", "10.107.64.12"]
 FIRST = "node-10-107-64-11"
@@ -29,7 +30,16 @@ def cluster(closed: Callable[..., LabCluster]) -> LabCluster:
     made = closed("e2e-upgrade", ADDRESSES, OLD, control_plane=ADDRESSES[:1], vars=VARIABLES)
     well(made.run(*DEPLOY))
     ask_a_service(made, FIRST)
+    shutil.copytree(made.directory / "group_vars", made.folder / "group_vars")
     return made
+
+
+def swap_settings(cluster: LabCluster) -> None:
+    """Those of the other Kubespray take the place of the present ones."""
+    used, other = (folder / "group_vars" for folder in (cluster.directory, cluster.folder))
+    aside = used.rename(cluster.folder / "aside")
+    other.rename(used)
+    aside.rename(other)
 
 
 def test_another_kubespray_is_planned_as_an_upgrade(
@@ -74,6 +84,25 @@ def test_an_upgrade_that_stops_half_way_leaves_no_node_cordoned(cluster: LabClus
     assert not cordoned(cluster)
     # etcd is the new one by now.
     assert max(away, default=0) < MOST_SECONDS
+
+
+def test_half_way_the_older_kubespray_is_refused(
+    cluster: LabCluster, place: Place, kubespray: Path
+) -> None:
+    """The record and the API server are still its own, and it would give etcd 3.5 the data of 3.6."""
+    new = place.versions()
+    left = f"An upgrade has put etcd {new['etcd']} and kubelet {new['kubernetes']} on this host"
+    cluster.install(OLD)
+    swap_settings(cluster)
+    for command in (PLAN, DEPLOY, VERIFY):
+        ran = cluster.run(*command)
+        assert ran.code == 2
+        assert left in " ".join(ran.output.split()), ran.output[-5000:]
+    version = f"v{version_of(kubespray)}"
+    way = well(cluster.run("ansible-playbook", "k8n.cluster.upgrade_path"))
+    assert f"k8n.cluster.controller -e k8n_dir=. -e kubespray_version={version}" in way
+    cluster.install(version)
+    swap_settings(cluster)
 
 
 def test_it_goes_on_to_the_end(cluster: LabCluster, place: Place) -> None:

@@ -19,7 +19,7 @@ from pathlib import Path
 from typing import Any, Mapping
 from urllib.parse import urlsplit
 
-from .._host.control_plane import flags
+from .._host.control_plane import ETCD_ENV, flags
 from .._host.files import assignments, text
 from .ask import ask, ask_all
 from .service import state
@@ -33,7 +33,7 @@ class Places:
     """Where Kubespray puts etcd: env is its environment file; certificates and manifest are those of kubeadm's etcd."""
 
     etcdctl: str = "/usr/local/bin/etcdctl"
-    env: str = "/etc/etcd.env"
+    env: str = ETCD_ENV
     certificates: str = "/etc/kubernetes/ssl/etcd"
     manifest: str = "/etc/kubernetes/manifests/etcd.yaml"
 

@@ -15,6 +15,8 @@ from typing import Any
 
 from .files import text
 
+# Only where Kubespray runs etcd as a service.
+ETCD_ENV = "/etc/etcd.env"
 _IMAGE = re.compile(r"^\s*(?:- )?image: \S*:v?([0-9]+\.[0-9]+\.[0-9]+)\b", re.MULTILINE)
 _OPTION = re.compile(r"^\s*- --([a-z-]+)=(\S+)\s*$", re.MULTILINE)
 _ENDPOINT = re.compile(r"^containerRuntimeEndpoint *: *[\"']?(\S+?)[\"']?\s*$", re.MULTILINE)

@@ -10,6 +10,7 @@
 from __future__ import annotations
 
 import os
+import re
 import time
 from pathlib import Path
 from typing import Any, Mapping
@@ -25,7 +26,8 @@ _CONFIG = "/etc/kubernetes"
 _BIN = "/usr/local/bin"
 # kubeadm init makes this near its end; nobody can join without it.
 _MADE_LAST = "/api/v1/namespaces/kube-public/configmaps/cluster-info"
-_KUBECTL_SECONDS = 4.0
+_COMMAND_SECONDS = 4.0
+_VERSION = re.compile(r"[0-9]+\.[0-9]+\.[0-9]+")
 # What a run has started on the host goes on without it. Whoever goes on at once would take it for broken off.
 _AT_WORK_SECONDS = 14.0
 _PAUSE_SECONDS = 1.0
@@ -71,7 +73,8 @@ def state(wants: Mapping[str, Any], root: Path = Path("/")) -> dict[str, Any]:
     ran: whether Kubespray takes it for having run; joined and joining: whether kubelet has its own kubeconfig, or the
     one to get it with; ca: whether the cluster's certificate is there; networks: the names of the network plugins'
     files, of which one is enough; without_network: whether kubeadm has run and there is none; initialized: then,
-    whether kubeadm init came to its end, None where that is not known; control_plane: as control_plane.py collects it.
+    whether kubeadm init came to its end, None where that is not known; control_plane: as control_plane.py collects it;
+    versions: those of the kubelet of a control plane and of a member's etcd, None where one does not say.
     """
     deadline = time.monotonic() + _AT_WORK_SECONDS
     while True:
@@ -98,6 +101,10 @@ def _state(wants: Mapping[str, Any], root: Path) -> dict[str, Any]:
     without = ran and not networks
     admin = folder / "admin.conf"
     asked = without and there(admin)
+    programs = root / (wants.get("bin_dir") or _BIN).lstrip("/")
+    head = control_plane.collect(folder)
+    # An upgrade replaces these before the first API server.
+    used = {"etcd": there(root / control_plane.ETCD_ENV.lstrip("/")), "kubelet": head is not None}
     return {
         "ran": ran,
         "joined": there(folder / "kubelet.conf"),
@@ -105,17 +112,28 @@ def _state(wants: Mapping[str, Any], root: Path) -> dict[str, Any]:
         "ca": there(root / certificates.lstrip("/") / "ca.crt"),
         "networks": networks[:_MOST_NETWORKS],
         "without_network": without,
-        "initialized": _initialized(root, wants.get("bin_dir") or _BIN, admin) if asked else None,
-        "control_plane": control_plane.collect(folder),
+        "initialized": _initialized(programs, admin) if asked else None,
+        "control_plane": head,
+        "versions": {
+            name: _version(programs / name)
+            for name in used
+            if used[name] and there(programs / name)
+        },
     }
 
 
-def _initialized(root: Path, bin_dir: str, admin: Path) -> bool | None:
-    kubectl = str(root / bin_dir.lstrip("/") / "kubectl")
+def _version(program: Path) -> str | None:
+    done = run({"kind": "command", "argv": [str(program), "--version"]}, _COMMAND_SECONDS)
+    found = _VERSION.search(done["stdout"]) if done["rc"] == 0 else None
+    return found.group() if found else None
+
+
+def _initialized(programs: Path, admin: Path) -> bool | None:
+    kubectl = str(programs / "kubectl")
     # Proxies would lead elsewhere; --raw leaves no cache behind.
     argv = ["/usr/bin/env", "-i", "PATH=/usr/sbin:/usr/bin:/sbin:/bin"]
     argv += [kubectl, f"--kubeconfig={admin}", "--request-timeout=3s", "get", "--raw", _MADE_LAST]
-    done = run({"kind": "command", "argv": argv}, _KUBECTL_SECONDS)
+    done = run({"kind": "command", "argv": argv}, _COMMAND_SECONDS)
     if done["rc"] == 0:
         return True
     # The server itself says so; one that does not answer, or refuses, tells nothing.

@@ -801,6 +801,17 @@ faults:
           To keep the cluster at 1.30.0, set kube_version: 1.30.0, or use the Kubespray that installed it. To upgrade
           it, one minor release at a time: ansible-playbook k8n.cluster.kubespray -b -e k8n_playbook=upgrade_cluster.
         cure: {none: "the version is one of the whole cluster, and an upgrade needs a cluster."}
+  - fault: newer_etcd
+    finds:
+      - id: upgrade_unfinished
+        severity: block
+        message: >-
+          An upgrade has put etcd 3.99.0 on this host, and this Kubespray installs etcd .... An older etcd does not
+          start with its data.
+        fix: >-
+          Finish the upgrade: install the newer Kubespray again (ansible-playbook k8n.cluster.upgrade_path prints the
+          commands), take out an older kube_version or etcd_version, and run ansible-playbook k8n.cluster.plan -b.
+        cure: {none: "an upgrade needs a cluster; tests/e2e/test_upgrade.py finishes one."}
   - fault: no_losetup
     finds:
       - id: kubeadm_program_missing

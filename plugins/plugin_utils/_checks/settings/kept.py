@@ -26,7 +26,7 @@ from ..._text.outside import word
 from ..deployed.model import CLUSTER, hosts_of
 from ..model import HOST, INVENTORY, Check, Finding, Judged, Stage, Unknown, by_place
 from ..reasons import NO_SETTINGS
-from . import live
+from . import ahead, live
 from .wanted import Wanted, is_upgrade, wanted_by
 
 LEFT = "control_plane_left"
@@ -34,15 +34,10 @@ _MOVED, _SETTING = "cluster_member_moved", "cluster_setting_changed"
 _KUBESPRAY, _VERSION = "kubespray_changed", "kubernetes_version_differs"
 # What an upgrade settles.
 BY_UPGRADE = frozenset({_KUBESPRAY, _VERSION})
-HOST_CHECKS = (
-    Check(
-        _VERSION,
-        "the Kubernetes that runs is the one of this Kubespray",
-        "block",
-        Stage.REMAINS,
-        HOST,
-    ),
+_RUNS = Check(
+    _VERSION, "the Kubernetes that runs is the one of this Kubespray", "block", Stage.REMAINS, HOST
 )
+HOST_CHECKS = (_RUNS, ahead.CHECK)
 CLUSTER_CHECKS = (
     Check(
         _MOVED,
@@ -114,7 +109,10 @@ def check(
         said.setdefault(CLUSTER, []).append(Unknown(_MOVED, str(exc)))
     hosts = {host: Judged() for host, state in states.items() if live.control_plane(state)}
     for host, judged in hosts.items():
-        judged.add(HOST_CHECKS, said.get(host, ()))
+        judged.add([_RUNS], said.get(host, ()))
+    for host, state in states.items():
+        if ahead.programs(state):
+            hosts.setdefault(host, Judged()).add([ahead.CHECK], ahead.judge(wanted, state))
     whole = Judged()
     whole.add(CLUSTER_CHECKS, said.get(CLUSTER, ()))
     return {

@@ -23,7 +23,7 @@ class Wanted(NamedTuple):
     """groups are those of the inventory, in their order; hosts has the name of each host by each of its addresses.
 
     settled is whether the inventory says by which address each host is a member; else its facts do. settings,
-    kubernetes and kubespray are those of the installed Kubespray, empty where that is not known.
+    kubernetes, etcd and kubespray are those of the installed Kubespray, empty where that is not known.
     """
 
     groups: Mapping[str, Sequence[str]]
@@ -31,6 +31,7 @@ class Wanted(NamedTuple):
     settled: bool
     settings: Settings
     kubernetes: str
+    etcd: str
     kubespray: str
 
 
@@ -53,9 +54,10 @@ def wanted_by(
         # Kubespray's own assertion says which network is none.
         made = {}
     folders = found.get("directories") or {}
+    etcd = found.get("etcd") or {}
     places = {
         "etcd_data_dir": folders.get("etcd"),
-        "etcd_deployment_type": (found.get("etcd") or {}).get("deployment"),
+        "etcd_deployment_type": etcd.get("deployment"),
         "kube_config_dir": folders.get("config"),
     }
     if made.get("container_manager") == "containerd":
@@ -67,6 +69,7 @@ def wanted_by(
         all(any(map(variables.get, _MEMBERS_BY)) for variables in addresses.values()),
         made,
         str(found.get("kube_version") or ""),
+        str(etcd.get("version") or ""),
         str((found.get("kubespray") or {}).get("version") or ""),
     )
 

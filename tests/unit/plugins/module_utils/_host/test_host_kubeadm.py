@@ -20,6 +20,7 @@ FRESH = {
     "without_network": False,
     "initialized": None,
     "control_plane": None,
+    "versions": {},
 }
 CONFIG = "/var/lib/kubelet/config.yaml"
 
@@ -90,6 +91,25 @@ def test_what_kubectl_is_asked(tmp_path, monkeypatch):
         f"--kubeconfig={tmp_path}/etc/kubernetes/admin.conf --request-timeout=3s get --raw "
         "/api/v1/namespaces/kube-public/configmaps/cluster-info\n"
     )
+
+
+def test_the_versions_of_a_member_and_of_the_kubelet_of_a_control_plane(tmp_path):
+    for name, said in (
+        ("etcd", "etcd Version: 3.6.10\nGo Version: go1.26.1"),
+        ("kubelet", "Kubernetes v1.35.4"),
+    ):
+        make(tmp_path, f"/opt/bin/{name}", text=f"#!/bin/sh\necho '{said}'\n", mode=0o755)
+
+    def versions():
+        return kubeadm.state({"bin_dir": "/opt/bin"}, tmp_path)["versions"]
+
+    # Nothing runs them yet.
+    assert versions() == {}
+    make(tmp_path, "/etc/etcd.env", "/etc/kubernetes/manifests/kube-apiserver.yaml")
+    assert versions() == {"etcd": "3.6.10", "kubelet": "1.35.4"}
+    make(tmp_path, "/opt/bin/etcd", text="#!/bin/sh\necho 3.6.10; exit 1\n", mode=0o755)
+    (tmp_path / "opt/bin/kubelet").unlink()
+    assert versions() == {"etcd": None}
 
 
 def test_without_a_kubeconfig_nobody_is_asked(tmp_path):

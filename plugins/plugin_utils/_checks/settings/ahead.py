@@ -1,0 +1,76 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""No host is further than this Kubespray: an upgrade that stopped half way has no way back.
+
+An upgrade replaces etcd and the first kubelet before any API server, and is written down only at its end. Until then
+the older Kubespray looks like the right one, and its playbooks would put their own programs back.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from typing import Any
+
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import block
+
+from ..._kubespray.versions import minor
+from ..._text.outside import word
+from ..deployed.shape import Maybe, fits
+from ..model import HOST, Check, Finding, Stage, Unknown
+from ..reasons import NO_SETTINGS
+from . import live
+from .wanted import Wanted
+
+CHECK = Check(
+    "upgrade_unfinished",
+    "no upgrade has left a newer etcd or kubelet than this Kubespray installs",
+    "block",
+    Stage.REMAINS,
+    HOST,
+)
+_HARM = {
+    "etcd": "An older etcd does not start with its data.",
+    "kubelet": "A kubelet may not be newer than its API server.",
+}
+
+
+def programs(state: Mapping[str, Any]) -> dict[str, str | None]:
+    """The versions that a host said, by program; state is what kubeadm_state returned."""
+    said = state.get("versions")
+    if not isinstance(said, Mapping):
+        return {}
+    return {name: said[name] for name in _HARM if name in said and fits(said[name], Maybe(str))}
+
+
+def judge(wanted: Wanted, state: Mapping[str, Any]) -> Iterator[Finding]:
+    """One finding for all that is of a later minor release on this host."""
+    found, installs = programs(state), {"etcd": wanted.etcd, "kubelet": wanted.kubernetes}
+    server = (live.control_plane(state) or {}).get("version") or ""
+    # Its API server has followed it: kubernetes_version_differs says that.
+    if wanted.kubernetes and minor(server) > minor(wanted.kubernetes):
+        found.pop("kubelet", None)
+    newer = {
+        name: word(version)
+        for name, version in found.items()
+        if version and installs[name] and minor(version) > minor(installs[name])
+    }
+    if newer:
+        here = " and ".join(f"{name} {version}" for name, version in newer.items())
+        back = " and ".join(f"{name} {installs[name]}" for name in newer)
+        yield block(
+            CHECK.id,
+            f"An upgrade has put {here} on this host, and this Kubespray installs {back}. "
+            + " ".join(_HARM[name] for name in newer),
+            "Finish the upgrade: install the newer Kubespray again (ansible-playbook k8n.cluster.upgrade_path prints "
+            "the commands), take out an older kube_version or etcd_version, and run ansible-playbook "
+            "k8n.cluster.plan -b.",
+        )
+    elif silent := [name for name, version in found.items() if not version]:
+        yield Unknown(CHECK.id, f"the version of {' and '.join(silent)} is not known.")
+    elif not all(installs[name] for name in found):
+        yield Unknown(CHECK.id, NO_SETTINGS)
