@@ -25,7 +25,7 @@ FIX = (
 
 def judged(settings: dict[str, Any], versions: object, server: str | None = "1.34.3") -> Any:
     """What is said of a host with these programs and this API server, or with none."""
-    head = {
+    head: dict[str, Any] = {
         "version": server, "cluster_name": None, "services": [], "pods": [], "etcd": [], "runtime": None,
     }  # fmt: skip
     state = {"control_plane": head if server else None, "versions": versions}
