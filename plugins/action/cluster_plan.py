@@ -13,7 +13,7 @@ from typing import Any, ClassVar
 
 from ansible import context
 from ansible.utils.display import Display
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import Problem
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Problem, block
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible import terminal
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.refused import RefusedError
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks import levels
@@ -201,8 +201,12 @@ def _release(
 
 
 def _blocking(result: Mapping[str, Any]) -> Iterator[Problem]:
-    for place in (*result.get("hosts", {}).values(), result.get("cluster", {})):
-        yield from (each for each in place.get("problems", ()) if each["severity"] == "block")
+    """A plan has no table of hosts, which would say who "this host" is."""
+    places = {f"{host}: ": place for host, place in result.get("hosts", {}).items()}
+    for where, place in {**places, "": result.get("cluster", {})}.items():
+        for each in place.get("problems", ()):
+            if each["severity"] == "block":
+                yield block(each["id"], where + each["message"], each["fix"])
 
 
 def _saved(path: Path) -> model.Plan | None:

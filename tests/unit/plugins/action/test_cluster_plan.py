@@ -28,7 +28,7 @@ def play(apply: bool) -> str:
     task = {
         "probes": "{{ recorded.whole }}",
         "settings": {},
-        "differences": {},
+        "differences": "{{ differences | default({}) }}",
         "apply": apply,
     }
     path = "hostvars.localhost.plan.path if hostvars.localhost.plan.go else ''"
@@ -74,6 +74,19 @@ def run(folder: Path, playbook: str, *more: str) -> subprocess.CompletedProcess[
     return apart.ansible(
         folder, "playbook", "-i", "hosts.ini", "-e", "@recorded.json", "-T", "1", *more, playbook
     )
+
+
+def test_a_refusal_names_the_host_that_differs(directory: Path) -> None:
+    def found(message: str, severity: str = "block") -> dict[str, Any]:
+        return {"problems": [{"id": "x", "severity": severity, "message": message, "fix": "Fix."}]}
+
+    hosts = {"n1": found("This host is new."), "n2": found("It may stay so.", "warn")}
+    given = {"differences": {"hosts": hosts, "cluster": found("Another name.")}}
+    said = run(directory, "plan.yml", "-e", json.dumps(given)).stdout.splitlines()
+    assert [line for line in said if line.startswith("REFUSED")] == [
+        "REFUSED: n1: This host is new.",
+        "REFUSED: Another name.",
+    ]
 
 
 def test_a_plan_is_carried_out_only_as_it_was_saved(directory: Path) -> None:
