@@ -13,5 +13,7 @@ minor_changes:
   - plan - refuses an upgrade while a member of etcd has not said its version.
   - preflight, deploy, verify, plan - block where an unfinished upgrade has left a newer etcd or kubelet than the
     installed Kubespray would put back (``upgrade_unfinished``).
+  - verify - with ``etcd_deployment_type`` docker it reads etcd's version from the script that starts its container, and
+    no longer runs that script.
   - deployed_check - returns ``upgrade``, whether other releases are wanted than those that were deployed.
   - kubespray_settings - returns the version of etcd.

@@ -14,8 +14,8 @@ import os
 import re
 from typing import Iterable, Iterator
 
-from .._commands import run
 from .._host.files import text
+from .._host.versions import said_by
 from . import certificates
 
 _PODS = (
@@ -113,6 +113,4 @@ def _versions(bin_dir: str, timeout: float) -> Iterator[tuple[str, str]]:
     for name in _PROGRAMS:
         path = f"{bin_dir}/{name}"
         if os.access(path, os.X_OK):
-            done = run({"kind": "command", "argv": [path, "--version"]}, timeout)
-            said = done["stdout"].splitlines() if done["rc"] == 0 else []
-            yield name, said[0][:_MAX_TEXT] if said else ""
+            yield name, said_by(path, timeout)[:_MAX_TEXT]

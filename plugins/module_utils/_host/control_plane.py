@@ -15,6 +15,7 @@ from typing import Any
 
 from .files import text
 
+API_SERVER = "manifests/kube-apiserver.yaml"
 # Only where Kubespray runs etcd as a service.
 ETCD_ENV = "/etc/etcd.env"
 _IMAGE = re.compile(r"^\s*(?:- )?image: \S*:v?([0-9]+\.[0-9]+\.[0-9]+)\b", re.MULTILINE)
@@ -28,7 +29,7 @@ def collect(config: Path) -> dict[str, Any] | None:
     version is that of the API server, cluster_name None where it is Kubernetes' own default; services and pods are
     their networks, etcd the URLs of its members in the order of the inventory, runtime kubelet's socket.
     """
-    server = text(config / "manifests" / "kube-apiserver.yaml")
+    server = text(config / API_SERVER)
     if server is None:
         return None
     manager = text(config / "manifests" / "kube-controller-manager.yaml") or ""

@@ -19,6 +19,7 @@ from .._commands import run
 from . import control_plane
 from .files import line, names, text, there
 from .processes import commands
+from .versions import said_by
 
 # Kubespray's own sign that kubeadm has run on a host of the control plane.
 _RAN = "var/lib/kubelet/config.yaml"
@@ -77,6 +78,7 @@ def state(wants: Mapping[str, Any], root: Path = Path("/")) -> dict[str, Any]:
     versions: those of the kubelet of a control plane and of a member's etcd, None where one does not say.
     """
     deadline = time.monotonic() + _AT_WORK_SECONDS
+    versions = _versions(wants, root)
     while True:
         # Asked first: what it had done by then is seen.
         at_work = _runs("kubeadm", root)
@@ -84,7 +86,7 @@ def state(wants: Mapping[str, Any], root: Path = Path("/")) -> dict[str, Any]:
         # A kubelet that has what it needs for it joins by itself.
         joins = found["joining"] and not found["joined"] and _runs("kubelet", root)
         if not (at_work or joins) or time.monotonic() > deadline:
-            return found
+            return {**found, "versions": versions}
         time.sleep(_PAUSE_SECONDS)
 
 
@@ -101,10 +103,6 @@ def _state(wants: Mapping[str, Any], root: Path) -> dict[str, Any]:
     without = ran and not networks
     admin = folder / "admin.conf"
     asked = without and there(admin)
-    programs = root / (wants.get("bin_dir") or _BIN).lstrip("/")
-    head = control_plane.collect(folder)
-    # An upgrade replaces these before the first API server.
-    used = {"etcd": there(root / control_plane.ETCD_ENV.lstrip("/")), "kubelet": head is not None}
     return {
         "ran": ran,
         "joined": there(folder / "kubelet.conf"),
@@ -112,20 +110,26 @@ def _state(wants: Mapping[str, Any], root: Path) -> dict[str, Any]:
         "ca": there(root / certificates.lstrip("/") / "ca.crt"),
         "networks": networks[:_MOST_NETWORKS],
         "without_network": without,
-        "initialized": _initialized(programs, admin) if asked else None,
-        "control_plane": head,
-        "versions": {
-            name: _version(programs / name)
-            for name in used
-            if used[name] and there(programs / name)
-        },
+        "initialized": _initialized(_programs(wants, root), admin) if asked else None,
+        "control_plane": control_plane.collect(folder),
     }
 
 
-def _version(program: Path) -> str | None:
-    done = run({"kind": "command", "argv": [str(program), "--version"]}, _COMMAND_SECONDS)
-    found = _VERSION.search(done["stdout"]) if done["rc"] == 0 else None
-    return found.group() if found else None
+def _programs(wants: Mapping[str, Any], root: Path) -> Path:
+    return root / str(wants.get("bin_dir") or _BIN).lstrip("/")
+
+
+def _versions(wants: Mapping[str, Any], root: Path) -> dict[str, str | None]:
+    """An upgrade replaces these before the first API server."""
+    config = wants.get("kube_config_dir") or _CONFIG
+    used_with = {"etcd": control_plane.ETCD_ENV, "kubelet": f"{config}/{control_plane.API_SERVER}"}
+    found = {}
+    for name, file in used_with.items():
+        program = _programs(wants, root) / name
+        if there(root / file.lstrip("/")) and there(program):
+            version = _VERSION.search(said_by(program, _COMMAND_SECONDS))
+            found[name] = version.group() if version else None
+    return found
 
 
 def _initialized(programs: Path, admin: Path) -> bool | None:

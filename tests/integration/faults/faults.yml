@@ -811,6 +811,7 @@ faults:
         fix: >-
           Finish the upgrade: install the newer Kubespray again (ansible-playbook k8n.cluster.upgrade_path prints the
           commands), take out an older kube_version or etcd_version, and run ansible-playbook k8n.cluster.plan -b.
+          If there was none, set etcd_version: 3.99.0.
         cure: {none: "an upgrade needs a cluster; tests/e2e/test_upgrade.py finishes one."}
   - fault: no_losetup
     finds:

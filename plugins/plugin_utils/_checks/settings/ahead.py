@@ -62,13 +62,18 @@ def judge(wanted: Wanted, state: Mapping[str, Any]) -> Iterator[Finding]:
     if newer:
         here = " and ".join(f"{name} {version}" for name, version in newer.items())
         back = " and ".join(f"{name} {installs[name]}" for name in newer)
+        meant = (
+            f" If there was none, set etcd_version: {newer['etcd']}."
+            if [*newer] == ["etcd"]
+            else ""
+        )
         yield block(
             CHECK.id,
             f"An upgrade has put {here} on this host, and this Kubespray installs {back}. "
             + " ".join(_HARM[name] for name in newer),
             "Finish the upgrade: install the newer Kubespray again (ansible-playbook k8n.cluster.upgrade_path prints "
             "the commands), take out an older kube_version or etcd_version, and run ansible-playbook "
-            "k8n.cluster.plan -b.",
+            f"k8n.cluster.plan -b.{meant}",
         )
     elif silent := [name for name, version in found.items() if not version]:
         yield Unknown(CHECK.id, f"the version of {' and '.join(silent)} is not known.")

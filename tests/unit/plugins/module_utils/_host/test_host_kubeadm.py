@@ -112,6 +112,21 @@ def test_the_versions_of_a_member_and_of_the_kubelet_of_a_control_plane(tmp_path
     assert versions() == {"etcd": None}
 
 
+@pytest.mark.parametrize(("tag", "version"), [("v3.6.10", "3.6.10"), ("latest", None)])
+def test_the_script_that_starts_the_container_of_etcd_is_read_and_not_run(tmp_path, tag, version):
+    """As roles/etcd/templates/etcd.j2 of Kubespray v2.31.0."""
+    make(tmp_path, "/usr/bin/docker", text='#!/bin/sh\ntouch "$0.called"\n', mode=0o755)
+    lines = (
+        f"#!/bin/bash\n{tmp_path}/usr/bin/docker run", "--restart=on-failure:5", "-v /var/lib/etcd:/var/lib/etcd:rw",
+        "--name=etcd1", f"10.0.0.1:5000/coreos/etcd:{tag}", "/usr/local/bin/etcd", '"$@"',
+    )  # fmt: skip
+    make(tmp_path, "/usr/local/bin/etcd", text=" \\\n  ".join(lines), mode=0o755)
+    make(tmp_path, "/etc/etcd.env")
+
+    assert kubeadm.state({}, tmp_path)["versions"] == {"etcd": version}
+    assert not (tmp_path / "usr/bin/docker.called").exists()
+
+
 def test_without_a_kubeconfig_nobody_is_asked(tmp_path):
     make(tmp_path, CONFIG)
 

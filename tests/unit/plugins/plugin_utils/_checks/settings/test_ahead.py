@@ -50,6 +50,7 @@ def test_a_member_that_is_no_control_plane_host() -> None:
         "An upgrade has put etcd 3.6.10 on this host, and this Kubespray installs etcd 3.5.26. An older etcd does not "
         "start with its data."
     )
+    assert found["fix"] == f"{FIX} If there was none, set etcd_version: 3.6.10."
 
 
 @pytest.mark.parametrize(
