@@ -89,6 +89,8 @@ NO_KUBELET = dict.fromkeys(
     ("kubelet_without_api_server", "kubelet_refused"),
     "there is no kubelet.conf on this host, with which a kubelet logs in.",
 )
+# It passes where Kubespray is installed, and is unknown elsewhere; these tests run in both places.
+BY_KUBESPRAY = "upgrade_unfinished"
 # What Kubespray's task 'Configure | Wait for etcd cluster to be healthy' runs.
 KUBESPRAYS_TEST = (
     "set -o pipefail && /usr/local/bin/etcdctl endpoint --cluster status && /usr/local/bin/etcdctl endpoint --cluster "
@@ -222,6 +224,14 @@ def said(cluster: Path, status: str) -> dict[str, dict[str, str]]:
     return found
 
 
+def said_anywhere(cluster: Path, status: str) -> dict[str, dict[str, str]]:
+    """The same, without what depends on whether Kubespray is installed."""
+    return {
+        place: {name: text for name, text in checks.items() if name != BY_KUBESPRAY}
+        for place, checks in said(cluster, status).items()
+    }
+
+
 def test_a_member_that_never_started_passes_kubesprays_own_test_and_is_named(
     members: Members, cluster: Path
 ) -> None:
@@ -246,7 +256,7 @@ def test_a_member_that_never_started_passes_kubesprays_own_test_and_is_named(
         r"\(etcd\.service is (activating|failed)\)\. 2 of 3 members answer, 2 must: no other may fail\.",
         found["ver3"]["etcd_member_missing"],
     )
-    assert said(cluster, "unknown")["ver3"] == {
+    assert said_anywhere(cluster, "unknown")["ver3"] == {
         **NO_KUBELET,
         "etcd_member_unhealthy": "the host has no etcd member to ask.",
         "etcd_alarm": "its etcd member does not answer.",
@@ -260,13 +270,16 @@ def test_a_whole_cluster_is_not_worth_a_word(whole: Members, cluster: Path) -> N
     assert ran.code == 0, ran.output[-3000:]
     assert "\nVERIFY: 3 of 3 hosts with nothing wrong.\n" in ran.output
     # No kubelet has joined here, no engine has an image, and nothing was written down of what was deployed.
-    assert said(cluster, "unknown") == dict.fromkeys(HOSTS, NO_KUBELET)
+    assert said_anywhere(cluster, "unknown") == dict.fromkeys(HOSTS, NO_KUBELET)
     assert {place: [*checks] for place, checks in said(cluster, "skipped").items()} == {
         host: ["image_registry_silent", "host_changed"] for host in HOSTS
     }
     # Every other check was made: the control plane's two only on ver1.
-    passed = {place: len(checks) for place, checks in said(cluster, "passed").items()}
+    passed = {place: len(checks) for place, checks in said_anywhere(cluster, "passed").items()}
     assert passed == {"(cluster)": 14, "ver1": 24, "ver2": 22, "ver3": 22}
+    # Also the members that are no control plane hosts are asked for their etcd's version.
+    for host in HOSTS:
+        assert any(BY_KUBESPRAY in said(cluster, status)[host] for status in ("passed", "unknown"))
     assert SECRET not in ran.output
     assert not (cluster / "artifacts").exists()
     # kubectl kept nothing, and nothing of ours is left.
