@@ -18,7 +18,7 @@ import re
 from pathlib import Path
 from typing import Iterator
 
-from .._host.control_plane import api_server
+from .._host.control_plane import API_SERVER, api_server
 from .._host.files import text
 from . import kubernetes, restarts
 from .ask import AskError, ask, do, output
@@ -58,7 +58,7 @@ def move(places: Places, is_first: bool, timeout: float, check_mode: bool) -> li
 def _files(places: Places, endpoint: str, timeout: float, check_mode: bool) -> Iterator[str]:
     folder = Path(places.kube_config_dir)
     admin = folder / "admin.conf"
-    own = api_server(text(folder / "manifests" / "kube-apiserver.yaml") or "")
+    own = api_server(text(folder / API_SERVER) or "")
     found = _SERVER.search(text(admin) or "")
     if not found or found[2].startswith(_LOCAL) or found[2] in (endpoint, own.partition("//")[2]):
         return

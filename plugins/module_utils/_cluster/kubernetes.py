@@ -59,7 +59,7 @@ class Places:
         The kubeconfig names the load balancer, or the first control plane host: one that is silent would be found on
         all hosts, or on none.
         """
-        manifest = Path(self.kubeconfig).with_name("manifests") / "kube-apiserver.yaml"
+        manifest = Path(self.kubeconfig).parent / control_plane.API_SERVER
         server = control_plane.api_server(text(manifest) or "")
         return [self.kubectl, f"--kubeconfig={self.kubeconfig}", f"--server={server}"]
 

@@ -18,7 +18,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Sequence
 
-from .._host.control_plane import flags
+from .._host.control_plane import API_SERVER, flags
 from .._host.files import assignments, text
 from . import etcd
 from .ask import AskError, ask, do, output
@@ -71,7 +71,7 @@ def tell(places: Places, is_first: bool, timeout: float) -> bool:
     The first host of the control plane tells the cluster, too, from which other hosts take it when they join. What is
     started again has timeout seconds to come. Raises MembersError and OSError.
     """
-    manifest = Path(places.kube_config_dir, "manifests", "kube-apiserver.yaml")
+    manifest = Path(places.kube_config_dir, API_SERVER)
     before = text(manifest)
     config = f"{places.kube_config_dir}/kubeadm-config.yaml"
     listed = _ENDPOINTS.search(text(config) or "")

@@ -14,6 +14,7 @@ import shutil
 from pathlib import Path
 from typing import Sequence
 
+from .._host.control_plane import API_SERVER
 from .._host.files import text
 from .ask import AskError, do
 from .waiting import api_server_ill, until_well
@@ -62,5 +63,5 @@ def restart(
     """Restart all of them, and wait up to timeout seconds for the API server. Raises error."""
     old = pods(bin_dir, error)
     until_well(lambda: not_stopped(bin_dir, old, has), timeout, error)
-    manifest = text(Path(kube_config_dir, "manifests", "kube-apiserver.yaml")) or ""
+    manifest = text(Path(kube_config_dir, API_SERVER)) or ""
     until_well(lambda: api_server_ill(bin_dir, kube_config_dir, manifest), timeout, error)
