@@ -71,13 +71,17 @@ def left_out(what: str) -> NoReturn:
     )
 
 
+def installed_kubespray() -> Path | None:
+    """Where Kubespray is installed, if it is."""
+    paths = os.environ["ANSIBLE_COLLECTIONS_PATH"].split(os.pathsep)
+    places = (Path(path) / KUBESPRAY for path in paths)
+    return next((place for place in places if place.is_dir()), None)
+
+
 @pytest.fixture(scope="session")
 def kubespray() -> Path:
     """Where Kubespray is installed; the test skips where it is not."""
-    for path in os.environ["ANSIBLE_COLLECTIONS_PATH"].split(os.pathsep):
-        if (Path(path) / KUBESPRAY).is_dir():
-            return Path(path) / KUBESPRAY
-    left_out("The collection kubernetes_sigs.kubespray")
+    return installed_kubespray() or left_out("The collection kubernetes_sigs.kubespray")
 
 
 @pytest.fixture(scope="session")

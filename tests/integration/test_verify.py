@@ -21,7 +21,7 @@ from pathlib import Path
 
 import pytest
 import yaml
-from conftest import ROOT, Ran, run
+from conftest import ROOT, Ran, installed_kubespray, run
 from etcd_members import CERTIFICATES, Members
 
 HOSTS = {"ver1": "10.108.1.11", "ver2": "10.108.1.12", "ver3": "10.108.2.13"}
@@ -89,8 +89,12 @@ NO_KUBELET = dict.fromkeys(
     ("kubelet_without_api_server", "kubelet_refused"),
     "there is no kubelet.conf on this host, with which a kubelet logs in.",
 )
-# It passes where Kubespray is installed, and is unknown elsewhere; these tests run in both places.
-BY_KUBESPRAY = "upgrade_unfinished"
+# These tests run with Kubespray and without it.
+NO_KUBESPRAY = (
+    {}
+    if installed_kubespray()
+    else {"upgrade_unfinished": "What this Kubespray configuration wants is not known."}
+)
 # What Kubespray's task 'Configure | Wait for etcd cluster to be healthy' runs.
 KUBESPRAYS_TEST = (
     "set -o pipefail && /usr/local/bin/etcdctl endpoint --cluster status && /usr/local/bin/etcdctl endpoint --cluster "
@@ -224,14 +228,6 @@ def said(cluster: Path, status: str) -> dict[str, dict[str, str]]:
     return found
 
 
-def said_anywhere(cluster: Path, status: str) -> dict[str, dict[str, str]]:
-    """The same, without what depends on whether Kubespray is installed."""
-    return {
-        place: {name: text for name, text in checks.items() if name != BY_KUBESPRAY}
-        for place, checks in said(cluster, status).items()
-    }
-
-
 def test_a_member_that_never_started_passes_kubesprays_own_test_and_is_named(
     members: Members, cluster: Path
 ) -> None:
@@ -256,8 +252,9 @@ def test_a_member_that_never_started_passes_kubesprays_own_test_and_is_named(
         r"\(etcd\.service is (activating|failed)\)\. 2 of 3 members answer, 2 must: no other may fail\.",
         found["ver3"]["etcd_member_missing"],
     )
-    assert said_anywhere(cluster, "unknown")["ver3"] == {
+    assert said(cluster, "unknown")["ver3"] == {
         **NO_KUBELET,
+        **NO_KUBESPRAY,
         "etcd_member_unhealthy": "the host has no etcd member to ask.",
         "etcd_alarm": "its etcd member does not answer.",
         "etcd_database_large": "its etcd member does not answer.",
@@ -270,16 +267,14 @@ def test_a_whole_cluster_is_not_worth_a_word(whole: Members, cluster: Path) -> N
     assert ran.code == 0, ran.output[-3000:]
     assert "\nVERIFY: 3 of 3 hosts with nothing wrong.\n" in ran.output
     # No kubelet has joined here, no engine has an image, and nothing was written down of what was deployed.
-    assert said_anywhere(cluster, "unknown") == dict.fromkeys(HOSTS, NO_KUBELET)
+    assert said(cluster, "unknown") == dict.fromkeys(HOSTS, NO_KUBELET | NO_KUBESPRAY)
     assert {place: [*checks] for place, checks in said(cluster, "skipped").items()} == {
         host: ["image_registry_silent", "host_changed"] for host in HOSTS
     }
     # Every other check was made: the control plane's two only on ver1.
-    passed = {place: len(checks) for place, checks in said_anywhere(cluster, "passed").items()}
-    assert passed == {"(cluster)": 14, "ver1": 24, "ver2": 22, "ver3": 22}
-    # Also the members that are no control plane hosts are asked for their etcd's version.
-    for host in HOSTS:
-        assert any(BY_KUBESPRAY in said(cluster, status)[host] for status in ("passed", "unknown"))
+    passed = {place: len(checks) for place, checks in said(cluster, "passed").items()}
+    of_a_host = 23 - len(NO_KUBESPRAY)
+    assert passed == {"(cluster)": 14, "ver1": of_a_host + 2, "ver2": of_a_host, "ver3": of_a_host}
     assert SECRET not in ran.output
     assert not (cluster / "artifacts").exists()
     # kubectl kept nothing, and nothing of ours is left.
