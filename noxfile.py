@@ -330,13 +330,27 @@ def integration(session: nox.Session) -> None:
     report = ROOT / ".cache" / "integration.xml"
     report.unlink(missing_ok=True)
     try:
-        session.run(
-            str(ROOT / ".venv/bin/python"), "-m", "pytest", "-p", "no:cacheprovider", "-n", "3", "--dist", "loadfile",
-            "--durations=15", f"--junit-xml={report}", *chosen(session, "tests/integration"),
-            env=ansible_environment(), external=True,
-        )  # fmt: skip
+        run_integration(session, str(ROOT / ".venv/bin/python"), {}, f"--junit-xml={report}")
     finally:
         remember_skipped(report)
+
+
+@nox.session(name="integration-core", default=False)
+@nox.parametrize("python,core", [(pythons[0], core) for core, pythons in CORES.items()])
+def integration_core(session: nox.Session, core: str) -> None:
+    """The same with another ansible-core, but for the tests of an installed Kubespray, which takes only its own."""
+    pins = (REQUIREMENTS / "controller.txt").read_text(encoding="utf-8").splitlines()
+    others = [pin for pin in pins if not pin.startswith(("#", "ansible==", "molecule=="))]
+    # The package ansible 11 has ansible-core 2.18, and so on.
+    session.install("-q", f"ansible=={int(core.split('.')[1]) - 7}.*", *others)
+    run_integration(session, "python", {"ANSIBLE_COLLECTIONS_PATH": str(this_collection_alone())})
+
+
+def run_integration(session: nox.Session, python: str, env: dict[str, str], *options: str) -> None:
+    session.run(
+        python, "-m", "pytest", "-p", "no:cacheprovider", "-n", "3", "--dist", "loadfile", "--durations=15",
+        *options, *chosen(session, "tests/integration"), env={**ansible_environment(), **env}, external=True,
+    )  # fmt: skip
 
 
 @nox.session(venv_backend="none", default=False)

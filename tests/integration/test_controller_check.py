@@ -9,14 +9,15 @@ from __future__ import annotations
 import json
 import re
 import shutil
+import sys
 from collections.abc import Callable
 from pathlib import Path
 
 import pytest
-from conftest import NO_WAY_OUT, ROOT, run
+from conftest import NO_WAY_OUT, run
 
 # That of the ansible-playbook in the path.
-PYTHON = ROOT / ".venv" / "bin" / "python3"
+PYTHON = Path(sys.executable).with_name("python3")
 
 INVENTORY = """\
 all:
