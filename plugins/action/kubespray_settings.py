@@ -9,6 +9,7 @@ from __future__ import annotations
 from pathlib import Path
 from typing import Any
 
+from ansible import constants as C
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.model import Unknown
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.reasons import NO_SETTINGS
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.settings import wrong
@@ -20,6 +21,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import (
     versions,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings import (
+    booleans,
     collect,
     downloads,
     images,
@@ -63,24 +65,29 @@ class ActionModule(ControllerAction):
                 downloads.wrong(values),
                 versions.read(kubespray.version, values.text("kube_version"), values.raw),
                 images.misshapen(values),
-                self._unread(root, task_vars),
+                *self._given(root, task_vars),
             )
             return {**collect.settings(kubespray, cluster), **judged.as_result()}
         except collection.KubesprayError:
             # Which controller_check says, with its cure.
             return _nothing()
 
-    def _unread(self, root: Path, task_vars: dict[str, Any]) -> list[unread.Unread] | Unknown:
+    def _given(
+        self, root: Path, task_vars: dict[str, Any]
+    ) -> tuple[list[unread.Unread] | Unknown, list[booleans.AsText] | Unknown]:
+        """Of what the user has set, what Kubespray does not read and what it misreads."""
         found = given(self._task.get_variable_manager(), task_vars["groups"])
-        directory = found.get("inventory_dir")
+        directory = Path(str(found["inventory_dir"])) if found.get("inventory_dir") else None
+        # Before ansible-core 2.19 there is no such setting, and all are allowed.
+        strict = not getattr(C, "ALLOW_BROKEN_CONDITIONALS", True)
         try:
-            known = variable_names.known(root)
-        except OSError as exc:
-            return Unknown(
-                "variable_unread",
-                f"{exc.filename} of Kubespray cannot be read: {exc.strerror}.",
+            return (
+                unread.find(found, variable_names.known(root), directory),
+                booleans.find(found, root, directory, strict=strict),
             )
-        return unread.find(found, known, Path(str(directory)) if directory else None)
+        except OSError as exc:
+            why = f"{exc.filename} of Kubespray cannot be read: {exc.strerror}."
+            return Unknown("variable_unread", why), Unknown("boolean_as_text", why)
 
 
 def _first(task_vars: dict[str, Any], *groups: str) -> str:

@@ -465,7 +465,9 @@ problems:
   returned: success
   contains:
     id:
-      description: V(kube_version_unknown), V(registry_invalid), V(download_url_invalid) or V(variable_unread).
+      description:
+        - V(kube_version_unknown), V(registry_invalid), V(download_url_invalid), V(variable_unread) or
+          V(boolean_as_text).
       type: str
     severity:
       description: Whether it blocks.

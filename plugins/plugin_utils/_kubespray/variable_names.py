@@ -46,8 +46,7 @@ def known(checkout: Path) -> Known:
     """
     names: set[str] = set()
     words: set[str] = set()
-    for path in _files(checkout / "roles", checkout / "playbooks"):
-        text = _text(path)
+    for path, text in code(checkout).items():
         words.update(re.findall(r"\w+", text))
         if "defaults" in path.relative_to(checkout).parts:
             names.update(_SET.findall(text))
@@ -55,6 +54,11 @@ def known(checkout: Path) -> Known:
         text = _text(path)
         names.update(_SET.findall(text), _SHOWN.findall(text))
     return Known(frozenset(names), frozenset(words))
+
+
+def code(checkout: Path) -> dict[Path, str]:
+    """The texts of the roles and playbooks of a checkout of Kubespray; raises OSError as known() does."""
+    return {path: _text(path) for path in _files(checkout / "roles", checkout / "playbooks")}
 
 
 def _text(path: Path) -> str:

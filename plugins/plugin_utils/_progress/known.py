@@ -147,6 +147,13 @@ TABLE = (
         "pip install netaddr in the venv that ansible-playbook runs from.",
     ),
     Known(
+        r"Conditionals must have a boolean result",
+        "A condition came to a text, a number or a list, which ansible-core refuses from 2.19 on. -e NAME=true gives"
+        " a text.",
+        "Where the message names a variable of yours, give it as a boolean: without quotes in group_vars, or"
+        """ -e '{"NAME": true}'. Else set allow_broken_conditionals = true below [defaults] in ansible.cfg.""",
+    ),
+    Known(
         r"ipwrap filter",
         "Kubespray's variables were asked for before its facts were there: --tags or -l left out the plays that"
         " gather them for all hosts.",

@@ -32,6 +32,7 @@ def bad_settings(folder: Path) -> Cluster:
         "runc_download_url": "{{ files_repo }}/runc",
         "kube_netwrk_plugin": "calico",
         "calico_zzz_of_mine": "x",
+        "drain_nodes": "false",
         "kube_pods_subnet": "10.233.0.0/26",
         "kube_service_addresses": "10.233.0.0/29",
     }
@@ -65,6 +66,11 @@ def meant(cluster: Cluster, found: Found) -> None:
         assert found.fix.startswith("Remove it, or look for its new name")
 
 
+def boolean(cluster: Cluster, found: Found) -> None:
+    (line,) = parts(re.compile(r"Give a boolean: (\w+: \w+) in group_vars"), found.fix)
+    cluster.variables |= yaml.safe_load(line)
+
+
 def another_network(cluster: Cluster, found: Found) -> None:
     names = re.fullmatch(r"Set (\w+) or (\w+) to another network\.", found.fix)
     assert names, found.fix
@@ -85,6 +91,7 @@ SCENES: dict[str, Scene] = {
                 "download_url_invalid": address,
                 "kube_version_unknown": assignment,
                 "variable_unread": meant,
+                "boolean_as_text": boolean,
                 "pod_service_overlap": another_network,
                 "service_network_small": larger_network,
                 "pod_network_small": larger_network,

@@ -1264,6 +1264,9 @@ seams:
   - check: variable_unread
     why: Of the variables and not of a host, and a run has one Kubespray.
     test: tests/unit/plugins/plugin_utils/_kubespray/settings/test_unread.py
+  - check: boolean_as_text
+    why: Of the variables and not of a host, and a run has one Kubespray.
+    test: tests/unit/plugins/plugin_utils/_kubespray/settings/test_booleans.py
   - check: sudo_prompt_unknown
     why: The lab's hosts have the sudo of Debian 13, whose prompt Ansible knows.
     test: tests/unit/plugins/module_utils/test_sudo_check.py

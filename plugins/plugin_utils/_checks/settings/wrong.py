@@ -14,7 +14,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import Problem, block, warn
 
 from ..._kubespray import versions
-from ..._kubespray.settings import images, unread
+from ..._kubespray.settings import booleans, images, unread
 from ..model import INVENTORY, Check, Finding, Judged, Stage, Unknown
 from ..reasons import NO_SETTINGS
 
@@ -49,6 +49,13 @@ CHECKS: tuple[Check, ...] = (
         Stage.INVENTORY,
         INVENTORY,
     ),
+    Check(
+        "boolean_as_text",
+        "what Kubespray takes as a condition is no text",
+        "warn",
+        Stage.INVENTORY,
+        INVENTORY,
+    ),
 )
 _MOST = 5
 
@@ -59,11 +66,12 @@ def judge(
     kubernetes: versions.Kubernetes,
     mirrors: str = "",
     nobody_reads: Sequence[unread.Unread] | Unknown = (),
+    as_text: Sequence[booleans.AsText] | Unknown = (),
 ) -> Judged:
     """wrong_urls maps a variable that names a download to its value, which is no address.
 
     mirrors says what is wrong with the form of containerd_registries_mirrors; nobody_reads are variables that have no
-    effect, or why that is not known.
+    effect and as_text booleans that are texts, or why that is not known.
     """
     return Judged().add(
         CHECKS,
@@ -73,6 +81,7 @@ def judge(
             *_urls(wrong_urls),
             *_kubernetes(kubernetes),
             *([nobody_reads] if isinstance(nobody_reads, Unknown) else _unread(nobody_reads)),
+            *([as_text] if isinstance(as_text, Unknown) else map(_boolean, as_text)),
         ],
     )
 
@@ -122,7 +131,6 @@ def _urls(wrong: Mapping[str, str]) -> Iterator[Problem]:
 
 def _unread(variables: Sequence[unread.Unread]) -> Iterator[Problem]:
     for each in variables[:_MOST]:
-        where = f" ({', '.join(each.places[:_MOST])})" if each.places else ""
         fix = (
             f"Write {each.meant}, if that is what is meant; else remove it."
             if each.meant
@@ -130,7 +138,7 @@ def _unread(variables: Sequence[unread.Unread]) -> Iterator[Problem]:
         )
         yield warn(
             "variable_unread",
-            f"{each.name}{where} is set, and nothing in this Kubespray reads it: it has no effect.",
+            f"{each.name}{_where(each.places)} is set, and nothing in this Kubespray reads it: it has no effect.",
             f"{fix} If it is a variable of your own plays: k8n_checks: {{variable_unread: 'off'}}.",
         )
     if len(variables) > _MOST:
@@ -140,3 +148,17 @@ def _unread(variables: Sequence[unread.Unread]) -> Iterator[Problem]:
             f"{len(more)} more are not read either: {', '.join(each.name for each in more)}.",
             "Do the same with these.",
         )
+
+
+def _boolean(each: booleans.AsText) -> Problem:
+    meant = str(each.meant).lower()
+    return warn(
+        "boolean_as_text",
+        f"{each.name}{_where(each.places)} is the text {each.text!r}, and Kubespray takes it as a condition: there any "
+        "text counts as true, or ends the task from ansible-core 2.19 on.",
+        f"Give a boolean: {each.name}: {meant} in group_vars, without quotes, or -e '{{\"{each.name}\": {meant}}}'.",
+    )
+
+
+def _where(places: Sequence[str]) -> str:
+    return f" ({', '.join(places[:_MOST])})" if places else ""

@@ -13,6 +13,9 @@ from typing import Any
 
 import pytest
 import yaml
+from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.compiled_templates import (
+    HAS_ENGINE,
+)
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.settings import wrong
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings import collect
 from ansible_collections.k8n.cluster.tests.unit import apart
@@ -214,6 +217,17 @@ def test_without_a_kubespray_that_can_be_read_everything_is_null(
     assert found["between"]["hosts"]["a"]["passed"] == []
 
 
+def test_a_text_is_named_where_this_ansible_would_misread_or_refuse_it(tmp_path: Path) -> None:
+    files = {**FILES, "roles/drain/tasks/main.yml": "- ping:\n  when: drain or fallback\n"}
+    found, _printed = run(tmp_path, files, "-e", "drain=false", "-e", "fallback=true")
+    named = [
+        each["message"].split()[0]
+        for each in found["settings"]["problems"]
+        if each["id"] == "boolean_as_text"
+    ]
+    assert named == (["drain", "fallback"] if HAS_ENGINE else ["drain"])
+
+
 def test_a_file_of_kubespray_that_cannot_be_read_is_not_a_traceback(tmp_path: Path) -> None:
     role = tmp_path / "collections/ansible_collections/kubernetes_sigs/kubespray/roles/broken"
     role.mkdir(parents=True)
@@ -223,10 +237,10 @@ def test_a_file_of_kubespray_that_cannot_be_read_is_not_a_traceback(tmp_path: Pa
     # All else is as ever.
     assert found["settings"]["kube_version"] == "1.35.4"
     assert found["settings"]["passed"] == ["registry_invalid", "download_url_invalid"]
-    assert found["settings"]["unknown"][-1] == {
-        "id": "variable_unread",
-        "reason": f"{role / 'main.yml'} of Kubespray cannot be read: Input/output error.",
-    }
+    reason = f"{role / 'main.yml'} of Kubespray cannot be read: Input/output error."
+    assert found["settings"]["unknown"][-2:] == [
+        {"id": name, "reason": reason} for name in ("variable_unread", "boolean_as_text")
+    ]
 
 
 def test_a_kubespray_whose_variables_are_elsewhere_is_not_taken_for_one_that_wants_nothing(

@@ -232,6 +232,12 @@ REAL = (
         *ANY,
         "The host may watch no more files",
     ),
+    (
+        "Task failed: Conditional result (True) was derived from value of type 'str' at \"<CLI option '-e'>\". "
+        "Conditionals must have a boolean result.",
+        *ANY,
+        "A condition came to a text",
+    ),
     ("inotify_add_watch: No space left on device", *ANY, "The host may watch no more files"),
     ("write error: No space left on device", *ANY, "A disk of the host is full."),
     ("/bin/sh: 1: /usr/bin/python3: not found", *ANY, "The host has no Python"),

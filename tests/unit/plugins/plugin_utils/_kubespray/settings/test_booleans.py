@@ -1,0 +1,102 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Booleans that are given as texts: which of them Kubespray would misread, and what is said."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import Any
+
+import pytest
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import warn
+from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.settings import wrong
+from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import versions
+from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings import booleans
+from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings.booleans import AsText
+
+
+def find(folder: Path, line: str, given: dict[str, Any], strict: bool = False) -> list[AsText]:
+    """With a Kubespray that has this line."""
+    role = folder / "kubespray" / "roles" / "a" / "tasks"
+    role.mkdir(parents=True, exist_ok=True)
+    (role / "main.yml").write_text(f"---\n{line}\n")
+    return booleans.find(given, folder / "kubespray", folder, strict=strict)
+
+
+@pytest.mark.parametrize(
+    ("line", "misread"),
+    [
+        ("  when: drain", True),
+        ("    - drain", True),
+        ("  when: not drain", True),
+        ("  when: other is defined and drain", True),
+        ("  when: (drain or other) and more", True),
+        ("  when: drain | default(false)", True),
+        ("{% if drain %}", True),
+        ("{%- elif drain -%}", True),
+        ("x: \"{{ 'a' if drain else 'b' }}\"", True),
+        ('x: "{{ other and drain }}"', True),
+        ("  when: drain | bool", False),
+        ("  when: not (drain | default(false) | bool)", False),
+        ("  when: drain is defined", False),
+        ("  when: drain == 'false'", False),
+        ("  when: drain_nodes", False),
+        ("  when: no_drain", False),
+        ("enabled: {{ drain | lower }}", False),
+        ("enabled: {{ drain }}", False),
+    ],
+)
+def test_only_what_is_a_condition_as_it_stands(tmp_path: Path, line: str, misread: bool) -> None:
+    wanted = [AsText("drain", "false", False, ())] if misread else []
+    assert find(tmp_path, line, {"drain": "false"}) == wanted
+
+
+@pytest.mark.parametrize(
+    ("value", "lenient", "strict"),
+    [
+        ("False", True, True),
+        ("no", True, True),
+        ("true", False, True),
+        ("yes", False, True),
+        (False, False, False),
+        (True, False, False),
+        ("{{ other }}", False, False),
+        ("", False, False),
+    ],
+)
+def test_a_text_that_means_true_counts_only_where_ansible_refuses_it(
+    tmp_path: Path, value: object, lenient: bool, strict: bool
+) -> None:
+    found = [bool(find(tmp_path, "when: drain", {"drain": value}, each)) for each in (False, True)]
+    assert found == [lenient, strict]
+
+
+@pytest.mark.parametrize("name", ["ignore_assert_errors", "ansible_become"])
+def test_what_is_not_cured_by_json_or_is_not_kubesprays(tmp_path: Path, name: str) -> None:
+    assert find(tmp_path, f"when: not {name}", {name: "no"}) == []
+
+
+def test_the_line_that_sets_it_is_named(tmp_path: Path) -> None:
+    (tmp_path / "hosts.ini").write_text("[all:vars]\ndrain=false\n")
+    assert find(tmp_path, "when: drain", {"drain": "false"})[0].places == ("hosts.ini:2",)
+
+
+def test_what_is_said() -> None:
+    found = [AsText("drain_nodes", "no", False, ("hosts.ini:2",)), AsText("a", "true", True, ())]
+    judged = wrong.judge([], {}, versions.read("2.32.0", "", lambda _name: None), as_text=found)
+    assert judged.problems == [
+        warn(
+            "boolean_as_text",
+            "drain_nodes (hosts.ini:2) is the text 'no', and Kubespray takes it as a condition: there any text "
+            "counts as true, or ends the task from ansible-core 2.19 on.",
+            "Give a boolean: drain_nodes: false in group_vars, without quotes, or -e '{\"drain_nodes\": false}'.",
+        ),
+        warn(
+            "boolean_as_text",
+            "a is the text 'true', and Kubespray takes it as a condition: there any text "
+            "counts as true, or ends the task from ansible-core 2.19 on.",
+            "Give a boolean: a: true in group_vars, without quotes, or -e '{\"a\": true}'.",
+        ),
+    ]
