@@ -107,6 +107,9 @@ def folder(tmp_path: Path) -> Path:
 def stable(text: str, folder: Path) -> str:
     """A run's output without what differs from run to run: the folder, the time and what took a second."""
     text = text.replace(str(folder), "DIR")
+    # The module command has more words in later ansible-cores.
+    text = text.replace("Error executing command. ", "")
+    text = text.replace("The command exited with a non-zero return code.", "non-zero return code")
     text = re.sub(r"\d{4}-\d\d-\d\dT\d\d-\d\d-\d\d(-\d)?", "TIME", text)
     text = re.sub(r"\nSLOWEST TASKS\n(  .+\n)+", "", text)
     return re.sub(r"\b\d+:\d\d\b", "0:00", text)
