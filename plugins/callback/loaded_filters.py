@@ -19,6 +19,8 @@ description:
     and a fifth with ansible-core 2.19.
   - With this callback the main process loads them before a task starts, and each process has them from there. A role
     that brings more of them has all loaded once more.
+  - Python's garbage collector in those processes leaves alone what they have from the main process, these plugins and
+    all else. It would look through it in each of them, and so make the system copy its memory.
   - All values are the same. It prints nothing, except for one warning where a later ansible-core has changed what it
     works on. Then it does nothing.
 options:
@@ -55,6 +57,8 @@ shell: |
   K8N_LOADED_FILTERS=false ansible-playbook site.yml
 """
 
+import gc
+import os
 from typing import Any
 
 from ansible.plugins.callback import CallbackBase
@@ -78,6 +82,9 @@ class CallbackModule(CallbackBase):
         self._enabled = self.get_option("enabled") and known_hooks.are_known(
             "loaded_filters", _HOOKS
         )
+        if self._enabled:
+            # Not in the main process, which would keep its garbage for the whole run.
+            os.register_at_fork(after_in_child=gc.freeze)
 
     def v2_playbook_on_task_start(self, task: Any, is_conditional: bool) -> None:
         self._load()

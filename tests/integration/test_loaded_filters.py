@@ -76,3 +76,30 @@ def test_the_main_process_loads_them(
         # For each host the tasks of the playbook, the role and the handler, whose processes have one parent.
         assert len(processes) == 9
         assert len({parent for _kind, _process, parent in loads}) == 1
+
+
+COLLECTED = """\
+import gc
+
+from ansible.utils.display import Display
+
+
+class FilterModule:
+    def filters(self):
+        # The one Display is from the main process.
+        return {"collected": lambda _value: any(each is Display() for each in gc.get_objects())}
+"""
+
+
+@pytest.mark.parametrize(
+    ("settings", "collected"),
+    [({}, True), (ENABLED, False), ({**ENABLED, "K8N_LOADED_FILTERS": "false"}, True)],
+    ids=["without", "with", "switched off"],
+)
+def test_a_workers_garbage_collector_leaves_alone_what_is_from_the_main_process(
+    settings: dict[str, str], collected: bool, tmp_path: Path
+) -> None:
+    (tmp_path / "filter_plugins").mkdir()
+    (tmp_path / "filter_plugins" / "collected.py").write_text(COLLECTED)
+    site = "[{hosts: node1, gather_facts: false, tasks: [debug: {msg: 'collected: {{ 0 | collected }}'}]}]"
+    assert f'"msg": "collected: {collected}"' in play(tmp_path, site, HOSTS, settings)

@@ -14,9 +14,8 @@ them all where a filter copies its arguments. The callback compiled_templates en
 from __future__ import annotations
 
 import copy
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextvars import ContextVar
-from operator import is_
 from typing import Any
 
 from jinja2 import Environment, nodes
@@ -30,15 +29,13 @@ _HOOKS = {
     f"{_TEMPLATING}._jinja_bits:AnsibleEnvironment.compile": "self source name filename raw defer_init",
     f"{_TEMPLATING}._jinja_bits:AnsibleEnvironment.compile_expression": "self source args kwargs",
     f"{_TEMPLATING}._jinja_bits:_TemplateCompileContext": "escape_backslashes",
-    f"{_TEMPLATING}._lazy_containers:_AnsibleLazyTemplateDict._lazy_values": "values lazy_options",
-    f"{_TEMPLATING}._lazy_containers:_LazyValueSource": "source templar lazy_options",
+    f"{_TEMPLATING}._jinja_bits:_flatten_and_lazify_vars": "mapping",
+    f"{_TEMPLATING}._lazy_containers:_AnsibleLazyTemplateMixin._try_create": "item lazy_options",
     f"{_TEMPLATING}._lazy_containers:_LazyValue": "value",
     f"{_TEMPLATING}._engine:TemplateEngine": "loader variables variables_factory marker_behavior",
 }
-# Below it, wrapping anew costs less than looking.
-_MANY = 50
-# As many hosts' variables, or layers of them, as are used in turn.
-_KEPT = 8
+# Fewer cost little. And they may be those that a template sets itself, which change while it is evaluated.
+_MANY = 200
 
 _enabled = False
 # The expression that is being compiled: Jinja2 compiles what it has parsed, not its text.
@@ -57,8 +54,8 @@ def enable() -> None:
     context = _jinja_bits._TemplateCompileContext
     environment.compile_expression = _expressions_once(environment.compile_expression, context)
     environment.compile = _templates_once(environment.compile, context)
-    variables = _lazy_containers._AnsibleLazyTemplateDict
-    variables._lazy_values = staticmethod(_wrapped_once(variables._lazy_values, _lazy_containers))
+    layers = _jinja_bits._flatten_and_lazify_vars
+    _jinja_bits._flatten_and_lazify_vars = _as_asked(layers, _lazy_containers)
     if not hasattr(_engine.TemplateEngine, "__deepcopy__"):
         # A list whose templates are not evaluated yet has its engine, and that has all variables. They do not change
         # while a filter works on a copy of the list: the copy needs another engine, but no other variables.
@@ -101,27 +98,42 @@ def _key(environment: Environment, text: str, context: Any, *, is_expression: bo
     return key_of(environment, text, is_expression, compiling and compiling.escape_backslashes)
 
 
-def _wrapped_once(wrap: Callable[..., Any], containers: Any) -> Callable[..., Any]:
-    """Give the same wrappers while each name and value is the very same; a wrapper never changes."""
-    latest: dict[int, tuple[tuple[Any, ...], tuple[Any, ...], dict[Any, Any]]] = {}
+class _Asked(Mapping[str, Any]):
+    """Variables for one template, of which only those are wrapped that it asks for.
 
-    def wrapped_once(values: Mapping[Any, Any], lazy_options: Any) -> Any:
-        if len(values) < _MANY:
-            return wrap(values, lazy_options)
-        names, contents, wrappers = latest.get(id(values), ((), (), {}))
-        if not (
-            len(values) == len(names)
-            and all(map(is_, values, names))
-            and all(map(is_, values.values(), contents))
-        ):
-            wrappers = {name: containers._LazyValue(value) for name, value in values.items()}
-            if len(latest) == _KEPT:
-                latest.clear()
-            latest[id(values)] = (tuple(values), tuple(values.values()), wrappers)
-        return containers._LazyValueSource(
-            source=wrappers,
-            templar=containers.TemplateContext.current().templar,
-            lazy_options=lazy_options,
-        )
+    A worker that touches all of them also copies each page of memory in which one lies: that costs it more than a
+    task that is skipped.
+    """
 
-    return wrapped_once
+    def __init__(self, variables: dict[str, Any], wrapped: dict[str, Any], wrapper: Any) -> None:
+        """wrapped is an empty one of Ansible's dicts, which evaluate a value that is in such a wrapper."""
+        self._variables, self._wrapped, self._wrapper = variables, wrapped, wrapper
+
+    def __getitem__(self, name: str) -> Any:
+        if name not in self._wrapped:
+            self._wrapped[name] = self._wrapper(self._variables[name])
+        return self._wrapped[name]
+
+    def __contains__(self, name: object) -> bool:
+        return name in self._variables
+
+    def __iter__(self) -> Iterator[str]:
+        return iter(self._variables)
+
+    def __len__(self) -> int:
+        return len(self._variables)
+
+
+def _as_asked(layers: Callable[..., Any], containers: Any) -> Callable[..., Any]:
+    def layers_as_asked(mapping: Mapping[str, Any]) -> Iterable[Mapping[str, Any]]:
+        # Those of a template that includes or imports another one.
+        if isinstance(mapping, _Asked):
+            return (mapping,)
+        # Not one of Ansible's own kinds of dict.
+        if mapping.__class__ is dict and len(mapping) >= _MANY:
+            wrapped = containers._AnsibleLazyTemplateMixin._try_create({})
+            return (_Asked(mapping, wrapped, containers._LazyValue),)
+        found: Iterable[Mapping[str, Any]] = layers(mapping)
+        return found
+
+    return layers_as_asked

@@ -38,6 +38,9 @@ TEMPLATES = [
     r"{{ 'a.b' | regex_replace('^(.*)\.b$', '\1') }}", "{% set a = 1 %}{{ a }}\n",
     "#jinja2: trim_blocks: False\n{{ name }}", "{{ facts | combine({'a': 1}) }}", "{{ lookup('vars', 'name') }}",
     "{{ list | map('upper') | list }}", "{{ (facts | dict2items)[0].value }}",
+    "{% for name in list %}{{ name }}{{ lookup('vars', 'name') }}{% endfor %}{{ name }}", "{{ untrusted }}",
+    "{% macro m(a) %}{{ a }}{{ far }}{% endmacro %}{{ m(name) }}", "{% set _ = list.append(1) %}{{ list }}",
+    "{% for a in list %}{% block b scoped %}{{ a }}{{ name }}{% endblock %}{% endfor %}", "{{ name }}\n{{ 1 / 0 }}",
 ]  # fmt: skip
 CONDITIONS = [
     "name == 'node1'", "missing is defined", "missing", "a b", "name | nothing", "facts.a is match('n')",
@@ -54,17 +57,18 @@ def plain(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
     environment = _jinja_bits.AnsibleEnvironment
     for name in ("compile", "compile_expression"):
         monkeypatch.setattr(environment, name, getattr(environment, name))
-    variables = _lazy_containers._AnsibleLazyTemplateDict
-    monkeypatch.setattr(variables, "_lazy_values", staticmethod(variables._lazy_values))
+    layers = "_flatten_and_lazify_vars"
+    monkeypatch.setattr(_jinja_bits, layers, getattr(_jinja_bits, layers))
     yield
     if template_engine._enabled:
         del _engine.TemplateEngine.__deepcopy__
 
 
 def variables() -> dict[str, Any]:
-    """More than are wrapped again each time."""
+    """So many that only those are wrapped that a template asks for."""
     chain = {f"v{number}": trusted(f"{{{{ v{number + 1} }}}}") for number in range(60)}
     return {
+        **{f"unused{number}": number for number in range(200)},
         **chain, "v60": trusted("{{ list }}"), "far": trusted("{{ v40 }}"), "name": "node1", "untrusted": "{{ 1 + 1 }}",
         "list": ["a", trusted("{{ name }}"), "{{ not_trusted }}"], "facts": {"a": trusted("{{ name }}"), "b": [1]},
         "undefined_too": trusted("{{ missing }}"),
@@ -132,6 +136,37 @@ def test_a_text_is_a_template_and_a_condition() -> None:
         assert templar.template(text, escape_backslashes=False) == "a\tb"
         assert templar.evaluate_conditional(trusted("a")) is True
         assert templar.template(trusted("a")) == "a"
+
+
+@pytest.mark.usefixtures("plain")
+def test_a_file_that_is_included_or_imported_has_the_variables(tmp_path: Path) -> None:
+    (tmp_path / "part.j2").write_text("{% macro m() %}{{ far }}{% endmacro %}{{ name }} {{ own }}")
+    text = "{% set own = 1 %}{% include 'part.j2' %} {% import 'part.j2' as p with context %}{{ p.m() }}"
+
+    def evaluated() -> Any:
+        templar = template.Templar(DataLoader(), variables())
+        return templar.copy_with_new_env(searchpath=[str(tmp_path)]).template(trusted(text))
+
+    wanted = "node1 1 ['a', 'node1', '{{ not_trusted }}']"
+    assert evaluated() == wanted
+    compiled_templates.enable()
+    assert evaluated() == wanted
+
+
+@pytest.mark.usefixtures("plain")
+def test_only_what_a_template_asks_for_is_wrapped(monkeypatch: pytest.MonkeyPatch) -> None:
+    compiled_templates.enable()
+    wrapped = []
+    wrap = _lazy_containers._LazyValue.__init__
+
+    def count(self: Any, value: Any) -> None:
+        wrapped.append(value)
+        wrap(self, value)
+
+    monkeypatch.setattr(_lazy_containers._LazyValue, "__init__", count)
+    templar = template.Templar(DataLoader(), variables())
+    assert templar.template(trusted("{{ unused7 }}")) == 7
+    assert [value for value in wrapped if isinstance(value, int)] == [7]
 
 
 @pytest.mark.usefixtures("plain")
