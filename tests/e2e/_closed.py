@@ -6,14 +6,18 @@
 
 from __future__ import annotations
 
+import shutil
 from collections.abc import Mapping, Sequence
 from contextlib import ExitStack
 from pathlib import Path
 
+import _next
+import _place
 import yaml
 from _cluster import LabCluster
 from _place import Place
-from _release import REPOSITORY
+from _programs import Say
+from _release import REPOSITORY, activated, missing
 
 KUBESPRAY = "ansible_collections/kubernetes_sigs/kubespray"
 SAMPLE = "inventory/sample/group_vars/all/all.yml"
@@ -43,6 +47,33 @@ def cluster(
     given = {"k8n_known_hosts": str(made.state / "known_hosts"), **_source(kubespray, made.folder)}
     files = {**place.group_vars(gateway), "z-login.yml": yaml.safe_dump(made.login())}
     made.init(given, files, inventory)
+    return made
+
+
+def lacks(release: str) -> str | None:
+    """What to do where neither this release nor a stand-in for it can be had, None where one can."""
+    return None if _next.stands_in(release) else missing(release)
+
+
+def cluster_of(
+    release: str,
+    stack: ExitStack,
+    say: Say,
+    kubespray: Path,
+    made: LabCluster,
+    inventory: Mapping[str, object],
+) -> LabCluster:
+    """The same with another Kubespray than the installed one, by its tag or branch, and in that one's place."""
+    # Half a gigabyte for each release, of which pytest would keep three times as much.
+    stack.callback(shutil.rmtree, made.directory / ".k8n" / "controller", ignore_errors=True)
+    stands_in = _next.stands_in(release)
+    if stands_in:
+        say(f"Kubespray {release} is not in its repository here: a copy of master stands in for it")
+    made.install(str(_next.stand_in(made.folder)) if stands_in else release)
+    cluster(stack, _place.make(say, activated(made.directory)), kubespray, made, inventory)
+    if stands_in:
+        made.sets("etcd", 1)
+        _next.make_up_for_it(made.directory)
     return made
 
 

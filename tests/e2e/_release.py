@@ -14,14 +14,19 @@ from pathlib import Path
 REPOSITORY = Path(__file__).resolve().parent.parent.parent / ".cache" / "kubespray.git"
 
 
-def missing(version: str) -> str | None:
-    """What to do where this release cannot be installed from here, None where it can."""
+def has(version: str) -> bool:
+    """Whether the repository has this tag, branch or commit."""
     commit = f"{version}^{{commit}}"
     found = subprocess.run(
         ["git", "-C", str(REPOSITORY), "rev-parse", "-q", "--verify", commit, "--"],
         capture_output=True, check=False,
     )  # fmt: skip
-    if found.returncode == 0:
+    return found.returncode == 0
+
+
+def missing(version: str) -> str | None:
+    """What to do where this release cannot be installed from here, None where it can."""
+    if has(version):
         return None
     return (
         f"Kubespray {version} is not in .cache/kubespray.git. From a git checkout with all tags: "

@@ -7,7 +7,6 @@
 from __future__ import annotations
 
 import os
-import shutil
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack
 from pathlib import Path
@@ -15,7 +14,6 @@ from pathlib import Path
 import _closed
 import _place
 import _programs
-import _release
 import pytest
 from _cluster import LabCluster
 from _shared import IN_TURN
@@ -52,15 +50,11 @@ def say(pytestconfig: pytest.Config) -> _programs.Say:
 @pytest.fixture(scope="session")
 def place(kubespray: Path, say: _programs.Say) -> _place.Place:
     """Everything that Kubespray downloads and pulls; the first time that takes 10 to 20 minutes, and one sees it."""
-    missing = _programs.missing_toolchain()
-    if missing:
-        pytest.fail(missing)
     return _place.make(say)
 
 
 @pytest.fixture(scope="session")
 def closed(
-    place: _place.Place,
     kubespray: Path,
     say: _programs.Say,
     tmp_path_factory: pytest.TempPathFactory,
@@ -71,6 +65,9 @@ def closed(
     One cluster is there at a time. Whoever asks for the same again gets it as it was left, unless a test has failed
     since it was made: then its hosts are booted again. release: another Kubespray than the installed one, by its tag.
     """
+    missing = _programs.missing_toolchain()
+    if missing:
+        pytest.fail(missing)
     there: LabCluster | None = None
     failed = 0
     with ExitStack() as stack:
@@ -84,16 +81,13 @@ def closed(
             there, failed = None, request.session.testsfailed
             stack.close()
             made = LabCluster(tmp_path_factory.mktemp("e"), name, addresses)
-            its = place
-            if release:
-                if why := _release.missing(release):
-                    pytest.skip(why)
-                # Half a gigabyte for each release, of which pytest would keep three times as much.
-                releases = made.directory / ".k8n" / "controller"
-                stack.callback(shutil.rmtree, releases, ignore_errors=True)
-                made.install(release)
-                its = _place.make(say, _release.activated(made.directory))
-            there = _closed.cluster(stack, its, kubespray, made, inventory)
+            if not release:
+                place = request.getfixturevalue("place")
+                there = _closed.cluster(stack, place, kubespray, made, inventory)
+            elif why := _closed.lacks(release):
+                pytest.skip(why)
+            else:
+                there = _closed.cluster_of(release, stack, say, kubespray, made, inventory)
             return there
 
         yield make

@@ -1,0 +1,125 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Kubespray v2.32, or its stand-in, on ansible-core 2.19: to Ready nodes without the speed-ups and with them.
+
+Then the same again, a worker that comes and goes, and a setting.
+"""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from collections.abc import Callable
+
+import _measured
+import _next
+import pytest
+from _cluster import APPLY, DEPLOY, PLAN, LabCluster, Ran, assert_hosts, titles, well
+from _kubernetes import assert_ready, assert_web
+
+ADDRESSES = ["10.107.71.11", "10.107.72.11", "10.107.72.12"]
+THIRD = "node-10-107-72-12"
+SPEED_UPS = ("K8N_COMPILED_TEMPLATES", "K8N_LOADED_FILTERS", "K8N_CLEANED_FACTS")
+
+
+def two_hosts(closed: Callable[..., LabCluster], name: str) -> LabCluster:
+    made = closed(name, ADDRESSES, _next.RELEASE)
+    made.listed(ADDRESSES[:2])
+    config = made.directory / "ansible.cfg"
+    config.write_text(
+        config.read_text().replace("deprecation_warnings = false", "deprecation_warnings = true")
+    )
+    return made
+
+
+@pytest.fixture(scope="module")
+def plain(closed: Callable[..., LabCluster]) -> Ran:
+    """The first run without the speed-ups."""
+    with pytest.MonkeyPatch.context() as environment:
+        for name in SPEED_UPS:
+            environment.setenv(name, "false")
+        return two_hosts(closed, "e2e-next-plain").run(*DEPLOY)
+
+
+@pytest.fixture(scope="module")
+def cluster(closed: Callable[..., LabCluster], plain: Ran) -> LabCluster:
+    """The same hosts, booted anew after that run."""
+    return two_hosts(closed, "e2e-next")
+
+
+@pytest.fixture(scope="module")
+def first(cluster: LabCluster) -> Ran:
+    return cluster.run(*DEPLOY)
+
+
+def test_one_command_ends_with_ready_nodes(cluster: LabCluster, first: Ran) -> None:
+    assert "VERIFY: 2 of 2 hosts with nothing wrong." in well(first)
+    assert "ansible-playbook [core 2.19." in well(cluster.run("ansible-playbook", "--version"))
+    assert cluster.recorded()["versions"] == {
+        "kubernetes": cluster.versions["kubernetes"], "kubespray": _next.RELEASE.removeprefix("v")
+    }  # fmt: skip
+    assert_hosts(cluster)
+    assert_ready(cluster)
+    assert_web(cluster)
+    assert _measured.total_off(first.output) < 0.2
+
+
+def test_each_task_came_to_the_same_on_each_host_without_the_speed_ups(
+    plain: Ran, first: Ran
+) -> None:
+    well(plain)
+    # What a speed-up says where it leaves an ansible-core alone.
+    assert "does not know ansible-core" not in first.output
+    with_them, without = came_to(first), came_to(plain)
+    assert (with_them - without, without - with_them) == ({}, {})
+    assert with_them.total() > 1500
+
+
+def came_to(ran: Ran) -> Counter[tuple[object, ...]]:
+    """How often each task ended in each way on each host, wherever the collections were installed."""
+    return Counter(
+        (each.place.rpartition("/ansible_collections/")[2], each.task, each.host, each.state, each.changed)
+        for each in ran.results
+    )  # fmt: skip
+
+
+def test_a_second_run_changes_nothing_of_ours(cluster: LabCluster, first: Ran) -> None:
+    again = cluster.run(*DEPLOY)
+    assert "VERIFY: 2 of 2 hosts with nothing wrong." in well(again)
+    assert {result.task for result in again.results if result.ours and result.changed} == set()
+    assert _measured.total_off(again.output) < 0.2
+
+
+def test_a_worker_comes_and_goes(cluster: LabCluster, first: Ran) -> None:
+    cluster.listed(ADDRESSES)
+    assert titles(cluster) == [f"Add the worker {THIRD}"]
+    applied = cluster.run(*APPLY)
+    assert "DONE: 1 of 1 steps" in well(applied)
+    assert_ready(cluster)
+    _measured.keep(cluster.name, "one worker", applied, len(ADDRESSES), cluster.versions)
+
+    cluster.listed(ADDRESSES[:2])
+    assert titles(cluster) == [f"Remove the worker {THIRD}"]
+    assert "DONE: 1 of 1 steps" in well(cluster.run(*APPLY))
+    assert_ready(cluster)
+    assert "PLAN: nothing to do." in well(cluster.run(*PLAN))
+
+
+def test_a_setting_comes_by_a_part_of_kubespray(cluster: LabCluster, first: Ran) -> None:
+    (cluster.directory / "group_vars/k8s_cluster/z-more.yml").write_text("kubelet_max_pods: 99\n")
+    assert " --tags " in well(cluster.run(*PLAN))
+    assert "DONE: 1 of 1 steps" in well(cluster.run(*APPLY))
+    for host in cluster.hosts:
+        assert "maxPods: 99" in cluster.said(host, "sudo cat /etc/kubernetes/kubelet-config.yaml")
+
+
+def test_none_of_these_runs_did_anything_of_ours_that_is_deprecated(
+    cluster: LabCluster, first: Ran
+) -> None:
+    """Where the stand-in needs conditions that are no booleans, one of ours would be a mere warning, too."""
+    logs = "".join(path.read_text() for path in (cluster.directory / "logs").glob("*.log"))
+    origins = set(re.findall(r"^\[DEPRECATION WARNING\].*\nOrigin: (.+)", logs, re.M))
+    assert origins or not _next.stands_in(_next.RELEASE)
+    assert {origin for origin in origins if "/k8n/cluster/" in origin} == set()
