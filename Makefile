@@ -31,5 +31,5 @@ e2e-one: setup ## the same for one host (five minutes, the first time fifteen)
 e2e-online: setup ## four machines with internet to Ready nodes; tests/e2e/README.md says how they are named
 	@.venv/bin/nox -s "e2e-online(kubespray='v2.31.0')"
 
-bench: setup ## speed of the inventory plugin, the audit, the callback and preflight, as ratios
+bench: setup ## speed of the inventory plugin, the audit, preflight and Kubespray with 20 hosts, as ratios (hours)
 	@.venv/bin/nox -s bench

@@ -467,11 +467,13 @@ def execution_environment(session: nox.Session) -> None:
 
 @nox.session(venv_backend="none", default=False)
 def bench(session: nox.Session) -> None:
-    """The speed of the inventory plugin, audit, preflight, its batches and the callbacks, each as ratios in one run."""
-    for script in (
+    """The speed of the inventory plugin, audit, preflight, its batches and Kubespray, each as ratios in one run."""
+    many = "kubespray/bench.py many many-far --rounds 1"
+    for command in (
         "ip_list.py", "audit.py", "progress.py", "preflight.py", "batches.py", "control_node/bench.py",
+        f"{many} --only bde", f"{many} --only bd --release v2.32.0",
     ):  # fmt: skip
         session.run(
-            str(ROOT / ".venv/bin/python"), f"tests/bench/{script}",
+            str(ROOT / ".venv/bin/python"), *f"tests/bench/{command}".split(),
             env=ansible_environment(), external=True,
         )  # fmt: skip

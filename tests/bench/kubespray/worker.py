@@ -13,12 +13,13 @@ import tempfile
 from contextlib import ExitStack
 from pathlib import Path
 
-from bench import Bench, set_up
+from runs import Bench, set_up
 
-# bench has put tests/e2e on the path.
+# runs has put tests/e2e on the path.
 # isort: split
 import _closed
 import _measured
+import _place
 from _cluster import APPLY, DEPLOY, PLAN, LabCluster, well
 from _kubernetes import assert_ready
 
@@ -27,11 +28,11 @@ ADDRESSES = ["10.123.1.11", "10.123.1.12", "10.123.1.13"]
 
 def main() -> None:
     """Deploy one host, add a new one in each way, and print the seconds."""
-    kubespray, closed = set_up()
+    kubespray = set_up()
     with ExitStack() as stack:
         folder = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="k8n-")))
         hosts = LabCluster(folder, "bench-worker", ADDRESSES)
-        cluster = _closed.cluster(stack, closed, kubespray, hosts, {})
+        cluster = _closed.cluster(stack, _place.make(print), kubespray, hosts, {})
         bench = Bench(cluster, folder, kubespray)
         cluster.listed(ADDRESSES[:1])
         well(cluster.run(*DEPLOY))

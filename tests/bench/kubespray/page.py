@@ -1,0 +1,46 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The table by ansible-core in docs/performance.md, into which bench.py writes what it has measured."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Mapping
+from pathlib import Path
+from typing import NamedTuple
+
+PAGE = Path(__file__).resolve().parents[3] / "docs" / "performance.md"
+_HEAD = """\
+| core | hosts | Kubespray | day | runs | (b) wall, CPU | (d) wall, CPU | b : d wall | b : d CPU | e : d CPU |
+|---|---|---|---|---|---|---|---|---|---|
+"""
+
+
+class Median(NamedTuple):
+    """Seconds on the wall and of the control node's CPU."""
+
+    wall: float
+    cpu: float
+
+
+def write(core: str, hosts: str, kubespray: str, rounds: int, took: Mapping[str, Median]) -> None:
+    """Put one row in the place of that of the same minor version and hosts; took has (b) and (d), and maybe (e)."""
+    b, d = took["b"], took["d"]
+    key = f"| {core.rpartition('.')[0]} | {hosts} |"
+    cells = (
+        kubespray,
+        time.strftime("%Y-%m-%d"),
+        str(rounds),
+        *(f"{each.wall:.0f} s, {each.cpu:.0f} s" for each in (b, d)),
+        f"**{b.wall / d.wall:.2f}**",
+        f"**{b.cpu / d.cpu:.2f}**",
+        f"{took['e'].cpu / d.cpu:.2f}" if "e" in took else "",
+    )
+    above, head, rest = PAGE.read_text(encoding="utf-8").partition(_HEAD)
+    assert head, f"{PAGE} does not have the table any more"
+    table, _gap, below = f"\n{rest}".partition("\n\n")
+    rows = [row for row in table.splitlines() if row and not row.startswith(key)]
+    rows.append(f"{key} {' | '.join(cells)} |")
+    PAGE.write_text(above + head + "\n".join(sorted(rows)) + f"\n\n{below}", encoding="utf-8")

@@ -1,0 +1,179 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Runs of the real Kubespray under several settings of Ansible, and what each costs."""
+
+from __future__ import annotations
+
+import json
+import os
+import shutil
+import subprocess
+import sys
+import time
+from collections.abc import Mapping, Sequence
+from pathlib import Path
+from typing import Any, NamedTuple
+
+import yaml
+
+HERE = Path(__file__).resolve().parent
+ROOT = HERE.parent.parent.parent
+sys.path.insert(0, str(ROOT / "tests" / "e2e"))
+
+import _closed  # noqa: E402 # found by the line above
+import _next  # noqa: E402 # found by the line above
+import _release  # noqa: E402 # found by the line above
+from _cluster import LabCluster  # noqa: E402 # found by the line above
+
+COLLECTIONS = [ROOT / ".cache" / "collections", Path.home() / ".ansible" / "collections"]
+# The play after the measured ones.
+NEXT_PLAY = "Install Kubernetes nodes"
+# What k8n.cluster.controller has installed in a cluster directory.
+CURRENT = Path(".k8n") / "controller" / "current"
+PLAYBOOK = "kubernetes_sigs.kubespray.cluster"
+
+
+class Cost(NamedTuple):
+    """One run: seconds on the wall and of the control node's CPU, and what the callback counted."""
+
+    wall: float
+    cpu: float
+    counted: Mapping[str, Any]
+
+
+def set_up() -> Path:
+    """The installed Kubespray; ends the program where there is none."""
+    kubespray = _closed.installed(COLLECTIONS)
+    if kubespray is None:
+        sys.exit("Kubespray is not installed; `make setup` says how it gets there.")
+    # For init, which makes the cluster's directory, and for asking Kubespray what it needs.
+    os.environ["ANSIBLE_COLLECTIONS_PATH"] = os.pathsep.join(map(str, COLLECTIONS))
+    os.environ["PATH"] = f"{Path(sys.executable).parent}:{os.environ['PATH']}"
+    return kubespray
+
+
+class Bench:
+    """A cluster's directory, and one more folder for each of the other settings."""
+
+    def __init__(
+        self, cluster: LabCluster, folder: Path, kubespray: Path, release: str = ""
+    ) -> None:
+        """kubespray is the installed one, release the one that the cluster's directory has in its place."""
+        if release:
+            kubespray = cluster.directory / CURRENT / "collections" / _closed.KUBESPRAY
+        self.cluster, self.folder = cluster, folder
+        self.kubespray, self.release = kubespray, release
+        self.environment = {
+            key: value
+            for key, value in _release.activated(cluster.directory).items()
+            if not key.startswith("ANSIBLE_")
+        }
+        self.collections = folder / "collections"
+        copy = self.collections / _closed.KUBESPRAY
+        shutil.copytree(kubespray, copy)
+        plays = copy / "playbooks" / "cluster.yml"
+        # The same file, cut off: everything before is Kubespray's own.
+        before, cut, _rest = plays.read_text(encoding="utf-8").partition(f"- name: {NEXT_PLAY}\n")
+        assert cut, f"{plays} has no play {NEXT_PLAY!r} any more"
+        plays.write_text(before, encoding="utf-8")
+        # For all settings alike: those of init find the hosts' keys by themselves.
+        login = yaml.safe_load((cluster.state / "vars.yml").read_text(encoding="utf-8"))
+        file = cluster.directory / "group_vars" / "k8s_cluster" / "z-login.yml"
+        file.write_text(yaml.safe_dump(login), encoding="utf-8")
+
+    def versions(self) -> tuple[str, str]:
+        """Of the ansible-core and the Kubespray that run."""
+        core = subprocess.run(
+            ["python", "-c", "from ansible.release import __version__; print(__version__)"],
+            env=self.environment, capture_output=True, text=True, check=True,
+        ).stdout.strip()  # fmt: skip
+        return core, self._tag() + (" (stand-in)" if _next.stands_in(self.release) else "")
+
+    def converge(self) -> None:
+        """Prepare the hosts and run what is measured; a second run of it changes what all later ones change."""
+        for command in (["k8n.cluster.prepare"], ["-b", PLAYBOOK]):
+            cost = self.run("d", command)
+            print(
+                f"  {command[-1]}  {cost.wall:6.1f} s, {cost.counted['changed']} changed",
+                flush=True,
+            )
+
+    def measure(self, settings: Sequence[str], rounds: int) -> dict[str, list[Cost]]:
+        costs: dict[str, list[Cost]] = {each: [] for each in settings}
+        for number in range(rounds):
+            for each in settings:
+                cost = self.run(each, ["-b", PLAYBOOK])
+                costs[each].append(cost)
+                print(
+                    f"  round {number + 1} ({each})  {cost.wall:6.1f} s, CPU {cost.cpu:6.1f} s,"
+                    f" {cost.counted}",
+                    flush=True,
+                )
+        return costs
+
+    def run(self, settings: str, arguments: Sequence[str]) -> Cost:
+        """Run ansible-playbook with new connections; ends the program where it fails."""
+        counted = self.folder / "count.json"
+        sockets = self.folder / "cp"
+        sockets.mkdir(exist_ok=True)
+        # The copy first: setup puts the whole Kubespray beside this collection.
+        paths = [self.collections, *COLLECTIONS[:1]]
+        environment = {
+            **self.environment,
+            "ANSIBLE_CONFIG": str(self._config(settings)),
+            "ANSIBLE_COLLECTIONS_PATH": os.pathsep.join(map(str, paths)),
+            "ANSIBLE_CALLBACK_PLUGINS": str(HERE / "callback"),
+            # Short, and of this cluster only.
+            "ANSIBLE_SSH_CONTROL_PATH_DIR": str(sockets),
+            "K8N_COUNT": str(counted),
+            "K8N_LOADED_FILTERS": str(settings != "e"),
+        }
+        inventory = self.cluster.directory / "cluster.k8n.yml"
+        with (self.folder / "log").open("w+b") as log:
+            began = time.monotonic()
+            process = subprocess.Popen(
+                ["ansible-playbook", "-i", str(inventory), *arguments],
+                cwd=self.cluster.directory, env=environment, stdin=subprocess.DEVNULL, stdout=log, stderr=log,
+            )  # fmt: skip
+            _pid, status, usage = os.wait4(process.pid, 0)
+            wall = time.monotonic() - began
+            log.seek(0)
+            said = log.read().decode(errors="replace")
+        for socket in sockets.iterdir():
+            subprocess.run(
+                ["ssh", "-o", f"ControlPath={socket}", "-O", "exit", "any"],
+                check=False, capture_output=True,
+            )  # fmt: skip
+        if status:
+            sys.exit(f"({settings}) {' '.join(arguments)} failed:\n{said[-5000:]}")
+        counts = json.loads(counted.read_text(encoding="utf-8"))
+        return Cost(wall, usage.ru_utime + usage.ru_stime, counts)
+
+    def _config(self, settings: str) -> Path:
+        if settings in "de":
+            return self.cluster.directory / "ansible.cfg"
+        path = self.folder / f"{settings}.cfg"
+        if settings == "a":
+            path.write_text("[defaults]\n")
+        elif settings == "c":
+            shutil.copy(HERE / "reference.cfg", path)
+        else:
+            path.write_text(self._kubesprays_own(), encoding="utf-8")
+        if _next.stands_in(self.release):
+            _next.allow_conditionals(path)
+        return path
+
+    def _kubesprays_own(self) -> str:
+        """The ansible.cfg in Kubespray's repository, which its collection does not have."""
+        version = _next.MASTER if _next.stands_in(self.release) else self._tag()
+        done = subprocess.run(
+            ["git", "-C", str(_release.REPOSITORY), "show", f"{version}:ansible.cfg"],
+            capture_output=True, text=True, check=True,
+        )  # fmt: skip
+        return done.stdout
+
+    def _tag(self) -> str:
+        manifest = json.loads((self.kubespray / "MANIFEST.json").read_text(encoding="utf-8"))
+        return self.release or f"v{manifest['collection_info']['version']}"
