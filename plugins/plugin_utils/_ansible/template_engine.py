@@ -8,7 +8,8 @@
 """The template engine of ansible-core 2.19 and later, without the work that it repeats.
 
 It compiles conditions as expressions, wraps all variables of a host for each template that it evaluates, and copies
-them all where a filter copies its arguments. The callback compiled_templates enables it; see docs/performance.md.
+them all where a filter copies its arguments, and each text of a role's files for each role that depends on it. The
+callback compiled_templates enables it; see docs/performance.md.
 """
 
 from __future__ import annotations
@@ -33,6 +34,7 @@ _HOOKS = {
     f"{_TEMPLATING}._lazy_containers:_AnsibleLazyTemplateMixin._try_create": "item lazy_options",
     f"{_TEMPLATING}._lazy_containers:_LazyValue": "value",
     f"{_TEMPLATING}._engine:TemplateEngine": "loader variables variables_factory marker_behavior",
+    "ansible.module_utils._internal._datatag:_AnsibleTaggedStr.__reduce__": "self",
 }
 # Fewer cost little. And they may be those that a template sets itself, which change while it is evaluated.
 _MANY = 200
@@ -48,6 +50,7 @@ def enable() -> None:
     if _enabled or not known_hooks.are_known("compiled_templates", _HOOKS):
         return
     from ansible._internal._templating import _engine, _jinja_bits, _lazy_containers
+    from ansible.module_utils._internal._datatag import _AnsibleTaggedStr
 
     _enabled = True
     environment = _jinja_bits.AnsibleEnvironment
@@ -56,6 +59,8 @@ def enable() -> None:
     environment.compile = _templates_once(environment.compile, context)
     layers = _jinja_bits._flatten_and_lazify_vars
     _jinja_bits._flatten_and_lazify_vars = _as_asked(layers, _lazy_containers)
+    # As for Python's own texts: neither a text nor its tags can change.
+    _AnsibleTaggedStr.__deepcopy__ = lambda self, memo: self
     if not hasattr(_engine.TemplateEngine, "__deepcopy__"):
         # A list whose templates are not evaluated yet has its engine, and that has all variables. They do not change
         # while a filter works on a copy of the list: the copy needs another engine, but no other variables.

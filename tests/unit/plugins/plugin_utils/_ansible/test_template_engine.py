@@ -30,6 +30,7 @@ if not compiled_templates.HAS_ENGINE:
     pytest.skip("this ansible-core has no such engine", allow_module_level=True)
 
 from ansible._internal._templating import _engine, _jinja_bits, _lazy_containers
+from ansible.module_utils._internal._datatag import _AnsibleTaggedStr
 
 trusted = template.trust_as_template
 TEMPLATES = [
@@ -62,6 +63,7 @@ def plain(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
     yield
     if template_engine._enabled:
         del _engine.TemplateEngine.__deepcopy__
+        del _AnsibleTaggedStr.__deepcopy__
 
 
 def variables() -> dict[str, Any]:
@@ -193,6 +195,16 @@ def test_a_copy_of_a_list_that_waits_has_the_same_variables() -> None:
     assert copied is not engine
     assert copied.available_variables is its
     assert copied.template(trusted("{{ list }}")) == engine.template(trusted("{{ list }}"))
+
+
+@pytest.mark.usefixtures("plain")
+def test_a_copy_has_the_very_texts_and_lists_of_its_own() -> None:
+    compiled_templates.enable()
+    text = trusted("{{ name }}")
+    original = {"list": [text]}
+    copied = copy.deepcopy(original)
+    assert copied["list"] is not original["list"]
+    assert copied["list"][0] is text
 
 
 @pytest.mark.usefixtures("plain")
