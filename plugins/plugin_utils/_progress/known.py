@@ -150,7 +150,7 @@ TABLE = (
         r"Conditionals must have a boolean result",
         "A condition came to a text, a number or a list, which ansible-core refuses from 2.19 on. -e NAME=true gives"
         " a text.",
-        "Where the message names a variable of yours, give it as a boolean: without quotes in group_vars, or"
+        "Where the value is from -e or a file of yours, give it as a boolean: without quotes in group_vars, or"
         """ -e '{"NAME": true}'. Else set allow_broken_conditionals = true below [defaults] in ansible.cfg.""",
     ),
     Known(
