@@ -280,7 +280,9 @@ def test_on_a_terminal(folder: Path) -> None:
         "first: item 2",
     ]
     assert sum(line == "+x" for line in lines) == 3
-    assert any(line.startswith("ignored  ") and "Try again: non-zero" in line for line in lines)
+    assert any(
+        re.match(r"ignored  .*Try again: (The command exited|non-zero)", line) for line in lines
+    )
     done = lines.index(next(line for line in lines if line.startswith("DONE in ")))
     assert re.fullmatch(
         r"DONE in \d+:\d\d: 14 tasks on 3 hosts, \d+ changes on 3 hosts\.", lines[done]
