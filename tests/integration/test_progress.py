@@ -13,8 +13,15 @@ from pathlib import Path
 
 import pytest
 from _terminal import at_terminal
+from ansible.release import __version__
 from conftest import run
 
+# The words of the module command are those of the ansible-core that runs.
+CORE = tuple(int(part) for part in __version__.split(".")[:2])
+NOT_STARTED = "Error executing command. " if CORE >= (2, 19) else ""
+NOT_ZERO = (
+    "The command exited with a non-zero return code." if CORE >= (2, 21) else "non-zero return code"
+)
 HOSTS = "node[1:3] ansible_connection=local ansible_python_interpreter=/usr/bin/python3\n"
 CONFIG = "[defaults]\ninventory = hosts\nstdout_callback = k8n.cluster.progress\n"
 FAILS = """\
@@ -56,24 +63,25 @@ MORE = """\
   ansible.builtin.debug: {msg: never}
   when: false
 """
-PLAIN = """\
+PLAIN = f"""\
 PLAY 1 of 2: Prepare  1/7  0:00
 node1: hello red
-ignored  node1, node2, node3  Get currently-deployed etcd version: [Errno 2] No such file or directory: \
-b'/usr/local/bin/etcd' rc: 2 cmd: /usr/local/bin/etcd --version-of-a-test - normal: etcd is not installed yet.
+ignored  node1, node2, node3  Get currently-deployed etcd version: {NOT_STARTED}[Errno 2] No such file or \
+directory: b'/usr/local/bin/etcd' rc: 2 cmd: /usr/local/bin/etcd --version-of-a-test - normal: \
+etcd is not installed yet.
 FAILED  node3  Keep a secret
         at DIR/site.yml:12
         the output has been hidden due to the fact that 'no_log: true' was specified for this result
 FAILED  node2  Loop
         item: sh -c 'echo oh no >&2; exit 3'
         at DIR/site.yml:16
-        non-zero return code
+        {NOT_ZERO}
         rc: 3
         stderr: oh no
         cmd: ["sh", "-c", "echo oh no >&2; exit 3"]
 FAILED  node1  Break
         at DIR/site.yml:22
-        non-zero return code
+        {NOT_ZERO}
         rc: 1
         cmd: ["false"]
         (The task's block has a rescue, which runs now.)
@@ -107,9 +115,6 @@ def folder(tmp_path: Path) -> Path:
 def stable(text: str, folder: Path) -> str:
     """A run's output without what differs from run to run: the folder, the time and what took a second."""
     text = text.replace(str(folder), "DIR")
-    # The module command has more words in later ansible-cores.
-    text = text.replace("Error executing command. ", "")
-    text = text.replace("The command exited with a non-zero return code.", "non-zero return code")
     text = re.sub(r"\d{4}-\d\d-\d\dT\d\d-\d\d-\d\d(-\d)?", "TIME", text)
     text = re.sub(r"\nSLOWEST TASKS\n(  .+\n)+", "", text)
     return re.sub(r"\b\d+:\d\d\b", "0:00", text)
@@ -280,9 +285,7 @@ def test_on_a_terminal(folder: Path) -> None:
         "first: item 2",
     ]
     assert sum(line == "+x" for line in lines) == 3
-    assert any(
-        re.match(r"ignored  .*Try again: (The command exited|non-zero)", line) for line in lines
-    )
+    assert any(re.match(rf"ignored  .*Try again: {NOT_ZERO}", line) for line in lines)
     done = lines.index(next(line for line in lines if line.startswith("DONE in ")))
     assert re.fullmatch(
         r"DONE in \d+:\d\d: 14 tasks on 3 hosts, \d+ changes on 3 hosts\.", lines[done]

@@ -93,6 +93,7 @@ class Run:
         self._well = False
         self._summary = ""
         self._task_path = ""
+        self._first_attempt = 0
 
     def _tasks(self, play: Any) -> frozenset[str]:
         call = self._call
@@ -212,9 +213,10 @@ class Run:
 
     def retried(self, result: Any, host: str) -> None:
         """A task is about to be tried again on a host."""
-        self.state.retry = (
-            f"try {result._result['attempts']} of {result._result['retries']} on {host}"
-        )
+        attempt, attempts = result._result["attempts"], result._result["retries"]
+        # ansible-core 2.21 calls the first one 2; what a run hears of first is always a first one.
+        self._first_attempt = self._first_attempt or attempt
+        self.state.retry = f"try {attempt - self._first_attempt + 1} of {attempts} on {host}"
 
     def closing(self, stats: Any | None, log: Path | None) -> list[tuple[str, str]]:
         """The closing lines and their colours; stats are Ansible's, or None where the run was broken off."""
