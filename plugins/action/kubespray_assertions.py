@@ -9,6 +9,7 @@ from __future__ import annotations
 from typing import Any, ClassVar
 
 from ansible.errors import AnsibleError
+from ansible.plugins.loader import callback_loader
 from ansible.utils.vars import load_extra_vars
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible import (
     cleaned_facts,
@@ -38,8 +39,10 @@ class ActionModule(ControllerAction):
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         variables = self._task.get_variable_manager()
         # The same few hundred templates for each host.
-        compiled_templates.enable()
-        cleaned_facts.enable(variables)
+        if _is_on("compiled_templates"):
+            compiled_templates.enable()
+        if _is_on("cleaned_facts"):
+            cleaned_facts.enable(variables)
         # This process is a copy of the control node's, so that what the evaluation sets in them ends with the task.
         reader = Reader(variables, self._loader, variables._inventory)
         try:
@@ -61,6 +64,13 @@ class ActionModule(ControllerAction):
             "gates": report.gates(flow, findings),
             "requests": findings.requests,
         }
+
+
+def _is_on(speed_up: str) -> bool:
+    """Whether the switch of that callback is on; the audit takes its speed-up also where it is not enabled."""
+    callback = callback_loader.get(f"k8n.cluster.{speed_up}")
+    callback.set_options()
+    return bool(callback.get_option("enabled"))
 
 
 def _results(measured: dict[str, Any]) -> dict[str, list[dict[str, Any]]]:

@@ -205,6 +205,45 @@ def test_another_strategy_of_the_configuration_changes_nothing(site: Site) -> No
     assert code == 0, said
 
 
+# A filter of the made-up Kubespray, which the audit evaluates in its own process.
+WITNESS = """
+import ansible.template
+from ansible.vars import manager
+from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible import template_engine
+
+class FilterModule:
+    def filters(self):
+        return {"witness": witness}
+
+def witness(path):
+    environment = vars(ansible.template).get("AnsibleEnvironment", object)
+    templates = template_engine._enabled or "compile" in vars(environment)
+    with open(path, "w") as file:
+        print(bool(templates), "k8n" in manager.clean_facts.__module__, file=file)
+    return True
+"""
+
+
+@pytest.mark.parametrize(
+    ("switch", "seen"),
+    [("K8N_COMPILED_TEMPLATES", "False True\n"), ("K8N_CLEANED_FACTS", "True False\n")],
+)
+def test_a_speed_up_that_is_switched_off_is_off_in_the_audit(
+    site: Site, switch: str, seen: str
+) -> None:
+    kubespray = "collections/ansible_collections/kubernetes_sigs/kubespray"
+    site.write(f"{kubespray}/plugins/filter/witness.py", WITNESS)
+    witnessed = "seen_in | kubernetes_sigs.kubespray.witness"
+    site.write(f"{kubespray}/roles/sizes/tasks/main.yml", SIZES.replace("memory > 10", witnessed))
+    site.write("group_vars/all.yml", f"seen_in: {site.folder}/seen\n")
+    facts = {"ANSIBLE_CACHE_PLUGIN": "jsonfile", "ANSIBLE_CACHE_PLUGIN_CONNECTION": "facts"}
+    code, said = site.play(
+        "k8n.cluster.audit", "-e", "k8n_waivers=even_etcd", **facts, **{switch: "false"}
+    )
+    assert code == 0, said
+    assert (site.folder / "seen").read_text() == seen
+
+
 def test_a_playbook_named_in_the_inventory_is_refused(site: Site) -> None:
     said_then = (
         "- k8n_playbook counts as an extra variable only (-e k8n_playbook=...), since Ansible chooses the playbook "

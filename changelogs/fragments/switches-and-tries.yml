@@ -1,0 +1,6 @@
+---
+# SPDX-FileCopyrightText: 2026 k8n contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+bugfixes:
+  - audit - ``K8N_COMPILED_TEMPLATES=false`` and ``K8N_CLEANED_FACTS=false`` switch these speed-ups off there, too.
+  - progress callback - with ansible-core 2.21 the live line counts a task's tries from 1, as with earlier ones.
