@@ -21,9 +21,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action imp
     columns,
     say,
 )
-from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.assertions.catalog import (
-    SWITCH,
-)
+from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.collection import SWITCH
 
 
 class ActionModule(ControllerAction):

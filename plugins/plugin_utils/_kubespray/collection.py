@@ -30,6 +30,8 @@ with contextlib.suppress(ImportError):
     from packaging.specifiers import InvalidSpecifier, SpecifierSet
 
 COLLECTION = "kubernetes_sigs.kubespray"
+# The variable that switches off all of its checks.
+SWITCH = "ignore_assert_errors"
 SOURCE = "https://github.com/kubernetes-sigs/kubespray.git"
 # What the role controller installs unless told otherwise; what a Kubespray asks for is always read from that Kubespray.
 TESTED_VERSION = "v2.31.0"

@@ -24,11 +24,10 @@ from typing import Any
 
 import yaml
 
-from ..collection import COLLECTION, KubesprayError, install_command, unreadable
+from ..collection import COLLECTION, SWITCH, KubesprayError, install_command, unreadable
 from ..loader import Loader
 from .names import slug
 
-SWITCH = "ignore_assert_errors"
 _MENTION = re.compile(rf"\b{SWITCH}\b")
 _INCLUDES = {"include_role", "import_role", "include_tasks", "import_tasks"}
 # Tasks that measure, set or include; they are not made to stop a run.

@@ -22,8 +22,8 @@ from ansible.playbook.task import Task
 from ansible.template import Templar
 
 from ..._ansible.templates import ERRORS
+from ..collection import SWITCH
 from . import facts, names
-from .catalog import SWITCH
 from .flow import Reader
 from .judge import GateOnHost, UnknownError, truth
 from .steps import Flow, Guard, PlayFlow, Step, listed, registered, short_action, target_template

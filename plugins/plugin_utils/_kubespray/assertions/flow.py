@@ -29,10 +29,10 @@ from ansible.playbook.task import Task
 from ansible.template import Templar
 
 from .. import collection
-from ..collection import KubesprayError
+from ..collection import SWITCH, KubesprayError
 from . import catalog as texts
 from . import names
-from .catalog import SWITCH, Gate, Place
+from .catalog import Gate, Place
 from .steps import Flow, Guard, PlayFlow, Step, registered, short_action, target_template, templates
 
 # They change what `groups` and `group_names` hold.

@@ -15,11 +15,10 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from .. import variable_names
+from ..collection import SWITCH
 from . import unread
 
 _MEANT = {"true": True, "yes": True, "false": False, "no": False}
-# The audit refuses it, and JSON is no cure for that.
-_REFUSED = "ignore_assert_errors"
 # NAME as all of a condition or one of its operands, in a task or a template.
 _CONDITION = (
     r"(?:\bwhen:|^ *-|\b(?:if|elif|not|and|or))[ (]+NAME(?: *\| *d(?:efault)?\(\w*\))?\)* *"
@@ -50,7 +49,8 @@ def find(
         if isinstance(value, str)
         and value.lower() in _MEANT
         and (strict or not _MEANT[value.lower()])
-        and name != _REFUSED
+        # The audit refuses it, and JSON is no cure for that.
+        and name != SWITCH
         and not name.startswith(unread.OURS)
     }
     if not texts:

@@ -14,11 +14,11 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
+from ..collection import SWITCH
 from . import files
 from .values import Values
 
 _VERSION = re.compile(r"ansible_(?:kernel|facts\W+kernel)\b.*? is version\(\W*(\d[\d.]*)\W")
-_SWITCH = "ignore_assert_errors"
 
 
 def read(
@@ -88,7 +88,7 @@ def _least_version(root: Path, values: Values) -> str | None:
         match = _VERSION.search(str(given.get("that"))) if isinstance(given, dict) else None
         when = task.get("when")
         listed = when if isinstance(when, list) else [when]
-        conditions = [each for each in listed if _SWITCH not in str(each)]
+        conditions = [each for each in listed if SWITCH not in str(each)]
         if match and values.holds(conditions):
             found.append(match[1])
     return max(found, key=lambda version: [int(part) for part in version.split(".")], default=None)
