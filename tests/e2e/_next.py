@@ -51,7 +51,7 @@ def stand_in(folder: Path) -> Path:
     )  # fmt: skip
     subprocess.run(["tar", "-x", "-C", str(copy)], input=archive.stdout, check=True)
     for name, old, new in _WINDOW:
-        _replace(copy / name, old, new)
+        replace(copy / name, old, new)
     return copy
 
 
@@ -64,10 +64,11 @@ def make_up_for_it(directory: Path) -> None:
 
 def allow_conditionals(config: Path) -> None:
     """Let an ansible.cfg take conditions that are no booleans."""
-    _replace(config, "[defaults]\n", f"[defaults]\n{_ALLOWED}")
+    replace(config, "[defaults]\n", f"[defaults]\n{_ALLOWED}")
 
 
-def _replace(path: Path, old: str, new: str) -> None:
+def replace(path: Path, old: str, new: str) -> None:
+    """Change a text of a file, which must have it."""
     text = path.read_text(encoding="utf-8")
     assert old in text, f"{path} does not have {old!r}"
     path.write_text(text.replace(old, new), encoding="utf-8")

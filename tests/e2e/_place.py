@@ -86,6 +86,8 @@ def make(say: Say, environment: Mapping[str, str] | None = None) -> Place:
 
     environment: that in which ansible-playbook finds another Kubespray than the installed one.
     """
+    if missing := _programs.missing_toolchain():
+        raise _programs.BuildError(missing)
     folder = cache()
     folder.mkdir(parents=True, exist_ok=True)
     with (folder / "lock").open("w") as lock:

@@ -65,9 +65,6 @@ def closed(
     One cluster is there at a time. Whoever asks for the same again gets it as it was left, unless a test has failed
     since it was made: then its hosts are booted again. release: another Kubespray than the installed one, by its tag.
     """
-    missing = _programs.missing_toolchain()
-    if missing:
-        pytest.fail(missing)
     there: LabCluster | None = None
     failed = 0
     with ExitStack() as stack:

@@ -28,9 +28,7 @@ def two_hosts(closed: Callable[..., LabCluster], name: str) -> LabCluster:
     made = closed(name, ADDRESSES, _next.RELEASE)
     made.listed(ADDRESSES[:2])
     config = made.directory / "ansible.cfg"
-    config.write_text(
-        config.read_text().replace("deprecation_warnings = false", "deprecation_warnings = true")
-    )
+    _next.replace(config, "deprecation_warnings = false", "deprecation_warnings = true")
     return made
 
 
