@@ -25,6 +25,7 @@ _KEY = re.compile(r"""["']?\b([A-Za-z_]\w*)["']?\s*[:=]""")
 _ENCRYPTED = "$ANSIBLE_VAULT"
 _VARIABLE_FOLDERS = ("group_vars", "host_vars")
 _INVENTORIES = (".yml", ".yaml", ".ini", ".json", "")
+_FIRST_BYTES = 1024
 # Of the words of two names, and of their letters, which finds what was misspelt.
 _SAME_WORDS = 0.75
 _SAME_LETTERS = 0.9
@@ -114,8 +115,16 @@ def texts(directory: Path) -> dict[str, str]:
     return {
         name: path.read_text(encoding="utf-8", errors="replace")
         for path in sorted(candidates)
-        if sets_variables(name := path.relative_to(directory).as_posix()) and path.is_file()
+        if sets_variables(name := path.relative_to(directory).as_posix())
+        and path.is_file()
+        and not _is_binary(path)
     }
+
+
+def _is_binary(path: Path) -> bool:
+    """A program such as kubectl has no suffix either, and would take seconds to search."""
+    with path.open("rb") as file:
+        return b"\0" in file.read(_FIRST_BYTES)
 
 
 def sets_variables(name: str) -> bool:

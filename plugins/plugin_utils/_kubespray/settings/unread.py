@@ -11,7 +11,7 @@ from __future__ import annotations
 
 import difflib
 import re
-from collections.abc import Collection, Iterable, Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping
 from pathlib import Path
 from typing import Any, NamedTuple
 
@@ -99,9 +99,9 @@ def words_of_templates(given: Mapping[str, Any]) -> Iterator[str]:
                 yield from _WORD.findall(text)
 
 
-def places(directory: Path | None, names: Iterable[str]) -> dict[str, list[str]]:
+def places(directory: Path | None, names: Collection[str]) -> dict[str, list[str]]:
     """The lines below an inventory's directory that set these variables, for any host."""
-    if directory is None or not directory.is_dir():
+    if not names or directory is None or not directory.is_dir():
         return {}
     try:
         uses, _encrypted = variable_names.uses(variable_names.texts(directory), set(names))

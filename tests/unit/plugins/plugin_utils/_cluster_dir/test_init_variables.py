@@ -85,6 +85,7 @@ def test_the_files_that_are_looked_into(tmp_path):
         path = tmp_path / name
         path.parent.mkdir(parents=True, exist_ok=True)
         path.write_text(name)
+    (tmp_path / "kubectl").write_bytes(b"\x7fELF\x02\x01\x01\0 gone: 1")
     assert variable_names.texts(tmp_path) == {
         name: name for name in ("cluster.k8n.yml", "group_vars/all/a.yml", "host_vars/n1")
     }
