@@ -246,7 +246,7 @@ def settle(
         if option in written and value is not None and value != len(members):
             mistakes.add(
                 option,
-                f"{value} hosts are wanted, and the cluster was deployed with {len(members)} ({FILE}); to change that, "
+                f"it is {value}, and the cluster was deployed with {len(members)} ({FILE}); to change that, "
                 f"name the hosts: those that stay, in this order, are {option}: [{', '.join(addresses)}]",
             )
             continue

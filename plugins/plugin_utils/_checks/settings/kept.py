@@ -71,11 +71,12 @@ CLUSTER_CHECKS = (
 CHECKS = (*HOST_CHECKS, *CLUSTER_CHECKS)
 
 _SILENT = f"No control plane host has said whether a cluster runs there, and there is no {FILE}."
+_PLAN = "ansible-playbook k8n.cluster.plan -b"
 _GROUPS = {CONTROL_PLANE: "control plane", ETCD: "etcd"}
 _CHANGE = {
     CONTROL_PLANE: "A new host comes last. To replace the first one, take it out of the inventory once another one is "
-    "part of the control plane, and run ansible-playbook k8n.cluster.plan -b.",
-    ETCD: "To have its members change, run ansible-playbook k8n.cluster.plan -b, which says how.",
+    f"part of the control plane, and run {_PLAN}.",
+    ETCD: f"To have its members change, run {_PLAN}, which says how.",
 }
 # What Kubespray would make of a live cluster without a word.
 _LOSES = {
@@ -140,7 +141,9 @@ def judge(
     # One that cannot be reached has a result, too.
     answers = {host: state for host, state in states.items() if "control_plane" in state}
     runs = {host: found for host, state in answers.items() if (found := live.control_plane(state))}
-    yield from ((host, finding) for host in runs for finding in _version(wanted, runs[host]))
+    yield from (
+        (host, finding) for host in runs for finding in _version(wanted, record, runs[host])
+    )
     plugin = wanted.settings.get("kube_network_plugin")
     heads = wanted.groups.get(CONTROL_PLANE, ())
     if heads and not (record or runs or any(head in answers for head in heads)):
@@ -161,7 +164,9 @@ def judge(
         yield CLUSTER, finding
 
 
-def _version(wanted: Wanted, found: Mapping[str, Any]) -> Iterator[Finding]:
+def _version(
+    wanted: Wanted, record: Deployed | None, found: Mapping[str, Any]
+) -> Iterator[Finding]:
     runs = found["version"]
     if runs and not wanted.kubernetes:
         yield Unknown(_VERSION, NO_SETTINGS)
@@ -172,7 +177,8 @@ def _version(wanted: Wanted, found: Mapping[str, Any]) -> Iterator[Finding]:
             "Its playbook cluster.yml, which deploy runs, does not upgrade: it would put other kubelets beside this "
             "control plane.",
             f"To keep the cluster at {runs}, set kube_version: {runs}, or use the Kubespray that installed it. To "
-            f"upgrade it, one minor release at a time: {UPGRADE}.",
+            # There is a plan only for a cluster that is written down.
+            f"upgrade it, one minor release at a time: {_PLAN if record else UPGRADE}.",
         )
 
 
@@ -227,7 +233,7 @@ def _kubespray(
             f"Kubespray {installed} is installed, and the cluster was made with {made} ({FILE}). Its playbook "
             "cluster.yml, which deploy runs, does not upgrade.",
             f"Use Kubespray {made}: {controller(made)}. "
-            "To upgrade, from one release to the next: ansible-playbook k8n.cluster.plan -b.",
+            f"To upgrade, from one release to the next: {_PLAN}.",
         )
 
 
@@ -237,7 +243,7 @@ def _left(names: Sequence[str], order: Sequence[str]) -> Finding:
         f"{', '.join(names)}: part of the live cluster's control plane ({FILE}), and not in the inventory. Kubespray's "
         "cluster.yml, which deploy runs, would leave it as it is.",
         f"Write it back, so that the group kube_control_plane is {', '.join(order)}, in this order, or run "
-        "ansible-playbook k8n.cluster.plan -b, which says how it leaves the cluster.",
+        f"{_PLAN}, which says how it leaves the cluster.",
     )
 
 

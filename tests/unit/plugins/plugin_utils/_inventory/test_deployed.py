@@ -82,9 +82,9 @@ def test_another_count_does_not_say_which(build: Build, tmp_path: Path) -> None:
     record(tmp_path, build(nodes=FIRST, control_plane=1))
 
     assert refusal(build, nodes=GROWN, folder=tmp_path, control_plane=3, etcd=5) == (
-        "control_plane: 3 hosts are wanted, and the cluster was deployed with 1 (.k8n/deployed.json); to change that, "
+        "control_plane: it is 3, and the cluster was deployed with 1 (.k8n/deployed.json); to change that, "
         "name the hosts: those that stay, in this order, are control_plane: [10.0.1.11]",
-        "etcd: 5 hosts are wanted, and the cluster was deployed with 3 (.k8n/deployed.json); to change that, name the "
+        "etcd: it is 5, and the cluster was deployed with 3 (.k8n/deployed.json); to change that, name the "
         "hosts: those that stay, in this order, are etcd: [10.0.1.11, 10.0.1.12, 10.0.2.11]",
     )
 

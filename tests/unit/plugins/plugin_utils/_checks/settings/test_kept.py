@@ -271,8 +271,7 @@ def test_another_kubernetes_and_another_kubespray(tmp_path: Path) -> None:
             "The control plane on this host is Kubernetes 1.34.3, and this Kubespray installs 1.35.4. Its playbook "
             "cluster.yml, which deploy runs, does not upgrade: it would put other kubelets beside this control plane.",
             "To keep the cluster at 1.34.3, set kube_version: 1.34.3, or use the Kubespray that installed it. To "
-            "upgrade it, one minor release at a time: ansible-playbook k8n.cluster.kubespray -b -e "
-            "k8n_playbook=upgrade_cluster.",
+            "upgrade it, one minor release at a time: ansible-playbook k8n.cluster.plan -b.",
         ),
         block(
             "kubespray_changed",
