@@ -23,6 +23,9 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.assertions.
     Evaluator,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.assertions.flow import Reader
+from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.installation.release import (
+    OWN_COLLECTION,
+)
 
 
 class ActionModule(ControllerAction):
@@ -68,7 +71,7 @@ class ActionModule(ControllerAction):
 
 def _is_on(speed_up: str) -> bool:
     """Whether the switch of that callback is on; the audit takes its speed-up also where it is not enabled."""
-    callback = callback_loader.get(f"k8n.cluster.{speed_up}")
+    callback = callback_loader.get(f"{OWN_COLLECTION}.{speed_up}")
     callback.set_options()
     return bool(callback.get_option("enabled"))
 

@@ -16,7 +16,7 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from .._checks.deployed.model import ADOPT
-from .._checks.settings.kept import UPGRADE
+from .._checks.settings.kept import PLAN, UPGRADE
 from .._cluster_dir import record
 from .._inventory import deployed
 from .._kubespray import versions
@@ -32,7 +32,7 @@ from .route import WANTED
 _HEAD = ("", "KUBESPRAY", "KUBERNETES", "ETCD", "ENGINE", "ANSIBLE-CORE", "PYTHON")
 _RULE = "No minor release can be left out, patch releases can: docs/operations/upgrades.md of Kubespray."
 _MOST = 8
-_PLAN, _APPLY = "ansible-playbook k8n.cluster.plan -b", "ansible-playbook k8n.cluster.apply -b"
+_APPLY = "ansible-playbook k8n.cluster.apply -b"
 
 
 class Step(NamedTuple):
@@ -162,7 +162,7 @@ def _commands(step: Step, source: str, folder: Path) -> Iterator[str]:
     if (folder / record.FILE).is_file():
         yield "ansible-playbook k8n.cluster.init -e k8n_dir=."
     versions = (*(f" -e kube_version={version}" for version in step.kubernetes[:-1]), "")
-    commands = [_PLAN, _APPLY] if is_recorded else [UPGRADE]
+    commands = [PLAN, _APPLY] if is_recorded else [UPGRADE]
     yield from (f"{command}{version}" for version in versions for command in commands)
     if not is_recorded:
         yield ADOPT

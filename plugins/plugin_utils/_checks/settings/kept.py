@@ -71,12 +71,12 @@ CLUSTER_CHECKS = (
 CHECKS = (*HOST_CHECKS, *CLUSTER_CHECKS)
 
 _SILENT = f"No control plane host has said whether a cluster runs there, and there is no {FILE}."
-_PLAN = "ansible-playbook k8n.cluster.plan -b"
+PLAN = "ansible-playbook k8n.cluster.plan -b"
 _GROUPS = {CONTROL_PLANE: "control plane", ETCD: "etcd"}
 _CHANGE = {
     CONTROL_PLANE: "A new host comes last. To replace the first one, take it out of the inventory once another one is "
-    f"part of the control plane, and run {_PLAN}.",
-    ETCD: f"To have its members change, run {_PLAN}, which says how.",
+    f"part of the control plane, and run {PLAN}.",
+    ETCD: f"To have its members change, run {PLAN}, which says how.",
 }
 # What Kubespray would make of a live cluster without a word.
 _LOSES = {
@@ -178,7 +178,7 @@ def _version(
             "control plane.",
             f"To keep the cluster at {runs}, set kube_version: {runs}, or use the Kubespray that installed it. To "
             # There is a plan only for a cluster that is written down.
-            f"upgrade it, one minor release at a time: {_PLAN if record else UPGRADE}.",
+            f"upgrade it, one minor release at a time: {PLAN if record else UPGRADE}.",
         )
 
 
@@ -233,7 +233,7 @@ def _kubespray(
             f"Kubespray {installed} is installed, and the cluster was made with {made} ({FILE}). Its playbook "
             "cluster.yml, which deploy runs, does not upgrade.",
             f"Use Kubespray {made}: {controller(made)}. "
-            f"To upgrade, from one release to the next: {_PLAN}.",
+            f"To upgrade, from one release to the next: {PLAN}.",
         )
 
 
@@ -243,7 +243,7 @@ def _left(names: Sequence[str], order: Sequence[str]) -> Finding:
         f"{', '.join(names)}: part of the live cluster's control plane ({FILE}), and not in the inventory. Kubespray's "
         "cluster.yml, which deploy runs, would leave it as it is.",
         f"Write it back, so that the group kube_control_plane is {', '.join(order)}, in this order, or run "
-        f"{_PLAN}, which says how it leaves the cluster.",
+        f"{PLAN}, which says how it leaves the cluster.",
     )
 
 

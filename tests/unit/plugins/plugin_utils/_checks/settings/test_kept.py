@@ -283,6 +283,14 @@ def test_another_kubernetes_and_another_kubespray(tmp_path: Path) -> None:
     ]
 
 
+def test_a_cluster_that_is_not_written_down_has_no_plan_to_upgrade_by() -> None:
+    older = {**RUNS, "control_plane": {**HEAD, "version": "1.34.3"}}
+    (problem,) = found(states={**LIVE, "n1": older})
+    assert problem["fix"].endswith(
+        "one minor release at a time: ansible-playbook k8n.cluster.kubespray -b -e k8n_playbook=upgrade_cluster."
+    )
+
+
 def test_after_an_upgrade_the_file_is_old_and_nothing_is_wrong(tmp_path: Path) -> None:
     write(tmp_path, kubernetes="1.34.3", kubespray="2.30.0")
     assert found(folder=tmp_path) == []
