@@ -11,6 +11,7 @@ from collections.abc import Callable, Container, Iterable, Mapping, Sequence
 from pathlib import Path
 
 from . import deployed as _deployed
+from . import sticky
 from .address_checks import check_families, find_duplicates, locate
 from .given import BASTION, Hosts, read_bastion, read_given
 from .local import is_this_machine
@@ -76,7 +77,7 @@ def build_cluster(
     deployed = _deployed.read(folder, mistakes)
     if deployed and kept and complete:
         given_options = {key for key, value in written.items() if value is not None}
-        options = _deployed.settle(options, given_options, deployed, hosts, mistakes)
+        options = sticky.settle(options, given_options, deployed, hosts, mistakes)
     wishes = (
         _read_wishes(options, directory, kept, excluded, even_waived, mistakes) if kept else None
     )
@@ -86,7 +87,7 @@ def build_cluster(
         roles = choose_roles(wishes, zone_names, mistakes)
     names = _name_hosts(hosts, zone_names, roles, naming, doubled, mistakes)
     if deployed and roles is not None:
-        _deployed.check_names(deployed, hosts, names, mistakes)
+        sticky.check_names(deployed, hosts, names, mistakes)
     if bastion and BASTION in names:
         mistakes.add(
             "bastion",
@@ -103,7 +104,7 @@ def build_cluster(
     cluster = assemble(hosts, names, zone_names, roles, local)
     cluster = cluster._replace(given=given.of_all, bastion=bastion)
     if deployed:
-        _deployed.keep_names(deployed, cluster)
+        sticky.keep_names(deployed, cluster)
     # With kubeadm's etcd, which a variable of Kubespray decides, the members are the control plane.
     if options.allow_even_etcd and not all(
         len(numbers) % 2 for numbers in (roles.etcd, roles.control_plane)

@@ -1,0 +1,109 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""An inventory keeps to what was deployed: members, control planes and names.
+
+Where a list of addresses grows or is sorted, what is counted out of it would move. A cluster holds its data there, so
+that the inventory keeps to what was deployed until somebody names other hosts.
+"""
+
+from __future__ import annotations
+
+import itertools
+from collections.abc import Collection, Sequence
+
+from .deployed import FILE, Deployed
+from .mistakes import Mistakes
+from .model import Cluster
+from .node import Node
+from .options import Entries, Options
+from .roles import ETCD
+
+_GROUPS = {"control_plane": "a control plane host", "etcd": "an etcd member"}
+_LEAVES = {
+    "control_plane": "To have it leave the cluster, run k8n.cluster.plan after you have named those that stay",
+    "etcd": "To have it leave, run k8n.cluster.plan after you have named those that stay, then who takes its place",
+}
+
+
+def settle(
+    options: Options,
+    written: Collection[str],
+    deployed: Deployed,
+    nodes: Sequence[Node],
+    mistakes: Mistakes,
+) -> Options:
+    """The options with the deployed hosts in place of what is counted; written are those that the source file gives.
+
+    Hosts that the file names count: somebody has said so.
+    """
+    known = {str(address) for node in nodes for address in node.addresses}
+    kept: dict[str, Entries] = {}
+    for option, what in _GROUPS.items():
+        value, members = getattr(options, option), getattr(deployed, option)
+        if isinstance(value, Entries):
+            continue
+        addresses = [member.address for member in members]
+        if option in written and value is not None and value != len(members):
+            mistakes.add(
+                option,
+                f"it is {value}, and the cluster was deployed with {len(members)} ({FILE}); to change that, "
+                f"name the hosts: those that stay, in this order, are {option}: [{', '.join(addresses)}]",
+            )
+            continue
+        missing = [address for address in addresses if address not in known]
+        stay = ", ".join(address for address in addresses if address in known)
+        for address in missing:
+            mistakes.add(
+                "nodes",
+                f"{address} is {what} of the deployed cluster ({FILE}) and no longer in the list; write it back. "
+                f"{_LEAVES[option]}: {option}: [{stay}]; if the whole cluster is gone, delete {FILE}",
+            )
+        if not missing:
+            kept[option] = Entries(addresses)
+    return options._replace(
+        control_plane=kept.get("control_plane", options.control_plane),
+        etcd=kept.get("etcd", options.etcd),
+        workers=options.workers if "workers" in written else deployed.workers,
+    )
+
+
+def check_names(
+    deployed: Deployed, nodes: Sequence[Node], names: Sequence[str], mistakes: Mistakes
+) -> None:
+    """A deployed host keeps its name: Kubernetes and etcd know it by that."""
+    members = (*deployed.control_plane, *deployed.etcd, *deployed.hosts)
+    known = {member.address: member.name for member in members}
+    for node, name in zip(nodes, names, strict=True):
+        for address in map(str, node.addresses):
+            if name and known.get(address, name) != name:
+                mistakes.add(
+                    node.place,
+                    f"{address} is {known[address]} in the deployed cluster ({FILE}) and would be called {name}; write "
+                    f"{known[address]},{address}",
+                )
+
+
+def keep_names(deployed: Deployed, cluster: Cluster) -> None:
+    """Tell Kubespray what a member is called in etcd, where it would count another number, or one that is taken."""
+    members = cluster.groups[ETCD]
+    taken = {deployed.names[member] for member in members if member in deployed.names}
+    found = {}
+    for number, member in enumerate(members, 1):
+        counted = f"etcd{number}"
+        name = deployed.names.get(member)
+        if name is None:
+            # Whoever joins, Kubespray tells it of the others by their numbers here, whatever their names are.
+            numbers = itertools.chain([number], itertools.count(len(members) + 1))
+            free = (f"etcd{each}" for each in numbers)
+            name = next(each for each in free if each not in taken)
+            taken.add(name)
+        if name != counted:
+            found[member] = name
+    for host in cluster.hosts:
+        if host.name in found:
+            host.variables["etcd_member_name"] = found[host.name]
