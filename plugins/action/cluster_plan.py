@@ -18,6 +18,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible import termin
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.refused import RefusedError
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks import levels
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed import drift, gather
+from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed.model import APPLY, PLAN
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.settings.wanted import (
     Wanted,
     is_upgrade,
@@ -50,7 +51,6 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import (
 from ansible_collections.k8n.cluster.plugins.plugin_utils._text.words import some
 
 display = Display()
-_APPLY = "ansible-playbook k8n.cluster.apply -b"
 
 
 class ActionModule(ControllerAction):
@@ -131,7 +131,7 @@ class ActionModule(ControllerAction):
             made = made._replace(steps=(), refused=(back,))
         elif gone:
             made = made._replace(steps=(), refused=((gone.lost, gone.first), *made.refused))
-        path = folder / run.PLAN
+        path = folder / run.SAVED
         go = arguments["apply"] and bool(made.steps)
         saved = _saved(path) if go else None
         left = made if saved is None else made.left_of(saved)
@@ -139,7 +139,7 @@ class ActionModule(ControllerAction):
             raise RefusedError(
                 "",
                 f"The plan in {path} no longer fits: the cluster, the inventory or the settings have changed since. "
-                "Nothing was done. Run ansible-playbook k8n.cluster.plan -b, and look at what it says now.",
+                f"Nothing was done. Run {PLAN}, and look at what it says now.",
             )
         made = left
         say("\n" + "\n".join(text.lines(made, run.times(folder), changed.compared)) + "\n")
@@ -160,7 +160,7 @@ class ActionModule(ControllerAction):
             except OSError as exc:
                 raise RefusedError("", f"{path} cannot be written: {exc}.") from exc
             if made.steps and not arguments["apply"]:
-                say(f"The plan is in {path}. To carry it out: {_APPLY}\n")
+                say(f"The plan is in {path}. To carry it out: {APPLY}\n")
         return {
             "steps": [step.title for step in made.steps],
             "refused": [what for what, _fix in made.refused],

@@ -15,8 +15,8 @@ from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from .._checks.deployed.model import ADOPT
-from .._checks.settings.kept import PLAN, UPGRADE
+from .._checks.deployed.model import ADOPT, APPLY, PLAN
+from .._checks.settings.kept import UPGRADE
 from .._cluster_dir import record
 from .._inventory import deployed
 from .._kubespray import versions
@@ -32,7 +32,6 @@ from .route import WANTED
 _HEAD = ("", "KUBESPRAY", "KUBERNETES", "ETCD", "ENGINE", "ANSIBLE-CORE", "PYTHON")
 _RULE = "No minor release can be left out, patch releases can: docs/operations/upgrades.md of Kubespray."
 _MOST = 8
-_APPLY = "ansible-playbook k8n.cluster.apply -b"
 
 
 class Step(NamedTuple):
@@ -162,7 +161,7 @@ def _commands(step: Step, source: str, folder: Path) -> Iterator[str]:
     if (folder / record.FILE).is_file():
         yield "ansible-playbook k8n.cluster.init -e k8n_dir=."
     versions = (*(f" -e kube_version={version}" for version in step.kubernetes[:-1]), "")
-    commands = [PLAN, _APPLY] if is_recorded else [UPGRADE]
+    commands = [PLAN, APPLY] if is_recorded else [UPGRADE]
     yield from (f"{command}{version}" for version in versions for command in commands)
     if not is_recorded:
         yield ADOPT

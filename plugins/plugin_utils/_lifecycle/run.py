@@ -16,13 +16,14 @@ from collections.abc import Callable, Sequence
 from pathlib import Path
 from typing import Any
 
+from .._checks.deployed.model import PLAN
 from .._files import private_file
 from .._text.outside import address
 from . import first
 from .commands import CHECKS, KUBESPRAY, LEAVING, commands
 from .model import ADD, FIRST, REJOIN, RENEW, RESTORE, SETTINGS, UPGRADE, UPGRADE_ETCD, Plan, Step
 
-PLAN = Path(".k8n") / "plan.json"
+SAVED = Path(".k8n") / "plan.json"
 _TIMES = Path(".k8n") / "steps.json"
 
 
@@ -121,11 +122,11 @@ def run(
         took = {**times(folder), step.kind: round(time.monotonic() - began, 1)}
         private_file.write(folder / _TIMES, json.dumps(took) + "\n")
     # What comes next is another plan.
-    (folder / PLAN).unlink()
+    (folder / SAVED).unlink()
     end = (
         ", and the cluster is verified."
         if plan.steps[-1].verifies
-        else ". The cluster does not have the hosts of the inventory yet: run ansible-playbook k8n.cluster.plan -b."
+        else f". The cluster does not have the hosts of the inventory yet: run {PLAN}."
     )
     say(f"\nDONE: {len(plan.steps)} of {len(plan.steps)} steps{end}")
     return 0

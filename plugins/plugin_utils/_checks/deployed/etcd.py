@@ -25,7 +25,7 @@ from . import etcd_database
 from .etcd_database import NODES
 from .etcd_view import View, is_empty, standing
 from .etcd_view import view as view_of
-from .model import CLUSTER, Cluster, deployed, hosts_of, listed
+from .model import CLUSTER, PLAN, Cluster, deployed, hosts_of, listed
 
 HOST_CHECKS = (
     deployed("etcd_member_missing", "the host is a member of etcd", "block", Stage.ETCD),
@@ -61,7 +61,7 @@ _RESTART = {
 _FIX = "Fix what 'journalctl -u etcd -n 50' says on this host, then run 'systemctl restart etcd' there."
 _EMPTY = (
     "It has no data. If its disk is only not mounted, mount it and run 'systemctl restart etcd' on this host. If the "
-    "data is lost, run 'ansible-playbook k8n.cluster.plan -b' on the control node, which says how it comes back."
+    f"data is lost, run '{PLAN}' on the control node, which says how it comes back."
 )
 
 
@@ -211,9 +211,9 @@ def _cluster(cluster: Cluster, view: View) -> Iterator[Finding]:
             f"{listed(view.without_leader)} {'knows' if len(view.without_leader) == 1 else 'know'} no leader of etcd: "
             f"{len(view.status)} of {count} members answer, {quorum.majority(count)} must agree on one. Nothing can "
             f"be written.",
-            "Bring back the members that do not answer. If they are lost for good, 'ansible-playbook k8n.cluster.plan "
-            "-b' says the way back. Do not run Kubespray's recover_control_plane.yml: with etcd 3.6 it deletes the "
-            "data that is left, and cannot restore it.",
+            f"Bring back the members that do not answer. If they are lost for good, '{PLAN}' says the way back. Do "
+            "not run Kubespray's recover_control_plane.yml: with etcd 3.6 it deletes the data that is left, and "
+            "cannot restore it.",
         )
     terms = Counter(status["term"] for status in view.status.values())
     if len(terms) > 1:

@@ -25,6 +25,7 @@ CLUSTER = "(cluster)"
 ADDRESSES = ("ip", "access_ip", "ip6", "access_ip6", "ansible_host")
 # What writes down what there is, as what is to be.
 ADOPT = "ansible-playbook k8n.cluster.adopt -b"
+PLAN, APPLY = "ansible-playbook k8n.cluster.plan -b", "ansible-playbook k8n.cluster.apply -b"
 _KUBELET_GROUPS = frozenset({"k8s_cluster", "kube_control_plane", "kube_node", "calico_rr"})
 
 

@@ -20,6 +20,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import block
 
 from ..._kubespray.versions import minor
 from ..._text.outside import word
+from ..deployed.model import PLAN
 from ..deployed.shape import Maybe, fits
 from ..model import HOST, Check, Finding, Stage, Unknown
 from ..reasons import NO_SETTINGS
@@ -72,8 +73,7 @@ def judge(wanted: Wanted, state: Mapping[str, Any]) -> Iterator[Finding]:
             f"An upgrade has put {here} on this host, and this Kubespray installs {back}. "
             + " ".join(_HARM[name] for name in newer),
             "Finish the upgrade: install the newer Kubespray again (ansible-playbook k8n.cluster.upgrade_path prints "
-            "the commands), take out an older kube_version or etcd_version, and run ansible-playbook "
-            f"k8n.cluster.plan -b.{meant}",
+            f"the commands), take out an older kube_version or etcd_version, and run {PLAN}.{meant}",
         )
     elif silent := [name for name, version in found.items() if not version]:
         yield Unknown(CHECK.id, f"the version of {' and '.join(silent)} is not known.")

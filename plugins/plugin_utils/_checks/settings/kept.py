@@ -23,7 +23,7 @@ from ..._inventory.deployed import FILE, Deployed, Settings, read
 from ..._inventory.mistakes import IpListError, Mistakes
 from ..._inventory.roles import CONTROL_PLANE, ETCD
 from ..._text.outside import word
-from ..deployed.model import CLUSTER, hosts_of
+from ..deployed.model import CLUSTER, PLAN, hosts_of
 from ..model import HOST, INVENTORY, Check, Finding, Judged, Stage, Unknown, by_place
 from ..reasons import NO_SETTINGS
 from . import ahead, live
@@ -71,7 +71,6 @@ CLUSTER_CHECKS = (
 CHECKS = (*HOST_CHECKS, *CLUSTER_CHECKS)
 
 _SILENT = f"No control plane host has said whether a cluster runs there, and there is no {FILE}."
-PLAN = "ansible-playbook k8n.cluster.plan -b"
 _GROUPS = {CONTROL_PLANE: "control plane", ETCD: "etcd"}
 _CHANGE = {
     CONTROL_PLANE: "A new host comes last. To replace the first one, take it out of the inventory once another one is "

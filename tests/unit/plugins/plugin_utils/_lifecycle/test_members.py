@@ -128,7 +128,7 @@ def test_who_leaves_goes_first_and_who_comes_joins_in_a_whole_run(tmp_path: Path
         return 0
 
     (tmp_path / ".k8n").mkdir()
-    (tmp_path / run.PLAN).write_text(made.text())
+    (tmp_path / run.SAVED).write_text(made.text())
     assert run.run(model.read(made.text()), [], tmp_path, call, told.append) == 0
     groups = f'{{"etcd": ["{ONE}", "{HEAD}", "{NEW}"], "kube_control_plane": ["{HEAD}"]}}'
     leaves = f'{{"member": "{IDS["etcd2"]}", "host": "{TWO}", "through": "{HEAD}"}}'

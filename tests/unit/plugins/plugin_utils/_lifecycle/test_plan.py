@@ -415,13 +415,13 @@ def test_a_check_that_fails_at_the_end_is_made_again_alone(tmp_path: Path) -> No
 
 def test_a_plan_that_was_carried_out_is_no_longer_there(tmp_path: Path) -> None:
     (tmp_path / ".k8n").mkdir()
-    (tmp_path / run.PLAN).write_text(both().text())
+    (tmp_path / run.SAVED).write_text(both().text())
     said: list[str] = []
 
     assert run.run(both(), ["a.yml"], tmp_path, lambda _arguments: 0, said.append) == 0
 
     assert said[-1] == "\nDONE: 2 of 2 steps, and the cluster is verified."
-    assert not (tmp_path / run.PLAN).exists()
+    assert not (tmp_path / run.SAVED).exists()
     assert sorted(run.times(tmp_path)) == ["Add the worker", "Remove the worker"]
 
 

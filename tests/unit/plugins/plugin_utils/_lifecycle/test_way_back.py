@@ -113,7 +113,7 @@ def test_hosts_that_have_left_the_inventory_are_lost_for_good(tmp_path: Path) ->
     assert step.effects[0].startswith(f"Keep {ONE}, {TWO} off for good: ")
     assert VERIFY not in commands(step, [], tmp_path)
     (tmp_path / ".k8n").mkdir()
-    (tmp_path / run.PLAN).touch()
+    (tmp_path / run.SAVED).touch()
     said: list[str] = []
     assert run.run(model.Plan((step,), (), "", ""), [], tmp_path, lambda _: 0, said.append) == 0
     assert said[-1] == (
