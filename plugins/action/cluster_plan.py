@@ -13,6 +13,7 @@ from typing import Any, ClassVar
 
 from ansible import context
 from ansible.utils.display import Display
+from ansible.utils.vars import load_extra_vars
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import Problem, block
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible import terminal
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.refused import RefusedError
@@ -43,6 +44,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import (
     plan,
     recovery,
     releases,
+    reset,
     run,
     text,
     upgrade,
@@ -154,6 +156,11 @@ class ActionModule(ControllerAction):
         if go and saved is None:
             _ask()
         if not self._task.check_mode:
+            wiped = [
+                host for step in made.steps if step.what == model.REMOVE for host in step.hosts
+            ]
+            if go and wiped:
+                self._ask_before_reset(wiped, reset.name_of(record, arguments["settings"]))
             try:
                 path.parent.mkdir(mode=0o700, exist_ok=True)
                 private_file.write(path, made.text())
@@ -167,6 +174,12 @@ class ActionModule(ControllerAction):
             "path": str(path),
             "go": go and not self._task.check_mode,
         }
+
+    def _ask_before_reset(self, hosts: Sequence[str], name: str) -> None:
+        """A line that was lost from the inventory must not wipe a host, also where a script runs plan and apply."""
+        say(f"RESET: {some(hosts)} of the cluster {name}.\n")
+        given = load_extra_vars(self._loader).get(reset.VARIABLE)
+        reset.named(name, given, display, "it" if len(hosts) == 1 else "them")
 
     def _changed(
         self,

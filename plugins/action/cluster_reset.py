@@ -41,8 +41,7 @@ class ActionModule(ControllerAction):
         folder = Path(str(task_vars["hostvars"][hosts[0]]["inventory_dir"]))
         # One that cannot be read is no reason to keep the cluster.
         record = deployed.read(folder, Mistakes())
-        known = record.settings.get("cluster_name") if record else None
-        name = str(known or arguments["settings"]["cluster_name"])
+        name = reset.name_of(record, arguments["settings"])
         say("\n" + "\n".join(reset.lines(name, hosts, record)) + "\n")
         if self._task.check_mode:
             return {"confirmed": False, "snapshot": False, "directory": str(folder)}

@@ -69,6 +69,7 @@ options:
     description:
       - Whether the plan is about to be carried out. It must then be what is left of the saved one, or the task fails.
       - Where none was saved, it asks at the terminal.
+      - Where a step resets a host, it asks for the name of the cluster, unless the extra variable C(k8n_reset) has it.
     type: bool
     default: false
 """

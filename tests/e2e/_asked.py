@@ -15,6 +15,8 @@ from typing import Any
 from _cluster import Cluster, LabCluster
 from _kubernetes import apply, assert_rolled_out, kubectl, web
 
+# Of an outage while etcd restarts. Where a member was the leader, the others wait five seconds before they elect one.
+MOST_SECONDS = 60
 _ANSWERED = "/run/k8n-answered"
 # In the asking pod and on its host.
 _ASKED = "/run/k8n-service"

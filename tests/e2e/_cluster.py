@@ -34,6 +34,8 @@ UP = ("ansible-playbook", "k8n.cluster.up")
 VERIFY = ("ansible-playbook", "k8n.cluster.verify", "-b")
 PLAN = ("ansible-playbook", "k8n.cluster.plan", "-b")
 APPLY = ("ansible-playbook", "k8n.cluster.apply", "-b")
+# For a plan that resets a host.
+NAMED = ("-e", "k8n_reset=cluster.local")
 ADOPT = ("ansible-playbook", "k8n.cluster.adopt", "-b")
 # ip_list's vars for what is not about downloads: kubelet pulls its images itself, without 26 tasks for each of them,
 # which take 15 to 50 s of a run of cluster.yml.
@@ -310,9 +312,9 @@ def titles(cluster: Cluster) -> list[str]:
     return re.findall(r"^\d\. (.+)", well(cluster.run(*PLAN)), re.M)
 
 
-def apply_until(cluster: Cluster, what: str) -> None:
+def apply_until(cluster: Cluster, what: str, *options: str) -> None:
     """Start apply, and kill it once a result matches this regular expression."""
-    ran = cluster.run(*APPLY, watch=Watch(what, kill))
+    ran = cluster.run(*APPLY, *options, watch=Watch(what, kill))
     assert ran.code == -signal.SIGKILL, ran.output[-5000:]
 
 

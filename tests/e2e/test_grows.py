@@ -19,6 +19,7 @@ import pytest
 from _cluster import (
     ADOPT,
     APPLY,
+    NAMED,
     PLAN,
     LabCluster,
     Ran,
@@ -116,9 +117,13 @@ def test_a_dead_worker_goes_and_one_that_is_up(cluster: LabCluster) -> None:
     assert settles(lambda: ready(cluster) == {FIRST, SECOND, THIRD, FIFTH})
     cluster.listed([*PAIR[:2], PAIR[4]])
     assert titles(cluster) == [f"Remove the dead worker {FOURTH}", f"Remove the worker {THIRD}"]
+    unnamed = cluster.run(*APPLY)
+    assert unnamed.code == 2
+    assert f"RESET: {THIRD} of the cluster cluster.local." in unnamed.output
+    assert "STEP" not in unnamed.output
     # The first step is done, and the second node is drained.
-    apply_until(cluster, rf'Drain node .*"host": "{THIRD}"')
-    assert "DONE: 1 of 1 steps" in well(cluster.run(*APPLY))
+    apply_until(cluster, rf'Drain node .*"host": "{THIRD}"', *NAMED)
+    assert "DONE: 1 of 1 steps" in well(cluster.run(*APPLY, *NAMED))
     assert cluster.on_host(THIRD, "test -e /etc/kubernetes").returncode == 1
     assert {node["metadata"]["name"] for node in items(cluster, "nodes")} == {FIRST, SECOND, FIFTH}
     assert members(cluster) == [FIRST, SECOND, FIFTH]

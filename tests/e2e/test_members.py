@@ -9,10 +9,11 @@ from __future__ import annotations
 from collections.abc import Callable
 
 import pytest
-from _asked import api, outages
+from _asked import MOST_SECONDS, api, outages
 from _cluster import (
     APPLY,
     ETCDCTL,
+    NAMED,
     PLAN,
     LabCluster,
     apply_until,
@@ -27,8 +28,6 @@ from _shared import THREE, three
 # The third one is the control plane.
 FIRST, SECOND, THIRD, FOURTH = (f"node-{address.replace('.', '-')}" for address in THREE)
 MEMBERS = [THREE[0], THREE[1], THREE[3]]
-# Members restart one after another, and where it was the leader the others wait five seconds before they elect one.
-MOST_SECONDS = 60
 API = api(THREE[2:])
 MANIFEST = "/etc/kubernetes/manifests/kube-apiserver.yaml"
 
@@ -96,7 +95,7 @@ def test_the_first_control_plane_host_leaves_while_the_api_answers(cluster: LabC
         f"Remove the control plane host {THIRD}",
     ]
     with outages(cluster, SECOND, API) as no_api:
-        assert "DONE: 2 of 2 steps" in well(cluster.run(*APPLY))
+        assert "DONE: 2 of 2 steps" in well(cluster.run(*APPLY, *NAMED))
     assert no_api == []
     assert ready(cluster) == {FIRST, SECOND, FOURTH}
     for host in (FIRST, SECOND):

@@ -16,7 +16,7 @@ from collections.abc import Callable
 import _measured
 import _next
 import pytest
-from _cluster import APPLY, DEPLOY, PLAN, LabCluster, Ran, assert_hosts, titles, well
+from _cluster import APPLY, DEPLOY, NAMED, PLAN, LabCluster, Ran, assert_hosts, titles, well
 from _kubernetes import assert_ready, assert_web
 
 ADDRESSES = ["10.107.71.11", "10.107.72.11", "10.107.72.12"]
@@ -100,7 +100,7 @@ def test_a_worker_comes_and_goes(cluster: LabCluster, first: Ran) -> None:
 
     cluster.listed(ADDRESSES[:2])
     assert titles(cluster) == [f"Remove the worker {THIRD}"]
-    assert "DONE: 1 of 1 steps" in well(cluster.run(*APPLY))
+    assert "DONE: 1 of 1 steps" in well(cluster.run(*APPLY, *NAMED))
     assert_ready(cluster)
     assert "PLAN: nothing to do." in well(cluster.run(*PLAN))
 

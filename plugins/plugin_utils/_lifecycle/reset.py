@@ -5,11 +5,11 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What a reset of a whole cluster takes, and whether somebody means it."""
+"""What a reset of a whole cluster takes, and whether somebody means that, or the reset of a host."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from .._ansible import terminal
@@ -20,7 +20,14 @@ from .._text.words import some
 
 VARIABLE = "k8n_reset"
 _NOTHING = "Nothing was done."
+_STOPPED = f"Stopped. {_NOTHING}"
 _MOST = 20
+
+
+def name_of(record: Deployed | None, settings: Mapping[str, Any]) -> str:
+    """What the cluster was called when it was made, or else by what kubespray_settings returned."""
+    known = record.settings.get("cluster_name") if record else None
+    return str(known or settings["cluster_name"])
 
 
 def lines(name: str, hosts: Sequence[str], record: Deployed | None) -> Iterator[str]:
@@ -44,21 +51,29 @@ def lines(name: str, hosts: Sequence[str], record: Deployed | None) -> Iterator[
 
 
 def confirmed(name: str, given: object, display: Any) -> bool:
-    """Whether to take a snapshot first; given is the variable's value, None where there is none.
+    """Whether to take a snapshot before the whole cluster is reset. Arguments and errors are those of named()."""
+    named(name, given, display, "it")
+    question = "Take a snapshot of etcd first, and keep it on this machine?"
+    try:
+        return given is None and bool(terminal.agreed(display, question, default=True))
+    except terminal.StoppedError as exc:
+        raise RefusedError("", _STOPPED) from exc
+
+
+def named(name: str, given: object, display: Any, what: str) -> None:
+    """Have somebody name the cluster before what is reset; given is the variable's value, None where there is none.
 
     Raises RefusedError where nobody means this cluster.
     """
-    try:
-        said = given
-        if given is None:
-            said = terminal.ask(display, "To reset it, type the name of the cluster:")
-        if said is None:
-            raise RefusedError(
-                "", f"Nobody is there to be asked. {_NOTHING} To reset it: -e {VARIABLE}={name}"
-            )
-        if said != name:
-            raise RefusedError("", f"This cluster is not called {show(said)}. {_NOTHING}")
-        question = "Take a snapshot of etcd first, and keep it on this machine?"
-        return given is None and bool(terminal.agreed(display, question, default=True))
-    except terminal.StoppedError as exc:
-        raise RefusedError("", f"Stopped. {_NOTHING}") from exc
+    said = given
+    if given is None:
+        try:
+            said = terminal.ask(display, f"To reset {what}, type the name of the cluster:")
+        except terminal.StoppedError as exc:
+            raise RefusedError("", _STOPPED) from exc
+    if said is None:
+        raise RefusedError(
+            "", f"Nobody is there to be asked. {_NOTHING} To reset {what}: -e {VARIABLE}={name}"
+        )
+    if said != name:
+        raise RefusedError("", f"This cluster is not called {show(said)}. {_NOTHING}")

@@ -21,15 +21,17 @@ from ansible_collections.k8n.cluster.tests.unit.plugins.action import kubespray_
 ROOT = Path(next(iter(ansible_collections.k8n.cluster.__path__)))
 RECORDED = ROOT / "tests/unit/plugins/plugin_utils/_checks/deployed/recorded.json"
 NEW = "node-10-107-32-99"
+DRAIN = {"pods": 1, "single": [], "lost": [], "data": [], "bound": [], "forbidden": []}
 
 
-def play(apply: bool) -> str:
-    """What plan.yml and apply.yml do once the hosts were asked."""
+def play(apply: bool, **given: object) -> str:
+    """What plan.yml and apply.yml do once the hosts were asked; given are other options of the task."""
     task = {
         "probes": "{{ recorded.whole }}",
         "settings": {},
         "differences": "{{ differences | default({}) }}",
         "apply": apply,
+        **given,
     }
     path = "hostvars.localhost.plan.path if hostvars.localhost.plan.go else ''"
     steps = f"{{{{ lookup('k8n.cluster.cluster_steps', {path}) }}}}"
@@ -140,6 +142,40 @@ def test_a_plan_is_carried_out_only_as_it_was_saved(directory: Path) -> None:
     assert "STEP" not in changed.stdout
 
 
+def test_a_host_is_reset_only_for_who_names_the_cluster(directory: Path) -> None:
+    said = json.loads((directory / "recorded.json").read_text())
+    groups = {name: hosts for name, hosts in said["recorded"]["groups"].items() if hosts}
+    groups["kube_node"].append(NEW)
+    (directory / ".k8n").mkdir()
+    addresses = {name: name[5:].replace("-", ".") for name in groups["kube_node"]}
+    (directory / deployed.FILE).write_text(deployed.of_groups(groups, addresses).text())
+    nodes = said["recorded"]["whole"][groups["kube_control_plane"][0]]["kubernetes"]["nodes"]
+    nodes.append({**nodes[0], "name": NEW, "addresses": [addresses[NEW]], "roles": []})
+    (directory / "recorded.json").write_text(json.dumps(said))
+    for name, apply in (("plan.yml", False), ("apply.yml", True)):
+        given = {"settings": {"cluster_name": "prod"}, "forecast": {NEW: DRAIN}}
+        (directory / name).write_text(play(apply, **given))
+    planned = run(directory, "plan.yml")
+    assert f"1. Remove the worker {NEW}" in planned.stdout, planned.stdout
+    assert planned.returncode == 0
+
+    # There it would answer for every run.
+    (directory / "group_vars").mkdir()
+    (directory / "group_vars" / "all.yml").write_text("k8n_reset: prod")
+    for options, why in (
+        ([], "Nobody is there to be asked. Nothing was done. To reset it: -e k8n_reset=prod"),
+        (["-e", "k8n_reset=test"], "This cluster is not called 'test'. Nothing was done."),
+    ):
+        refused = run(directory, "apply.yml", *options)
+        assert refused.returncode == 2
+        assert f"RESET: {NEW} of the cluster prod." in refused.stdout
+        assert why in " ".join(refused.stdout.split())
+        assert "STEP" not in refused.stdout
+    assert run(directory, "apply.yml", "--check").returncode == 0
+    named = run(directory, "apply.yml", "-e", "k8n_reset=prod")
+    assert f"STEP 1 of 1: Remove the worker {NEW}" in named.stdout
+
+
 def test_where_another_kubespray_is_installed_the_plan_is_the_upgrade(directory: Path) -> None:
     recorded = json.loads((directory / "recorded.json").read_text())["recorded"]
     hosts = dict(recorded["groups"])
@@ -152,7 +188,6 @@ def test_where_another_kubespray_is_installed_the_plan_is_the_upgrade(directory:
     (kubespray / "roles/etcd/tasks").mkdir(parents=True)
     refuses = "when: etcd_current_version is version('3.6.99', '<')\n"
     (kubespray / "roles/etcd/tasks/clean.yml").write_text(refuses)
-    drain = {"pods": 1, "single": [], "lost": [], "data": [], "bound": [], "forbidden": []}
     given: dict[str, Any] = {
         "settings": {
             "kubespray": {"version": "2.32.0", "path": str(kubespray)},
@@ -160,11 +195,9 @@ def test_where_another_kubespray_is_installed_the_plan_is_the_upgrade(directory:
             "etcd": {"version": "3.6.12"},
             "problems": [],
         },
-        "forecast": dict.fromkeys(addresses, drain),
+        "forecast": dict.fromkeys(addresses, DRAIN),
     }
-    plays = yaml.safe_load((directory / "plan.yml").read_text())
-    plays[0]["tasks"][0]["k8n.cluster.cluster_plan"].update(given)
-    (directory / "plan.yml").write_text(yaml.safe_dump(plays))
+    (directory / "plan.yml").write_text(play(False, **given))
     planned = run(directory, "plan.yml")
     assert planned.returncode == 0, planned.stdout + planned.stderr
     assert "1. Upgrade the cluster\n" in planned.stdout
@@ -174,8 +207,7 @@ def test_where_another_kubespray_is_installed_the_plan_is_the_upgrade(directory:
 
     # The next minor release of etcd, for which Kubespray refuses members that are older than this.
     given["settings"]["etcd"] = {"version": "3.7.0"}
-    plays[0]["tasks"][0]["k8n.cluster.cluster_plan"].update(given)
-    (directory / "plan.yml").write_text(yaml.safe_dump(plays))
+    (directory / "plan.yml").write_text(play(False, **given))
     refused = run(directory, "plan.yml")
     assert refused.returncode == 2
     assert "REFUSED: etcd must be 3.6.99 or newer before it becomes 3.7.0" in refused.stdout
