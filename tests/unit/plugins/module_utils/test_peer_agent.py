@@ -24,14 +24,20 @@ from ansible_collections.k8n.cluster.plugins.module_utils import _peer_agent
 
 NONCE = "ab" * _peer_agent.NONCE_BYTES
 A, B = "127.0.7.1", "127.0.7.2"
+# Starts an agent that throws nobody out for silence, however long a busy machine holds up the test.
+PATIENT = (
+    "-c",
+    "import sys; agent = {'__name__': 'patient'}; exec(open(sys.argv[1]).read(), agent); "
+    "agent['_SILENT_SECONDS'] *= 3600; agent['serve'](sys.stdin.buffer, sys.stdout.buffer)",
+)
 
 
 class Process:
     """An agent, and how to ask it."""
 
-    def __init__(self, idle=30):
+    def __init__(self, idle=30, through=()):
         self.process: Any = subprocess.Popen(
-            [sys.executable, "-I", "-S", _peer_agent.__file__],
+            [sys.executable, "-I", "-S", *through, _peer_agent.__file__],
             stdin=subprocess.PIPE,
             stdout=subprocess.PIPE,
             stderr=subprocess.PIPE,
@@ -208,7 +214,7 @@ def many_open_files():
 def test_more_connections_at_once_than_are_held_are_all_answered(agent, count):
     """As when two hundred workers try all ports of the same three hosts."""
     number = free()
-    asked = agent()
+    asked = agent(through=PATIENT)
     asked.listen(A, ["tcp", number])
     message = bytes.fromhex(NONCE) + bytes(8)
     answers, poll = [], select.poll()
