@@ -44,6 +44,8 @@
     probes: "{{ _k8n_probes }}"
     installed: "{{ k8n_verify_after_deploy | bool }}"
     adopt: "{{ _k8n_take_all | bool }}"
+  # What somebody else has changed is taken only where nothing blocks: below.
+  check_mode: "{{ _k8n_take_all | bool or omit }}"
   run_once: true
   register: __k8n_drift
 
@@ -99,6 +101,13 @@
   when: __k8n_verified.blocking | int > 0
   run_once: true
   any_errors_fatal: true
+
+- name: Take the hosts as they are
+  k8n.cluster.host_drift:
+    probes: "{{ _k8n_probes }}"
+    adopt: true
+  when: _k8n_take_all | bool
+  run_once: true
 
 # Of a cluster that was looked at as a whole, and with which nothing is wrong.
 - name: Remember what the cluster was made with

@@ -106,7 +106,7 @@ def test_what_blocks_ends_the_run(where: str, counted: str) -> None:
     # After it there is only what a run says that ended well.
     after = list(tasks(where))[list(tasks(where)).index(last) + 1 :]
     actions = [[key for key in task if "." in key] for task in after]
-    told = [["k8n.cluster.cluster_record"], ["k8n.cluster.cluster_summary"]]
+    told = [[f"k8n.cluster.{name}"] for name in ("host_drift", "cluster_record", "cluster_summary")]
     assert actions == told * (where == "tasks/judge")
     assert (last["when"], last["run_once"], last["any_errors_fatal"]) == (counted, True, True)
     # The plays themselves go on where a host cannot be looked at.
@@ -220,8 +220,12 @@ def test_adopt_is_a_verify_that_does_not_believe_what_it_will_write() -> None:
     # A step of apply adopts, too: not what somebody else has changed, nor settings that a later step brings.
     (judged,) = (each["vars"] for each in entries("verify") if "k8n_adopt" in each.get("vars", {}))
     assert judged["_k8n_take_all"] == "{{ k8n_adopt | bool and not k8n_verify_after_step | bool }}"
-    for module in ("host_drift", "cluster_record"):
-        assert arguments("tasks/judge", module)["adopt"] == "{{ _k8n_take_all | bool }}"
+    assert arguments("tasks/judge", "cluster_record")["adopt"] == "{{ _k8n_take_all | bool }}"
+    # Before it is known that nothing blocks, adopt writes nothing: what was changed by hand would be forgotten.
+    judges, takes = (task for task in tasks("tasks/judge") if "k8n.cluster.host_drift" in task)
+    assert judges["k8n.cluster.host_drift"]["adopt"] == "{{ _k8n_take_all | bool }}"
+    assert judges["check_mode"] == "{{ _k8n_take_all | bool or omit }}"
+    assert takes["when"] == "_k8n_take_all | bool"
     assert arguments("tasks/judge", "cluster_record")["installed"] == (
         "{{ k8n_verify_after_deploy | bool or _k8n_take_all | bool }}"
     )
