@@ -31,11 +31,15 @@ def enable() -> None:
     if HAS_ENGINE:
         template_engine.enable()
         return
-    from ansible.template import AnsibleEnvironment  # a later Ansible has none
+    # A later Ansible has neither.
+    from ansible.parsing.yaml.objects import AnsibleUnicode
+    from ansible.template import AnsibleEnvironment
 
     # There is no setting for it: Jinja2 keeps only what comes from a loader, and its extensions cannot come from a
     # collection, since Ansible makes its first environment before it can find one.
     AnsibleEnvironment.compile = compile_once
+    # As for Python's own texts: neither a text nor its place in its file changes.
+    AnsibleUnicode.__deepcopy__ = lambda self, memo: self
     nested_variables.enable()
 
 

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import copy
 import itertools
 import operator
 import os
@@ -264,6 +265,16 @@ def test_ansible_gets_the_same_values(enabled: bool, kept: Path) -> None:
         assert templar.template("{{ number }}") == "8"
         assert templar.template("{{ missing }}") == "yes"
     assert bool(list(kept.iterdir())) is enabled
+
+
+@needs_it
+def test_a_copy_of_a_file_has_its_very_texts_and_lists_of_its_own(kept: Path) -> None:
+    compiled_templates.enable()
+    original = DataLoader().load("list:\n  - '{{ name }}'", "defaults.yml")
+    copied = copy.deepcopy(original)
+    assert copied["list"] is not original["list"]
+    assert copied["list"][0] is original["list"][0]
+    assert copied["list"][0].ansible_pos == ("defaults.yml", 2, 5)
 
 
 @needs_it
