@@ -23,6 +23,8 @@ IN_TURN = (
     "test_broken.py",
     # Leaves the fourth host in the place of the third.
     "test_members.py",
+    "test_three_control_planes.py",
+    "test_in_batches.py",
     "test_two_members.py",
     "test_grows.py",
     "test_upgrade_three.py",
@@ -32,6 +34,7 @@ IN_TURN = (
 )
 ONE = ["10.107.11.11", "10.107.11.12"]
 THREE = ["10.107.1.11", "10.107.1.12", "10.107.2.11", "10.107.2.12"]
+FIVE = ["10.107.6.11", "10.107.6.12", "10.107.6.13", "10.107.7.11", "10.107.8.11"]
 PAIR = ["10.107.61.11", *(f"10.107.62.{number}" for number in range(11, 16))]
 STACKED = ["10.107.65.11", "10.107.65.12", "10.107.65.13", "10.107.65.14"]
 
@@ -48,6 +51,14 @@ def three(closed: Callable[..., LabCluster]) -> LabCluster:
     made = closed("e2e-three", THREE, control_plane=[THREE[2]])
     made.listed(THREE[:3])
     return made
+
+
+def five(closed: Callable[..., LabCluster]) -> LabCluster:
+    """Five hosts in three subnets. The first one of each is a control plane host and a member of etcd."""
+    firsts = [address for address in FIVE if address.endswith(".11")]
+    return closed(
+        "e2e-control", FIVE, control_plane=firsts, etcd_placement="spread", vars=NO_DOWNLOADS
+    )
 
 
 def pair(closed: Callable[..., LabCluster]) -> LabCluster:

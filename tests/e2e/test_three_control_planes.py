@@ -2,18 +2,17 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Five hosts, three of them control planes: the first loses its power and comes back; Kubespray runs in batches."""
+"""Five hosts, three of them control planes: the first loses its power and comes back."""
 
 from __future__ import annotations
 
 from collections.abc import Callable
 
 import pytest
-from _cluster import ADOPT, DEPLOY, NO_DOWNLOADS, PLAN, LabCluster, Ran, assert_hosts, well
-from _kubernetes import assert_ready, items, settles, verified
+from _cluster import DEPLOY, PLAN, LabCluster, Ran, assert_hosts
+from _kubernetes import assert_ready, settles, verified
+from _shared import five
 
-ADDRESSES = ["10.107.6.11", "10.107.6.12", "10.107.6.13", "10.107.7.11", "10.107.8.11"]
-CONTROL_PLANE = ["10.107.6.11", "10.107.7.11", "10.107.8.11"]
 FIRST = "node-10-107-6-11"
 STANDING = "2 of 3 members answer, 2 must: no other may fail."
 # As each kubelet does: by its kubeconfig, which names the node's own balancer, and its certificate. kubectl is not on
@@ -27,9 +26,7 @@ ASK = (
 
 @pytest.fixture(scope="module")
 def cluster(closed: Callable[..., LabCluster]) -> LabCluster:
-    return closed(
-        "e2e-control", ADDRESSES, control_plane=CONTROL_PLANE, etcd_placement="spread", vars=NO_DOWNLOADS
-    )  # fmt: skip
+    return five(closed)
 
 
 @pytest.fixture(scope="module")
@@ -72,20 +69,3 @@ def test_it_comes_back_and_verify_passes(cluster: LabCluster, deployed: Ran) -> 
     assert_ready(cluster)
     verified(cluster, 5)
     assert_hosts(cluster)
-
-
-def test_kubespray_in_batches_brings_a_setting_to_every_node(
-    cluster: LabCluster, deployed: Ran
-) -> None:
-    given = "k8n_batch_playbook=k8n.cluster.kubespray k8n_batches_dir=batches"
-    planned = well(cluster.run("ansible-playbook", "k8n.cluster.batches", "-e", given))
-    # Each member of etcd alone, then both workers.
-    assert "BATCHES: 4 for 5 hosts" in planned
-    well(cluster.run("batches/run.sh", "-b", "-e", "kubelet_max_pods=99"))
-    assert settles(
-        lambda: {node["status"]["capacity"]["pods"] for node in items(cluster, "nodes")} == {"99"}
-    )
-    assert_ready(cluster)
-    # Else verify holds the setting against what was deployed.
-    well(cluster.run(*ADOPT))
-    verified(cluster, 5)
