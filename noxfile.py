@@ -293,7 +293,9 @@ def chosen(session: nox.Session, tests: str) -> list[str]:
 
 def run_pytest(session: nox.Session, tests: str, *options: str) -> None:
     session.run(
-        "python", "-m", "pytest", "-q", "-p", "no:cacheprovider", "-n", "auto", *options, *chosen(session, tests),
+        "python", "-m", "pytest", "-q", "-p", "no:cacheprovider", "-n", "auto",
+        # The slow tests, those of playbooks, stand together: else one worker gets them all, and the other ends early.
+        "--dist", "worksteal", *options, *chosen(session, tests),
         env={
             "PYTHONPATH": str(this_collection_alone()),
             # From ansible-core 2.19 on Ansible imports what a new cryptography warns of, on each command's stderr.
