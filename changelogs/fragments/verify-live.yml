@@ -12,3 +12,5 @@ minor_changes:
     signed, or the second operator of cilium on a single node.
   - verify - has what it says to run as root ask an API server that answers, also where another control plane host is
     lost.
+  - verify - names a node that was registered again with the same range of pod addresses, and that flannel has lost
+    since (``node_not_in_flannel``).

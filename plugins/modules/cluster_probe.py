@@ -254,6 +254,9 @@ kubernetes:
           description: The ranges of its pods.
           type: list
           elements: str
+        in_flannel:
+          description: Whether flannel has written into the node how the other nodes reach its pods.
+          type: bool
         pressure:
           description: Its conditions beside C(Ready) that are true, each with C(type) and C(why).
           type: list

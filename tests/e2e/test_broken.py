@@ -31,6 +31,7 @@ TOGETHER = (
     "etcd_no_space",
     # Last: where their cures fail, nothing else undoes them.
     "node_deleted registered_anew",
+    "registered_anew_same_range",
 )
 
 

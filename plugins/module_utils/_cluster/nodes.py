@@ -15,14 +15,21 @@ _MAX_TEXT = 200
 _MAX_LISTED = 20
 _ROLE = "node-role.kubernetes.io/"
 _CORDONED = "node.kubernetes.io/unschedulable"
+# By this annotation the flannels of other nodes know of a node.
+_FLANNEL = "flannel.alpha.coreos.com/kube-subnet-manager"
 
 
 def keep(node: Any) -> dict[str, Any]:
     """What is needed of a node: its list of images and its history alone are most of its text."""
     metadata, status = node["metadata"], node["status"]
     info = status.get("nodeInfo", {})
+    annotations = metadata.get("annotations") or {}
     return {
-        "metadata": {"name": metadata["name"], "labels": metadata.get("labels") or {}},
+        "metadata": {
+            "name": metadata["name"],
+            "labels": metadata.get("labels") or {},
+            "annotations": {_FLANNEL: annotations.get(_FLANNEL)},
+        },
         "spec": node.get("spec") or {},
         "status": {
             "addresses": status.get("addresses") or [],
@@ -71,6 +78,7 @@ def _node(node: Any) -> dict[str, Any]:
             for each in (spec.get("podCIDRs") or [spec.get("podCIDR")])[:_MAX_LISTED]
             if each
         ],
+        "in_flannel": node["metadata"].get("annotations", {}).get(_FLANNEL) == "true",
         # The kubelet's other conditions, such as DiskPressure, are well when they are False.
         "pressure": [
             {"type": str(each["type"]), "why": str(each.get("message", ""))[:_MAX_TEXT]}

@@ -9,13 +9,5 @@
 # finds: pod_range_differs
 # at: worker
 set -eu
-export KUBECONFIG=/etc/kubernetes/admin.conf PATH=$PATH:/usr/local/bin
-case $1 in
-  inject)
-    kubectl delete node "$2"
-    ;;
-  on_worker)
-    systemctl restart kubelet
-    sleep 15
-    ;;
-esac
+EDIT='s,[0-9]*\.0/24,99.0/24,'
+# then: shared/node_anew.sh

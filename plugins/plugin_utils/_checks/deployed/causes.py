@@ -49,6 +49,12 @@ _CAUSES = (
         ),
         _HERE,
     ),
+    # Flannel writes it when it starts, as it does after the cure of each of these.
+    (
+        "node_not_in_flannel",
+        ("pod_range_differs", "container_engine_not_running", "daemonset_incomplete", "system_pod_not_running"),
+        _HERE,
+    ),
     ("system_image_not_pulled", ("image_registry_silent",), _HERE),
     ("system_pod_not_placed", ("node_pressure", "node_not_ready", "node_missing", "kubelet_not_running"), _ANYWHERE),
     ("daemonset_incomplete", ("webhook_silent",), _ANYWHERE),
@@ -57,7 +63,7 @@ _CAUSES = (
         "cluster_dns_silent",
         (
             "cluster_dns_down", "system_pod_not_placed", "system_pod_not_running", "system_image_not_pulled",
-            "pod_range_differs", "node_missing", "node_not_ready",
+            "pod_range_differs", "node_not_in_flannel", "node_missing", "node_not_ready",
         ),
         _ANYWHERE,
     ),

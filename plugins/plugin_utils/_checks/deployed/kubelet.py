@@ -5,12 +5,13 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Each node's kubelet and container engine run, the API server knows the kubelet, its pods have the node's range."""
+"""Each node's kubelet and container engine run, the API server knows the kubelet, its pods fit the node."""
 
 from __future__ import annotations
 
 import ipaddress
 from collections.abc import Iterator, Mapping
+from itertools import chain
 from typing import Any
 
 from ansible_collections.k8n.cluster.plugins.module_utils._cluster.kubelet import FLANNEL
@@ -27,11 +28,14 @@ HOST_CHECKS = (
     deployed("kubelet_without_api_server", "its kubelet reaches an API server", "block"),
     deployed("kubelet_refused", "the API server knows its kubelet", "block"),
     deployed("pod_range_differs", "its pods have addresses of the node's range", "block"),
+    deployed(
+        "node_not_in_flannel", "with flannel, the other nodes know the way to its pods", "block"
+    ),
 )
 CLUSTER_CHECKS = ()
 CHECKS = HOST_CHECKS
 
-_ENGINE, _KUBELET, _REACHES, _KNOWN, _RANGE = (check.id for check in HOST_CHECKS)
+_ENGINE, _KUBELET, _REACHES, _KNOWN, _RANGE, _IN_FLANNEL = (check.id for check in HOST_CHECKS)
 _BALANCER = (
     "Fix what 'crictl ps -a --name \"nginx-proxy|haproxy|kube-vip|kube-apiserver\"' and 'journalctl -u kubelet -n 50' "
     "show on this host, and open the way from it to the control plane's TCP port 6443."
@@ -41,13 +45,18 @@ _BALANCER = (
 def judge(cluster: Cluster) -> Iterator[tuple[str, Finding]]:
     """Each finding with its host."""
     node_of = view.nodes_of(cluster)
+    # Flannel's file alone may be left from before another network plugin.
+    has_flannel = any(node["in_flannel"] for node in node_of.values())
     for host in cluster.kubelets:
         part = cluster.part(host, "kubelet")
         if part is None:
             why = cluster.why_unseen(host)
             findings: Iterator[Finding] = (Unknown(check.id, why) for check in HOST_CHECKS)
         else:
-            findings = _host(cluster, part, host, node_of.get(host))
+            node = node_of.get(host)
+            findings = chain(
+                _host(cluster, part, host, node), _flannel(part, node) if has_flannel else ()
+            )
         for finding in findings:
             yield host, finding
 
@@ -160,6 +169,19 @@ def _range(part: Mapping[str, Any], node: Mapping[str, Any] | None) -> Iterator[
             f"here cannot be reached, and new ones do not start.",
             f"On this host run as root '{'; '.join([*remove, 'crictl rmp -fa'])}': the pods are made again, with "
             f"addresses of the node's range.",
+        )
+
+
+def _flannel(part: Mapping[str, Any], node: Mapping[str, Any] | None) -> Iterator[Finding]:
+    if node is None:
+        yield Unknown(_IN_FLANNEL, "its node is not known.")
+    elif not node["in_flannel"] and any(each["name"] == FLANNEL for each in part["ranges"]):
+        yield block(
+            _IN_FLANNEL,
+            "Flannel has started on this host, but its node lacks what flannel writes into it then: the node was "
+            "registered again. The other nodes have no route to the pods here.",
+            "On this host run as root 'crictl pods -q --label app=flannel | xargs -r crictl rmp -f': flannel starts "
+            "again, and writes it.",
         )
 
 

@@ -31,7 +31,8 @@ _STATUS = {
 _MEMBER = {"id": str, "name": str, "urls": _TEXTS, "started": bool, "learner": bool}
 _NODE = {
     "name": str, "addresses": _TEXTS, "ready": str, "why": str, "roles": _TEXTS, "taints": _TEXTS, "version": str,
-    "cordoned": bool, "cordoned_since": Maybe(str), "pod_ranges": _TEXTS, "pressure": [{"type": str, "why": str}],
+    "cordoned": bool, "cordoned_since": Maybe(str), "pod_ranges": _TEXTS, "in_flannel": bool,
+    "pressure": [{"type": str, "why": str}],
 }  # fmt: skip
 _PODS = {
     "not_well": [{"name": str, "node": str, "state": str, "why": str, "image": str}],

@@ -17,6 +17,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._cluster import (
     kubernetes,
     static_pod,
 )
+from ansible_collections.k8n.cluster.plugins.module_utils._cluster.nodes import keep as keep_node
 from ansible_collections.k8n.cluster.plugins.module_utils._cluster.nodes import nodes as nodes_of
 from ansible_collections.k8n.cluster.plugins.module_utils._cluster.pods import keep as keep_pod
 from ansible_collections.k8n.cluster.plugins.module_utils._cluster.pods import owned
@@ -25,7 +26,8 @@ from ansible_collections.k8n.cluster.plugins.module_utils._cluster.pods import p
 NOW = 1_796_000_000.0
 # Of a node that nothing keeps pods from.
 OPEN = {
-    "cordoned": False, "cordoned_since": None, "pod_ranges": ["10.233.64.0/24"], "pressure": [],
+    "cordoned": False, "cordoned_since": None, "pod_ranges": ["10.233.64.0/24"], "in_flannel": False,
+    "pressure": [],
 }  # fmt: skip
 VERSION = {"major": "1", "minor": "35", "gitVersion": "v1.35.4", "platform": "linux/amd64"}
 
@@ -454,6 +456,14 @@ def test_what_closes_a_node():
     assert found["cordoned"] is True
     assert found["cordoned_since"] == "2026-11-30T09:00:00Z"
     assert found["pod_ranges"] == ["10.233.64.0/24", "fd00::/64"]
+
+
+def test_flannel_has_written_into_one_of_two_nodes():
+    known, new = node("n1", "10.0.0.1"), node("n2", "10.0.0.2")
+    known["metadata"]["annotations"] = {"flannel.alpha.coreos.com/kube-subnet-manager": "true"}
+    new["metadata"]["annotations"] = {"node.alpha.kubernetes.io/ttl": "0"}
+    found = nodes_of({"items": [keep_node(known), keep_node(new)]})
+    assert [each["in_flannel"] for each in found] == [True, False]
 
 
 def test_pods_without_number():

@@ -170,6 +170,37 @@ def test_ranges_that_say_nothing(cluster, ranges, bridges):
     assert judged(kubelet, cluster) == []
 
 
+def with_flannel(cluster, *in_flannel):
+    """Its file is on the second host, and these nodes have its annotation."""
+    for node in cluster.found["n1"]["kubernetes"]["nodes"]:
+        node["in_flannel"] = node["name"] in in_flannel
+    cluster.found["n2"]["kubelet"]["ranges"] = [
+        {"name": "/run/flannel/subnet.env", "address": "10.233.62.1/24"}
+    ]
+    return cluster
+
+
+def test_a_node_that_was_registered_anew_with_the_same_range_is_not_in_flannel(cluster):
+    # On the third host flannel has not started yet, which is another check's finding.
+    assert judged(kubelet, with_flannel(cluster, "n1")) == [
+        (
+            "n2",
+            block(
+                "node_not_in_flannel",
+                "Flannel has started on this host, but its node lacks what flannel writes into it then: the node was "
+                "registered again. The other nodes have no route to the pods here.",
+                "On this host run as root 'crictl pods -q --label app=flannel | xargs -r crictl rmp -f': flannel "
+                "starts again, and writes it.",
+            ),
+        )
+    ]
+
+
+@pytest.mark.parametrize("in_flannel", [["n1", "n2"], []], ids=["in it", "another plugin"])
+def test_flannels_file_alone_says_nothing(cluster, in_flannel):
+    assert judged(kubelet, with_flannel(cluster, *in_flannel)) == []
+
+
 def off(cluster, **seconds):
     for host, by in seconds.items():
         cluster.found[host]["clock"] += by

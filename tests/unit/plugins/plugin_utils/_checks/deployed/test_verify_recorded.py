@@ -44,7 +44,12 @@ AROUND = 5
 
 @cache
 def recorded() -> Any:
-    return json.loads(RECORDED.read_text(encoding="utf-8"))
+    return json.loads(RECORDED.read_text(encoding="utf-8"), object_hook=in_flannel)
+
+
+def in_flannel(found: dict[str, Any]) -> dict[str, Any]:
+    """Not recorded but assumed: all but one fault are from before a node said this. It can go with the next record."""
+    return {"in_flannel": True, **found} if "pod_ranges" in found else found
 
 
 def judged(probes: dict[str, Any]) -> dict[str, Judged]:

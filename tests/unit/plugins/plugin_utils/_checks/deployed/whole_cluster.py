@@ -65,6 +65,7 @@ def node(host: str, control_plane: bool = False) -> dict[str, Any]:
         "cordoned": False,
         "cordoned_since": None,
         "pod_ranges": [f"10.233.6{host[1]}.0/24"],
+        "in_flannel": False,
         "pressure": [],
     }
 

@@ -1,0 +1,20 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# The node is deleted, and comes anew as its kubelet would make it. Which range Kubernetes would give it is chance:
+# here it has the one that it had, after the sed script EDIT.
+export KUBECONFIG=/etc/kubernetes/admin.conf PATH=$PATH:/usr/local/bin
+case $1 in
+  inject)
+    labels=$(kubectl get node "$2" -o 'jsonpath={.metadata.labels}')
+    range=$(kubectl get node "$2" -o 'jsonpath={.spec.podCIDR}' | sed "$EDIT")
+    kubectl delete node "$2"
+    kubectl create -f - <<< "{\"apiVersion\": \"v1\", \"kind\": \"Node\",
+      \"metadata\": {\"name\": \"$2\", \"labels\": $labels}, \"spec\": {\"podCIDR\": \"$range\"}}"
+    ;;
+  on_worker)
+    systemctl restart kubelet
+    sleep 15
+    ;;
+esac
