@@ -9,9 +9,11 @@ case $1 in
   inject)
     labels=$(kubectl get node "$2" -o 'jsonpath={.metadata.labels}')
     range=$(kubectl get node "$2" -o 'jsonpath={.spec.podCIDR}' | sed "$EDIT")
+    # A kubelet that starts and finds no room in it refuses all its pods.
+    status=$(kubectl get node "$2" -o 'jsonpath={.status}')
     kubectl delete node "$2"
-    kubectl create -f - <<< "{\"apiVersion\": \"v1\", \"kind\": \"Node\",
-      \"metadata\": {\"name\": \"$2\", \"labels\": $labels}, \"spec\": {\"podCIDR\": \"$range\"}}"
+    printf '{"apiVersion": "v1", "kind": "Node", "metadata": {"name": "%s", "labels": %s},
+      "spec": {"podCIDR": "%s"}, "status": %s}' "$2" "$labels" "$range" "$status" | kubectl create -f -
     ;;
   on_worker)
     systemctl restart kubelet
