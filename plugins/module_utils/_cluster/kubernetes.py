@@ -158,6 +158,8 @@ def settled(found: Mapping[str, Any]) -> bool:
     return (
         bool(nodes_there)
         and all(node["ready"] == "True" for node in nodes_there)
+        # Flannel's pod on a new node is ready a moment before it has written into the node.
+        and len({node["in_flannel"] for node in nodes_there}) == 1
         and pods_there is not None
         and not pods_there["not_well"]
         and found["daemonsets"] == []
