@@ -93,7 +93,7 @@ def test_a_refusal_names_the_host_that_differs(directory: Path) -> None:
 
 def test_a_plan_is_carried_out_only_as_it_was_saved(directory: Path) -> None:
     nothing = run(directory, "apply.yml")
-    assert nothing.returncode == 0, nothing.stdout + nothing.stderr
+    assert nothing.returncode == 0, nothing.stdout
     assert "PLAN: nothing to do." in nothing.stdout
 
     inventory = directory / "hosts.ini"
@@ -104,7 +104,7 @@ def test_a_plan_is_carried_out_only_as_it_was_saved(directory: Path) -> None:
     assert "Nobody has agreed. Nothing was done." in unseen.stdout
 
     planned = run(directory, "plan.yml")
-    assert planned.returncode == 0, planned.stdout + planned.stderr
+    assert planned.returncode == 0, planned.stdout
     assert f"1. Add the worker {NEW}" in planned.stdout
     assert "To carry it out: ansible-playbook k8n.cluster.apply -b" in planned.stdout
 
@@ -115,7 +115,7 @@ def test_a_plan_is_carried_out_only_as_it_was_saved(directory: Path) -> None:
 
     # Nobody answers there, so that its first run fails.
     applied = run(directory, "apply.yml")
-    assert applied.returncode not in (0, 2), applied.stdout + applied.stderr
+    assert applied.returncode not in (0, 2), applied.stdout
     assert f"STEP 1 of 1: Add the worker {NEW}" in applied.stdout
     assert (
         f"STOPPED in step 1 of 1 (Add the worker {NEW}), at k8n.cluster.prepare." in applied.stdout
@@ -199,7 +199,7 @@ def test_where_another_kubespray_is_installed_the_plan_is_the_upgrade(directory:
     }
     (directory / "plan.yml").write_text(play(False, **given))
     planned = run(directory, "plan.yml")
-    assert planned.returncode == 0, planned.stdout + planned.stderr
+    assert planned.returncode == 0, planned.stdout
     assert "1. Upgrade the cluster\n" in planned.stdout
     assert "Kubespray 2.31.0 to 2.32.0, Kubernetes 1.35.4 to 1.36.0, etcd 3.6.10 to 3.6.12." in (
         planned.stdout
@@ -258,7 +258,7 @@ def test_a_lost_control_plane_is_no_plan_and_what_is_left_is_said(directory: Pat
 
     for playbook in ("plan.yml", "apply.yml"):
         found = run(directory, playbook)
-        assert found.returncode == 2, found.stdout + found.stderr
+        assert found.returncode == 2, found.stdout
         assert f"REFUSED: Lost, or down: {lost}. etcd: 2 of 3 members answer" in found.stdout
         assert f"RECOVERY, only where a host or its data is lost for good: {lost}" in found.stdout
         newest = f"{directory}/.k8n/snapshots/2026-01-02T00-00-00Z.tar.gz"

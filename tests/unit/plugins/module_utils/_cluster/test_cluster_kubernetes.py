@@ -495,7 +495,7 @@ def test_what_there_is_to_wait_for(nodes, pods, settled):
     assert kubernetes.settled({**found, "webhooks": silent}) is False
     in_flannel = [{**each, "in_flannel": True} for each in found["nodes"]]
     assert kubernetes.settled({**found, "nodes": in_flannel}) is settled
-    assert kubernetes.settled({**found, "nodes": in_flannel + found["nodes"]}) is False
+    assert kubernetes.settled({**found, "nodes": [*in_flannel, *found["nodes"]]}) is False
     # One that cannot be listed is no reason to wait.
     assert kubernetes.settled({**found, "webhooks": None}) is settled
 

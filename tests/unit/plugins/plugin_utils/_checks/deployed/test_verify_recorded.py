@@ -5,6 +5,7 @@
 """What the hosts of a real cluster said when it was whole, and with each fault of tests/e2e/faults.
 
 Run as a script with a folder that `K8N_KEEP_PROBES=folder make e2e` has filled, this writes recorded.json anew.
+One value in it is assumed until then: in_flannel of a node is recorded only with the fault registered_anew_same_range.
 """
 
 from __future__ import annotations
@@ -44,12 +45,7 @@ AROUND = 5
 
 @cache
 def recorded() -> Any:
-    return json.loads(RECORDED.read_text(encoding="utf-8"), object_hook=in_flannel)
-
-
-def in_flannel(found: dict[str, Any]) -> dict[str, Any]:
-    """Not recorded but assumed: all but one fault are from before a node said this. It can go with the next record."""
-    return {"in_flannel": True, **found} if "pod_ranges" in found else found
+    return json.loads(RECORDED.read_text(encoding="utf-8"))
 
 
 def judged(probes: dict[str, Any]) -> dict[str, Judged]:
