@@ -16,9 +16,10 @@ demo-down: setup ## remove everything that demo made
 	@.venv/bin/python tests/demo/demo.py --down
 
 test: setup ## what CI runs: lint, types, units, sanity, molecule, integration, one host to Ready (35 minutes)
-	@.venv/bin/nox --parallel 2
+	@.venv/bin/nox
 
-test-all: test ## test, units and sanity on every ansible-core, every Kubespray
+test-all: setup ## test, units and sanity on every ansible-core, every Kubespray
+	@.venv/bin/nox
 	@.venv/bin/nox -k 'units or sanity or gates'
 
 e2e: setup ## addresses to Ready nodes by the real Kubespray, in a closed place: all of it (about four hours)

@@ -14,7 +14,6 @@ import sys
 import urllib.error
 import urllib.request
 from collections import Counter
-from contextlib import suppress
 from pathlib import Path
 from xml.etree import ElementTree
 
@@ -55,8 +54,6 @@ os.environ["PATH"] = os.pathsep.join(
 nox.options.error_on_missing_interpreters = False
 # A second run does not make them anew; pip brings what is pinned differently meanwhile.
 nox.options.reuse_venv = "yes"
-# For `make test`, which runs two at a time: most sessions use one core, or wait.
-nox.options.allow_parallel = True
 
 
 def collections_paths() -> list[Path]:
@@ -91,8 +88,6 @@ WANTED_CORE = wanted_core()
 NEWEST_CORE = list(CORES)[-1]
 THIS_PYTHON = f"{sys.version_info.major}.{sys.version_info.minor}"
 nox.options.sessions = [
-    # The longest of those that share the machine, so that none is left alone in the end.
-    "e2e-one",
     "lint",
     "docs-check",
     "docs-site",
@@ -110,6 +105,7 @@ nox.options.sessions = [
     f"sanity-{WANTED_CORE}",
     "molecule",
     "integration",
+    "e2e-one",
 ]
 
 
@@ -123,9 +119,7 @@ def ansible_environment() -> dict[str, str]:
     }
 
 
-# With --parallel each session has a process of its own, which leaves its lines for the one that started it.
-IS_WORKER = "--parallel-worker" in sys.argv
-NOT_RUN = ROOT / ".cache" / f"not-run-{os.getppid() if IS_WORKER else os.getpid()}"
+NOT_RUN: list[str] = []
 NO_KUBESPRAY = (
     "Kubespray is not on this machine and could not be fetched. From a git checkout of it: "
     "K8N_KUBESPRAY_CHECKOUT=/path/to/kubespray make test"
@@ -135,15 +129,8 @@ NO_KUBESPRAY = (
 @atexit.register
 def say_what_was_not_run() -> None:
     """As the last lines of all, below what nox says itself."""
-    if not IS_WORKER and NOT_RUN.exists():
-        print("\nNOT RUN:", NOT_RUN.read_text(encoding="utf-8"), sep="\n", end="", flush=True)
-        NOT_RUN.unlink()
-
-
-def not_run(what: str) -> None:
-    NOT_RUN.parent.mkdir(exist_ok=True)
-    with NOT_RUN.open("a", encoding="utf-8") as lines:
-        lines.write(f"- {what}\n")
+    if NOT_RUN:
+        print("\nNOT RUN:", *(f"- {each}" for each in NOT_RUN), sep="\n", flush=True)
 
 
 def remember_skipped(report: Path, about: str = "") -> None:
@@ -158,8 +145,9 @@ def remember_skipped(report: Path, about: str = "") -> None:
         for skipped in ElementTree.parse(report).iter("skipped")
         if about in (reason := skipped.get("message", ""))
     )
-    for reason, count in reversed(reasons.most_common()):
-        not_run(f"{count} of {report.stem}: {reason}")
+    NOT_RUN.extend(
+        f"{count} of {report.stem}: {reason}" for reason, count in reversed(reasons.most_common())
+    )
 
 
 def get_pip_without_the_web() -> None:
@@ -245,7 +233,7 @@ def ansible_lint(session: nox.Session) -> None:
         )  # fmt: skip
         for path in str(listed).split():
             arguments += ["--exclude", path]
-            not_run(f"ansible-lint of {path}: {NO_KUBESPRAY}")
+            NOT_RUN.append(f"ansible-lint of {path}: {NO_KUBESPRAY}")
     session.run(
         "ansible-lint", "--offline", "--strict", *arguments, *session.posargs,
         env=ansible_environment(),
@@ -279,9 +267,8 @@ def this_collection_alone() -> Path:
     """A collections path for tests that must not find a Kubespray, wherever one is installed."""
     link = ALONE / "ansible_collections" / "k8n" / "cluster"
     link.parent.mkdir(parents=True, exist_ok=True)
-    # Another session may be using it. Relative, so that it stays right when the checkout moves.
-    with suppress(FileExistsError):
-        link.symlink_to(os.path.relpath(ROOT, link.parent))
+    link.unlink(missing_ok=True)
+    link.symlink_to(ROOT)
     return ALONE
 
 
@@ -339,8 +326,7 @@ def molecule(session: nox.Session) -> None:
         )  # fmt: skip
 
 
-# Its hosts, some hundred of them at once, take both cores.
-@nox.session(venv_backend="none", default=False, allow_parallel=False)
+@nox.session(venv_backend="none", default=False)
 def integration(session: nox.Session) -> None:
     """Our playbooks, and Kubespray's own, on real hosts; three files at a time, each with labs of its own."""
     report = ROOT / ".cache" / "integration.xml"
@@ -383,7 +369,7 @@ def e2e_one(session: nox.Session) -> None:
     if installed_kubespray():
         missing = runpy.run_path("tests/e2e/_programs.py")["missing_toolchain"]()
     if missing:
-        not_run(f"one host to Ready (e2e-one): {missing}")
+        NOT_RUN.append(f"one host to Ready (e2e-one): {missing}")
         session.skip(missing)
     run_e2e(session, "tests/e2e/test_one_host.py")
 

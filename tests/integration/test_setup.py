@@ -181,18 +181,3 @@ def test_the_last_lines_say_what_was_not_run_and_why(tmp_path: Path) -> None:
     )
     # A run that did not get as far has left nothing out.
     assert "NOT RUN" not in run(sys.executable, "-c", SAYS, str(tmp_path / "none.xml")).output
-
-
-def test_sessions_side_by_side_leave_that_to_the_last_lines_of_all(tmp_path: Path) -> None:
-    (tmp_path / "noxfile.py").write_text(
-        "import os, runpy, nox\n"
-        f"os.chdir({str(ROOT)!r})\n"
-        "not_run = runpy.run_path('noxfile.py')['not_run']\n"
-        "@nox.session(venv_backend='none')\n"
-        "@nox.parametrize('number', [1, 2])\n"
-        "def skips(session, number):\n    not_run('a test: no such thing')\n"
-    )
-    ran = run(sys.executable, "-m", "nox", "--parallel", "2", "-s", "skips", cwd=tmp_path)
-    assert ran.code == 0, ran.output
-    assert ran.output.count("NOT RUN") == 1
-    assert ran.output.endswith("\nNOT RUN:\n" + "- a test: no such thing\n" * 2)
