@@ -47,7 +47,7 @@ class ActionModule(ControllerAction):
             compiled_templates.enable()
         if _is_on("cleaned_facts"):
             cleaned_facts.enable(variables)
-        # What is loaded of Kubespray stays to the end: Python would look through them again and again.
+        # What is loaded of Kubespray stays to the end: Python would look through it for garbage again and again.
         gc.set_threshold(100_000)
         # This process is a copy of the control node's, so that what the evaluation sets in them ends with the task.
         reader = Reader(variables, self._loader, variables._inventory)
