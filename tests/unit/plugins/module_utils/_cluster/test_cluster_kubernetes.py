@@ -493,7 +493,7 @@ def test_what_there_is_to_wait_for(nodes, pods, settled):
     assert kubernetes.settled({**found, "daemonsets": [{"name": "kube-proxy"}]}) is False
     silent = {"count": 2, "found": [{"configuration": "cert-manager-webhook"}], "more": 0}
     assert kubernetes.settled({**found, "webhooks": silent}) is False
-    in_flannel = [{**each, "in_flannel": True} for each in found["nodes"]]
+    in_flannel = [{**each, "in_flannel": True} for each in nodes_of({"items": nodes})]
     assert kubernetes.settled({**found, "nodes": in_flannel}) is settled
     assert kubernetes.settled({**found, "nodes": [*in_flannel, *found["nodes"]]}) is False
     # One that cannot be listed is no reason to wait.
