@@ -28,6 +28,9 @@ Say = Callable[[str], None]
 AT_A_TIME = 2
 # The first that knows the tools of a go.mod.
 GO = (1, 24)
+# No data for debuggers, which the linker drops anyway, no inlining, and one thread for each package, since several
+# compile at a time: a third less CPU for the build. Go's own library, where a cluster spends its time, keeps inlining.
+GCFLAGS = ("-gcflags=all=-dwarf=false -l -c=1", "-gcflags=std=-dwarf=false -c=1")
 
 
 class BuildError(Exception):
@@ -155,7 +158,7 @@ def _parts(version: str) -> tuple[int, ...]:
 def _digest(recipe: Recipe) -> str:
     """What else the programs depend on: our files and the toolchain."""
     # Wherever this checkout lies.
-    recipe_as_text = repr(replace(recipe, folder=Path(recipe.name)))
+    recipe_as_text = repr((replace(recipe, folder=Path(recipe.name)), GCFLAGS))
     ours = b"".join(path.read_bytes() for path in sorted(recipe.folder.iterdir()))
     content = recipe_as_text.encode() + ours + _go("version").encode()
     return hashlib.sha256(content).hexdigest()[:12]
@@ -173,7 +176,8 @@ def _compile(recipe: Recipe, module: str, version: str, packages: list[str], tar
         tags = ["-tags", recipe.tags] if recipe.tags else []
         out.mkdir()
         _go(
-            "build", "-trimpath", *tags, "-ldflags", _ldflags(recipe, version), "-o", f"{out}/", *packages,
+            "build", "-trimpath", *tags, *GCFLAGS,
+            "-ldflags", _ldflags(recipe, version), "-o", f"{out}/", *packages,
             cwd=folder, env=env, what=f"{recipe.name} {version[1:]}",
         )  # fmt: skip
         for name, called in (recipe.names or {}).items():
