@@ -11,7 +11,6 @@ from __future__ import annotations
 
 import ipaddress
 from collections.abc import Iterator, Mapping
-from itertools import chain
 from typing import Any
 
 from ansible_collections.k8n.cluster.plugins.module_utils._cluster.kubelet import FLANNEL
@@ -53,16 +52,17 @@ def judge(cluster: Cluster) -> Iterator[tuple[str, Finding]]:
             why = cluster.why_unseen(host)
             findings: Iterator[Finding] = (Unknown(check.id, why) for check in HOST_CHECKS)
         else:
-            node = node_of.get(host)
-            findings = chain(
-                _host(cluster, part, host, node), _flannel(part, node) if has_flannel else ()
-            )
+            findings = _host(cluster, part, host, node_of.get(host), has_flannel)
         for finding in findings:
             yield host, finding
 
 
 def _host(
-    cluster: Cluster, part: Mapping[str, Any], host: str, node: Mapping[str, Any] | None
+    cluster: Cluster,
+    part: Mapping[str, Any],
+    host: str,
+    node: Mapping[str, Any] | None,
+    has_flannel: bool,
 ) -> Iterator[Finding]:
     stopped = [each for each in part["engine"] if each["state"] != "active"]
     if stopped:
@@ -78,6 +78,8 @@ def _host(
     yield from _kubelet(part)
     yield from _login(cluster, part, host)
     yield from _range(part, node)
+    if has_flannel:
+        yield from _flannel(part, node)
 
 
 def _state(unit: Mapping[str, str]) -> str:
