@@ -51,6 +51,9 @@ os.environ["PATH"] = os.pathsep.join(
         *(str(path) for path in sorted(pyenv().glob("versions/3*/bin"))),
     ]
 )
+# Most of what a session installs is never imported: Python compiles the rest when it is, and has to keep that.
+os.environ["PIP_COMPILE"] = "no"
+os.environ.pop("PYTHONDONTWRITEBYTECODE", None)
 nox.options.error_on_missing_interpreters = False
 # A second run does not make them anew; pip brings what is pinned differently meanwhile.
 nox.options.reuse_venv = "yes"

@@ -46,8 +46,10 @@ if [ ! -e "$stamp" ]; then
   say "making $venv with $($python --version) (pinned in $requirements)"
   rm -rf "$venv"
   $python -m venv "$venv"
-  "$venv/bin/pip" install -q --no-user --disable-pip-version-check -r "$requirements" 2> "$venv/pip.log" ||
+  "$venv/bin/pip" install -q --no-user --no-compile --disable-pip-version-check -r "$requirements" 2> "$venv/pip.log" ||
     die "pip failed: $(tail -n 3 "$venv/pip.log")"
+  # Ansible never reads the byte code of collections, which would take most of pip's time.
+  "$venv/bin/python" -m compileall -q -j 0 -x 'site-packages/ansible_collections/' "$venv/lib"
   touch "$stamp"
 fi
 

@@ -137,6 +137,13 @@ def index_host() -> str:
     return host
 
 
+def test_ansible_is_compiled_and_its_collections_are_not(prod: tuple[Path, Ran]) -> None:
+    (packages,) = (prod[0] / ".k8n/controller/current").glob("venv/lib/python*/site-packages")
+    # No run imports this one.
+    assert list(packages.glob("ansible/cli/__pycache__/pull.*.pyc"))
+    assert not list(packages.glob("ansible_collections/community/**/*.pyc"))
+
+
 def test_a_second_run_changes_nothing(prod: tuple[Path, Ran]) -> None:
     directory, _ran = prod
     before = tree(directory)

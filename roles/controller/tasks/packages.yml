@@ -29,7 +29,7 @@
       virtualenv: "{{ _controller_venv }}"
       requirements: "{{ __controller_plan.lock_file or _controller_release ~ '/requirements.txt' }}"
       # A user's PIP_USER or pip.conf may want them in HOME, which pip refuses in a venv.
-      extra_args: "{{ (['--no-user'] + _controller_hashes + _controller_wheels) | map('quote') | join(' ') }}"
+      extra_args: --no-user --no-compile {{ (_controller_hashes + _controller_wheels) | map('quote') | join(' ') }}
     proxy: "{{ controller_proxy }}"
   # What pip finds there it would not install.
   environment:
@@ -38,3 +38,19 @@
     _controller_hashes: "{{ ['--require-hashes'] if __controller_plan.lock_file else [] }}"
     _controller_wheels: >-
       {{ ['--no-index', '--find-links', __controller_plan.wheelhouse] if __controller_plan.wheelhouse else [] }}
+
+# Ansible never reads the byte code of collections, which would take most of pip's time.
+- name: Compile the packages
+  ansible.builtin.command:
+    argv:
+      - "{{ _controller_venv }}/bin/python"
+      - -I
+      - -m
+      - compileall
+      - -q
+      - -x
+      - site-packages/ansible_collections/
+      - "{{ _controller_venv }}/lib"
+  changed_when: true
+  # As with pip: a package may hold a file that is for another Python.
+  failed_when: false
