@@ -15,6 +15,7 @@ from ansible.utils.vars import load_extra_vars
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible import (
     cleaned_facts,
     compiled_templates,
+    found_plugins,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.refused import RefusedError
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.audit import report
@@ -45,6 +46,8 @@ class ActionModule(ControllerAction):
         # The same few hundred templates for each host.
         if _is_on("compiled_templates"):
             compiled_templates.enable()
+        if _is_on("loaded_filters"):
+            found_plugins.enable()
         if _is_on("cleaned_facts"):
             cleaned_facts.enable(variables)
         # What is loaded of Kubespray stays to the end: Python would look through it for garbage again and again.

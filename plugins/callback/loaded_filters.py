@@ -19,6 +19,9 @@ description:
     and a fifth with ansible-core 2.19.
   - With this callback the main process loads them before a task starts, and each process has them from there. A role
     that brings more of them has all loaded once more.
+  - Ansible searches all files of a collection each time that a task uses one of its filters or tests, such as
+    C(ansible.utils.ipwrap). With this callback the main process searches after the first such task, and later tasks
+    have its answer.
   - Python's garbage collector in those processes leaves alone what they have from the main process, these plugins and
     all else. It would look through it in each of them, and so make the system copy its memory.
   - All values are the same. It prints nothing, except for one warning where a later ansible-core has changed what it
@@ -37,7 +40,8 @@ requirements:
   - enabled with C(callbacks_enabled) in the configuration
 notes:
   - The Python code of filter and test plugins beside a playbook and in its roles runs in the main process, even if no
-    template uses them. Plugins in collections are loaded as before, when a template uses one.
+    template uses them. That of a collection runs there once a template has used one of its filters or tests.
+  - Only the first task that uses a deprecated name of a filter or test gets Ansible's warning.
 seealso:
   - plugin: k8n.cluster.compiled_templates
     plugin_type: callback
@@ -62,10 +66,7 @@ import os
 from typing import Any
 
 from ansible.plugins.callback import CallbackBase
-from ansible.plugins.loader import filter_loader, test_loader
-from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible import known_hooks
-
-_HOOKS = {"ansible.plugins.loader:Jinja2Loader.all": "self args kwargs"}
+from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible import found_plugins
 
 
 class CallbackModule(CallbackBase):
@@ -75,25 +76,14 @@ class CallbackModule(CallbackBase):
     CALLBACK_TYPE = "aggregate"
     CALLBACK_NAME = "k8n.cluster.loaded_filters"
     CALLBACK_NEEDS_ENABLED = True
-    # ansible-console has tasks, but starts no playbook.
-    _enabled = False
 
     def v2_playbook_on_start(self, playbook: Any) -> None:
-        self._enabled = self.get_option("enabled") and known_hooks.are_known(
-            "loaded_filters", _HOOKS
-        )
-        if self._enabled:
+        if self.get_option("enabled") and found_plugins.enable():
             # Not in the main process, which would keep its garbage for the whole run.
             os.register_at_fork(after_in_child=gc.freeze)
 
     def v2_playbook_on_task_start(self, task: Any, is_conditional: bool) -> None:
-        self._load()
+        found_plugins.take_in()
 
     def v2_playbook_on_handler_task_start(self, task: Any) -> None:
-        self._load()
-
-    def _load(self) -> None:
-        if self._enabled:
-            for loader in (filter_loader, test_loader):
-                # Ansible loads all before it gives the first, and keeps them until a role brings more.
-                next(loader.all(), None)
+        found_plugins.take_in()

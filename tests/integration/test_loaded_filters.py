@@ -78,6 +78,37 @@ def test_the_main_process_loads_them(
         assert len({parent for _kind, _process, parent in loads}) == 1
 
 
+OF_A_COLLECTION = """\
+- hosts: all
+  gather_facts: false
+  tasks:
+    - debug: {msg: "{{ 'a' | some.more.marked | upper }}"}
+    - debug: {msg: "{{ 'b' | some.more.marked | upper }}"}
+    - include_role: {name: later}
+"""
+
+
+@pytest.mark.parametrize(("settings", "loads"), [({}, 9), (ENABLED, 4)], ids=["without", "with"])
+def test_a_collections_filter_is_loaded_after_its_first_use_and_a_role_still_replaces_one_of_jinja2(
+    settings: dict[str, str], loads: int, tmp_path: Path
+) -> None:
+    for folder, name, value in (
+        ("collections/ansible_collections/some/more/plugins/filter", "marked", "value + '!'"),
+        ("roles/later/filter_plugins", "upper", "value + '?'"),
+    ):
+        (tmp_path / folder).mkdir(parents=True)
+        log = str(tmp_path / name)
+        text = PLUGIN.format(log=log, kind="Filter", method="filter", name=name, value=value)
+        (tmp_path / folder / f"{name}.py").write_text(text)
+    (tmp_path / "roles/later/tasks").mkdir()
+    task = """- debug: {msg: "{{ 'c' | some.more.marked | upper }}"}"""
+    (tmp_path / "roles/later/tasks/main.yml").write_text(task)
+    output = play(tmp_path, OF_A_COLLECTION, HOSTS, settings)
+    assert re.findall(r'"msg": "(.*)"', output) == ["A!"] * 3 + ["B!"] * 3 + ["c!?"] * 3
+    # Each of three tasks on three hosts; or the first task on each, and then the main process.
+    assert len((tmp_path / "marked").read_text().splitlines()) == loads
+
+
 COLLECTED = """\
 import gc
 

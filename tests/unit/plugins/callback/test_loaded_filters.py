@@ -10,10 +10,10 @@ from collections.abc import Iterator
 from typing import Any
 
 import pytest
-from ansible.plugins.loader import Jinja2Loader
+from ansible.plugins.loader import Jinja2Loader, filter_loader, test_loader
 from ansible.utils.display import Display
 from ansible_collections.k8n.cluster.plugins.callback import loaded_filters
-from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible import known_hooks
+from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible import found_plugins, known_hooks
 
 Calls = list[Any]
 
@@ -23,6 +23,10 @@ def two_tasks(monkeypatch: pytest.MonkeyPatch, enabled: bool = True) -> list[str
     warnings: list[str] = []
     monkeypatch.setattr(Display, "warning", lambda _self, text: warnings.append(text))
     monkeypatch.setattr(known_hooks, "__version__", "2.99.0")
+    # So that later tests find Ansible as it was.
+    monkeypatch.setattr(found_plugins, "_found", [])
+    for loader in (filter_loader, test_loader):
+        monkeypatch.setattr(loader, "get_with_context", loader.get_with_context)
     callback = loaded_filters.CallbackModule()
     monkeypatch.setattr(callback, "get_option", {"enabled": enabled}.get)
     callback.v2_playbook_on_start(None)
