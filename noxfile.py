@@ -14,6 +14,7 @@ import sys
 import urllib.error
 import urllib.request
 from collections import Counter
+from contextlib import suppress
 from pathlib import Path
 from xml.etree import ElementTree
 
@@ -90,26 +91,27 @@ def wanted_core() -> str:
 WANTED_CORE = wanted_core()
 NEWEST_CORE = list(CORES)[-1]
 THIS_PYTHON = f"{sys.version_info.major}.{sys.version_info.minor}"
-nox.options.sessions = [
-    "lint",
-    "docs-check",
-    "docs-site",
-    "license-check",
-    "extra-checks",
-    "ansible-lint",
-    "build-import-check",
+# The longest first, so that none is left alone in the end.
+WITHOUT_HOSTS = [
+    "e2e-place",
+    f"sanity-{WANTED_CORE}",
     f"units(python='{THIS_PYTHON}', core='{WANTED_CORE}')",
     # `pip install ansible-core`, as the README has it, brings the newest.
     f"units(python='{CORES[NEWEST_CORE][-1]}', core='{NEWEST_CORE}')",
+    "lint",
     # The oldest, which is also what is written for, and the newest of them; `make test-all` runs those between.
     f"units-host-{HOST_PYTHONS[0]}",
     f"units-host-{HOST_PYTHONS[-1]}",
     "fuzz(minute)",
-    f"sanity-{WANTED_CORE}",
-    "molecule",
-    "integration",
-    "e2e-one",
+    "ansible-lint",
+    "build-import-check",
+    "docs-site",
+    "docs-check",
+    "license-check",
+    "extra-checks",
 ]
+# Those with hosts take turns: after Ctrl-C nox kills a parallel session before it has taken its lab down.
+nox.options.sessions = ["without-hosts", "molecule", "integration", "e2e-one"]
 
 
 def ansible_environment() -> dict[str, str]:
@@ -196,6 +198,23 @@ for core in CORES:
     )
 
 
+@nox.session(name="without-hosts", venv_backend="none")
+def without_hosts(session: nox.Session) -> None:
+    """Lint, types, docs, build, units, fuzz and sanity, three at a time: alone, most of them leave a core idle."""
+    for core in CORES:
+        units_report(core).unlink(missing_ok=True)
+    try:
+        session.run(
+            sys.executable, "-m", "nox", "--parallel", "3", "--allow-parallel", "-s", *WITHOUT_HOSTS,
+            external=True,
+        )  # fmt: skip
+    finally:
+        # Each has said that in a process of its own, far above the last lines.
+        not_linted(session)
+        for core in CORES:
+            remember_skipped(units_report(core), about="Kubespray")
+
+
 @nox.session(name="docs-site")
 def docs_site(session: nox.Session) -> None:
     """The documentation as a site, in .cache/docs-site/html: a link to nothing ends the build. Asks no web."""
@@ -227,20 +246,23 @@ def docs_site(session: nox.Session) -> None:
 def ansible_lint(session: nox.Session) -> None:
     """ansible-lint, through what is imported of Kubespray, too."""
     session.install("-q", "-r", str(REQUIREMENTS / "ansible-lint.txt"))
-    arguments = []
-    if not installed_kubespray():
-        # Their syntax cannot be checked without the playbooks and roles that they import.
-        listed = session.run(
-            "git", "grep", "-l", r"kubernetes_sigs\.kubespray\.", "--", "*.yml",
-            external=True, silent=True,
-        )  # fmt: skip
-        for path in str(listed).split():
-            arguments += ["--exclude", path]
-            NOT_RUN.append(f"ansible-lint of {path}: {NO_KUBESPRAY}")
     session.run(
-        "ansible-lint", "--offline", "--strict", *arguments, *session.posargs,
-        env=ansible_environment(),
+        "ansible-lint", "--offline", "--strict", *(f"--exclude={path}" for path in not_linted(session)),
+        *session.posargs, env=ansible_environment(),
     )  # fmt: skip
+
+
+def not_linted(session: nox.Session) -> list[str]:
+    """The files whose syntax cannot be checked without what they import of Kubespray; the last lines name them."""
+    if installed_kubespray():
+        return []
+    listed = session.run(
+        "git", "grep", "-l", r"kubernetes_sigs\.kubespray\.", "--", "*.yml",
+        external=True, silent=True,
+    )  # fmt: skip
+    paths = str(listed).split()
+    NOT_RUN.append(f"ansible-lint of {', '.join(paths)}: {NO_KUBESPRAY}")
+    return paths
 
 
 @nox.session(default=False)
@@ -250,12 +272,16 @@ def ansible_lint(session: nox.Session) -> None:
 def units(session: nox.Session, core: str) -> None:
     """Unit tests of the control node's and the hosts' side with one ansible-core."""
     session.install("-q", f"ansible-core~={core}.0", "-r", str(REQUIREMENTS / "units.txt"))
-    report = ROOT / ".cache" / f"units-{core}.xml"
+    report = units_report(core)
     report.unlink(missing_ok=True)
     try:
         run_pytest(session, "tests/unit", f"--junit-xml={report}")
     finally:
         remember_skipped(report, about="Kubespray")
+
+
+def units_report(core: str) -> Path:
+    return ROOT / ".cache" / f"units-{core}.xml"
 
 
 # virtualenv makes none for Python 3.8 any more.
@@ -270,8 +296,9 @@ def this_collection_alone() -> Path:
     """A collections path for tests that must not find a Kubespray, wherever one is installed."""
     link = ALONE / "ansible_collections" / "k8n" / "cluster"
     link.parent.mkdir(parents=True, exist_ok=True)
-    link.unlink(missing_ok=True)
-    link.symlink_to(ROOT)
+    # Another session may be using it. Relative, so that it stays right when the checkout moves.
+    with suppress(FileExistsError):
+        link.symlink_to(os.path.relpath(ROOT, link.parent))
     return ALONE
 
 
@@ -361,25 +388,44 @@ def run_integration(session: nox.Session, python: str, env: dict[str, str], *opt
 @nox.session(venv_backend="none", default=False)
 def e2e(session: nox.Session) -> None:
     """Addresses to Ready nodes by the real Kubespray, in a closed place: tests/e2e/README.md. Writes docs/e2e.md."""
-    run_e2e(session, "tests/e2e")
-    session.run(str(ROOT / ".venv/bin/python"), "tests/e2e/_measured.py", external=True)
+    try:
+        run_e2e(session, "tests/e2e")
+    finally:
+        # One test that fails does not cost what hours of others have measured.
+        session.run(str(ROOT / ".venv/bin/python"), "tests/e2e/_measured.py", external=True)
+
+
+@nox.session(name="e2e-place", venv_backend="none", default=False)
+def e2e_place(session: nox.Session) -> None:
+    """The programs and images of the closed place, where the cache lacks them; the tests make them, too."""
+    if missing := lacks_for_e2e():
+        session.skip(missing)
+    session.run(
+        str(ROOT / ".venv/bin/python"), "-u", "tests/e2e/_place.py",
+        env=ansible_environment(), external=True,
+    )  # fmt: skip
 
 
 @nox.session(name="e2e-one", venv_backend="none", default=False)
 def e2e_one(session: nox.Session) -> None:
     """One address to a Ready node, the main job in the least time; skipped where Kubespray or Go is missing."""
-    missing = NO_KUBESPRAY
-    if installed_kubespray():
-        missing = runpy.run_path("tests/e2e/_programs.py")["missing_toolchain"]()
-    if missing:
+    if missing := lacks_for_e2e():
         NOT_RUN.append(f"one host to Ready (e2e-one): {missing}")
         session.skip(missing)
     run_e2e(session, "tests/e2e/test_one_host.py")
 
 
+def lacks_for_e2e() -> str | None:
+    """What this machine lacks for a real cluster, with its cure; None where it has everything."""
+    if not installed_kubespray():
+        return NO_KUBESPRAY
+    missing: str | None = runpy.run_path("tests/e2e/_programs.py")["missing_toolchain"]()
+    return missing
+
+
 def run_e2e(session: nox.Session, tests: str) -> None:
     session.run(
-        str(ROOT / ".venv/bin/python"), "-m", "pytest", "-p", "no:cacheprovider",
+        str(ROOT / ".venv/bin/python"), "-m", "pytest", "-p", "no:cacheprovider", "--durations=10",
         *chosen(session, tests), env=ansible_environment(), external=True,
     )  # fmt: skip
 

@@ -134,3 +134,7 @@ def _settings() -> dict[str, str]:
 
 def _default(name: str) -> Any:
     return yaml.safe_load(_settings()["offline.yml"])[name]
+
+
+if __name__ == "__main__":
+    make(print)
