@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 # As root on Debian 12 or 13. Each target does all its own set-up.
-.PHONY: help setup demo demo-down test test-all e2e e2e-one e2e-online bench
+.PHONY: help setup demo demo-down test test-all e2e e2e-all e2e-one e2e-online bench
 
 help: ## show this
 	@grep -E '^[a-z0-9-]+:.*##' $(MAKEFILE_LIST) | sed 's/:.*## /\t/' | expand -t 12
@@ -22,10 +22,13 @@ test-all: setup ## test, units and sanity on every ansible-core, every Kubespray
 	@.venv/bin/nox
 	@.venv/bin/nox -k 'units or sanity or gates'
 
-e2e: setup ## addresses to Ready nodes by the real Kubespray, in a closed place: all of it (about four hours)
+e2e: setup ## addresses to Ready nodes by the real Kubespray, in a closed place; interrupted, and broken for verify
+	@.venv/bin/nox -s e2e -- -m first_day
+
+e2e-all: setup ## e2e, and the later days: growing, upgrades, recovery, the bundle, the next Kubespray (about four hours)
 	@.venv/bin/nox -s e2e
 
-e2e-one: setup ## the same for one host (five minutes, the first time fifteen)
+e2e-one: setup ## one host to Ready (five minutes, the first time fifteen)
 	@.venv/bin/nox -s e2e-one
 
 e2e-online: setup ## four machines with internet to Ready nodes; tests/e2e/README.md says how they are named

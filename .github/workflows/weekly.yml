@@ -72,4 +72,4 @@ jobs:
       - name: The checkout is another user's
         run: git config --global --add safe.directory "$PWD"
       - name: End to end
-        run: make e2e
+        run: make e2e-all

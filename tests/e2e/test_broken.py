@@ -14,6 +14,8 @@ from _faults import KEEP, Broken, Fault, names
 from _kubernetes import whole
 from _shared import three
 
+pytestmark = pytest.mark.first_day
+
 # Faults that neither hide each other nor hinder another's cure are made at once, which saves half an hour of verify.
 # Each is still found by its own check at its own place. Those of one line take turns on the two workers.
 TOGETHER = (

@@ -12,6 +12,8 @@ import pytest
 from _cluster import NO_DOWNLOADS, LabCluster
 from _interrupted import START, Place, assert_ends_ready, interrupt
 
+pytestmark = pytest.mark.first_day
+
 HOST = "node-10-107-4-11"
 PLACES = [
     Place("preflight", '"task": "Look at the host"'),

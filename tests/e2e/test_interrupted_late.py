@@ -12,6 +12,8 @@ import pytest
 from _cluster import NO_DOWNLOADS, LabCluster
 from _interrupted import START, Place, assert_ends_ready, interrupt
 
+pytestmark = pytest.mark.first_day
+
 ADDRESSES = ["10.107.24.11", "10.107.25.11"]
 FIRST, WORKER = "node-10-107-24-11", "node-10-107-25-11"
 PLACES = [

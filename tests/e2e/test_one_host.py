@@ -14,6 +14,8 @@ from _cluster import UP, LabCluster, Ran, assert_hosts
 from _kubernetes import assert_ready, assert_web
 from _shared import one
 
+pytestmark = pytest.mark.first_day
+
 HOST = "node-10-107-11-11"
 
 

@@ -13,6 +13,8 @@ from _cluster import DEPLOY, PLAN, LabCluster, Ran, assert_hosts
 from _kubernetes import assert_ready, settles, verified
 from _shared import five
 
+pytestmark = pytest.mark.first_day
+
 FIRST = "node-10-107-6-11"
 STANDING = "2 of 3 members answer, 2 must: no other may fail."
 # As each kubelet does: by its kubeconfig, which names the node's own balancer, and its certificate. kubectl is not on

@@ -17,6 +17,8 @@ from _kubernetes import assert_ready, assert_web, items, settles, verified
 from _measured import total_off
 from _shared import three
 
+pytestmark = pytest.mark.first_day
+
 # After deploy, which has audited Kubespray's checks before it started Kubespray.
 AUDIT = """\
 - hosts: k8s_cluster
