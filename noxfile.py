@@ -91,14 +91,14 @@ def wanted_core() -> str:
 WANTED_CORE = wanted_core()
 NEWEST_CORE = list(CORES)[-1]
 THIS_PYTHON = f"{sys.version_info.major}.{sys.version_info.minor}"
-# The longest first, so that none is left alone in the end.
 WITHOUT_HOSTS = [
+    # What fails most often is said at once. Then the longest, so that none is left alone in the end.
+    "lint",
     "e2e-place",
     f"sanity-{WANTED_CORE}",
     f"units(python='{THIS_PYTHON}', core='{WANTED_CORE}')",
     # `pip install ansible-core`, as the README has it, brings the newest.
     f"units(python='{CORES[NEWEST_CORE][-1]}', core='{NEWEST_CORE}')",
-    "lint",
     # The oldest, which is also what is written for, and the newest of them; `make test-all` runs those between.
     f"units-host-{HOST_PYTHONS[0]}",
     f"units-host-{HOST_PYTHONS[-1]}",
