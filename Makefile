@@ -22,7 +22,7 @@ test-all: setup ## test, units and sanity on every ansible-core, every Kubespray
 	@.venv/bin/nox
 	@.venv/bin/nox -k 'units or sanity or gates'
 
-e2e: setup ## addresses to Ready nodes by the real Kubespray, in a closed place; interrupted, and broken for verify
+e2e: setup ## addresses to Ready nodes by the real Kubespray, in a closed place; interrupted, and broken for verify (70 minutes)
 	@.venv/bin/nox -s e2e -- -m first_day
 
 e2e-all: setup ## e2e, and the later days: growing, upgrades, recovery, the bundle, the next Kubespray (about four hours)
