@@ -15,7 +15,7 @@ demo: setup ## real SSH hosts with three mistakes, fixed, then Kubespray to Read
 demo-down: setup ## remove everything that demo made
 	@.venv/bin/python tests/demo/demo.py --down
 
-test: setup ## what CI runs: lint, types, units, sanity, molecule, integration, one host to Ready (36 minutes, the first time up to 50)
+test: setup ## what CI runs: lint, types, units, sanity, molecule, integration, one host to Ready (36 minutes, longer the first time)
 	@.venv/bin/nox
 
 test-all: setup ## test, units and sanity on every ansible-core, every Kubespray
