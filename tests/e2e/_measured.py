@@ -73,13 +73,17 @@ def kept() -> list[dict[str, Any]]:
 
 
 def page() -> None:
-    """Write docs/e2e.md anew from what was noted here; of clusters that did not run here it keeps what it has."""
+    """Write docs/e2e.md anew from what was noted here; of runs that were not made here it keeps what it has."""
     runs = kept()
-    here = {run["name"] for run in runs}
+    here = {_kind(run["name"], run["what"]) for run in runs}
     top, *parts = PAGE.read_text(encoding="utf-8").split("\n## ")
     above, _head, rows = top.partition(_HEAD)
-    table = [row for row in rows.splitlines() if row and row.split()[1] not in here]
-    parts = [part.strip() for part in parts if part.partition(":")[0] not in here]
+    table = [
+        row for row in rows.splitlines() if row and _kind(*row[2:].split(" | ")[:2]) not in here
+    ]
+    parts = [
+        part.strip() for part in parts if _kind(*part.partition("\n")[0].split(": ")) not in here
+    ]
     for run in runs:
         minutes = _minutes(run["seconds"])
         table.append(
@@ -100,6 +104,11 @@ def page() -> None:
         parts.append("\n".join(lines))
     text = above + _HEAD + "\n".join(sorted(table))
     PAGE.write_text("\n\n## ".join([text, *sorted(parts)]) + "\n", encoding="utf-8")
+
+
+def _kind(name: str, what: str) -> tuple[str, str]:
+    """Which runs replace each other. The number of a deploy changes with the commands that its test gives before."""
+    return name, re.sub(r"^run \d+$", "run", what)
 
 
 def _minutes(seconds: int) -> str:
