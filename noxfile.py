@@ -6,25 +6,27 @@
 
 from __future__ import annotations
 
-import atexit
 import os
 import runpy
 import shutil
 import sys
-import urllib.error
-import urllib.request
-from collections import Counter
-from contextlib import suppress
 from pathlib import Path
-from xml.etree import ElementTree
 
 import antsibull_nox
 import nox
-import yaml
 
-ROOT = Path(__file__).resolve().parent
-COLLECTIONS = ROOT / ".cache" / "collections"
-ALONE = ROOT / ".cache" / "alone"
+sys.path.insert(0, str(Path(__file__).resolve().parent / "tests" / "sessions"))
+import _not_run
+from _ansible_test import drop_ansible_tests_scratch, get_pip_without_the_web
+from _environment import (
+    COLLECTIONS,
+    ROOT,
+    ansible_environment,
+    installed_kubespray,
+    this_collection_alone,
+    wanted_core,
+)
+
 REQUIREMENTS = Path("tests") / "requirements"
 # The ansible-cores and the control node's Pythons that this collection is tested with, as far as they go together.
 PYTHONS = range(11, 14)
@@ -58,35 +60,7 @@ os.environ.pop("PYTHONDONTWRITEBYTECODE", None)
 nox.options.error_on_missing_interpreters = False
 # A second run does not make them anew; pip brings what is pinned differently meanwhile.
 nox.options.reuse_venv = "yes"
-
-
-def collections_paths() -> list[Path]:
-    """Where Ansible finds this checkout, and Kubespray where the user or tests/setup.sh installed it."""
-    return [
-        COLLECTIONS,
-        Path.home() / ".ansible" / "collections",
-        Path("/usr/share/ansible/collections"),
-    ]
-
-
-def installed_kubespray() -> Path | None:
-    """The Kubespray that Ansible finds; the tests that need one skip where there is none."""
-    places = [
-        path / "ansible_collections/kubernetes_sigs/kubespray" for path in collections_paths()
-    ]
-    return next((place for place in places if place.is_dir()), None)
-
-
-def wanted_core() -> str:
-    """The ansible-core that the installed Kubespray wants, read from it; 2.18 where there is none."""
-    kubespray = installed_kubespray()
-    if not kubespray:
-        return "2.18"
-    runtime = (kubespray / "meta" / "runtime.yml").read_text(encoding="utf-8")
-    window = yaml.safe_load(runtime)["requires_ansible"]
-    lowest = next(part for part in window.split(",") if part.startswith(">="))
-    return ".".join(lowest.removeprefix(">=").split(".")[:2])
-
+_not_run.say_at_exit()
 
 WANTED_CORE = wanted_core()
 NEWEST_CORE = list(CORES)[-1]
@@ -112,76 +86,10 @@ WITHOUT_HOSTS = [
 ]
 # Those with hosts take turns: after Ctrl-C nox kills a parallel session before it has taken its lab down.
 nox.options.sessions = ["without-hosts", "molecule", "integration", "e2e-one"]
-
-
-def ansible_environment() -> dict[str, str]:
-    """What the tests on real hosts run with, whatever the user has set for other work."""
-    return {
-        "ANSIBLE_COLLECTIONS_PATH": os.pathsep.join(str(path) for path in collections_paths()),
-        "ANSIBLE_HOME": str(ROOT / ".cache" / "ansible"),
-        # Alone: Ansible looks for collections there, too, and a test of a missing Kubespray must not find one.
-        "PYTHONPATH": str(this_collection_alone()),
-    }
-
-
-NOT_RUN: list[str] = []
 NO_KUBESPRAY = (
     "Kubespray is not on this machine and could not be fetched. From a git checkout of it: "
     "K8N_KUBESPRAY_CHECKOUT=/path/to/kubespray make test"
 )
-
-
-@atexit.register
-def say_what_was_not_run() -> None:
-    """As the last lines of all, below what nox says itself."""
-    if NOT_RUN:
-        print("\nNOT RUN:", *(f"- {each}" for each in NOT_RUN), sep="\n", flush=True)
-
-
-def remember_skipped(report: Path, about: str = "") -> None:
-    """Count a pytest run's skipped tests by their reasons, which say how they come to run; only those about something.
-
-    Unit tests are skipped for reasons of the ansible-core at hand, too, which nobody need do anything about.
-    """
-    if not report.exists():
-        return  # it did not get so far
-    reasons = Counter(
-        reason
-        for skipped in ElementTree.parse(report).iter("skipped")
-        if about in (reason := skipped.get("message", ""))
-    )
-    NOT_RUN.extend(
-        f"{count} of {report.stem}: {reason}" for reason, count in reversed(reasons.most_common())
-    )
-
-
-def get_pip_without_the_web() -> None:
-    """Let ansible-test make its venvs where its bootstrap host cannot be reached.
-
-    It looks for a get-pip script in its cache before it asks that host; ours does the same job with ensurepip.
-    """
-    try:
-        urllib.request.urlopen("https://ci-files.testing.ansible.com/", timeout=5)
-    except urllib.error.HTTPError:
-        return  # it answered
-    except OSError:
-        pass
-    else:
-        return
-    cache = Path.home() / ".ansible" / "test" / "cache"
-    cache.mkdir(parents=True, exist_ok=True)
-    script = (ROOT / "tests" / "get_pip_shim.py").read_text(encoding="utf-8")
-    # Those of the supported cores: 2.17, 2.18 and 2.19, 2.20 and 2.21.
-    for version in ("23_1_2", "24_2", "25_2"):
-        path = cache / f"get_pip_{version}.py"
-        if not path.exists():
-            path.write_text(script, encoding="utf-8")
-
-
-def drop_ansible_tests_scratch() -> None:
-    """antsibull-nox copies ansible-test's output bottom-up and trips over a scratch folder within a scratch folder."""
-    shutil.rmtree("tests/output/.tmp", ignore_errors=True)
-
 
 antsibull_nox.load_antsibull_nox_toml()
 
@@ -201,18 +109,10 @@ for core in CORES:
 @nox.session(name="without-hosts", venv_backend="none")
 def without_hosts(session: nox.Session) -> None:
     """Lint, types, docs, build, units, fuzz and sanity, three at a time: alone, most of them leave a core idle."""
-    for core in CORES:
-        units_report(core).unlink(missing_ok=True)
-    try:
-        session.run(
-            sys.executable, "-m", "nox", "--parallel", "3", "--allow-parallel", "-s", *WITHOUT_HOSTS,
-            external=True,
-        )  # fmt: skip
-    finally:
-        # Each has said that in a process of its own, far above the last lines.
-        not_linted(session)
-        for core in CORES:
-            remember_skipped(units_report(core), about="Kubespray")
+    session.run(
+        sys.executable, "-m", "nox", "--parallel", "3", "--allow-parallel", "-s", *WITHOUT_HOSTS,
+        external=True,
+    )  # fmt: skip
 
 
 @nox.session(name="docs-site")
@@ -246,23 +146,22 @@ def docs_site(session: nox.Session) -> None:
 def ansible_lint(session: nox.Session) -> None:
     """ansible-lint, through what is imported of Kubespray, too."""
     session.install("-q", "-r", str(REQUIREMENTS / "ansible-lint.txt"))
+    # Their syntax cannot be checked without what they import.
+    left_out = [] if installed_kubespray() else importing_kubespray(session)
+    if left_out:
+        _not_run.note(f"ansible-lint of {', '.join(left_out)}: {NO_KUBESPRAY}")
     session.run(
-        "ansible-lint", "--offline", "--strict", *(f"--exclude={path}" for path in not_linted(session)),
+        "ansible-lint", "--offline", "--strict", *(f"--exclude={path}" for path in left_out),
         *session.posargs, env=ansible_environment(),
     )  # fmt: skip
 
 
-def not_linted(session: nox.Session) -> list[str]:
-    """The files whose syntax cannot be checked without what they import of Kubespray; the last lines name them."""
-    if installed_kubespray():
-        return []
+def importing_kubespray(session: nox.Session) -> list[str]:
     listed = session.run(
         "git", "grep", "-l", r"kubernetes_sigs\.kubespray\.", "--", "*.yml",
         external=True, silent=True,
     )  # fmt: skip
-    paths = str(listed).split()
-    NOT_RUN.append(f"ansible-lint of {', '.join(paths)}: {NO_KUBESPRAY}")
-    return paths
+    return str(listed).split()
 
 
 @nox.session(default=False)
@@ -272,16 +171,12 @@ def not_linted(session: nox.Session) -> list[str]:
 def units(session: nox.Session, core: str) -> None:
     """Unit tests of the control node's and the hosts' side with one ansible-core."""
     session.install("-q", f"ansible-core~={core}.0", "-r", str(REQUIREMENTS / "units.txt"))
-    report = units_report(core)
+    report = ROOT / ".cache" / f"units-{core}.xml"
     report.unlink(missing_ok=True)
     try:
         run_pytest(session, "tests/unit", f"--junit-xml={report}")
     finally:
-        remember_skipped(report, about="Kubespray")
-
-
-def units_report(core: str) -> Path:
-    return ROOT / ".cache" / f"units-{core}.xml"
+        _not_run.note_skipped(report, about="Kubespray")
 
 
 # virtualenv makes none for Python 3.8 any more.
@@ -290,16 +185,6 @@ def units_host(session: nox.Session) -> None:
     """Unit tests of the hosts' side on the old Pythons that hosts have, without Ansible."""
     session.install("-q", "-r", str(REQUIREMENTS / "units-host.txt"))
     run_pytest(session, "tests/unit/plugins/module_utils")
-
-
-def this_collection_alone() -> Path:
-    """A collections path for tests that must not find a Kubespray, wherever one is installed."""
-    link = ALONE / "ansible_collections" / "k8n" / "cluster"
-    link.parent.mkdir(parents=True, exist_ok=True)
-    # Another session may be using it. Relative, so that it stays right when the checkout moves.
-    with suppress(FileExistsError):
-        link.symlink_to(os.path.relpath(ROOT, link.parent))
-    return ALONE
 
 
 def chosen(session: nox.Session, tests: str) -> list[str]:
@@ -364,7 +249,7 @@ def integration(session: nox.Session) -> None:
     try:
         run_integration(session, str(ROOT / ".venv/bin/python"), {}, f"--junit-xml={report}")
     finally:
-        remember_skipped(report)
+        _not_run.note_skipped(report)
 
 
 @nox.session(name="integration-core", default=False)
@@ -410,7 +295,7 @@ def e2e_place(session: nox.Session) -> None:
 def e2e_one(session: nox.Session) -> None:
     """One address to a Ready node, the main job in the least time; skipped where Kubespray or Go is missing."""
     if missing := lacks_for_e2e():
-        NOT_RUN.append(f"one host to Ready (e2e-one): {missing}")
+        _not_run.note(f"one host to Ready (e2e-one): {missing}")
         session.skip(missing)
     run_e2e(session, "tests/e2e/test_one_host.py")
 

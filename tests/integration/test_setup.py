@@ -147,12 +147,35 @@ def test_the_collection_of_the_user_is_not_installed_again(machine: Path) -> Non
     assert not (machine / "k8n" / ".cache" / "collections" / KUBESPRAY).exists()
 
 
-SAYS = """\
-import runpy, sys
+# As `make test` does it: the session runs in a nox that another nox has started.
+NOXFILE = """\
+import sys
 from pathlib import Path
-runpy.run_path("noxfile.py")["remember_skipped"](Path(sys.argv[1]))
-print("what nox says last")
+import nox
+sys.path.insert(0, {sessions!r})
+import _not_run
+_not_run.say_at_exit()
+
+@nox.session(venv_backend="none")
+def outer(session):
+    session.run(sys.executable, "-m", "nox", "--parallel", "2", "--allow-parallel", "-s", "inner", "quiet")
+
+@nox.session(venv_backend="none")
+def inner(session):
+    _not_run.note_skipped(Path("integration.xml"))
+
+@nox.session(venv_backend="none")
+def quiet(session):
+    pass
 """
+
+
+def nox_says(folder: Path) -> str:
+    (folder / "noxfile.py").write_text(NOXFILE.format(sessions=str(ROOT / "tests" / "sessions")))
+    # Not into the notes of the nox that runs this test.
+    ran = run("env", "-u", "K8N_NOT_RUN", sys.executable, "-m", "nox", "-s", "outer", cwd=folder)
+    assert ran.code == 0, ran.output
+    return ran.output
 
 
 def test_the_last_lines_say_what_was_not_run_and_why(tmp_path: Path) -> None:
@@ -173,11 +196,12 @@ def test_the_last_lines_say_what_was_not_run_and_why(tmp_path: Path) -> None:
         f"--junit-xml={report}",
     )
     assert run(*pytest_of_it, "test_it.py", cwd=tmp_path).code == 0
-    ran = run(sys.executable, "-c", SAYS, str(report))
-    assert ran.output.endswith(
-        "what nox says last\n\nNOT RUN:\n"
-        "- 1 of integration: slow\n"
-        "- 3 of integration: no such thing. To get it: make it\n"
+    before, _, last_lines = nox_says(tmp_path).partition("\nNOT RUN:\n")
+    assert "Session outer was successful" in before
+    assert last_lines == (
+        "- 1 of integration: slow\n- 3 of integration: no such thing. To get it: make it\n"
     )
-    # A run that did not get as far has left nothing out.
-    assert "NOT RUN" not in run(sys.executable, "-c", SAYS, str(tmp_path / "none.xml")).output
+
+
+def test_a_session_without_a_report_has_left_nothing_out(tmp_path: Path) -> None:
+    assert "NOT RUN" not in nox_says(tmp_path)

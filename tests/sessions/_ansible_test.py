@@ -1,0 +1,42 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What ansible-test needs before and after a session of noxfile.py."""
+
+from __future__ import annotations
+
+import shutil
+import urllib.error
+import urllib.request
+from pathlib import Path
+
+from _environment import ROOT
+
+
+def get_pip_without_the_web() -> None:
+    """Let ansible-test make its venvs where its bootstrap host cannot be reached.
+
+    It looks for a get-pip script in its cache before it asks that host; ours does the same job with ensurepip.
+    """
+    try:
+        urllib.request.urlopen("https://ci-files.testing.ansible.com/", timeout=5)
+    except urllib.error.HTTPError:
+        return  # it answered
+    except OSError:
+        pass
+    else:
+        return
+    cache = Path.home() / ".ansible" / "test" / "cache"
+    cache.mkdir(parents=True, exist_ok=True)
+    script = (ROOT / "tests" / "get_pip_shim.py").read_text(encoding="utf-8")
+    # Those of the supported cores: 2.17, 2.18 and 2.19, 2.20 and 2.21.
+    for version in ("23_1_2", "24_2", "25_2"):
+        path = cache / f"get_pip_{version}.py"
+        if not path.exists():
+            path.write_text(script, encoding="utf-8")
+
+
+def drop_ansible_tests_scratch() -> None:
+    """antsibull-nox copies ansible-test's output bottom-up and trips over a scratch folder within a scratch folder."""
+    shutil.rmtree("tests/output/.tmp", ignore_errors=True)
