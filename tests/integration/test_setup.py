@@ -196,7 +196,7 @@ def test_the_last_lines_say_what_was_not_run_and_why(tmp_path: Path) -> None:
         f"--junit-xml={report}",
     )
     assert run(*pytest_of_it, "test_it.py", cwd=tmp_path).code == 0
-    before, _, last_lines = nox_says(tmp_path).partition("\nNOT RUN:\n")
+    before, _title, last_lines = nox_says(tmp_path).partition("\nNOT RUN:\n")
     assert "Session outer was successful" in before
     assert last_lines == (
         "- 1 of integration: slow\n- 3 of integration: no such thing. To get it: make it\n"
