@@ -47,11 +47,6 @@ FIRST_DOWNLOAD = re.compile(r"download", re.IGNORECASE)
 # The hosts' downloads come from there, by the servers whose process is noted in the file.
 GATEWAY = "10.77.1.1"
 SERVERS = "servers.pid"
-COLLECTIONS = (
-    ROOT / ".cache" / "collections",
-    Path.home() / ".ansible" / "collections",
-    Path("/usr/share/ansible/collections"),
-)
 
 
 class DemoError(Exception):
@@ -112,7 +107,7 @@ def stage(first_download: bool) -> Stage:
     every = [host["name"] for host in spec["hosts"]]
     closed = {"closed.yml": (HERE / "group_vars_closed.yml").read_text(encoding="utf-8")}
     earlier = Stage(every, group_vars=closed)
-    if first_download or _closed.installed(COLLECTIONS) is None:
+    if first_download or _closed.use_installed() is None:
         return earlier
     missing = _programs.missing_toolchain()
     if missing:
@@ -121,8 +116,6 @@ def stage(first_download: bool) -> Stage:
     title(
         "The programs and images of a cluster, from their sources: 10 to 20 minutes once, then kept"
     )
-    os.environ["ANSIBLE_COLLECTIONS_PATH"] = os.pathsep.join(map(str, COLLECTIONS))
-    os.environ["PATH"] = f"{Path(sys.executable).parent}{os.pathsep}{os.environ['PATH']}"
     began = time.monotonic()
     place = _place.make(
         lambda text: print(f"  {time.monotonic() - began:4.0f} s  {text}", flush=True)

@@ -6,8 +6,10 @@
 
 from __future__ import annotations
 
+import os
 import shutil
-from collections.abc import Mapping, Sequence
+import sys
+from collections.abc import Mapping
 from contextlib import ExitStack
 from pathlib import Path
 
@@ -19,13 +21,20 @@ from _place import Place
 from _programs import Say
 from _release import REPOSITORY, activated, missing
 
-KUBESPRAY = "ansible_collections/kubernetes_sigs/kubespray"
+sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "sessions"))
+from _environment import COLLECTIONS_PATH, installed_kubespray
+
 SAMPLE = "inventory/sample/group_vars/all/all.yml"
 
 
-def installed(paths: Sequence[Path]) -> Path | None:
-    """The folder of the installed Kubespray in the first of these collections paths that has it."""
-    return next((path / KUBESPRAY for path in paths if (path / KUBESPRAY).is_dir()), None)
+def use_installed() -> Path | None:
+    """For a script that nox did not start: let its commands find .venv's Ansible and the collections.
+
+    Returns the folder of the installed Kubespray, None where there is none.
+    """
+    os.environ["ANSIBLE_COLLECTIONS_PATH"] = COLLECTIONS_PATH
+    os.environ["PATH"] = f"{Path(sys.executable).parent}{os.pathsep}{os.environ['PATH']}"
+    return installed_kubespray()
 
 
 def cluster(

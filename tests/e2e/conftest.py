@@ -28,8 +28,7 @@ def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
 @pytest.fixture(scope="session")
 def kubespray() -> Path:
     """Where the real Kubespray is installed. Without it there is nothing to test, and that is a failure here."""
-    paths = os.environ["ANSIBLE_COLLECTIONS_PATH"].split(os.pathsep)
-    found = _closed.installed([Path(path) for path in paths])
+    found = _closed.installed_kubespray(os.environ["ANSIBLE_COLLECTIONS_PATH"])
     if found is None:
         pytest.fail("Kubespray is not installed; `make setup` says how it gets there.")
     return found

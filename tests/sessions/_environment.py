@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Where the sessions of noxfile.py find this checkout and Kubespray, and what they start Ansible with."""
+"""Where sessions, tests, demo and benchmarks find this checkout and Kubespray, and what Ansible starts with."""
 
 from __future__ import annotations
 
@@ -15,22 +15,16 @@ import yaml
 ROOT = Path(__file__).resolve().parents[2]
 COLLECTIONS = ROOT / ".cache" / "collections"
 ALONE = ROOT / ".cache" / "alone"
+KUBESPRAY = "ansible_collections/kubernetes_sigs/kubespray"
+# Where Ansible finds this checkout, and Kubespray where the user or tests/setup.sh installed it.
+COLLECTIONS_PATH = os.pathsep.join(
+    [str(COLLECTIONS), str(Path.home() / ".ansible/collections"), "/usr/share/ansible/collections"]
+)
 
 
-def collections_paths() -> list[Path]:
-    """Where Ansible finds this checkout, and Kubespray where the user or tests/setup.sh installed it."""
-    return [
-        COLLECTIONS,
-        Path.home() / ".ansible" / "collections",
-        Path("/usr/share/ansible/collections"),
-    ]
-
-
-def installed_kubespray() -> Path | None:
-    """The Kubespray that Ansible finds; the tests that need one skip where there is none."""
-    places = [
-        path / "ansible_collections/kubernetes_sigs/kubespray" for path in collections_paths()
-    ]
+def installed_kubespray(collections_path: str = COLLECTIONS_PATH) -> Path | None:
+    """The Kubespray that Ansible finds with this ANSIBLE_COLLECTIONS_PATH, None where there is none."""
+    places = (Path(path) / KUBESPRAY for path in collections_path.split(os.pathsep))
     return next((place for place in places if place.is_dir()), None)
 
 
@@ -58,7 +52,7 @@ def this_collection_alone() -> Path:
 def ansible_environment() -> dict[str, str]:
     """What the tests on real hosts run with, whatever the user has set for other work."""
     return {
-        "ANSIBLE_COLLECTIONS_PATH": os.pathsep.join(str(path) for path in collections_paths()),
+        "ANSIBLE_COLLECTIONS_PATH": COLLECTIONS_PATH,
         "ANSIBLE_HOME": str(ROOT / ".cache" / "ansible"),
         # Alone: Ansible looks for collections there, too, and a test of a missing Kubespray must not find one.
         "PYTHONPATH": str(this_collection_alone()),

@@ -10,21 +10,16 @@ They have its folder from here, since Ansible must find none in unit tests.
 from __future__ import annotations
 
 import subprocess
-from pathlib import Path
 
 import pytest
 
+from ..sessions import _environment
 from .apart import CHECKOUT
 
-NAME = "ansible_collections/kubernetes_sigs/kubespray"
-PLACES = (
-    CHECKOUT.resolve() / ".cache" / "collections",
-    Path.home() / ".ansible" / "collections",
-    Path("/usr/share/ansible/collections"),
-)
-# The collections path that has it; the first one where none does, for tests that are skipped.
-COLLECTIONS = next((place for place in PLACES if (place / NAME).is_dir()), PLACES[0])
-ROOT = COLLECTIONS / NAME
+NAME = _environment.KUBESPRAY
+# Where setup would put it if there is none, for tests that are skipped.
+ROOT = _environment.installed_kubespray() or _environment.COLLECTIONS / NAME
+COLLECTIONS = ROOT.parents[2]
 needs_kubespray = pytest.mark.skipif(
     not ROOT.is_dir(),
     reason="Kubespray is not installed; `make setup` says how it gets there.",

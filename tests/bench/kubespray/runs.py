@@ -26,8 +26,8 @@ import _closed  # noqa: E402 # found by the line above
 import _next  # noqa: E402 # found by the line above
 import _release  # noqa: E402 # found by the line above
 from _cluster import LabCluster  # noqa: E402 # found by the line above
+from _environment import COLLECTIONS, KUBESPRAY  # noqa: E402 # _closed has put it on the path
 
-COLLECTIONS = [ROOT / ".cache" / "collections", Path.home() / ".ansible" / "collections"]
 # The play after the measured ones.
 NEXT_PLAY = "Install Kubernetes nodes"
 # What k8n.cluster.controller has installed in a cluster directory.
@@ -45,12 +45,9 @@ class Cost(NamedTuple):
 
 def set_up() -> Path:
     """The installed Kubespray; ends the program where there is none."""
-    kubespray = _closed.installed(COLLECTIONS)
+    kubespray = _closed.use_installed()
     if kubespray is None:
         sys.exit("Kubespray is not installed; `make setup` says how it gets there.")
-    # For init, which makes the cluster's directory, and for asking Kubespray what it needs.
-    os.environ["ANSIBLE_COLLECTIONS_PATH"] = os.pathsep.join(map(str, COLLECTIONS))
-    os.environ["PATH"] = f"{Path(sys.executable).parent}:{os.environ['PATH']}"
     return kubespray
 
 
@@ -62,7 +59,7 @@ class Bench:
     ) -> None:
         """kubespray is the installed one, release the one that the cluster's directory has in its place."""
         if release:
-            kubespray = cluster.directory / CURRENT / "collections" / _closed.KUBESPRAY
+            kubespray = cluster.directory / CURRENT / "collections" / KUBESPRAY
         self.cluster, self.folder = cluster, folder
         self.kubespray, self.release = kubespray, release
         self.environment = {
@@ -71,7 +68,7 @@ class Bench:
             if not key.startswith("ANSIBLE_")
         }
         self.collections = folder / "collections"
-        copy = self.collections / _closed.KUBESPRAY
+        copy = self.collections / KUBESPRAY
         shutil.copytree(kubespray, copy)
         plays = copy / "playbooks" / "cluster.yml"
         # The same file, cut off: everything before is Kubespray's own.
@@ -119,7 +116,7 @@ class Bench:
         sockets = self.folder / "cp"
         sockets.mkdir(exist_ok=True)
         # The copy first: setup puts the whole Kubespray beside this collection.
-        paths = [self.collections, *COLLECTIONS[:1]]
+        paths = [self.collections, COLLECTIONS]
         environment = {
             **self.environment,
             "ANSIBLE_CONFIG": str(self._config(settings)),
