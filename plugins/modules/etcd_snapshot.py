@@ -51,7 +51,7 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
-keys:
+key_count:
   description: How many keys were in what was restored.
   returned: success
   type: int

@@ -115,7 +115,7 @@ gates:
         expression:
           description: The expression that is false, or the command that fails.
           type: str
-        values:
+        variables:
           description: The variables that it read, with their values as text.
           type: dict
         message:

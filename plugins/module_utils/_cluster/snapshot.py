@@ -68,7 +68,7 @@ def save(
         for each in filter(os.path.isdir, dict.fromkeys(certificates)):
             tar.add(each, each.lstrip("/"))
     snapshot.unlink()
-    return {"keys": keys, "bytes": archive.stat().st_size}
+    return {"key_count": keys, "bytes": archive.stat().st_size}
 
 
 def _check_room(folder: Path, file: Path) -> None:

@@ -62,7 +62,7 @@ def _gate(gate: Gate, flow: Flow, findings: Findings) -> dict[str, Any]:
             {
                 "hosts": hosts,
                 "expression": verdict.expression,
-                "values": dict(verdict.values),
+                "variables": dict(verdict.values),
                 "message": verdict.message,
             }
             for verdict, hosts in failures.items()

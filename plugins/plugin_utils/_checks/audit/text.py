@@ -197,10 +197,10 @@ def _failures(gate: Gate, failures: Sequence[dict[str, Any]], width: int) -> lis
         if failure["expression"] != wanted:
             wanted = failure["expression"]
             lines += _line(f"wanted: {wanted}", width)
-        found = "; ".join(f"{path} is {value}" for path, value in failure["values"].items())
+        found = "; ".join(f"{path} is {value}" for path, value in failure["variables"].items())
         lines += _line(f"{_where(gate, failure['hosts'])}: {found or 'it does not hold'}", width)
         # Where Kubespray's message is only the values again, or says nothing, they are enough.
-        if not failure["values"] and failure["message"] != "Assertion failed":
+        if not failure["variables"] and failure["message"] != "Assertion failed":
             lines += _line(f"Kubespray says: {failure['message']}", width)
     if len(failures) > _NAMED:
         lines += _line(f"and {len(failures) - _NAMED} more hosts, each with its own values", width)

@@ -136,7 +136,7 @@ def test_a_check_for_all_is_made_once_with_its_values_and_message(
         {
             "hosts": ["a"],
             "expression": "groups.members | length > least",
-            "values": {"least": "2"},
+            "variables": {"least": "2"},
             "message": "only 1",
         }
     ]
@@ -150,7 +150,7 @@ def test_each_host_has_its_own_verdict(gates: dict[str, dict[str, Any]]) -> None
             {
                 "hosts": ["a"],
                 "expression": "memory > limit",
-                "values": {"memory": "50", "limit": "100"},
+                "variables": {"memory": "50", "limit": "100"},
                 "message": "Assertion failed",
             }
         ],

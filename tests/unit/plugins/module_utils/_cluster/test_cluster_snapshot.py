@@ -57,7 +57,7 @@ def test_what_comes_back_is_kept_with_its_certificates(host, tmp_path):
     found = snapshot.save(folder, [str(tmp_path / "ssl"), "/nowhere"], programs, 30)
 
     archive = folder / "etcd.tar.gz"
-    assert found == {"keys": 99, "bytes": archive.stat().st_size}
+    assert found == {"key_count": 99, "bytes": archive.stat().st_size}
     assert [path.name for path in folder.iterdir()] == ["etcd.tar.gz"]
     with tarfile.open(str(archive)) as tar:
         names = tar.getnames()
@@ -73,7 +73,7 @@ def test_an_etcd_that_still_reads_its_database_is_waited_for(host, tmp_path):
     late = f"--endpoints=unix*) [ -e {asked} ] || {{ touch {asked}; exit 1; }};"
     tool.write_text(tool.read_text().replace("--endpoints=unix*)", late))
 
-    assert snapshot.save(folder, [], programs, 30)["keys"] == 99
+    assert snapshot.save(folder, [], programs, 30)["key_count"] == 99
 
 
 @pytest.mark.parametrize(

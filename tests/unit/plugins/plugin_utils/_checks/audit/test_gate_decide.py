@@ -44,7 +44,7 @@ FAILING = gate(
         {
             "hosts": ["n1", "n2"],
             "expression": "memory > 1024",
-            "values": {"memory": "512"},
+            "variables": {"memory": "512"},
             "message": "Assertion failed",
         }
     ],
@@ -216,7 +216,7 @@ def test_a_run_that_a_mistake_stops_is_not_said_to_start(gates: list[dict[str, A
 
 
 def test_nothing_that_a_terminal_would_obey_is_shown() -> None:
-    failure = {**FAILING["failures"][0], "values": {"memory": "\x1b[31mred"}}
+    failure = {**FAILING["failures"][0], "variables": {"memory": "\x1b[31mred"}}
     gates = [{**FAILING, "failures": [failure]}]
     assert "\x1b" not in text.audit(gates, decide.decide(gates, []), "2.31.0", 80)
 
@@ -276,7 +276,7 @@ def small(kind: str, host: str, expression: str) -> dict[str, Any]:
             {
                 "hosts": [host],
                 "expression": expression,
-                "values": {"memory": "900"},
+                "variables": {"memory": "900"},
                 "message": "Assertion failed",
             }
         ],
