@@ -127,8 +127,8 @@
         - name: Say where it is
           ansible.builtin.debug:
             msg: >-
-              A snapshot of etcd with {{ __k8n_snapshot.key_count }} keys, restored and counted, and its certificates are
-              in {{ _k8n_kept }}/{{ __k8n_taken }}.tar.gz. It holds every secret of the cluster.
+              A snapshot of etcd with {{ __k8n_snapshot.key_count }} keys, restored and counted, and its certificates
+              are in {{ _k8n_kept }}/{{ __k8n_taken }}.tar.gz. It holds every secret of the cluster.
       always:
         - name: Leave nothing on the host
           ansible.builtin.file:
