@@ -152,6 +152,7 @@ def up(chosen: Stage) -> None:
     (WORK / "cluster.k8n.yml").write_text(source, encoding="utf-8")
     shutil.copy(HERE / "group_vars_all.yml", WORK / "group_vars" / "all" / "cluster.yml")
     shutil.copy(ROOT / ".lab" / "demo" / "vars.yml", WORK / "group_vars" / "all" / "login.yml")
+    shutil.copy(ROOT / "tests" / "lab" / "busy.yml", WORK / "group_vars" / "all")
     (WORK / "group_vars" / "k8s_cluster").mkdir()
     for name, text in chosen.group_vars.items():
         (WORK / "group_vars" / "k8s_cluster" / name).write_text(text, encoding="utf-8")

@@ -11,5 +11,3 @@ k8n_checks:
   name_server_missing: "off"
   name_server_silent: "off"
 k8n_report_dir: reports
-# How fast this machine is while something else uses it is not what the demo is about.
-k8n_thresholds: {etcd_fsync_p99_ms: 1000, ssh_connect_seconds: 60}

@@ -355,8 +355,8 @@ def assert_hosts(cluster: Cluster) -> None:
     for host, address in cluster.hosts.items():
         assert cluster.said(host, "hostname") == host
         assert cluster.said(host, f"getent hosts {host}").split()[0] == address
-        # The timeout ends a sudo that waits for a name server.
-        assert cluster.said(host, "timeout 2 sudo -k -n id -u") == "0"
+        # The timeout ends a sudo that waits 20 s for a name server.
+        assert cluster.said(host, "timeout 10 sudo -k -n id -u") == "0"
         assert cluster.said(host, "systemctl is-active containerd") == "active"
         version = cluster.said(host, "sudo /usr/local/bin/ctr version")
         assert "Server:" in version

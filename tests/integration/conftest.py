@@ -21,6 +21,7 @@ ROOT = Path(__file__).resolve().parent.parent.parent
 LAB = [sys.executable, str(ROOT / "tests" / "lab" / "lab.py")]
 # Of hosts without a way out, on purpose: what preflight says of that is right.
 NO_WAY_OUT = 'k8n_checks: {name_server_missing: "off", download_unreachable: "off", registry_unreachable: "off"}\n'
+BUSY = ROOT / "tests" / "lab" / "busy.yml"
 KUBESPRAY = "ansible_collections/kubernetes_sigs/kubespray"
 REPOSITORY = ROOT / ".cache" / "kubespray.git"
 

@@ -14,7 +14,7 @@ from collections.abc import Callable
 from pathlib import Path
 
 import pytest
-from conftest import NO_WAY_OUT, run
+from conftest import BUSY, NO_WAY_OUT, run
 
 # That of the ansible-playbook in the path.
 PYTHON = Path(sys.executable).with_name("python3")
@@ -67,6 +67,7 @@ def cluster(state: Path, tmp_path: Path) -> Path:
     (tmp_path / "hosts.yml").write_text(INVENTORY)
     (tmp_path / "group_vars" / "all").mkdir(parents=True)
     shutil.copy(state / "vars.yml", tmp_path / "group_vars" / "all")
+    shutil.copy(BUSY, tmp_path / "group_vars" / "all")
     (tmp_path / "group_vars" / "all" / "checks.yml").write_text(NO_WAY_OUT)
     tmp_path.chmod(0o700)
     return tmp_path

@@ -57,8 +57,8 @@ def test_prepare_left_every_host_with_its_name_and_a_quick_sudo(demo: Ran, host:
     address = host.removeprefix("node-").replace("-", ".")
     assert on_host(host, "hostname") == host
     assert on_host(host, f"getent hosts {host}").split()[0] == address
-    # Two seconds instead of the twenty that the name server cost; the timeout kills a sudo that waits.
-    assert on_host(host, "timeout 2 sudo -k -n id -u") == "0"
+    # The name server cost twenty seconds; a busy machine costs some, too.
+    assert on_host(host, "timeout 10 sudo -k -n id -u") == "0"
 
 
 @pytest.mark.usefixtures("kubespray")

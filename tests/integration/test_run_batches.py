@@ -16,7 +16,8 @@ from importlib.metadata import version
 from pathlib import Path
 from typing import Any
 
-from conftest import run
+import yaml
+from conftest import BUSY, run
 
 NODES = {"n1": "10.97.1.11", "n2": "10.97.1.12"}
 RUNNERS = {"r1": "10.97.2.11", "r2": "10.97.2.12"}
@@ -25,7 +26,7 @@ LAB = "name: runners\nhosts:\n" + "".join(
 )
 INVENTORY = {
     "all": {
-        "vars": {"ansible_user": "server"},
+        "vars": {"ansible_user": "server", **yaml.safe_load(BUSY.read_text())},
         "hosts": {name: {"ansible_host": address} for name, address in NODES.items()},
         "children": {
             "kube_control_plane": {"hosts": {"n1": None}},

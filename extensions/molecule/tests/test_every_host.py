@@ -27,9 +27,10 @@ def guest(host: Host) -> dict[str, Any]:
     return GUESTS[host.backend.get_hostname()]
 
 
-def test_sudo_answers_at_once(host: Host) -> None:
+def test_sudo_does_not_wait_for_a_name_server(host: Host) -> None:
     seconds = host.check_output("bash -c 'TIMEFORMAT=%R; time sudo -n -k true' 2>&1")
-    assert float(seconds) < 2
+    # The silent name server costs 20 s; a busy machine costs some, too.
+    assert float(seconds) < 10
 
 
 def test_own_line_comes_first(host: Host, guest: dict[str, Any]) -> None:

@@ -30,14 +30,15 @@ IN_CONTAINERS = (
     "product_uuid_duplicate",
     "time_not_synchronised",
 )
+THRESHOLDS = (ROOT / "tests" / "lab" / "busy.yml").read_text(encoding="utf-8").splitlines()[-1]
 # Settings of the lab's run without which healthy hosts of it would be reported; part of the page.
-RELAXED = """\
+RELAXED = f"""\
 # How long the one disk, a name server, a sudo and a login take depends on what else the machine does.
 # The hosts whose fault is a slow login keep the default for that, 5 s.
-k8n_thresholds: {etcd_fsync_p99_ms: 1000, name_server_ms: 2000, sudo_seconds: 8, ssh_connect_seconds: 60}
+{THRESHOLDS}
 # The hosts are more than a machine with few cores has workers for. Their mirror answers everything with an empty file.
 # One of them has an API server, which makes it the whole control plane.
-k8n_checks: {forks_low: 'off', mirror_file_wrong: 'off', mirror_image_missing: 'off', cluster_member_moved: 'off'}
+k8n_checks: {{forks_low: 'off', mirror_file_wrong: 'off', mirror_image_missing: 'off', cluster_member_moved: 'off'}}
 """
 
 PAGE = ROOT / "docs" / "faults.md"
