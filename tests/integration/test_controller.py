@@ -195,6 +195,19 @@ def test_activate_and_deactivate(prod: tuple[Path, Ran], shell: str) -> None:
     ]
 
 
+def test_activate_runs_no_program_that_is_named_deactivate(
+    prod: tuple[Path, Ran], tmp_path: Path
+) -> None:
+    """As pyenv has one; a script that is started from a venv has its VIRTUAL_ENV, and not its function."""
+    directory, _ran = prod
+    (tmp_path / "deactivate").write_text("#!/bin/sh\necho must be sourced; exit 1\n")
+    (tmp_path / "deactivate").chmod(0o755)
+    env = {"VIRTUAL_ENV": "/another/venv", "PATH": f"{tmp_path}:/usr/bin:/bin"}
+    ran = run("sh", "-ec", '. ./activate; echo "$VIRTUAL_ENV"', cwd=directory, env=env)
+    release = (directory / ".k8n" / "controller" / "current").resolve()
+    assert ran == Ran(0, f"{release / 'venv'}\n")
+
+
 def test_check_mode_shows_an_upgrade_and_makes_none(
     prod: tuple[Path, Ran], repository: Path
 ) -> None:
