@@ -19,7 +19,7 @@ import subprocess
 import sys
 import time
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 
 import yaml
@@ -99,6 +99,7 @@ class Stage:
     inventory: Mapping[str, object] = field(default_factory=dict)
     group_vars: Mapping[str, str] = field(default_factory=dict)
     to_ready: bool = False
+    collections: str = _closed.COLLECTIONS_PATH
 
 
 def stage(first_download: bool) -> Stage:
@@ -107,7 +108,11 @@ def stage(first_download: bool) -> Stage:
     every = [host["name"] for host in spec["hosts"]]
     closed = {"closed.yml": (HERE / "group_vars_closed.yml").read_text(encoding="utf-8")}
     earlier = Stage(every, group_vars=closed)
-    if first_download or _closed.use_installed() is None:
+    if first_download:
+        # The tests say what Ansible finds: with another ansible-core than Kubespray's, no Kubespray.
+        paths = os.environ.get("ANSIBLE_COLLECTIONS_PATH", earlier.collections)
+        return replace(earlier, collections=paths)
+    if _closed.use_installed() is None:
         return earlier
     missing = _programs.missing_toolchain()
     if missing:
@@ -144,7 +149,9 @@ def up(chosen: Stage) -> None:
     subprocess.run([*LAB, "up", str(WORK / "lab.yml")], check=True)
     if chosen.to_ready:
         serve()
-    shutil.copy(HERE / "ansible.cfg", WORK / "ansible.cfg")
+    config = (HERE / "ansible.cfg").read_text(encoding="utf-8")
+    paths = f"[defaults]\ncollections_path = {chosen.collections}\n"
+    (WORK / "ansible.cfg").write_text(config.replace("[defaults]\n", paths), encoding="utf-8")
     source = (HERE / "cluster.k8n.yml").read_text(encoding="utf-8")
     addresses = [str(host["address"]) for host in spec["hosts"]]
     if chosen.to_ready:
