@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import json
 import re
+import sys
 import threading
 from collections.abc import Iterator
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
@@ -82,6 +83,10 @@ def awx() -> Iterator[str]:
     server.server_close()
 
 
+@pytest.mark.skipif(
+    not any(Path(folder, "ansible_collections/awx/awx").is_dir() for folder in sys.path),
+    reason="it takes the collection awx.awx, which the package ansible has up to version 13",
+)
 def test_a_node_for_each_batch_and_the_merge_after_them(awx: str, tmp_path: Path) -> None:
     [play] = re.findall(
         r"^```yaml\n(- name: The batches as.+?)^```", (ROOT / "docs/scale.md").read_text(), re.M | re.S
