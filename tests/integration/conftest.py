@@ -16,13 +16,18 @@ from pathlib import Path
 from typing import NoReturn
 
 import pytest
+from ansible.release import __version__ as CORE
+from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.collection import TESTED_CORE
+from ansible_collections.k8n.cluster.tests.sessions import _environment
 
 ROOT = Path(__file__).resolve().parent.parent.parent
 LAB = [sys.executable, str(ROOT / "tests" / "lab" / "lab.py")]
 # Of hosts without a way out, on purpose: what preflight says of that is right.
 NO_WAY_OUT = 'k8n_checks: {name_server_missing: "off", download_unreachable: "off", registry_unreachable: "off"}\n'
 BUSY = ROOT / "tests" / "lab" / "busy.yml"
-KUBESPRAY = "ansible_collections/kubernetes_sigs/kubespray"
+KUBESPRAY = _environment.KUBESPRAY
+# Not so in nox -s integration-core.
+TESTED_CORE_RUNS = CORE.startswith(f"{TESTED_CORE}.")
 REPOSITORY = ROOT / ".cache" / "kubespray.git"
 
 
@@ -74,9 +79,7 @@ def left_out(what: str) -> NoReturn:
 
 def installed_kubespray() -> Path | None:
     """Where Kubespray is installed, if it is."""
-    paths = os.environ["ANSIBLE_COLLECTIONS_PATH"].split(os.pathsep)
-    places = (Path(path) / KUBESPRAY for path in paths)
-    return next((place for place in places if place.is_dir()), None)
+    return _environment.installed_kubespray(os.environ["ANSIBLE_COLLECTIONS_PATH"])
 
 
 @pytest.fixture(scope="session")

@@ -16,7 +16,7 @@ import shlex
 from pathlib import Path
 
 import pytest
-from conftest import run
+from conftest import TESTED_CORE_RUNS, run
 from cures import config, inventory, load, settings
 from cures import kubespray as needs
 from cures.cluster import CHECKS, Cluster, Found, command, parts
@@ -89,7 +89,9 @@ def test_kubespray_is_installed_and_repaired_by_the_command(
     command(cluster, found["kubespray_missing"][0])
     assert cluster.look() == {}
 
-    installed = cluster.folder / "collections" / needs.INSTALLED
+    # Beside another ansible-core than Kubespray's, the command makes a venv in the folder NAME.
+    own = cluster.folder if TESTED_CORE_RUNS else cluster.folder / "NAME/.k8n/controller/current"
+    installed = own / "collections" / needs.INSTALLED
     (installed / "meta" / "runtime.yml").write_text("requires_ansible: [")
     found = cluster.look()
     assert set(found) == {"kubespray_unreadable"}

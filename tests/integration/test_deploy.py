@@ -15,7 +15,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from conftest import LAB, ROOT, Ran, run
+from conftest import LAB, ROOT, TESTED_CORE_RUNS, Ran, run
 
 DEMO = ROOT / "tests" / "demo" / "demo.py"
 WORK = ROOT / ".demo"
@@ -212,7 +212,11 @@ def test_a_missing_kubespray_is_explained_before_any_host(tmp_path: Path) -> Non
         "Kubespray is not installed: the collection kubernetes_sigs.kubespray is in none of"
         in ran.output
     )
-    assert "ansible-galaxy collection install --force --no-deps git+https://" in ran.output
+    assert (
+        "ansible-galaxy collection install --force --no-deps git+https://"
+        if TESTED_CORE_RUNS
+        else "Install it:  ansible-playbook k8n.cluster.controller -e k8n_dir=NAME"
+    ) in ran.output
 
 
 @pytest.mark.usefixtures("demo")

@@ -10,6 +10,7 @@
 from __future__ import annotations
 
 import contextlib
+import importlib.metadata
 import importlib.util
 import json
 import re
@@ -35,6 +36,8 @@ SWITCH = "ignore_assert_errors"
 SOURCE = "https://github.com/kubernetes-sigs/kubespray.git"
 # What the role controller installs unless told otherwise; what a Kubespray asks for is always read from that Kubespray.
 TESTED_VERSION = "v2.31.0"
+# The ansible-core that this one wants, for the advice where it is not there to be read.
+TESTED_CORE = "2.18"
 # The name of a tag or branch: what git allows, but for what a shell, or git itself as an option, would misread.
 REF = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_./+-]*")
 # A tag or branch with the commit that it must be.
@@ -201,9 +204,20 @@ def pip_install(packages: str) -> str:
     )
 
 
+def _has_tested_core() -> bool:
+    """Whether the Python that runs this has the ansible-core that the tested Kubespray wants."""
+    try:
+        return importlib.metadata.version("ansible-core").startswith(f"{TESTED_CORE}.")
+    except importlib.metadata.PackageNotFoundError:
+        return False
+
+
 def install_command() -> str:
-    """How Kubespray is installed as a collection, with the library that its manifest needs."""
-    if not _takes_packages():
+    """How Kubespray is installed as a collection, with the library that its manifest needs.
+
+    Beside another ansible-core it would not run, and ansible-galaxy 2.21 refuses it: then it gets a venv of its own.
+    """
+    if not (_takes_packages() and _has_tested_core()):
         return _IN_A_VENV
     return (
         f"{pip_install('distlib')} && "

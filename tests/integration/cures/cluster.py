@@ -177,7 +177,10 @@ def option(cluster: Cluster, found: Found) -> None:
 
 def command(cluster: Cluster, found: Found) -> None:
     """Run: COMMAND"""
-    cluster.type(parts(_COMMAND, found.fix)[0].removesuffix("."))
+    typed, sources, file = parts(_COMMAND, found.fix)[0].removesuffix(".").partition(" && . ")
+    cluster.type(typed)
+    if sources:
+        cluster.type(f". {file}")
 
 
 def quoted(cluster: Cluster, found: Found) -> None:

@@ -4,8 +4,10 @@
 
 from __future__ import annotations
 
+import importlib.metadata
 import importlib.util
 import json
+import subprocess
 import sys
 import sysconfig
 from pathlib import Path
@@ -13,11 +15,13 @@ from pathlib import Path
 import pytest
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import groups
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import collection, needs
+from ansible_collections.k8n.cluster.tests.unit import real_kubespray
 
 INSTALL = (
     f"{sys.executable} -m pip install distlib && ansible-galaxy collection install --force --no-deps "
     "git+https://github.com/kubernetes-sigs/kubespray.git,v2.31.0"
 )
+PLAYBOOK = "ansible-playbook k8n.cluster.controller -e k8n_dir=NAME && . NAME/activate"
 
 
 @pytest.fixture
@@ -66,6 +70,7 @@ def test_a_core_outside_the_window_names_both_and_the_commands(installed: Path, 
     )
 
 
+@pytest.mark.usefixtures("tested_core")
 def test_a_missing_kubespray_names_the_commands() -> None:
     with pytest.raises(collection.KubesprayError) as caught:
         needs.usable(None, "2.18.0")
@@ -76,6 +81,7 @@ def test_a_missing_kubespray_names_the_commands() -> None:
 
 
 @pytest.mark.parametrize("made_by", ["the system", "uv"])
+@pytest.mark.usefixtures("tested_core")
 def test_where_pip_cannot_install_a_playbook_does(
     made_by: str, installed: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -89,12 +95,43 @@ def test_where_pip_cannot_install_a_playbook_does(
         monkeypatch.setattr(sys, "prefix", "/a/venv")
         assert collection.install_command() == INSTALL
         monkeypatch.setattr(sys, "prefix", sys.base_prefix)
-    playbook = "ansible-playbook k8n.cluster.controller -e k8n_dir=NAME && . NAME/activate"
-    assert collection.install_command() == playbook
+    assert collection.install_command() == PLAYBOOK
     (installed / "requirements.txt").write_text("no-such-library==1\n")
     with pytest.raises(collection.KubesprayError) as caught:
         needs.usable(installed, "2.18.0")
-    assert str(caught.value).endswith(f"no-such-library.\n  Install it:  {playbook}")
+    assert str(caught.value).endswith(f"no-such-library.\n  Install it:  {PLAYBOOK}")
+
+
+@pytest.mark.parametrize(
+    ("core", "command"),
+    [
+        ("2.18.0rc1", INSTALL),
+        ("2.18.19", INSTALL),
+        ("2.17.14", PLAYBOOK),
+        ("2.19.0", PLAYBOOK),
+        ("2.21.6", PLAYBOOK),
+        (None, PLAYBOOK),  # run from a checkout of it
+    ],
+)
+def test_beside_another_core_kubespray_gets_a_venv_of_its_own(
+    core: str | None, command: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    def version(name: str) -> str:
+        if core is None or name != "ansible-core":
+            raise importlib.metadata.PackageNotFoundError(name)
+        return core
+
+    monkeypatch.setattr(importlib.metadata, "version", version)
+    assert collection.install_command() == command
+
+
+@real_kubespray.needs_tags
+def test_the_tested_core_is_the_one_that_the_tested_kubespray_wants() -> None:
+    runtime = subprocess.run(
+        ["git", "show", f"{collection.TESTED_VERSION}:meta/runtime.yml"],
+        cwd=real_kubespray.REPOSITORY, capture_output=True, text=True, check=True,
+    ).stdout  # fmt: skip
+    assert f">={collection.TESTED_CORE}." in runtime
 
 
 def test_missing_collections_and_libraries_are_named(installed: Path) -> None:
@@ -130,6 +167,7 @@ def test_a_broken_installation_names_its_file(
     assert str(caught.value).startswith(said.format(path=installed))
 
 
+@pytest.mark.usefixtures("tested_core")
 def test_requirements_that_are_no_text_are_named(installed: Path) -> None:
     (installed / "requirements.txt").write_bytes(b"\xff")
     with pytest.raises(collection.KubesprayError) as caught:

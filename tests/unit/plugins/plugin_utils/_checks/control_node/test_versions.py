@@ -74,6 +74,7 @@ def test_all_that_matches(installed: Path) -> None:
     )
 
 
+@pytest.mark.usefixtures("tested_core")
 def test_preflight_may_run_without_kubespray() -> None:
     values, findings = versions.check(None, "2.21.0")
     assert values["kubespray"] is None
@@ -89,6 +90,7 @@ def test_preflight_may_run_without_kubespray() -> None:
     ]
 
 
+@pytest.mark.usefixtures("tested_core")
 def test_a_broken_kubespray_blocks(installed: Path) -> None:
     (installed / "MANIFEST.json").write_text("{}")
     values, findings = versions.check(installed, "2.18.0")

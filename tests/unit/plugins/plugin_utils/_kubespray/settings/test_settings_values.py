@@ -80,6 +80,7 @@ def test_a_condition_holds_or_not_or_hangs_on_the_run(
     assert values(plugin="calico", mode="nftables").holds(conditions) is holds
 
 
+@pytest.mark.usefixtures("tested_core")
 def test_a_file_that_is_no_yaml_is_named(
     write: Callable[..., Path], values: Callable[..., Values]
 ) -> None:
