@@ -2,5 +2,5 @@
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 minor_changes:
-  - compiled_templates, loaded_filters, cleaned_facts - callbacks that spare the control node work in a run of
-    Kubespray. ``init`` enables them.
+  - compiled_templates, loaded_filters, cleaned_facts, grouped_forks - callbacks that spare the control node work in a
+    run of Kubespray. ``init`` enables them.

@@ -53,7 +53,7 @@ EXAMPLES = r"""
 ansible.cfg: |
   # Enable it for all runs from this folder.
   [defaults]
-  callbacks_enabled = k8n.cluster.compiled_templates, k8n.cluster.loaded_filters, k8n.cluster.cleaned_facts
+  callbacks_enabled = k8n.cluster.cleaned_facts
 """
 
 from typing import Any

@@ -22,8 +22,6 @@ description:
   - Ansible searches all files of a collection each time that a task uses one of its filters or tests, such as
     C(ansible.utils.ipwrap). With this callback the main process searches after the first such task, and later tasks
     have its answer.
-  - Python's garbage collector in those processes leaves alone what they have from the main process, these plugins and
-    all else. It would look through it in each of them, and so make the system copy its memory.
   - All values are the same. It prints nothing, except for one warning where a later ansible-core has changed what it
     works on. Then it does nothing.
 options:
@@ -61,8 +59,6 @@ shell: |
   K8N_LOADED_FILTERS=false ansible-playbook site.yml
 """
 
-import gc
-import os
 from typing import Any
 
 from ansible.plugins.callback import CallbackBase
@@ -78,9 +74,8 @@ class CallbackModule(CallbackBase):
     CALLBACK_NEEDS_ENABLED = True
 
     def v2_playbook_on_start(self, playbook: Any) -> None:
-        if self.get_option("enabled") and found_plugins.enable():
-            # Not in the main process, which would keep its garbage for the whole run.
-            os.register_at_fork(after_in_child=gc.freeze)
+        if self.get_option("enabled"):
+            found_plugins.enable()
 
     def v2_playbook_on_task_start(self, task: Any, is_conditional: bool) -> None:
         found_plugins.take_in()

@@ -21,7 +21,7 @@ from _kubernetes import assert_ready, assert_web
 
 ADDRESSES = ["10.107.71.11", "10.107.72.11", "10.107.72.12"]
 THIRD = "node-10-107-72-12"
-SPEED_UPS = ("K8N_COMPILED_TEMPLATES", "K8N_LOADED_FILTERS", "K8N_CLEANED_FACTS")
+SPEED_UPS = ("COMPILED_TEMPLATES", "LOADED_FILTERS", "CLEANED_FACTS", "GROUPED_FORKS")
 
 
 def two_hosts(closed: Callable[..., LabCluster], name: str) -> LabCluster:
@@ -37,7 +37,7 @@ def plain(closed: Callable[..., LabCluster]) -> Ran:
     """The first run without the speed-ups."""
     with pytest.MonkeyPatch.context() as environment:
         for name in SPEED_UPS:
-            environment.setenv(name, "false")
+            environment.setenv(f"K8N_{name}", "false")
         return two_hosts(closed, "e2e-next-plain").run(*DEPLOY)
 
 

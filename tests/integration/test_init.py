@@ -104,7 +104,7 @@ def test_ansible_reads_it(made: tuple[Path, Ran]) -> None:
         '"value": "-o ControlMaster=auto -o ControlPersist=30m -o ServerAliveInterval=15 -o ServerAliveCountMax=4 '
         "-o StrictHostKeyChecking=yes " + known_hosts,
         '"value": [\n            "k8n.cluster.compiled_templates",\n            "k8n.cluster.loaded_filters",\n'
-        '            "k8n.cluster.cleaned_facts"\n        ]',
+        '            "k8n.cluster.cleaned_facts",\n            "k8n.cluster.grouped_forks"\n        ]',
         '"name": "DEFAULT_FORKS",\n        "origin": "' + str(directory),
         f'"value": [\n            "{directory}/cluster.k8n.yml"',
     ):  # fmt: skip

@@ -107,30 +107,3 @@ def test_a_collections_filter_is_loaded_after_its_first_use_and_a_role_still_rep
     assert re.findall(r'"msg": "(.*)"', output) == ["A!"] * 3 + ["B!"] * 3 + ["c!?"] * 3
     # Each of three tasks on three hosts; or the first task on each, and then the main process.
     assert len((tmp_path / "marked").read_text().splitlines()) == loads
-
-
-COLLECTED = """\
-import gc
-
-from ansible.utils.display import Display
-
-
-class FilterModule:
-    def filters(self):
-        # The one Display is from the main process.
-        return {"collected": lambda _value: any(each is Display() for each in gc.get_objects())}
-"""
-
-
-@pytest.mark.parametrize(
-    ("settings", "collected"),
-    [({}, True), (ENABLED, False), ({**ENABLED, "K8N_LOADED_FILTERS": "false"}, True)],
-    ids=["without", "with", "switched off"],
-)
-def test_a_workers_garbage_collector_leaves_alone_what_is_from_the_main_process(
-    settings: dict[str, str], collected: bool, tmp_path: Path
-) -> None:
-    (tmp_path / "filter_plugins").mkdir()
-    (tmp_path / "filter_plugins" / "collected.py").write_text(COLLECTED)
-    site = "[{hosts: node1, gather_facts: false, tasks: [debug: {msg: 'collected: {{ 0 | collected }}'}]}]"
-    assert f'"msg": "collected: {collected}"' in play(tmp_path, site, HOSTS, settings)

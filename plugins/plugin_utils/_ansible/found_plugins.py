@@ -35,12 +35,10 @@ _NAME = re.compile(r"\w+(\.\w+)*")
 _found: list[_Found] = []
 
 
-def enable() -> bool:
-    """Let Ansible search once, in this process and in those that it forks from now on; whether this call did that."""
-    if _found or not known_hooks.are_known("loaded_filters", _HOOKS):
-        return False
-    _found.extend(map(_Found, (filter_loader, test_loader)))
-    return True
+def enable() -> None:
+    """Let Ansible search once, in this process and in those that it forks from now on."""
+    if not _found and known_hooks.are_known("loaded_filters", _HOOKS):
+        _found.extend(map(_Found, (filter_loader, test_loader)))
 
 
 def take_in() -> None:

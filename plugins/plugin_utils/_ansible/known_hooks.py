@@ -17,9 +17,15 @@ from ansible.release import __version__
 from ansible.utils.display import Display
 
 
-def are_known(callback: str, hooks: Mapping[str, str]) -> bool:
-    """Whether each function or class takes these parameters; if not, it is said, which Ansible does once in a run."""
+def are_known(
+    callback: str, hooks: Mapping[str, str], uses: Mapping[str, set[str]] | None = None
+) -> bool:
+    """Whether each function or class takes these parameters; if not, it is said, which Ansible does once in a run.
+
+    uses: attributes that the code of a function must still name.
+    """
     changed = [name for name, parameters in hooks.items() if _parameters(name) != parameters]
+    changed = changed or [name for name, used in (uses or {}).items() if not used <= _names(name)]
     if changed:
         Display().warning(
             f"The callback k8n.cluster.{callback} does not know ansible-core {__version__} and does nothing:"
@@ -33,3 +39,10 @@ def _parameters(name: str) -> str | None:
         return " ".join(inspect.signature(resolve_name(name)).parameters)
     except (ImportError, AttributeError, TypeError, ValueError):
         return None
+
+
+def _names(name: str) -> set[str]:
+    try:
+        return set(resolve_name(name).__code__.co_names)
+    except (ImportError, AttributeError):
+        return set()

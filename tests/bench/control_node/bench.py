@@ -28,18 +28,19 @@ from typing import NamedTuple
 import yaml
 from ansible.release import __version__ as CORE
 
+sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "sessions"))
+from _environment import COLLECTIONS_PATH, KUBESPRAY, installed_kubespray
+
 HERE = Path(__file__).resolve().parent
-ROOT = HERE.parent.parent.parent
-KUBESPRAY = Path("ansible_collections") / "kubernetes_sigs" / "kubespray"
-PATHS = os.environ.get("ANSIBLE_COLLECTIONS_PATH", str(ROOT / ".cache" / "collections"))
+PATHS = os.environ.get("ANSIBLE_COLLECTIONS_PATH", COLLECTIONS_PATH)
 ANSIBLE = (sys.executable, "-m", "ansible")
 # The play after the measured ones.
 NEXT_PLAY = "Install etcd"
-SPEED_UPS = ("compiled_templates", "loaded_filters", "cleaned_facts")
+SPEED_UPS = ("compiled_templates", "loaded_filters", "cleaned_facts", "grouped_forks")
 SETTINGS: dict[str, Sequence[str]] = {
     "none": (),
     **{name: (name,) for name in SPEED_UPS},
-    "without_loaded_filters": ("compiled_templates", "cleaned_facts"),
+    **{f"without_{name}": [other for other in SPEED_UPS if other != name] for name in SPEED_UPS},
     "all": SPEED_UPS,
 }
 
@@ -53,7 +54,7 @@ class Cost(NamedTuple):
 
 def main(hosts: int, rounds: int, settings: Sequence[str], arguments: Sequence[str]) -> int:
     """Measure each of the settings in turn; print its CPU and the ratio to the first of them."""
-    installed = next((p for p in PATHS.split(os.pathsep) if (Path(p) / KUBESPRAY).is_dir()), None)
+    installed = installed_kubespray(PATHS)
     if installed is None:
         print("Kubespray is not installed; `make setup` says how it gets there.", file=sys.stderr)
         return 2
@@ -61,7 +62,7 @@ def main(hosts: int, rounds: int, settings: Sequence[str], arguments: Sequence[s
     wanted: list[str] = []
     with tempfile.TemporaryDirectory(prefix="k8n-") as name:
         folder = Path(name)
-        prepare(folder, Path(installed) / KUBESPRAY, hosts)
+        prepare(folder, installed, hosts)
         for _round in range(rounds):
             for each in settings:
                 cost, results = run(folder, SETTINGS[each], arguments)
@@ -158,7 +159,9 @@ def run(folder: Path, speed_ups: Sequence[str], arguments: Sequence[str]) -> tup
         "ANSIBLE_CACHE_PLUGIN_CONNECTION": str(folder / "facts"),
         "ANSIBLE_GATHERING": "smart",
         "ANSIBLE_PIPELINING": "true",
-        "ANSIBLE_FORKS": "4",
+        # What k8n.cluster.init sets for 20 hosts.
+        "ANSIBLE_FORKS": "20",
+        "ANSIBLE_INTERNAL_POLL_INTERVAL": "0.005",
         "ANSIBLE_DEPRECATION_WARNINGS": "false",
         # Kubespray 2.31 has conditions that ansible-core 2.19 does not take otherwise.
         "ANSIBLE_ALLOW_BROKEN_CONDITIONALS": "true",

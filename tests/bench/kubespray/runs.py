@@ -126,6 +126,7 @@ class Bench:
             "ANSIBLE_SSH_CONTROL_PATH_DIR": str(sockets),
             "K8N_COUNT": str(counted),
             "K8N_LOADED_FILTERS": str(settings != "e"),
+            "K8N_GROUPED_FORKS": str(settings != "e"),
         }
         inventory = self.cluster.directory / "cluster.k8n.yml"
         with (self.folder / "log").open("w+b") as log:

@@ -1,0 +1,109 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""The workers of a task, forked one right after the other.
+
+Each fork makes all memory of the main process read-only, and the system copies each page that it touches next. Ansible
+collects a host's variables between two forks, which touches a thousand pages and more. Here it collects those of all
+hosts for which a worker is free, and then forks. The callback grouped_forks enables it; see docs/performance.md.
+"""
+
+from __future__ import annotations
+
+import gc
+import os
+from collections.abc import Callable
+from typing import Any
+from weakref import WeakKeyDictionary
+
+from ansible.executor.process.worker import WorkerProcess
+from ansible.plugins.strategy import StrategyBase
+
+from . import known_hooks
+
+_LINEAR = "ansible.plugins.strategy.linear"
+_QUEUE = "ansible.plugins.strategy:StrategyBase._queue_task"
+_HOOKS = {
+    _QUEUE: "self host task task_vars play_context",
+    "ansible.plugins.strategy:StrategyBase._wait_on_pending_results": "self iterator",
+    "ansible.executor.process.worker:WorkerProcess.start": "self",
+}
+# A worker that is held where Ansible waits in another way would never start.
+_USES = {
+    _QUEUE: {"_workers", "_cur_worker", "throttle", "is_alive", "start"},
+    f"{_LINEAR}:StrategyModule.run": {"_queue_task", "_wait_on_pending_results"},
+}
+
+_enabled = False
+# Where the worker goes that Ansible starts now; None where it is forked at once.
+_group: list[WorkerProcess] | None = None
+# Of each play, the workers that have their place in its list and no process yet. An error that ends it drops them.
+_held: WeakKeyDictionary[StrategyBase, list[WorkerProcess]] = WeakKeyDictionary()
+_waiting = False
+
+
+def enable() -> None:
+    """Let the strategy linear fork in groups from now on."""
+    global _enabled
+    if _enabled or not known_hooks.are_known("grouped_forks", _HOOKS, _USES):
+        return
+    _enabled = True
+    StrategyBase._queue_task = _holding(StrategyBase._queue_task)
+    StrategyBase._wait_on_pending_results = _forking(StrategyBase._wait_on_pending_results)
+    WorkerProcess.start = _unless_held(WorkerProcess.start)
+    # Not in the main process, which would keep its garbage for the whole run.
+    os.register_at_fork(after_in_child=gc.freeze)
+
+
+def _holding(queue_task: Callable[..., None]) -> Callable[..., None]:
+    def hold(self: Any, host: Any, task: Any, task_vars: Any, play_context: Any) -> None:
+        global _group
+        # With a throttle Ansible takes another place than the next. The debugger redoes a task while Ansible waits.
+        may_hold = type(self).__module__ == _LINEAR and not (task.throttle or _waiting)
+        # Ansible would search for a place, and take that of a held worker for a free one.
+        if not (may_hold and _next_is_free(self)):
+            _fork(self)
+        _group = _held.setdefault(self, []) if may_hold else None
+        try:
+            queue_task(self, host, task, task_vars, play_context)
+        finally:
+            _group = None
+
+    return hold
+
+
+def _unless_held(start: Callable[..., None]) -> Callable[..., None]:
+    def start_or_hold(self: WorkerProcess) -> None:
+        if _group is None:
+            start(self)
+        else:
+            _group.append(self)
+
+    return start_or_hold
+
+
+def _forking(wait: Callable[..., Any]) -> Callable[..., Any]:
+    def fork_and_wait(self: Any, iterator: Any) -> Any:
+        global _waiting
+        _fork(self)
+        _waiting = True
+        try:
+            return wait(self, iterator)
+        finally:
+            _waiting = False
+
+    return fork_and_wait
+
+
+def _next_is_free(strategy: Any) -> bool:
+    worker = strategy._workers[strategy._cur_worker]
+    return worker is None or not (worker in _held.get(strategy, ()) or worker.is_alive())
+
+
+def _fork(strategy: Any) -> None:
+    for worker in _held.pop(strategy, ()):
+        worker.start()

@@ -1,0 +1,149 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The callback k8n.cluster.grouped_forks with the real ansible-playbook."""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+
+import pytest
+from conftest import play, run
+
+HOSTS = "node[1:5] ansible_connection=local ansible_python_interpreter=/usr/bin/python3\n"
+ENABLED = {"ANSIBLE_CALLBACKS_ENABLED": "k8n.cluster.grouped_forks"}
+SWITCHED_OFF = {**ENABLED, "K8N_GROUPED_FORKS": "false"}
+# Says of each task what the main process did in turn: a host's number where it has its variables, F for a fork.
+WITNESS = """\
+import os
+
+from ansible.plugins.callback import CallbackBase
+
+
+class CallbackModule(CallbackBase):
+    CALLBACK_VERSION = 2.0
+    CALLBACK_TYPE = "aggregate"
+    CALLBACK_NAME = "witness"
+
+    def v2_playbook_on_start(self, playbook):
+        self.did = []
+        os.register_at_fork(after_in_parent=lambda: self.did.append("F"))
+
+    def v2_runner_on_start(self, host, task):
+        self.did.append(host.name[-1])
+
+    def v2_playbook_on_stats(self, stats):
+        self._display.display("did " + "".join(self.did))
+"""
+ONE_BY_ONE = "1F2F3F4F5F"
+
+
+@pytest.mark.parametrize(
+    ("settings", "of_play", "of_task", "did"),
+    [
+        ({}, "", "", ONE_BY_ONE),
+        (SWITCHED_OFF, "", "", ONE_BY_ONE),
+        (ENABLED, "", "", "12345FFFFF"),
+        (ENABLED, "serial: 3,", "", "123FFF45FF"),
+        (ENABLED, "", "run_once: true,", "1F"),
+        (ENABLED, "", "throttle: 2,", ONE_BY_ONE),
+        (ENABLED, "strategy: free,", "", ONE_BY_ONE),
+        ({**ENABLED, "ANSIBLE_FORKS": "1"}, "", "", ONE_BY_ONE),
+        # Whether the last two go together depends on when the first ones end.
+        ({**ENABLED, "ANSIBLE_FORKS": "3"}, "", "", "123FFF(45FF|4F5F)"),
+    ],
+    ids=["without", "switched off", "with", "serial", "once", "throttle", "free", "1 fork", "3 forks"],
+)  # fmt: skip
+def test_the_processes_of_a_task_start_together(
+    settings: dict[str, str], of_play: str, of_task: str, did: str, tmp_path: Path
+) -> None:
+    site = f"[{{hosts: all, gather_facts: false, {of_play} tasks: [{{{of_task} debug: {{}}}}]}}]"
+    output = play(tmp_path, site, HOSTS, settings, WITNESS)
+    assert re.search(f"^did {did}$", output, re.MULTILINE), output
+    assert output.count("Hello world!") == (1 if "once" in of_task else 5)
+
+
+WAYS = """\
+- hosts: all
+  gather_facts: false
+  tasks:
+    - set_fact: {number: "{{ inventory_hostname[-1] | int }}"}
+    - debug: {msg: "{{ groups.all | map('extract', hostvars, 'number') | map('int') | sum }}"}
+    - {debug: {msg: "{{ item }}"}, loop: [a, b], when: number | int is odd, throttle: "{{ number | int % 3 }}"}
+    - block:
+        - {fail: {}, when: number | int is even}
+        - {command: "true", notify: Handler}
+      rescue:
+        - debug: {msg: rescued}
+    - meta: flush_handlers
+    - {meta: end_host, when: number | int == 1}
+    - include_tasks: "{{ number | int % 2 }}.yml"
+  handlers:
+    - {name: Handler, debug: {msg: handled}}
+"""
+
+
+@pytest.mark.parametrize("forks", ["2", "5"])
+def test_each_task_comes_to_the_same_on_each_host(forks: str, tmp_path: Path) -> None:
+    for name in "01":
+        (tmp_path / f"{name}.yml").write_text(f"- debug: {{msg: included {name}}}")
+    one_line = {"ANSIBLE_FORKS": forks, "ANSIBLE_STDOUT_CALLBACK": "oneline"}
+    without, with_it = (
+        sorted(re.findall(r"^node.*", play(tmp_path, WAYS, HOSTS, {**one_line, **each}), re.MULTILINE))
+        for each in ({}, ENABLED)
+    )  # fmt: skip
+    assert with_it == without
+    said = "\n".join(with_it)
+    assert [said.count(word) for word in ("15", "rescued", "handled", "included")] == [5, 2, 3, 4]
+
+
+def test_the_debugger_can_redo_a_task(tmp_path: Path) -> None:
+    (tmp_path / "hosts").write_text(HOSTS)
+    task = "{assert: {that: fixed is defined or inventory_hostname != 'node5'}}"
+    site = f"[{{hosts: all, gather_facts: false, debugger: on_failed, tasks: [{task}]}}]"
+    (tmp_path / "site.yml").write_text(site)
+    (tmp_path / "typed").write_text("task_vars['fixed'] = 1\nredo\n")
+    # Ansible would wait for ever for a worker that is held.
+    command = "timeout 300 ansible-playbook -i hosts site.yml < typed"
+    ran = run("sh", "-c", command, cwd=tmp_path, env=ENABLED)
+    assert (ran.code, ran.output.count("All assertions passed")) == (0, 5), ran.output
+
+
+def test_an_error_in_a_hosts_variables_ends_the_run_before_its_group_starts(tmp_path: Path) -> None:
+    (tmp_path / "hosts").write_text(HOSTS)
+    once = "{{ nothing if inventory_hostname == 'node3' else false }}"
+    site = f'[{{hosts: all, gather_facts: false, tasks: [{{command: touch begun, run_once: "{once}"}}]}}]'
+    (tmp_path / "site.yml").write_text(site)
+    ran = run("ansible-playbook", "-i", "hosts", "site.yml", cwd=tmp_path, env=ENABLED)
+    assert ran.code != 0
+    assert "'nothing' is undefined" in ran.output
+    assert not (tmp_path / "begun").exists()
+
+
+COLLECTED = """\
+import gc
+
+from ansible.utils.display import Display
+
+
+class FilterModule:
+    def filters(self):
+        # The one Display is from the main process.
+        return {"collected": lambda _value: any(each is Display() for each in gc.get_objects())}
+"""
+
+
+@pytest.mark.parametrize(
+    ("settings", "collected"),
+    [({}, True), (ENABLED, False), (SWITCHED_OFF, True)],
+    ids=["without", "with", "switched off"],
+)
+def test_a_workers_garbage_collector_leaves_alone_what_is_from_the_main_process(
+    settings: dict[str, str], collected: bool, tmp_path: Path
+) -> None:
+    (tmp_path / "filter_plugins").mkdir()
+    (tmp_path / "filter_plugins" / "collected.py").write_text(COLLECTED)
+    site = "[{hosts: node1, gather_facts: false, tasks: [debug: {msg: 'collected: {{ 0 | collected }}'}]}]"
+    assert f'"msg": "collected: {collected}"' in play(tmp_path, site, HOSTS, settings)

@@ -1,0 +1,56 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The callback that starts a task's processes together: which ansible-core it takes for one that it knows."""
+
+from __future__ import annotations
+
+import os
+
+import pytest
+from ansible.executor.process.worker import WorkerProcess
+from ansible.plugins.strategy import StrategyBase, linear
+from ansible.utils.display import Display
+from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible import grouped_forks, known_hooks
+
+HOOKS = (
+    (StrategyBase, "_queue_task"),
+    (StrategyBase, "_wait_on_pending_results"),
+    (WorkerProcess, "start"),
+)
+
+
+def enabled(monkeypatch: pytest.MonkeyPatch) -> tuple[list[str], int]:
+    """What it warns of, and how many of Ansible's functions it has replaced."""
+    warnings: list[str] = []
+    monkeypatch.setattr(Display, "warning", lambda _self, text: warnings.append(text))
+    monkeypatch.setattr(known_hooks, "__version__", "2.99.0")
+    # So that later tests find Ansible and Python as they were.
+    monkeypatch.setattr(grouped_forks, "_enabled", False)
+    monkeypatch.setattr(os, "register_at_fork", lambda **_hooks: None)
+    before = {hook: getattr(*hook) for hook in HOOKS}
+    for hook, function in before.items():
+        monkeypatch.setattr(*hook, function)
+    grouped_forks.enable()
+    return warnings, sum(getattr(*hook) is not function for hook, function in before.items())
+
+
+def test_this_ansible_is_known(monkeypatch: pytest.MonkeyPatch) -> None:
+    assert enabled(monkeypatch) == ([], 3)
+
+
+@pytest.mark.parametrize(
+    ("owner", "name"),
+    [(WorkerProcess, "start"), (linear.StrategyModule, "run")],
+    ids=["other parameters", "waits in another way"],
+)
+def test_an_unknown_ansible_is_left_as_it_is(
+    owner: type, name: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(owner, name, lambda self, iterator, play_context: self._queue_task())
+    warning = (
+        "The callback k8n.cluster.grouped_forks does not know ansible-core 2.99.0 and does nothing:"
+        f" {owner.__module__}:{owner.__name__}.{name} changed. The run is slower; its results are the same."
+    )
+    assert enabled(monkeypatch) == ([warning], 0)
