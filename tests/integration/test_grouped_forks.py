@@ -113,12 +113,13 @@ def test_the_debugger_can_redo_a_task(tmp_path: Path) -> None:
 
 def test_an_error_in_a_hosts_variables_ends_the_run_before_its_group_starts(tmp_path: Path) -> None:
     (tmp_path / "hosts").write_text(HOSTS)
-    once = "{{ nothing if inventory_hostname == 'node3' else false }}"
-    site = f'[{{hosts: all, gather_facts: false, tasks: [{{command: touch begun, run_once: "{once}"}}]}}]'
+    module = "{{ 1 / (inventory_hostname != 'node3') and 'command' }}"
+    task = f'{{action: {{module: "{module}", cmd: touch begun}}}}'
+    site = f"[{{hosts: all, gather_facts: false, tasks: [{task}]}}]"
     (tmp_path / "site.yml").write_text(site)
     ran = run("ansible-playbook", "-i", "hosts", "site.yml", cwd=tmp_path, env=ENABLED)
     assert ran.code != 0
-    assert "'nothing' is undefined" in ran.output
+    assert "division by zero" in ran.output
     assert not (tmp_path / "begun").exists()
 
 
