@@ -36,7 +36,7 @@ requirements:
   - enabled with C(callbacks_enabled) in the configuration
 notes:
   - Only the strategy C(linear), which is Ansible's default and Kubespray's, starts processes together, and not for a
-    task with C(throttle).
+    task with C(throttle) or an include in a loop.
   - Where an error in one host's variables ends the run, the hosts before it in its group have not begun that task.
 seealso:
   - plugin: k8n.cluster.compiled_templates

@@ -65,6 +65,16 @@ def test_the_processes_of_a_task_start_together(
     assert output.count("Hello world!") == (1 if "once" in of_task else 5)
 
 
+@pytest.mark.parametrize(
+    ("loop", "did"),
+    [("", "12345FFFFF"), ("loop: [a],", ONE_BY_ONE), ("with_items: [a],", ONE_BY_ONE)],
+)
+def test_an_include_in_a_loop_starts_host_by_host(loop: str, did: str, tmp_path: Path) -> None:
+    (tmp_path / "a.yml").write_text("- debug: {}")
+    site = f"[{{hosts: all, gather_facts: false, tasks: [{{{loop} include_tasks: a.yml}}]}}]"
+    assert f"did {did}12345FFFFF\n" in play(tmp_path, site, HOSTS, ENABLED, WITNESS)
+
+
 WAYS = """\
 - hosts: all
   gather_facts: false

@@ -21,6 +21,7 @@ from typing import Any
 from weakref import WeakKeyDictionary
 
 from ansible.executor.process.worker import WorkerProcess
+from ansible.playbook.task_include import TaskInclude
 from ansible.plugins.strategy import StrategyBase
 
 from . import known_hooks
@@ -62,8 +63,7 @@ def enable() -> None:
 def _holding(queue_task: Callable[..., None]) -> Callable[..., None]:
     def hold(self: Any, host: Any, task: Any, task_vars: Any, play_context: Any) -> None:
         global _group
-        # With a throttle Ansible takes another place than the next. The debugger redoes a task while Ansible waits.
-        may_hold = type(self).__module__ == _LINEAR and not (task.throttle or _waiting)
+        may_hold = _may_hold(self, task)
         # Ansible would search for a place, and take that of a held worker for a free one.
         if not (may_hold and _next_is_free(self)):
             _fork(self)
@@ -97,6 +97,17 @@ def _forking(wait: Callable[..., Any]) -> Callable[..., Any]:
             _waiting = False
 
     return fork_and_wait
+
+
+def _may_hold(strategy: Any, task: Any) -> bool:
+    return type(strategy).__module__ == _LINEAR and not (
+        # Ansible takes another place than the next.
+        task.throttle
+        # The debugger redoes a task while Ansible waits.
+        or _waiting
+        # What a loop includes runs in the order in which the hosts answer, so the first keeps its head start.
+        or (isinstance(task, TaskInclude) and (task.loop or task.loop_with))
+    )
 
 
 def _next_is_free(strategy: Any) -> bool:
