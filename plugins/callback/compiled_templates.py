@@ -22,6 +22,7 @@ description:
     that evaluated once, unless it uses a lookup, or a filter that may give another result next time.
   - From ansible-core 2.19 on it also spares two more things that each template repeats. All variables of the host are
     wrapped for it, and all are copied where a filter copies its arguments, as those of C(ansible.utils) 5.1 do.
+  - From ansible-core 2.19 on it finds the plugin behind a deprecation warning without a search of all loaded files.
   - The texts of a role's files are not copied each time that the role is loaded.
   - All values are the same. Before ansible-core 2.19 a template in which Jinja2 evaluates a filter or a test while it
     compiles, such as C({{ '%H:%M' | strftime }}), is compiled each time, and a variable that refers to itself is

@@ -15,6 +15,7 @@ callback compiled_templates enables it; see docs/performance.md.
 from __future__ import annotations
 
 import copy
+import inspect
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextvars import ContextVar
 from typing import Any
@@ -35,6 +36,7 @@ _HOOKS = {
     f"{_TEMPLATING}._lazy_containers:_LazyValue": "value",
     f"{_TEMPLATING}._engine:TemplateEngine": "loader variables variables_factory marker_behavior",
     "ansible.module_utils._internal._datatag:_AnsibleTaggedStr.__reduce__": "self",
+    "ansible.module_utils._internal._stack:caller_frame": "",
 }
 # Fewer cost little. And they may be those that a template sets itself, which change while it is evaluated.
 _MANY = 200
@@ -50,6 +52,7 @@ def enable() -> None:
     if _enabled or not known_hooks.are_known("compiled_templates", _HOOKS):
         return
     from ansible._internal._templating import _engine, _jinja_bits, _lazy_containers
+    from ansible.module_utils._internal import _stack
     from ansible.module_utils._internal._datatag import _AnsibleTaggedStr
 
     _enabled = True
@@ -59,12 +62,28 @@ def enable() -> None:
     environment.compile = _templates_once(environment.compile, context)
     layers = _jinja_bits._flatten_and_lazify_vars
     _jinja_bits._flatten_and_lazify_vars = _as_asked(layers, _lazy_containers)
+    _stack.caller_frame = _caller_frame
     # As for Python's own texts: neither a text nor its tags can change.
     _AnsibleTaggedStr.__deepcopy__ = lambda self, memo: self
     if not hasattr(_engine.TemplateEngine, "__deepcopy__"):
         # A list whose templates are not evaluated yet has its engine, and that has all variables. They do not change
         # while a filter works on a copy of the list: the copy needs another engine, but no other variables.
         _engine.TemplateEngine.__deepcopy__ = lambda self, memo: copy.copy(self)
+
+
+def _caller_frame() -> inspect.FrameInfo | None:
+    """Who warns, without the lines of source, which Ansible does not use.
+
+    It asks for each deprecation, even one that it hides, and inspect.stack() searches the files of all loaded modules.
+    """
+    frame = inspect.currentframe()
+    while frame and (frame := frame.f_back):
+        if "_skip_stackwalk" not in frame.f_locals:
+            code = frame.f_code
+            return inspect.FrameInfo(
+                frame, code.co_filename, frame.f_lineno, code.co_name, None, None
+            )
+    return None
 
 
 def _templates_once(compile_: Callable[..., Any], context: Any) -> Callable[..., Any]:

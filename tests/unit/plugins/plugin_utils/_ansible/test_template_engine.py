@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import copy
+import inspect
 import itertools
 from collections.abc import Iterator
 from pathlib import Path
@@ -30,6 +31,7 @@ if not compiled_templates.HAS_ENGINE:
     pytest.skip("this ansible-core has no such engine", allow_module_level=True)
 
 from ansible._internal._templating import _engine, _jinja_bits, _lazy_containers
+from ansible.module_utils._internal import _deprecator, _stack
 from ansible.module_utils._internal._datatag import _AnsibleTaggedStr
 
 trusted = template.trust_as_template
@@ -60,6 +62,7 @@ def plain(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
         monkeypatch.setattr(environment, name, getattr(environment, name))
     layers = "_flatten_and_lazify_vars"
     monkeypatch.setattr(_jinja_bits, layers, getattr(_jinja_bits, layers))
+    monkeypatch.setattr(_stack, "caller_frame", _stack.caller_frame)
     yield
     if template_engine._enabled:
         del _engine.TemplateEngine.__deepcopy__
@@ -205,6 +208,24 @@ def test_a_copy_has_the_very_texts_and_lists_of_its_own() -> None:
     copied = copy.deepcopy(original)
     assert copied["list"] is not original["list"]
     assert copied["list"][0] is text
+
+
+@pytest.mark.usefixtures("plain")
+def test_who_warns_is_found_without_a_search_of_files(monkeypatch: pytest.MonkeyPatch) -> None:
+    def on_behalf() -> Any:
+        _skip_stackwalk = True
+        return _stack.caller_frame()
+
+    def warns() -> Any:
+        found = on_behalf()
+        assert found.frame is inspect.currentframe()
+        return found.filename, found.lineno, found.function, _deprecator.get_caller_plugin_info()
+
+    wanted = warns()
+    compiled_templates.enable()
+    with monkeypatch.context() as patch:
+        patch.delattr(inspect, "getmodule")
+        assert warns() == wanted
 
 
 @pytest.mark.usefixtures("plain")
