@@ -21,7 +21,13 @@ from _kubernetes import assert_ready, assert_web
 
 ADDRESSES = ["10.107.71.11", "10.107.72.11", "10.107.72.12"]
 THIRD = "node-10-107-72-12"
-SPEED_UPS = ("COMPILED_TEMPLATES", "LOADED_FILTERS", "CLEANED_FACTS", "GROUPED_FORKS")
+SPEED_UPS = (
+    "COMPILED_TEMPLATES",
+    "LOADED_FILTERS",
+    "CLEANED_FACTS",
+    "GROUPED_FORKS",
+    "COMPILED_MODULES",
+)
 
 
 def two_hosts(closed: Callable[..., LabCluster], name: str) -> LabCluster:

@@ -104,11 +104,29 @@ def test_ansible_reads_it(made: tuple[Path, Ran]) -> None:
         '"value": "-o ControlMaster=auto -o ControlPersist=30m -o ServerAliveInterval=15 -o ServerAliveCountMax=4 '
         "-o StrictHostKeyChecking=yes " + known_hosts,
         '"value": [\n            "k8n.cluster.compiled_templates",\n            "k8n.cluster.loaded_filters",\n'
-        '            "k8n.cluster.cleaned_facts",\n            "k8n.cluster.grouped_forks"\n        ]',
+        '            "k8n.cluster.cleaned_facts",\n            "k8n.cluster.grouped_forks",\n'
+        '            "k8n.cluster.compiled_modules"\n        ]',
         '"name": "DEFAULT_FORKS",\n        "origin": "' + str(directory),
         f'"value": [\n            "{directory}/cluster.k8n.yml"',
     ):  # fmt: skip
         assert setting in dump.output, (setting, dump.output)
+
+
+def test_many_forks_look_for_results_less_often(
+    made: tuple[Path, Ran], repository: Path, tmp_path: Path
+) -> None:
+    assert "\ninternal_poll_interval = 0.005\n" in (made[0] / "ansible.cfg").read_text()
+    ran = init(
+        tmp_path,
+        k8n_nodes=",".join(f"10.91.1.{number}" for number in range(11, 31)),
+        kubespray_version="v2.31.0",
+        k8n_kubespray_source=str(repository),
+    )
+    assert ran.code == 0, ran.output
+    text = (tmp_path / "ansible.cfg").read_text()
+    if "\nforks = 20\n" not in text:
+        pytest.skip("this machine is too small for 20 forks")
+    assert "\ninternal_poll_interval = 0.02\n" in text
 
 
 def test_every_setting_is_one_that_ansible_knows(made: tuple[Path, Ran]) -> None:

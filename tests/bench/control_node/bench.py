@@ -161,7 +161,7 @@ def run(folder: Path, speed_ups: Sequence[str], arguments: Sequence[str]) -> tup
         "ANSIBLE_PIPELINING": "true",
         # What k8n.cluster.init sets for 20 hosts.
         "ANSIBLE_FORKS": "20",
-        "ANSIBLE_INTERNAL_POLL_INTERVAL": "0.005",
+        "ANSIBLE_INTERNAL_POLL_INTERVAL": "0.02",
         "ANSIBLE_DEPRECATION_WARNINGS": "false",
         # Kubespray 2.31 has conditions that ansible-core 2.19 does not take otherwise.
         "ANSIBLE_ALLOW_BROKEN_CONDITIONALS": "true",

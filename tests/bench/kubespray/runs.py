@@ -124,9 +124,12 @@ class Bench:
             "ANSIBLE_CALLBACK_PLUGINS": str(HERE / "callback"),
             # Short, and of this cluster only.
             "ANSIBLE_SSH_CONTROL_PATH_DIR": str(sockets),
+            # Or the first run of (b) would gather the facts that (d) has from the run before, and leave them in /tmp.
+            "ANSIBLE_CACHE_PLUGIN_CONNECTION": str(self.folder / "facts"),
             "K8N_COUNT": str(counted),
             "K8N_LOADED_FILTERS": str(settings != "e"),
             "K8N_GROUPED_FORKS": str(settings != "e"),
+            "K8N_COMPILED_MODULES": str(settings != "e"),
         }
         inventory = self.cluster.directory / "cluster.k8n.yml"
         with (self.folder / "log").open("w+b") as log:

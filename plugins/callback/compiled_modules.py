@@ -1,0 +1,71 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Let hosts compile the files of a module once for a task."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+name: compiled_modules
+type: aggregate
+short_description: Let hosts compile the files of a module once for a task, not twice
+version_added: 0.1.0
+author:
+  - The k8n maintainers (@k8n)
+description:
+  - Ansible sends a Python module to its host as a zip file of sources, and Python compiles each file in it twice.
+  - This callback adds eight lines to the program that unpacks the module. With them Python compiles each file once, and
+    its garbage collector leaves alone the part of Ansible that every module loads.
+  - From ansible-core 2.19 on the control node loads the code for a module's JSON once, not in each task of each host.
+  - Nothing stays on a host, and it needs nothing more than before.
+  - All results are the same. It prints nothing, except for one warning where a later ansible-core has changed what it
+    works on. Then it does nothing.
+options:
+  enabled:
+    description: Whether it does anything; V(false) switches it off for a run without a change of C(callbacks_enabled).
+    type: bool
+    default: true
+    ini:
+      - section: callback_compiled_modules
+        key: enabled
+    env:
+      - name: K8N_COMPILED_MODULES
+requirements:
+  - enabled with C(callbacks_enabled) in the configuration
+seealso:
+  - plugin: k8n.cluster.compiled_templates
+    plugin_type: callback
+  - name: What it saves
+    description: The measurements in the collection's repository.
+    link: https://github.com/k8n/cluster/blob/main/docs/performance.md
+"""
+
+EXAMPLES = r"""
+ansible.cfg: |
+  # Enable it for all runs from this folder.
+  [defaults]
+  callbacks_enabled = k8n.cluster.compiled_modules
+
+shell: |
+  # One run without it.
+  K8N_COMPILED_MODULES=false ansible-playbook site.yml
+"""
+
+from typing import Any
+
+from ansible.plugins.callback import CallbackBase
+from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible import compiled_modules
+
+
+class CallbackModule(CallbackBase):
+    """Only whether; the work is done on the hosts."""
+
+    CALLBACK_VERSION = 2.0
+    CALLBACK_TYPE = "aggregate"
+    CALLBACK_NAME = "k8n.cluster.compiled_modules"
+    CALLBACK_NEEDS_ENABLED = True
+
+    def v2_playbook_on_start(self, playbook: Any) -> None:
+        if self.get_option("enabled"):
+            compiled_modules.enable()

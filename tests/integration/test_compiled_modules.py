@@ -1,0 +1,80 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The callback k8n.cluster.compiled_modules with the real ansible-playbook."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+from typing import Any
+
+import pytest
+from conftest import play
+
+ENABLED = {"ANSIBLE_CALLBACKS_ENABLED": "k8n.cluster.compiled_modules"}
+SITE = "[{hosts: all, gather_facts: false, tasks: [witness: {path: '{{ playbook_dir }}/seen'}]}]"
+WITNESS = """\
+#!/usr/bin/python
+import gc, json, sys
+from ansible.module_utils.basic import AnsibleModule
+
+compiled = []
+sys.addaudithook(lambda event, given: event == "compile" and compiled.append(str(given[1])))
+import ansible.module_utils.splitter
+
+module = AnsibleModule({"path": {}})
+seen = open(module.params["path"], "w")
+seen.write(json.dumps({
+    "compiled": sum(name.endswith("/splitter.py") for name in compiled),
+    "collects": gc.isenabled(),
+    "searches_basic": any(each is AnsibleModule for each in gc.get_objects()),
+}))
+seen.close()
+module.exit_json()
+"""
+PLAIN = {"compiled": 2, "collects": True, "searches_basic": True}
+QUICK = {"compiled": 1, "collects": True, "searches_basic": False}
+
+
+def seen(folder: Path, settings: dict[str, str], python: str = "/usr/bin/python3") -> Any:
+    """What a module sees of its Python."""
+    (folder / "library").mkdir()
+    (folder / "library" / "witness.py").write_text(WITNESS)
+    hosts = f"node1 ansible_connection=local ansible_python_interpreter={python}\n"
+    assert "WARNING" not in play(folder, SITE, hosts, settings)
+    return json.loads((folder / "seen").read_text())
+
+
+@pytest.mark.parametrize(
+    ("settings", "wanted"),
+    [
+        ({}, PLAIN),
+        ({**ENABLED, "K8N_COMPILED_MODULES": "false"}, PLAIN),
+        ({**ENABLED, "ANSIBLE_PIPELINING": "false"}, QUICK),
+        ({**ENABLED, "ANSIBLE_PIPELINING": "true"}, QUICK),
+    ],
+    ids=["without", "switched off", "as a file", "pipelining"],
+)
+def test_a_host_compiles_each_file_once(
+    settings: dict[str, str], wanted: Any, tmp_path: Path
+) -> None:
+    assert seen(tmp_path, settings) == wanted
+
+
+def test_it_imports_nothing_from_the_directory_of_the_login(tmp_path: Path) -> None:
+    """With pipelining that is on Python's path at first; the connection local starts beside the playbook."""
+    (tmp_path / "functools.py").write_text("raise SystemExit('planted')")
+    assert seen(tmp_path, {**ENABLED, "ANSIBLE_PIPELINING": "true"}) == QUICK
+
+
+def test_a_python_without_freeze_runs_the_module(tmp_path: Path) -> None:
+    """This one stands in for PyPy."""
+    python = tmp_path / "python"
+    python.write_text(
+        "#!/bin/sh\nexec /usr/bin/python3 -c 'import gc, sys; del gc.freeze; exec(sys.stdin.read())'\n"
+    )
+    python.chmod(0o755)
+    came = seen(tmp_path, {**ENABLED, "ANSIBLE_PIPELINING": "true"}, str(python))
+    assert came == {**QUICK, "searches_basic": True}
