@@ -59,7 +59,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible import compil
 
 
 class CallbackModule(CallbackBase):
-    """Only whether; the work is done on the hosts."""
+    """Only whether; the work is done where modules are packed and unpacked."""
 
     CALLBACK_VERSION = 2.0
     CALLBACK_TYPE = "aggregate"

@@ -124,8 +124,7 @@ def test_many_forks_look_for_results_less_often(
     )
     assert ran.code == 0, ran.output
     text = (tmp_path / "ansible.cfg").read_text()
-    if "\nforks = 20\n" not in text:
-        pytest.skip("this machine is too small for 20 forks")
+    assert "\nforks = 20\n" in text, "20 forks need two cores and 4 GiB"
     assert "\ninternal_poll_interval = 0.02\n" in text
 
 

@@ -36,7 +36,13 @@ PATHS = os.environ.get("ANSIBLE_COLLECTIONS_PATH", COLLECTIONS_PATH)
 ANSIBLE = (sys.executable, "-m", "ansible")
 # The play after the measured ones.
 NEXT_PLAY = "Install etcd"
-SPEED_UPS = ("compiled_templates", "loaded_filters", "cleaned_facts", "grouped_forks")
+SPEED_UPS = (
+    "compiled_templates",
+    "loaded_filters",
+    "cleaned_facts",
+    "grouped_forks",
+    "compiled_modules",
+)
 SETTINGS: dict[str, Sequence[str]] = {
     "none": (),
     **{name: (name,) for name in SPEED_UPS},

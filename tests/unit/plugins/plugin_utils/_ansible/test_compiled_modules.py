@@ -6,11 +6,15 @@
 
 from __future__ import annotations
 
+import subprocess
+import sys
+
 import pytest
 from ansible.executor import module_common
 from ansible.utils.display import Display
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible import (
     compiled_modules,
+    compiled_templates,
     known_hooks,
 )
 
@@ -40,3 +44,21 @@ def test_an_unknown_wrapper_is_left_as_it_is(
         "The callback k8n.cluster.compiled_modules does not know ansible-core 2.99.0 and does nothing:"
         " the wrapper of modules changed. The run is slower; its results are the same."
     ]
+
+
+@pytest.mark.skipif(
+    not compiled_templates.HAS_ENGINE, reason="before ansible-core 2.19 JSON has no profiles"
+)
+def test_a_worker_loads_nothing_for_the_json_of_a_module() -> None:
+    """In a new process, since other tests have loaded it here."""
+    program = f"""
+import sys
+from ansible.module_utils.common.json import Direction, get_module_decoder, get_module_encoder
+from {compiled_modules.__name__} import enable
+enable()
+loaded = set(sys.modules)
+get_module_encoder("legacy", Direction.CONTROLLER_TO_MODULE)
+get_module_decoder("legacy", Direction.MODULE_TO_CONTROLLER)
+print(sorted(set(sys.modules) - loaded))
+"""
+    assert subprocess.check_output([sys.executable, "-c", program], text=True) == "[]\n"
