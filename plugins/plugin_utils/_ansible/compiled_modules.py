@@ -47,7 +47,7 @@ def enable() -> None:
                 setattr(module_common, name, wrapper.replace(_UNPACKED, _UNPACKED + _ADDED))
             _load_json_profiles()
             return
-    known_hooks.warn("compiled_modules", ["the wrapper of modules"])
+    known_hooks.say_unknown("compiled_modules", ["the wrapper of modules"])
 
 
 def _load_json_profiles() -> None:

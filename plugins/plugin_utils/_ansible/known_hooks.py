@@ -27,11 +27,11 @@ def are_known(
     changed = [name for name, parameters in hooks.items() if _parameters(name) != parameters]
     changed = changed or [name for name, used in (uses or {}).items() if not used <= _names(name)]
     if changed:
-        warn(callback, changed)
+        say_unknown(callback, changed)
     return not changed
 
 
-def warn(callback: str, changed: list[str]) -> None:
+def say_unknown(callback: str, changed: list[str]) -> None:
     """Say that the callback does nothing, because these parts of Ansible have changed."""
     Display().warning(
         f"The callback k8n.cluster.{callback} does not know ansible-core {__version__} and does nothing:"
