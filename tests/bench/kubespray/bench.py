@@ -5,7 +5,7 @@
 """How long the real Kubespray takes with other settings of Ansible, on hosts where it has nothing left to do.
 
 What runs is the installed Kubespray's cluster.yml to the end of etcd, with no ansible.cfg (a), Kubespray's own (b), a
-real user's (c), that of k8n.cluster.init (d) and that with only compiled_templates and cleaned_facts (e), each in
+real user's (c), that of k8n.cluster.init (d) and that with this collection as of 2026-11-30 (e), each in
 turn. As root; see tests/bench/README.md.
 """
 
@@ -56,7 +56,7 @@ SETTINGS = {
     "b": "Kubespray's own ansible.cfg",
     "c": "a real user's ansible.cfg",
     "d": "k8n.cluster.init's ansible.cfg",
-    "e": "(d) with two of five callbacks",
+    "e": "(d) as of 2026-11-30",
 }
 
 

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import configparser
 import json
 import os
 import shutil
@@ -33,6 +34,9 @@ NEXT_PLAY = "Install Kubernetes nodes"
 # What k8n.cluster.controller has installed in a cluster directory.
 CURRENT = Path(".k8n") / "controller" / "current"
 PLAYBOOK = "kubernetes_sigs.kubespray.cluster"
+# (e) is this commit, the last with two callbacks for speed. To switch off the later ones would leave it what those two
+# have gained since.
+EARLIER = "4478836390c9d66c20860d6c811b7da4596c284c"
 
 
 class Cost(NamedTuple):
@@ -116,7 +120,7 @@ class Bench:
         sockets = self.folder / "cp"
         sockets.mkdir(exist_ok=True)
         # The copy first: setup puts the whole Kubespray beside this collection.
-        paths = [self.collections, COLLECTIONS]
+        paths = [self.collections, *([self._earlier()] if settings == "e" else []), COLLECTIONS]
         environment = {
             **self.environment,
             "ANSIBLE_CONFIG": str(self._config(settings)),
@@ -127,9 +131,6 @@ class Bench:
             # Or the first run of (b) would gather the facts that (d) has from the run before, and leave them in /tmp.
             "ANSIBLE_CACHE_PLUGIN_CONNECTION": str(self.folder / "facts"),
             "K8N_COUNT": str(counted),
-            "K8N_LOADED_FILTERS": str(settings != "e"),
-            "K8N_GROUPED_FORKS": str(settings != "e"),
-            "K8N_COMPILED_MODULES": str(settings != "e"),
         }
         inventory = self.cluster.directory / "cluster.k8n.yml"
         with (self.folder / "log").open("w+b") as log:
@@ -152,9 +153,31 @@ class Bench:
         counts = json.loads(counted.read_text(encoding="utf-8"))
         return Cost(wall, usage.ru_utime + usage.ru_stime, counts)
 
+    def _earlier(self) -> Path:
+        """A path of collections with this one as it was at EARLIER."""
+        collections, archive = self.folder / "earlier", self.folder / "earlier.zip"
+        if not collections.exists():
+            subprocess.run(["git", "-C", ROOT, "archive", "-o", archive, EARLIER], check=True)
+            shutil.unpack_archive(archive, collections / "ansible_collections" / "k8n" / "cluster")
+        return collections
+
+    def _earlier_config(self) -> Path:
+        """The ansible.cfg of init without what it has got since EARLIER; beside it, for its relative paths."""
+        config = configparser.ConfigParser(interpolation=None)
+        config.read(self._config("d"), encoding="utf-8")
+        defaults = config["defaults"]
+        defaults["callbacks_enabled"] = "k8n.cluster.compiled_templates, k8n.cluster.cleaned_facts"
+        del defaults["internal_poll_interval"]
+        path = self.cluster.directory / "e.cfg"
+        with path.open("w", encoding="utf-8") as file:
+            config.write(file)
+        return path
+
     def _config(self, settings: str) -> Path:
-        if settings in "de":
+        if settings == "d":
             return self.cluster.directory / "ansible.cfg"
+        if settings == "e":
+            return self._earlier_config()
         path = self.folder / f"{settings}.cfg"
         if settings == "a":
             path.write_text("[defaults]\n")
