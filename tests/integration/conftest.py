@@ -85,6 +85,8 @@ def installed_kubespray() -> Path | None:
 @pytest.fixture(scope="session")
 def kubespray() -> Path:
     """Where Kubespray is installed; the test skips where it is not."""
+    if not TESTED_CORE_RUNS:
+        pytest.skip(f"The tested Kubespray takes only ansible-core {TESTED_CORE}: make test")
     return installed_kubespray() or left_out("The collection kubernetes_sigs.kubespray")
 
 
