@@ -18,8 +18,8 @@ description:
     compiled again by the next one. In a run of Kubespray that is more than half of what the control node computes.
   - With this callback the first process that compiles a template leaves the code in the temporary directory of the run,
     from which the others read it, most of them with what they are forked from.
-  - Before ansible-core 2.19 a variable that leads to another one many times, as Kubespray's C(downloads) does, has
-    that evaluated once, unless it uses a lookup, or a filter that may give another result next time.
+  - Before ansible-core 2.19 a variable such as Kubespray's C(downloads) is evaluated once for all arguments of a task,
+    and once for its conditions, unless it uses a lookup or a filter that may give another result next time.
   - From ansible-core 2.19 on it also spares two more things that each template repeats. All variables of the host are
     wrapped for it, and all are copied where a filter copies its arguments, as those of C(ansible.utils) 5.1 do.
   - From ansible-core 2.19 on it finds the plugin behind a deprecation warning without a search of all loaded files.

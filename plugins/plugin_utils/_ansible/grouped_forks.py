@@ -16,7 +16,8 @@ from __future__ import annotations
 
 import gc
 import os
-from collections.abc import Callable
+from collections.abc import Callable, Iterator, Mapping, MappingView, Sequence
+from itertools import product
 from typing import Any
 from weakref import WeakKeyDictionary
 
@@ -38,6 +39,8 @@ _USES = {
     _QUEUE: {"_workers", "_cur_worker", "throttle", "is_alive", "start"},
     f"{_LINEAR}:StrategyModule.run": {"_queue_task", "_wait_on_pending_results"},
 }
+# What Ansible asks about the values of nearly every task.
+_KINDS = tuple(product((bool, dict, list, set, str), (Iterator, Mapping, MappingView, Sequence)))
 
 _enabled = False
 # Where the worker goes that Ansible starts now; None where it is forked at once.
@@ -116,5 +119,8 @@ def _next_is_free(strategy: Any) -> bool:
 
 
 def _fork(strategy: Any) -> None:
+    # For its first "no" Python asks every subclass, whose pages each worker would copy. An import can drop the answers.
+    for kind, abstract in _KINDS:
+        issubclass(kind, abstract)
     for worker in _held.pop(strategy, ()):
         worker.start()

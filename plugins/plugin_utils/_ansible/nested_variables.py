@@ -5,11 +5,13 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""While ansible-core before 2.19 evaluates a variable, it evaluates each variable below that once.
+"""In one reading, ansible-core before 2.19 evaluates each variable once.
 
 Kubespray's `downloads` leads to the same few versions and tables of checksums hundreds of times, and most tasks that
-download read it several times. Nothing is kept from one such reading to the next, and nothing that could come out
-otherwise the second time. The callback compiled_templates enables it; see docs/performance.md.
+download use it in each argument. A reading is the evaluation of a task's arguments and keywords, of a list of
+conditions, or else of one variable: Ansible sets no variable during any of them. Nothing is kept from one reading to the
+next, and nothing that could come out otherwise the second time. The callback compiled_templates enables it; see
+docs/performance.md.
 """
 
 from __future__ import annotations
@@ -18,7 +20,11 @@ from collections.abc import Callable
 from contextlib import suppress
 from contextvars import ContextVar
 from dataclasses import dataclass, field
+from functools import partial
 from typing import Any
+
+from ansible.playbook.conditional import Conditional
+from ansible.playbook.task import Task
 
 # The filters and tests of Kubespray's variables whose result depends on their arguments alone.
 _PURE = frozenset({
@@ -29,7 +35,7 @@ _PURE = frozenset({
 
 @dataclass
 class _Reading:
-    """The evaluation of one variable. doubts counts what may differ from one use to the next, such as a lookup."""
+    """The values so far. doubts counts what may differ from one use to the next, such as a lookup."""
 
     variables: object
     values: dict[str, Any] = field(default_factory=dict)
@@ -47,6 +53,22 @@ def enable() -> None:
     if AnsibleJ2Vars.__getitem__.__module__ != __name__:
         AnsibleJ2Vars.__getitem__ = _once(AnsibleJ2Vars.__getitem__)
         JinjaPluginIntercept.__getitem__ = _noted(JinjaPluginIntercept.__getitem__)
+        arguments, conditions = Task.post_validate, Conditional.evaluate_conditional_with_result
+        Task.post_validate = lambda self, templar: _read(
+            templar.available_variables, arguments, self, templar
+        )
+        Conditional.evaluate_conditional_with_result = lambda self, templar, all_vars: _read(
+            all_vars, conditions, self, templar, all_vars
+        )
+
+
+def _read(variables: object, evaluate: Callable[..., Any], *given: Any) -> Any:
+    """Call evaluate as one reading, or as part of the one that is under way."""
+    token = _reading.set(_reading.get() or _Reading(variables))
+    try:
+        return evaluate(*given)
+    finally:
+        _reading.reset(token)
 
 
 def _once(evaluate: Callable[[Any, str], Any]) -> Callable[[Any, str], Any]:
@@ -54,11 +76,7 @@ def _once(evaluate: Callable[[Any, str], Any]) -> Callable[[Any, str], Any]:
         of_template, variables, _globals = self.maps
         reading = _reading.get()
         if reading is None:
-            token = _reading.set(_Reading(variables))
-            try:
-                return evaluate(self, name)
-            finally:
-                _reading.reset(token)
+            return _read(variables, evaluate, self, name)
         if name == "vars":
             # With it a template can change the variables themselves.
             reading.variables = None
@@ -69,7 +87,9 @@ def _once(evaluate: Callable[[Any, str], Any]) -> Callable[[Any, str], Any]:
         before = reading.doubts
         value = evaluate(self, name)
         if name not in variables and name not in of_template:
-            # A function: lookup(), now().
+            if name == "lookup":
+                return partial(_look_up, reading, value)
+            # A function: query(), now().
             reading.doubts += 1
         elif is_same and reading.doubts == before:
             with suppress(TypeError):
@@ -77,6 +97,13 @@ def _once(evaluate: Callable[[Any, str], Any]) -> Callable[[Any, str], Any]:
         return value
 
     return variable
+
+
+def _look_up(reading: _Reading, lookup: Callable[..., Any], /, *given: Any, **options: Any) -> Any:
+    """lookup('vars', ...), which `downloads` has, raises only the doubts of the variable that it reads."""
+    if given[:1] != ("vars",):
+        reading.doubts += 1
+    return lookup(*given, **options)
 
 
 def _noted(find: Callable[[Any, str], Any]) -> Callable[[Any, str], Any]:

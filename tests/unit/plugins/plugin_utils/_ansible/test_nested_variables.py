@@ -13,6 +13,7 @@ import pytest
 from ansible import template
 from ansible.errors import AnsibleError
 from ansible.parsing.dataloader import DataLoader
+from ansible.playbook.task import Task
 from ansible.utils import unsafe_proxy
 from ansible.vars import hostvars
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible import (
@@ -31,8 +32,8 @@ def templar(**variables: Any) -> Any:
     return template.Templar(DataLoader(), variables)
 
 
-def test_each_reading_evaluates_it_once(monkeypatch: pytest.MonkeyPatch) -> None:
-    its = templar(outer=TWICE, inner="{{ name | lower }}", name="A")
+def evaluated(its: Any, monkeypatch: pytest.MonkeyPatch) -> list[str]:
+    """The templates that it evaluates from now on."""
     texts = []
     evaluate = its.do_template
 
@@ -41,6 +42,35 @@ def test_each_reading_evaluates_it_once(monkeypatch: pytest.MonkeyPatch) -> None
         return evaluate(text, **options)
 
     monkeypatch.setattr(its, "do_template", noted)
+    return texts
+
+
+@pytest.mark.parametrize("inner", ["{{ name | lower }}", "{{ lookup('vars', 'name') | lower }}"])
+def test_once_for_a_tasks_conditions_and_once_for_its_arguments(
+    inner: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    its = templar(inner=inner, name="A")
+    texts = evaluated(its, monkeypatch)
+    task = Task()
+    task.when, task.args = ["inner == 'a'", "inner != 'b'"], {"both": TWICE}
+    assert task.evaluate_conditional(its, its.available_variables)
+    its.available_variables["name"] = "B"
+    task.post_validate(its)
+    assert task.args == {"both": ["b", "b"]}
+    assert texts.count(inner) == 2
+    # As `until` does with each try's result.
+    assert not task.evaluate_conditional(its, its.available_variables)
+
+
+def test_what_the_lookup_vars_reads_may_differ() -> None:
+    its = templar(outer=TWICE, inner="{{ lookup('vars', 'below') }}", below="{{ next() }}")
+    its.environment.globals["next"] = itertools.count().__next__
+    assert its.template("{{ outer }}") == ["0", "1"]
+
+
+def test_each_reading_evaluates_it_once(monkeypatch: pytest.MonkeyPatch) -> None:
+    its = templar(outer=TWICE, inner="{{ name | lower }}", name="A")
+    texts = evaluated(its, monkeypatch)
     assert its.template("{{ outer }}") == ["a", "a"]
     # As a loop does with its item.
     its.available_variables["name"] = "B"
@@ -86,8 +116,9 @@ def test_another_host_has_its_own() -> None:
     assert its.template("{{ outer }}") == ["here", "there", "here", "here"]
 
 
-def test_what_a_host_said_stays_data() -> None:
-    its = templar(outer=TWICE, inner="-{{ fact }}", fact=unsafe_proxy.wrap_var("{{ 1 + 1 }}"))
+@pytest.mark.parametrize("inner", ["-{{ fact }}", "-{{ lookup('vars', 'fact') }}"])
+def test_what_a_host_said_stays_data(inner: str) -> None:
+    its = templar(outer=TWICE, inner=inner, fact=unsafe_proxy.wrap_var("{{ 1 + 1 }}"))
     assert its.template(its.template("{{ outer[1:] }}")) == ["-{{ 1 + 1 }}"]
 
 
