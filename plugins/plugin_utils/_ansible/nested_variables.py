@@ -9,8 +9,8 @@
 
 Kubespray's `downloads` leads to the same few versions and tables of checksums hundreds of times, and most tasks that
 download use it in each argument. A reading is the evaluation of a task's arguments and keywords, of a list of
-conditions, or else of one variable: Ansible sets no variable during any of them. Nothing is kept from one reading to the
-next, and nothing that could come out otherwise the second time. The callback compiled_templates enables it; see
+conditions, or else of one variable: Ansible sets no variable during any of them. Nothing is kept from one reading to
+the next, and nothing that could come out otherwise the second time. The callback compiled_templates enables it; see
 docs/performance.md.
 """
 
