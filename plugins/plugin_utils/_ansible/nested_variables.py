@@ -23,9 +23,6 @@ from dataclasses import dataclass, field
 from functools import partial
 from typing import Any
 
-from ansible.playbook.conditional import Conditional
-from ansible.playbook.task import Task
-
 # The filters and tests of Kubespray's variables whose result depends on their arguments alone.
 _PURE = frozenset({
     "ansible.utils.ipaddr", "ansible.utils.ipwrap", "bool", "combine", "d", "default", "defined", "dict2items", "first",
@@ -48,7 +45,10 @@ _reading: ContextVar[_Reading | None] = ContextVar("reading", default=None)
 
 def enable() -> None:
     """Do so in this process and in those that it forks from now on."""
-    from ansible.template import AnsibleJ2Vars, JinjaPluginIntercept  # a later Ansible has neither
+    # A later Ansible loads this file, too, and need not have any of these.
+    from ansible.playbook.conditional import Conditional
+    from ansible.playbook.task import Task
+    from ansible.template import AnsibleJ2Vars, JinjaPluginIntercept
 
     if AnsibleJ2Vars.__getitem__.__module__ != __name__:
         AnsibleJ2Vars.__getitem__ = _once(AnsibleJ2Vars.__getitem__)
