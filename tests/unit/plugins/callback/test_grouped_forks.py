@@ -2,11 +2,12 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The callback that starts a task's processes together: which ansible-core it takes for one that it knows."""
+"""The callback that starts a task's processes together: which ansible-core it knows, and what they inherit."""
 
 from __future__ import annotations
 
 import os
+from collections.abc import Mapping
 
 import pytest
 from ansible.executor.process.worker import WorkerProcess
@@ -54,3 +55,28 @@ def test_an_unknown_ansible_is_left_as_it_is(
         f" {owner.__module__}:{owner.__name__}.{name} changed. The run is slower; its results are the same."
     )
     assert enabled(monkeypatch) == ([warning], 0)
+
+
+def test_a_worker_starts_with_pythons_answers_about_abstract_classes() -> None:
+    happened: list[object] = []
+
+    class Asked(Mapping):
+        @classmethod
+        def __subclasshook__(cls, kind: type) -> bool:
+            happened.append(kind)
+            return False
+
+    class Worker:
+        """In place of a process, whose questions this one would not hear."""
+
+        def start(self) -> None:
+            happened.append("started")
+            assert not isinstance("text", Mapping)
+
+    strategy = StrategyBase.__new__(StrategyBase)
+    for _task in range(2):
+        # An import that does this makes Python forget each "no".
+        Mapping.register(type("Imported", (), {}))
+        grouped_forks._held[strategy] = [Worker()]
+        grouped_forks._fork(strategy)
+    assert [each for each in happened if each in (str, "started")] == [str, "started"] * 2
