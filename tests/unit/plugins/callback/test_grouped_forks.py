@@ -62,8 +62,8 @@ def test_a_worker_starts_with_pythons_answers_about_abstract_classes() -> None:
 
     class Asked(Mapping):
         @classmethod
-        def __subclasshook__(cls, kind: type) -> bool:
-            happened.append(kind)
+        def __subclasshook__(cls, *kinds: type) -> bool:
+            happened.extend(kinds)
             return False
 
     class Worker:
