@@ -39,6 +39,7 @@ build_ignore:
   - antsibull-nox.toml
   - changelogs/.plugin-cache.yaml
   - docs/docsite/site
+  - docs/generate.py
   - extensions/execution_environment
   - extensions/molecule
   - noxfile.py

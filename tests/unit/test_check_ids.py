@@ -22,7 +22,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.listed import 
     OF_QUORUM,
     OF_SUDO,
 )
-from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.model import CONTROLLER, Check
+from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.model import Check
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.registry import REGISTRY
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.settings import wrong
 
@@ -206,6 +206,4 @@ def test_tables_of_the_guides_say_what_the_registry_says() -> None:
         for name, said in table.items()
         if name not in REGISTRY or REGISTRY[name].severity != said
     } == set()
-    of_controller = {check.id for check in REGISTRY.values() if check.place == CONTROLLER}
-    # The one without a row is said below the table.
-    assert of_controller - rows["controller_check.md"].keys() == {"controller_unknown"}
+    assert rows["reference.md"].keys() == REGISTRY.keys(), "run python docs/generate.py"

@@ -34,7 +34,7 @@ def test_the_korean_readme_has_the_commands_and_links_of_the_english_one() -> No
     "folder", ["playbooks", *(f"plugins/{kind}" for kind in ("callback", "inventory", "lookup", "modules"))]
 )  # fmt: skip
 def test_everything_there_is_stands_in_the_list_of_contents(folder: str) -> None:
-    text = read("docs/contents.md")
+    text = read("docs/reference.md")
     files = (ROOT / folder).glob("*.yml" if folder == "playbooks" else "*.py")
     names = {file.stem for file in files} - {"__init__"}
     assert names

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The table of faults is complete, and docs/faults.md is what it says."""
+"""The table of faults is complete, and its README is what it says."""
 
 from __future__ import annotations
 
@@ -21,9 +21,7 @@ FOUND = {find.id for fault in FAULTS for find in fault.finds}
 
 def test_the_page_is_what_the_table_says() -> None:
     wanted = table.page(FAULTS, SEAMS)
-    assert table.PAGE.read_text(encoding="utf-8") == wanted, (
-        "run python tests/integration/faults/table.py"
-    )
+    assert table.PAGE.read_text(encoding="utf-8") == wanted, "run python docs/generate.py"
 
 
 def test_every_fault_of_the_lab_is_in_the_table() -> None:

@@ -13,7 +13,7 @@
 #     of ansible.cfg. rename: the host's new name in the inventory. leave_out: true, it is no longer in there.
 #   by: the other finding whose cure helps here. none: why it is not carried out.
 # unknown: of a hostile host, each check that can say nothing of it, and why.
-# python tests/integration/faults/table.py writes docs/faults.md.
+# python docs/generate.py writes README.md from this file.
 faults:
   - fault: link_down
     finds:

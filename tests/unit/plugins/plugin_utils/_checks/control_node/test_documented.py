@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""docs/controller_check.md has every finding, with its severity."""
+"""docs/reference.md has every finding about the control node, with its severity."""
 
 from __future__ import annotations
 
@@ -27,16 +27,19 @@ def in_code() -> set[tuple[str, str]]:
     return found
 
 
-def in_docs() -> set[tuple[str, str]]:
-    found = set()
-    text = (ROOT / "docs" / "controller_check.md").read_text(encoding="utf-8")
-    for names, severities in re.findall(r"^\| (`\w+`(?:, `\w+`)*) \| ([\w, ]+) \|", text, re.M):
-        listed = re.findall(r"\w+", names)
-        each = severities.split(", ")
-        found |= set(zip(listed, each if len(each) == len(listed) else each * len(listed)))
-    return found
+def in_docs(heading: str) -> set[tuple[str, str]]:
+    text = (ROOT / "docs" / "reference.md").read_text(encoding="utf-8")
+    table = text.partition(f"### {heading}\n")[2].partition("\n#")[0]
+    return set(re.findall(r"^\| `(\w+)` \| (\w+) \|", table, re.M))
 
 
 def test_every_finding_is_documented() -> None:
-    assert in_docs() == in_code()
+    # The report adds controller_unknown if these checks did not run.
+    control_node = {
+        row for row in in_docs("Preflight: control node") if row[0] != "controller_unknown"
+    }
+    assert control_node <= in_code()
+    assert in_code() <= control_node | in_docs("Preflight: inventory and settings"), (
+        "run python docs/generate.py"
+    )
     assert len(in_code()) > 25
