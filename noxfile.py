@@ -272,7 +272,7 @@ def run_integration(session: nox.Session, python: str, env: dict[str, str], *opt
 
 @nox.session(venv_backend="none", default=False)
 def e2e(session: nox.Session) -> None:
-    """Addresses to Ready nodes by the real Kubespray, in a closed place: tests/e2e/README.md. Writes docs/e2e.md."""
+    """Addresses to Ready nodes by the real Kubespray, in a closed place: tests/e2e/README.md. Writes .cache/e2e.md."""
     try:
         run_e2e(session, "tests/e2e")
     finally:

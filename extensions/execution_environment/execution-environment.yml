@@ -1,7 +1,7 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# For ansible-builder, from a checkout: docs/execution_environment.md.
+# For ansible-builder, from a checkout: docs/automation.md.
 version: 3
 images:
   base_image:

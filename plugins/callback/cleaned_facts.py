@@ -46,7 +46,7 @@ seealso:
     plugin_type: callback
   - name: What it saves
     description: The measurements in the collection's repository.
-    link: https://github.com/k8n/cluster/blob/main/docs/performance.md
+    link: https://github.com/k8n/cluster/blob/main/docs/support.md
 """
 
 EXAMPLES = r"""

@@ -48,7 +48,7 @@ options:
 seealso:
   - name: What it shows, and why
     description: The guide in the collection's repository.
-    link: https://github.com/k8n/cluster/blob/main/docs/progress.md
+    link: https://github.com/k8n/cluster/blob/main/docs/troubleshooting.md
 """
 
 EXAMPLES = r"""

@@ -18,7 +18,7 @@ description:
   - Each machine gets the cluster directory in which this runs, the collections, and the secrets that this run was
     given. What it gets is removed there at the end of each batch.
   - The batches of an audit need a fact cache that all machines reach, such as redis or a folder on a share.
-  - The guide C(docs/scale.md) says what such a machine needs.
+  - The guide C(docs/automation.md) says what such a machine needs.
 extends_documentation_fragment:
   - k8n.cluster.attributes
 attributes:

@@ -13,7 +13,7 @@ author:
 description:
   - The control plane and etcd come first, then the workers, of which each batch has its share of each zone.
   - Prints a table, and with O(dest) writes the batches as JSON, as files for C(--limit) and as a script that runs them.
-    The guide C(docs/scale.md) has an example.
+    The guide C(docs/automation.md) has an example.
   - Works on the control node and contacts no host.
 extends_documentation_fragment:
   - k8n.cluster.attributes

@@ -14,7 +14,7 @@ description:
   - Prints one table of all problems, worst first, and below it the fixes in the order to apply them. The same finding
     on many hosts is one row. What passed is counted; what is unknown, switched off or left out is said.
   - Writes C(preflight.html), C(preflight.json) and C(preflight.junit.xml), or those of O(report), into O(dest). The
-    guide C(docs/preflight_report.md) says what is in them.
+    guide C(docs/reference.md) says what is in them.
   - Runs on the control node and contacts no host. It fails only at wrong O(checks) and O(thresholds); RV(blocking)
     tells whether a play should go on.
 extends_documentation_fragment:

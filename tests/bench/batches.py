@@ -71,7 +71,7 @@ def as_root(address: str, script: str, given: bytes = b"") -> str:
 
 
 def install(runners: Sequence[str], folder: Path) -> None:
-    """Give these hosts what docs/scale.md asks of a runner."""
+    """Give these hosts what docs/automation.md asks of a runner."""
     python = as_root(runners[0], "python3 -V").split()[1]
     subprocess.run(
         [sys.executable, "-m", "pip", "install", "-q", "--target", str(folder), "--python-version", python,

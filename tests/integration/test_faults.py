@@ -217,7 +217,7 @@ TRACES = (
     "-not -path '/var/lib/systemd/*' -not -name .sudo_as_admin_successful 2> /dev/null; true"
 )
 # What runs on a host ends with its connection, or by its own bounds, the longest of which are the 16 s of an etcd
-# member's checks (docs/preflight.md); the rest is for a machine that is busy. No line is cut here.
+# member's checks (docs/checks.md); the rest is for a machine that is busy. No line is cut here.
 REMAINS_SECONDS = 60.0
 
 

@@ -9,7 +9,7 @@
 
 Ansible makes them again for each task of each host, and for each look at another host's hostvars: it copies all facts,
 marks each text in them as not to be templated (ansible-core 2.19 and later read them from JSON instead), and takes out
-names that facts must not have. The callback cleaned_facts enables what is here; see docs/performance.md.
+names that facts must not have. The callback cleaned_facts enables what is here; see docs/support.md.
 """
 
 from __future__ import annotations

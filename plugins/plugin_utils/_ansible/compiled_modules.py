@@ -8,7 +8,7 @@
 """Modules whose files a host compiles once for a task, not twice.
 
 Ansible sends a module as a zip file of sources, and Python's zipimport compiles each of them to learn its name, and
-again to run it. The callback compiled_modules enables what is here; see docs/performance.md.
+again to run it. The callback compiled_modules enables what is here; see docs/support.md.
 """
 
 from __future__ import annotations

@@ -7,7 +7,7 @@
 
 """Templates that are compiled once in a run, not again in each task of each host.
 
-The callback compiled_templates enables it; see docs/performance.md.
+The callback compiled_templates enables it; see docs/support.md.
 """
 
 from __future__ import annotations

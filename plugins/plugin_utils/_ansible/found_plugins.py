@@ -9,7 +9,7 @@
 
 For a name of a collection, such as ansible.utils.ipwrap, Ansible loads every file of that collection's filters and
 keeps no answer. Before ansible-core 2.19 it searches its own files in the same way for each name of Jinja2, such as
-`default`. The callback loaded_filters enables what is here; see docs/performance.md.
+`default`. The callback loaded_filters enables what is here; see docs/support.md.
 """
 
 from __future__ import annotations

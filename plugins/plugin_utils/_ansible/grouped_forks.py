@@ -9,7 +9,7 @@
 
 Each fork makes all memory of the main process read-only, and the system copies each page that it touches next. Ansible
 collects a host's variables between two forks, which touches a thousand pages and more. Here it collects those of all
-hosts for which a worker is free, and then forks. The callback grouped_forks enables it; see docs/performance.md.
+hosts for which a worker is free, and then forks. The callback grouped_forks enables it; see docs/support.md.
 """
 
 from __future__ import annotations

@@ -11,7 +11,7 @@ Kubespray's `downloads` leads to the same few versions and tables of checksums h
 download use it in each argument. A reading is the evaluation of a task's arguments and keywords, of a list of
 conditions, or else of one variable: Ansible sets no variable during any of them. Nothing is kept from one reading to
 the next, and nothing that could come out otherwise the second time. The callback compiled_templates enables it; see
-docs/performance.md.
+docs/support.md.
 """
 
 from __future__ import annotations

@@ -14,7 +14,7 @@ FILES_PER_FORK = 4
 FILES_BESIDE = 40
 # A worker process of Ansible with Kubespray's variables in it.
 MEMORY_PER_FORK_MB = 100
-# What the main process keeps of each host of a run: 0.3 in a preflight (docs/scale.md), more where there are facts.
+# What the main process keeps of each host of a run: 0.3 in a preflight (docs/automation.md), more with facts.
 MEMORY_PER_HOST_MB = 1
 # Beyond this the workers of one core only wait for each other: a module's start costs the control node's CPU time.
 FORKS_PER_CORE = 10

@@ -9,7 +9,7 @@
 
 It compiles conditions as expressions, wraps all variables of a host for each template that it evaluates, and copies
 them all where a filter copies its arguments, and each text of a role's files for each role that depends on it. The
-callback compiled_templates enables it; see docs/performance.md.
+callback compiled_templates enables it; see docs/support.md.
 """
 
 from __future__ import annotations

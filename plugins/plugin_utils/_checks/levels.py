@@ -117,7 +117,7 @@ def _entries(
 def _level(name: str, check: str, value: object, mistakes: list[str]) -> str | None:
     """The level of a check that was given by this name; None, and a mistake more, if it is none."""
     if check not in REGISTRY:
-        hint = did_you_mean(name, REGISTRY) or "; docs/preflight.md lists them."
+        hint = did_you_mean(name, REGISTRY) or "; docs/reference.md lists them."
         mistakes.append(f"k8n_checks: there is no check {show(name)}{hint}")
         return None
     # YAML 1.1 reads an off without quotes as false.
@@ -137,7 +137,7 @@ def _level(name: str, check: str, value: object, mistakes: list[str]) -> str | N
 def _number(name: str, value: object, mistakes: list[str]) -> float | None:
     """The threshold; None, and a mistake more, if it is none."""
     if name not in THRESHOLDS:
-        hint = did_you_mean(name, THRESHOLDS) or "; docs/preflight.md lists them."
+        hint = did_you_mean(name, THRESHOLDS) or "; docs/reference.md lists them."
         mistakes.append(f"k8n_thresholds: there is no threshold {show(name)}{hint}")
         return None
     number = None

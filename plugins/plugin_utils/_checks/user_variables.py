@@ -16,7 +16,7 @@ from typing import Any
 from .._text.words import did_you_mean, some
 
 PREFIX = "k8n_"
-# The table in docs/contents.md says what each is for; of these that are not in it, ip_list sets the first two.
+# The table in docs/reference.md says what each is for; of these that are not in it, ip_list sets the first two.
 KNOWN = frozenset(
     {
         "k8n_adopt", "k8n_allow_even_etcd", "k8n_apply", "k8n_ara", "k8n_batch", "k8n_batch_playbook",

@@ -15,7 +15,7 @@ from collections.abc import Collection, Mapping, Sequence
 from .._text.lines import table
 from .._text.words import some
 
-# Seconds of CPU of one batch, measured with a preflight: docs/scale.md, "A model of more hosts".
+# Seconds of CPU of one batch, measured with a preflight: docs/automation.md, "Sizing".
 _START_SECONDS = 2.7  # the 3.6 s there hold an inventory of 300 hosts
 _SECONDS_PER_HOST_OF_THE_INVENTORY = 0.003
 _SECONDS_PER_HOST_OF_THE_BATCH = 0.10

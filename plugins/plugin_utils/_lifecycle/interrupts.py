@@ -41,7 +41,7 @@ def of_upgrade(
     else:
         yield (
             "There is no API while kubeadm replaces the only API server: for up to a minute, or 20 seconds where it "
-            "runs with shutdown-send-retry-after (docs/lifecycle.md). Pods go on."
+            "runs with shutdown-send-retry-after (docs/upgrade.md). Pods go on."
         )
     workers = len([host for host in drains if host not in cluster.control_plane])
     # Kubespray's own share, where serial is not given.

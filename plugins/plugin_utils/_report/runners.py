@@ -91,7 +91,7 @@ def jobs(folder: Path, here: Path, shared_facts: bool = False) -> list[Job]:
         raise MistakesError(
             f"The batches of {folder} run {playbook}, and the facts that it gathers would stay on the other machines. "
             "Set fact_caching and fact_caching_connection to a redis or a folder that all of them reach "
-            f"(docs/scale.md), or run them here: {folder / SCRIPT}"
+            f"(docs/automation.md), or run them here: {folder / SCRIPT}"
         )
     found = [
         Job(number, playbook, tuple(_relative(word, here) for word in words if word != playbook))

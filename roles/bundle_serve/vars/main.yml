@@ -8,7 +8,7 @@ _bundle_serve_mistakes: >-
          " (ansible-playbook k8n.cluster.bundle -e k8n_bundle=FOLDER) and name its folder here, too."])
      + ([] if ansible_facts.os_family == 'Debian' else
         ["This machine has " ~ ansible_facts.distribution ~ ", and the role installs packages of Debian and Ubuntu:"
-         " serve the bundle with servers of your own, as docs/offline.md says."])
+         " serve the bundle with servers of your own, as docs/air-gapped.md says."])
      + ([] if bundle_serve_address else
         ["This machine has no default route, so its address is not known: set bundle_serve_address to the one at which"
          " the cluster's hosts reach it."])

@@ -55,7 +55,7 @@ def test_all_mistakes_are_said_at_once() -> None:
         "k8n_checks: zone_loss is ['warn']; it must be off, warn or block.",
         "k8n_checks: unreachable cannot be off, since without it nothing is known of a host; "
         "leave such a host out with --limit.",
-        "k8n_checks: there is no check '5'; docs/preflight.md lists them.",
+        "k8n_checks: there is no check '5'; docs/reference.md lists them.",
         "k8n_thresholds: there is no threshold 'wait_m'; did you mean wait_ms?",
         "k8n_thresholds: wait_ms is 0; it must be a number above 0, such as 10.",
         "k8n_thresholds: memory_mb is 'much'; it must be a number above 0, such as 1500.",

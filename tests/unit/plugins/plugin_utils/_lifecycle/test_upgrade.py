@@ -112,7 +112,7 @@ def test_an_upgrade_says_what_it_interrupts(tmp_path: Path) -> None:
         """   Kubespray's upgrade_cluster.yml -e '{"force_etcd_cert_refresh": false}'""",
         "   Kubespray 2.31.0 to 2.32.0, Kubernetes 1.35.4 to 1.36.0. A snapshot of etcd comes first.",
         "   There is no API while kubeadm replaces the only API server: for up to a minute, or 20 seconds where it "
-        "runs with shutdown-send-retry-after (docs/lifecycle.md). Pods go on.",
+        "runs with shutdown-send-retry-after (docs/upgrade.md). Pods go on.",
         "   Each node is drained, upgraded and opened again: the control plane one by one, then 2 workers, by default "
         "1 at a time. Pods to evict, as it is now: 9.",
         f"   {LAST}: gone for good, since nothing makes them again: default/bare; what they keep in an emptyDir is "

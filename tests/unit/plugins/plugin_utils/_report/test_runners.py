@@ -102,7 +102,7 @@ def test_which_fact_cache_others_may_reach(plugin: str, connection: str, shared:
             batches.AUDIT,
             False,
             "and the facts that it gathers would stay on the other machines. Set fact_caching and "
-            "fact_caching_connection to a redis or a folder that all of them reach (docs/scale.md), or run",
+            "fact_caching_connection to a redis or a folder that all of them reach (docs/automation.md), or run",
         ),
     ],
 )
