@@ -87,6 +87,8 @@
         differences: __k8n_deployed
         forecast: "{{ __k8n_forecast.nodes | default({}, true) }}"
         checks: "{{ (_k8n_wanted.run | default({})).levels | default({}) }}"
+        host_checks: "{{ _k8n_wanted.levels | default({}) }}"
+        started: "{{ _k8n_wanted.started | default('') }}"
         thresholds: "{{ (_k8n_wanted.run | default({})).thresholds | default({}) }}"
         apply: "{{ k8n_apply | bool }}"
       run_once: true

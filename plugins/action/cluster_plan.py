@@ -39,6 +39,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import coll
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings import chosen
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import (
     changes,
+    health,
     model,
     obstacles,
     plan,
@@ -65,6 +66,8 @@ class ActionModule(ControllerAction):
         "forecast": {"type": "dict", "default": {}},
         "left_out": {"type": "list", "elements": "str", "default": []},
         "checks": {"type": "dict", "default": {}},
+        "host_checks": {"type": "dict", "default": {}},
+        "started": {"type": "str", "default": ""},
         "thresholds": {"type": "dict", "default": {}},
         "apply": {"type": "bool", "default": False},
     }
@@ -73,14 +76,21 @@ class ActionModule(ControllerAction):
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         groups, hostvars = task_vars["groups"], task_vars["hostvars"]
         now = time.time()
-        wishes = levels.read(arguments["checks"], arguments["thresholds"])
+        try:
+            wishes = levels.read(arguments["checks"], arguments["thresholds"])
+            host_checks = {
+                host: levels.read(checks, None).levels
+                for host, checks in arguments["host_checks"].items()
+            }
+        except levels.LevelsError as exc:
+            raise RefusedError(str(exc), "Invalid check levels or thresholds.") from exc
         cluster, lost = gather.gather(
             groups,
             hostvars,
             arguments["probes"],
             arguments["left_out"],
             wishes.thresholds,
-            now,
+            gather.started(arguments["started"], now),
             now,
         )
         left_out = [host for host in cluster.hosts if host in arguments["left_out"]]
@@ -102,9 +112,13 @@ class ActionModule(ControllerAction):
             name: [sorted(host.groups), sorted(cluster.addresses(name))]
             for name, host in cluster.hosts.items()
         }
-        settings, changed = self._changed(
-            folder, list(cluster.hosts), arguments["probes"], wanted.settings
-        )
+        try:
+            recorded = drift.finished(drift.read(folder / drift.FILE), record)
+        except ValueError as exc:
+            raise RefusedError("", str(exc)) from exc
+        drifted = drift.changed(recorded, arguments["probes"])
+        findings = health.evaluate(cluster, lost, drifted, wishes.levels, host_checks)
+        settings, changed = self._changed(folder, list(cluster.hosts), [*drifted], wanted.settings)
         found = (
             _blocking(arguments["differences"]),
             arguments["forecast"],
@@ -144,7 +158,9 @@ class ActionModule(ControllerAction):
                 f"Nothing was done. Run {PLAN}, and look at what it says now.",
             )
         made = left
-        say("\n" + "\n".join(text.lines(made, run.times(folder), changed.compared)) + "\n")
+        say(
+            "\n" + "\n".join(text.lines(made, run.times(folder), changed.compared, findings)) + "\n"
+        )
         if gone:
             say(
                 "\n"
@@ -185,7 +201,7 @@ class ActionModule(ControllerAction):
         self,
         folder: Path,
         hosts: Sequence[str],
-        probes: Mapping[str, Any],
+        drifted: Sequence[str],
         others: Iterable[str],
     ) -> tuple[chosen.Digests, changes.Changes]:
         """What is set for Kubespray, and what of that is no longer what was deployed."""
@@ -196,7 +212,7 @@ class ActionModule(ControllerAction):
             before = changes.read(folder)
             if before is None:
                 return found.digests, changes.NOTHING._replace(compared=False)
-            return found.digests, changes.find(found, before, drift.changed(folder, probes))
+            return found.digests, changes.find(found, before, drifted)
         except (collection.KubesprayError, OSError, ValueError) as exc:
             raise RefusedError("", str(exc)) from exc
 

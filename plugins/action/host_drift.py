@@ -41,11 +41,8 @@ class ActionModule(ControllerAction):
                     {host: [Unknown(drift.HOST_CHECKS[0].id, f"{exc}.")] for host in now}
                 )
             before = {}
-        # Kubespray has not finished with a host that the record does not have yet.
         record = deployed.read(Path(folder), Mistakes()) if folder else None
-        if record and record.hosts:
-            finished = {member.name for member in record.hosts}
-            before = {host: each for host, each in before.items() if host in finished}
+        before = drift.finished(before, record)
         # What Kubespray has just made is what there is to be.
         known = {**before, **now} if new else {**now, **before}
         changed = False

@@ -18,6 +18,8 @@ description:
   - Changed settings of Kubespray come with a run of all of its C(cluster.yml) where one is planned anyway. Else the
     part of it that reads them brings them. C(.k8n/settings.json) beside the inventory says what was set before; without
     it none is found, and the plan says so.
+  - If there are no steps, it lists the findings of the read-only checks of C(k8n.cluster.verify). It always lists
+    drift.
   - Everything else that differs is refused, with what to do instead.
   - Where another Kubespray is installed than the cluster was made with, it plans the upgrade to that, and nothing else.
   - Where members of etcd or hosts of the control plane do not answer, it says what Kubespray's
@@ -55,10 +57,20 @@ options:
     default: []
   checks:
     description:
-      - The user's own levels, as the variable C(k8n_checks) has them, for what an upgrade finds in the settings.
-      - There C(variable_unread) blocks, unless it has another level here.
+      - The user's own levels, as the variable C(k8n_checks) has them.
+      - In an upgrade C(variable_unread) blocks, unless it has another level here.
     type: dict
     default: {}
+  host_checks:
+    description: For each host that has its own C(k8n_checks), the levels that replace O(checks).
+    type: dict
+    default: {}
+    version_added: 0.2.0
+  started:
+    description: When probing began, as ISO 8601 in UTC. Host clocks are compared with the time since then.
+    type: str
+    default: ""
+    version_added: 0.2.0
   thresholds:
     description:
       - The user's own thresholds, as the variable C(k8n_thresholds) has them.

@@ -15,19 +15,31 @@ from collections.abc import Iterator, Mapping
 from .._checks.deployed.model import ADOPT
 from .._text.lines import counted
 from .._text.outside import printable
-from . import changes
+from . import changes, health
 from .model import JOIN, LEAVE, REJOIN, RESTORE, Plan
 
 
-def lines(plan: Plan, times: Mapping[str, float], compared: bool = True) -> Iterator[str]:
+def lines(
+    plan: Plan,
+    times: Mapping[str, float],
+    compared: bool = True,
+    found: health.Health = health.HEALTHY,
+) -> Iterator[str]:
     """times has by the kind of a step how many seconds it took the last time; compared is as in changes.Changes."""
     if plan.steps:
         yield f"PLAN: {counted(len(plan.steps), 'step')}. Nothing was changed."
-    elif not plan.refused:
-        has = "hosts and the settings" if compared else "hosts"
-        yield f"PLAN: nothing to do. The cluster has the {has} of the inventory."
-    else:
+    elif plan.refused:
         yield "PLAN: nothing can be done as it is."
+    elif found.blocking:
+        yield "PLAN: no steps, but the cluster is unhealthy."
+    elif found.drift:
+        yield f"PLAN: no steps, but there is drift on {counted(len(found.drift), 'host')}."
+    else:
+        has = "hosts and the settings" if compared else "hosts"
+        warnings = (
+            f" See {counted(len(found.warnings), 'warning')} below." if found.warnings else ""
+        )
+        yield f"PLAN: nothing to do. The cluster has the {has} of the inventory.{warnings}"
     for number, step in enumerate(plan.steps, 1):
         yield f"\n{number}. {step.title}"
         variables = f" -e '{json.dumps(step.variables)}'" if step.variables else ""
@@ -52,5 +64,10 @@ def lines(plan: Plan, times: Mapping[str, float], compared: bool = True) -> Iter
             f"\nWhether settings have changed is not known: there is no {changes.FILE} yet. The next "
             f"k8n.cluster.deploy writes it. If the cluster has all that is set now, this does: {ADOPT}"
         )
+    # Otherwise the checks also report what the plan is about, such as a host that has not joined yet.
+    if not plan.steps and not plan.refused:
+        yield from health.lines("UNHEALTHY", found.blocking)
+        yield from health.lines("WARNING", found.warnings)
+    yield from health.lines("DRIFT", found.drift)
     for what, fix in plan.refused:
         yield f"\nREFUSED: {printable(what)}\n   {printable(fix)}"

@@ -9,11 +9,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
+from typing import NamedTuple
 
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import warn
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Problem, warn
 
+from ..._inventory.deployed import Deployed
 from ..._text.outside import printable
 from ..model import Finding, Skipped
 from . import written
@@ -33,6 +35,17 @@ _PODS = f"""{_DEPLOY} -e '{{"upgrade_cluster_setup": true}}'"""
 
 # The values by their names, by the file that they are in.
 Settings = Mapping[str, Mapping[str, str]]
+
+
+class Difference(NamedTuple):
+    """One drifted setting of a file. name is empty if the whole file is new or gone."""
+
+    place: str
+    name: str
+    change: str
+
+    def __str__(self) -> str:
+        return printable(f"{self.place}: {f'{self.name} {self.change}'.lstrip()}")
 
 
 def by_place(rows: Iterable[Mapping[str, str]]) -> Settings:
@@ -66,38 +79,50 @@ def judge(before: Settings | None, now: Settings) -> Iterator[Finding]:
     if before is None:
         yield Skipped(_ID, "nothing is written down yet of what was deployed on it.")
     elif differ := list(_differences(before, now)):
-        pods = any("/manifests/" in place for place, _what in differ)
-        yield warn(
-            _ID,
-            f"This host is no longer what was deployed: {listed(f'{place}: {what}' for place, what in differ)}.",
-            f"To have Kubespray write its own again: {_PODS if pods else _DEPLOY}. To keep what there is, set it in "
-            f"group_vars, too, or the next deploy takes it back; then run {ADOPT}.",
-        )
+        yield problem(differ)
 
 
-def changed(folder: Path, probes: Mapping[str, object]) -> list[str]:
-    """The hosts that are no longer what was deployed; folder is that of the inventory. Raises ValueError as read()."""
-    before = read(folder / FILE)
-    return [
-        host
+def problem(differences: Sequence[Difference]) -> Problem:
+    """The finding for a drifted host."""
+    pods = any("/manifests/" in each.place for each in differences)
+    return warn(
+        _ID,
+        f"This host is no longer what was deployed: {listed(map(str, differences))}.",
+        f"To have Kubespray write its own again: {_PODS if pods else _DEPLOY}. To keep what there is, set it in "
+        f"group_vars, too, or the next deploy takes it back; then run {ADOPT}.",
+    )
+
+
+def finished(recorded: Mapping[str, Settings], record: Deployed | None) -> dict[str, Settings]:
+    """Leave out hosts that deployed.json does not have yet: Kubespray has not finished with them."""
+    names = {member.name for member in record.hosts} if record and record.hosts else {*recorded}
+    return {host: each for host, each in recorded.items() if host in names}
+
+
+def changed(
+    before: Mapping[str, Settings], probes: Mapping[str, object]
+) -> dict[str, list[Difference]]:
+    """The differences of each drifted host."""
+    return {
+        host: found
         for host, now in said(probes).items()
-        if host in before and any(_differences(before[host], now))
-    ]
+        if host in before and (found := [*_differences(before[host], now)])
+    }
 
 
-def _differences(before: Settings, now: Settings) -> Iterator[tuple[str, str]]:
+def _differences(before: Settings, now: Settings) -> Iterator[Difference]:
     """Each place with what is another there."""
     for place in sorted({*before, *now}):
         was, has = before.get(place), now.get(place)
         if was is None or has is None:
-            yield printable(place), _change(was, has)
+            yield Difference(place, "", _change(was, has))
             continue
         for name in sorted({*was, *has}):
             old, new = was.get(name), has.get(name)
             # A program that has not answered in time says nothing.
             if old == new or "" in (old, new):
                 continue
-            yield printable(place), printable(f"{name} {_change(old, new)}")
+            yield Difference(place, name, _change(old, new))
 
 
 def _change(before: object, now: object) -> str:

@@ -263,3 +263,26 @@ def test_a_lost_control_plane_is_no_plan_and_what_is_left_is_said(directory: Pat
         assert f"RECOVERY, only where a host or its data is lost for good: {lost}" in found.stdout
         newest = f"{directory}/.k8n/snapshots/2026-01-02T00-00-00Z.tar.gz"
         assert f" and {newest}.\n" in found.stdout
+
+
+def drifted(folder: Path) -> None:
+    """maxPods was edited by hand on every host."""
+    probes = json.loads((folder / "recorded.json").read_text())
+    place = "/etc/kubernetes/kubelet-config.yaml"
+    del probes["recorded"]["whole"][NEW]
+    for probe in probes["recorded"]["whole"].values():
+        probe["settings"] = [{"place": place, "name": "maxPods", "value": "9"}]
+    (folder / "recorded.json").write_text(json.dumps(probes))
+    hosts = {host: {place: {"maxPods": "110"}} for host in probes["recorded"]["whole"]}
+    (folder / ".k8n").mkdir()
+    (folder / ".k8n/hosts.json").write_text(json.dumps({"version": 1, "hosts": hosts}))
+
+
+def test_drift_is_reported_and_not_recorded(directory: Path) -> None:
+    drifted(directory)
+    before = (directory / ".k8n/hosts.json").read_text()
+    planned = run(directory, "plan.yml")
+    assert planned.returncode == 0, planned.stdout
+    assert "PLAN: no steps, but there is drift on " in planned.stdout
+    assert "maxPods is 9 instead of 110" in planned.stdout
+    assert (directory / ".k8n/hosts.json").read_text() == before

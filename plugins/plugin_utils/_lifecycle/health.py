@@ -1,0 +1,74 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""The findings of verify's read-only checks, so that an empty plan is not mistaken for a healthy cluster."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from typing import NamedTuple
+
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Problem
+
+from .._checks import levels
+from .._checks.deployed import check, drift
+from .._checks.deployed.model import CLUSTER, Cluster
+from .._checks.model import Judged
+from .._text.outside import printable
+from .._text.words import some
+
+# A host or CLUSTER, and a problem found there.
+Located = tuple[str, Problem]
+_MAX_SHOWN = 10
+
+
+class Health(NamedTuple):
+    """Findings at the user's check levels."""
+
+    blocking: Sequence[Located] = ()
+    drift: Sequence[Located] = ()
+    warnings: Sequence[Located] = ()
+
+
+HEALTHY = Health()
+
+
+def evaluate(
+    cluster: Cluster,
+    lost: Mapping[str, Problem],
+    drifted: Mapping[str, Sequence[drift.Difference]],
+    checks: Mapping[str, str],
+    host_checks: Mapping[str, Mapping[str, str]],
+) -> Health:
+    """Run every check of a deployed cluster. host_checks replaces checks for the hosts that it names."""
+
+    def located(results: Mapping[str, Judged]) -> list[Located]:
+        return [
+            (place, problem)
+            for place, result in results.items()
+            for problem in levels.apply(result, host_checks.get(place, checks)).problems
+        ]
+
+    hosts, whole = check.judge(cluster, lost)
+    found = located({**hosts, CLUSTER: whole})
+    return Health(
+        [each for each in found if each[1]["severity"] == levels.BLOCK],
+        located({host: Judged([drift.problem(each)]) for host, each in drifted.items()}),
+        [each for each in found if each[1]["severity"] != levels.BLOCK],
+    )
+
+
+def lines(label: str, findings: Iterable[Located]) -> Iterator[str]:
+    """Each distinct finding once, with its hosts and its fix."""
+    places: dict[tuple[str, str, str], list[str]] = {}
+    for place, problem in findings:
+        places.setdefault((problem["id"], problem["message"], problem["fix"]), []).append(place)
+    for (name, message, fix), hosts in [*places.items()][:_MAX_SHOWN]:
+        where = "" if hosts == [CLUSTER] else f" on {some(hosts)}"
+        yield f"\n{label}: {name}{where}: {printable(message)}\n   {printable(fix)}"
+    if len(places) > _MAX_SHOWN:
+        yield f"\n{label}: {len(places) - _MAX_SHOWN} more. To list all: ansible-playbook k8n.cluster.verify -b"
