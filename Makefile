@@ -1,10 +1,43 @@
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# As root on Debian 12 or 13. Each target does all its own set-up.
-.PHONY: help setup demo demo-down test test-all e2e e2e-all e2e-one e2e-online bench
+# Each target does its own setup. Those that depend on `setup` need root on Debian 12 or 13.
+.PHONY: help tools check lint types unit format docs setup demo demo-down test test-all e2e e2e-all e2e-one e2e-online bench
+
+TOOLS := .cache/tools
+# Python imports the checkout as ansible_collections.k8n.cluster through this link.
+LINK := .cache/alone/ansible_collections/k8n/cluster
+RUN := env -u PYTHONDONTWRITEBYTECODE PATH="$(CURDIR)/$(TOOLS)/bin:$$PATH" PYTHONPATH="$(CURDIR)/.cache/alone"
 
 help: ## show this
 	@grep -E '^[a-z0-9-]+:.*##' $(MAKEFILE_LIST) | sed 's/:.*## /\t/' | expand -t 12
+
+tools:
+	@tests/venv.sh $(TOOLS) tests/requirements/lint.txt tests/requirements/units.txt
+	@test -L $(LINK) || { mkdir -p $(dir $(LINK)) && ln -s ../../../.. $(LINK); }
+
+check: lint types unit ## lint, types and the quick unit tests; needs no root, containers or Kubespray
+
+lint: tools ## ruff and yamllint
+	@$(RUN) ruff check .
+	@$(RUN) ruff format --check .
+	@$(RUN) yamllint --strict .
+
+types: tools ## mypy on the source
+	@$(RUN) mypy
+
+unit: tools ## the quick unit tests, or any unit tests with TESTS='FILE [pytest options]'
+ifdef TESTS
+	@$(RUN) pytest -q $(TESTS)
+else
+	@$(RUN) K8N_QUICK=1 pytest -q -rfE -n auto --dist worksteal -m 'not slow' tests/unit
+endif
+
+format: tools ## sort imports and format the Python code
+	@$(RUN) ruff check --select I --fix .
+	@$(RUN) ruff format .
+
+docs: tools ## regenerate the generated documentation
+	@$(RUN) python docs/generate.py
 
 setup: ## system packages, .venv, Kubespray
 	@tests/setup.sh

@@ -68,6 +68,7 @@ THIS_PYTHON = f"{sys.version_info.major}.{sys.version_info.minor}"
 WITHOUT_HOSTS = [
     # What fails most often is said at once. Then the longest, so that none is left alone in the end.
     "lint",
+    "types",
     "e2e-place",
     f"sanity-{WANTED_CORE}",
     f"units(python='{THIS_PYTHON}', core='{WANTED_CORE}')",
@@ -113,6 +114,14 @@ def without_hosts(session: nox.Session) -> None:
         sys.executable, "-m", "nox", "--parallel", "3", "--allow-parallel", "-s", *WITHOUT_HOSTS,
         external=True,
     )  # fmt: skip
+
+
+@nox.session
+def types(session: nox.Session) -> None:
+    """mypy on the source, as configured in pyproject.toml."""
+    session.install("-q", "-r", str(REQUIREMENTS / "lint.txt"))
+    this_collection_alone()
+    session.run("mypy")
 
 
 @nox.session(name="docs-site")

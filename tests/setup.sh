@@ -31,27 +31,7 @@ if [ -n "$missing" ]; then
     > /tmp/k8n-setup-apt.log 2>&1 || die "apt-get failed; see /tmp/k8n-setup-apt.log"
 fi
 
-stamp="$venv/.installed-$(sha256sum "$requirements" | cut -c1-12)"
-if [ ! -e "$stamp" ]; then
-  python=
-  # Debian's own first: it is built with optimizations, which one of pyenv is not, and Ansible mostly computes.
-  for candidate in /usr/bin/python3 python3 python3.13 python3.12 python3.11; do
-    if command -v "$candidate" > /dev/null && "$candidate" -c \
-      'import ensurepip, sys; sys.exit(not (3, 11) <= sys.version_info[:2] <= (3, 13))' 2> /dev/null; then
-      python=$candidate
-      break
-    fi
-  done
-  [ -n "$python" ] || die "ansible-core 2.18, which Kubespray $version wants, runs on Python 3.11 to 3.13; found none with venv."
-  say "making $venv with $($python --version) (pinned in $requirements)"
-  rm -rf "$venv"
-  $python -m venv "$venv"
-  "$venv/bin/pip" install -q --no-user --no-compile --disable-pip-version-check -r "$requirements" 2> "$venv/pip.log" ||
-    die "pip failed: $(tail -n 3 "$venv/pip.log")"
-  # Ansible never reads the byte code of collections, which would take most of pip's time.
-  "$venv/bin/python" -m compileall -q -j 0 -x 'site-packages/ansible_collections/' "$venv/lib"
-  touch "$stamp"
-fi
+tests/venv.sh "$venv" "$requirements"
 
 # ansible-test and Ansible want the checkout at ansible_collections/k8n/cluster.
 mkdir -p .cache/collections/ansible_collections/k8n

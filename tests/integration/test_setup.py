@@ -29,7 +29,7 @@ def machine(tmp_path: Path) -> Path:
     if (EVERYWHERE / KUBESPRAY).is_dir():
         pytest.skip(f"Kubespray is in {EVERYWHERE}, so setup installs none")
     version = "plugins/plugin_utils/_kubespray/collection.py"
-    for name in ("tests/setup.sh", "tests/requirements/controller.txt", version):
+    for name in ("tests/setup.sh", "tests/venv.sh", "tests/requirements/controller.txt", version):
         (tmp_path / "k8n" / name).parent.mkdir(parents=True, exist_ok=True)
         shutil.copy(ROOT / name, tmp_path / "k8n" / name)
     (tmp_path / "k8n" / ".venv").symlink_to(ROOT / ".venv")

@@ -16,12 +16,17 @@ from collections.abc import Sequence
 from pathlib import Path
 
 import ansible_collections.k8n.cluster
+import pytest
 
+# Set by `make check`.
+QUICK = bool(os.environ.get("K8N_QUICK"))
 CHECKOUT = Path(next(iter(ansible_collections.k8n.cluster.__path__)))
 
 
 def environment(folder: Path, **more: str) -> dict[str, str]:
     """What such an Ansible runs with."""
+    if QUICK:
+        pytest.skip("It starts an Ansible process, which is too slow for `make check`.")
     kept = {key: value for key, value in os.environ.items() if not key.startswith("ANSIBLE_")}
     return {
         **kept,

@@ -14,14 +14,14 @@ import subprocess
 import pytest
 
 from ..sessions import _environment
-from .apart import CHECKOUT
+from .apart import CHECKOUT, QUICK
 
 NAME = _environment.KUBESPRAY
 # Where setup would put it if there is none, for tests that are skipped.
 ROOT = _environment.installed_kubespray() or _environment.COLLECTIONS / NAME
 COLLECTIONS = ROOT.parents[2]
 needs_kubespray = pytest.mark.skipif(
-    not ROOT.is_dir(),
+    QUICK or not ROOT.is_dir(),
     reason="Kubespray is not installed; `make setup` says how it gets there.",
 )
 
@@ -29,7 +29,8 @@ needs_kubespray = pytest.mark.skipif(
 REPOSITORY = CHECKOUT.resolve() / ".cache" / "kubespray.git"
 # A copy of one release has no other tags.
 needs_tags = pytest.mark.skipif(
-    subprocess.run(
+    QUICK
+    or subprocess.run(
         ["git", "-C", str(REPOSITORY), "rev-parse", "-q", "--verify", "v2.29.0^{commit}", "--"],
         capture_output=True,
         check=False,
