@@ -120,6 +120,9 @@ def test_a_group(home: Path, monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 def test_who_has_become_root_with_sudo(home: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    # pytest's directories belong to the user who runs it, who need not be root.
+    for parent in home.parents:
+        owned(monkeypatch, parent, 0)
     owned(monkeypatch, home, OTHER)
     assert len(mistakes(home / "prod", "k8n_dir")) == 1
 

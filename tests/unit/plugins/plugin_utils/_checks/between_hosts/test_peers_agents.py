@@ -138,6 +138,7 @@ def test_an_agent_that_breaks(does, text):
     assert time.monotonic() - started < 25
 
 
+@pytest.mark.slow
 def test_an_agent_that_greets_and_is_silent():
     started = time.monotonic()
 

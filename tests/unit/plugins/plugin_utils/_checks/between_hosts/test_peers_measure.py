@@ -123,6 +123,7 @@ def test_a_service_that_is_there_is_tried_and_left_alone():
         assert found.results["n2", "n1"] == {port: "open"}
 
 
+@pytest.mark.slow
 def test_one_host_of_each_kind_of_trouble_costs_only_its_own_time():
     trouble = {
         11: ("exec sleep 60", "its agent did not start within 8 s"),
@@ -192,6 +193,7 @@ def test_a_host_that_dies_in_the_middle(tmp_path):
     assert seconds < 30
 
 
+@pytest.mark.slow
 def test_an_agent_that_is_slow_at_every_answer_takes_no_longer_than_one_that_gives_none(tmp_path):
     slow = altered(
         tmp_path / "slow.py",
