@@ -10,6 +10,7 @@ from collections.abc import Iterable
 from typing import Any, ClassVar
 
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.between_hosts import mirror
+from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.isolation import isolated
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.model import (
     Finding,
     Judged,
@@ -58,7 +59,9 @@ class ActionModule(ControllerAction):
         if not answers:
             why = str(result.get("msg") or "it returned something else than what was asked for")
             return _unknown(f"{host} could not look: {one_line(why)}.")
-        findings = mirror.judge(answers, wants, host, bool(downloads["localhost"]))
+        findings = isolated(
+            mirror.CHECKS, mirror.judge, answers, wants, host, bool(downloads["localhost"])
+        )
         return {**_result(findings), "asked": asked}
 
 

@@ -15,6 +15,18 @@ import subprocess
 from typing import Any, Mapping
 
 _MAX_OUTPUT = 65536
+# A retry gets this many times the first time limit.
+RETRY_FACTOR = 4
+_TIMEOUT_RC, _STILL_RUNNING = 124, "it was still running after"
+
+
+class CommandTimeoutError(Exception):
+    """A read-only command timed out twice. command is shown to the user; timeout is the first limit, in seconds."""
+
+    def __init__(self, command: str, timeout: float) -> None:
+        super().__init__(
+            f"'{command}' did not finish in {timeout:g} s, nor in {timeout * RETRY_FACTOR:g} s when retried"
+        )
 
 
 def run(request: Mapping[str, Any], timeout: float, most: int = _MAX_OUTPUT) -> dict[str, Any]:
@@ -25,6 +37,27 @@ def run(request: Mapping[str, Any], timeout: float, most: int = _MAX_OUTPUT) -> 
     if request["kind"] == "stat":
         return {"changed": False, "stat": _stat(request["path"])}
     return {"changed": False, "cmd": request["argv"], **_command(request["argv"], timeout, most)}
+
+
+def run_read_only(
+    request: Mapping[str, Any],
+    timeout: float,
+    most: int = _MAX_OUTPUT,
+    retry_timeout: float | None = None,
+) -> dict[str, Any]:
+    """Like run(), but retry once after a timeout. Never use it for a command that changes anything.
+
+    The retry gets retry_timeout seconds, by default RETRY_FACTOR times timeout. Test the result with timed_out().
+    """
+    result = run(request, timeout, most)
+    if not timed_out(result):
+        return result
+    return run(request, timeout * RETRY_FACTOR if retry_timeout is None else retry_timeout, most)
+
+
+def timed_out(result: Mapping[str, Any]) -> bool:
+    """Whether the command was killed at its time limit, as opposed to exiting with 124 itself."""
+    return result.get("rc") == _TIMEOUT_RC and str(result["stderr"]).startswith(_STILL_RUNNING)
 
 
 def _stat(path: str) -> dict[str, Any]:
@@ -53,9 +86,9 @@ def _command(argv: list[str], timeout: float, most: int) -> dict[str, Any]:
         )
     except subprocess.TimeoutExpired:
         return {
-            "rc": 124,
+            "rc": _TIMEOUT_RC,
             "stdout": "",
-            "stderr": f"it was still running after {timeout:g} seconds",
+            "stderr": f"{_STILL_RUNNING} {timeout:g} seconds",
         }
     except OSError as exc:
         return {"rc": exc.errno or 1, "stdout": "", "stderr": str(exc)}

@@ -109,6 +109,13 @@ versions:
   sample:
     etcd: 3.6.10
     kubelet: 1.35.4
+timeouts:
+  description: The commands that timed out twice, by the return value that is incomplete as a result.
+  returned: if a command timed out
+  type: dict
+  version_added: 0.2.0
+  sample:
+    versions: "'etcd --version' did not finish in 4 s, nor in 16 s when retried"
 """
 
 from ansible.module_utils.basic import AnsibleModule

@@ -123,7 +123,7 @@ def _module(given: Any) -> None:
 
 def _between(given: Any) -> None:
     found = between.known(given if isinstance(given, dict) else {})
-    between.check(found, _SETTINGS, 3, ["10.1.1.9"])
+    assert "check_crashed" not in ascii(between.check(found, _SETTINGS, 3, ["10.1.1.9"]))
 
 
 def _mirror(given: Any) -> None:
@@ -142,6 +142,7 @@ def _verify(given: Any) -> None:
     for judged in (*hosts.values(), whole):
         for problem in judged.problems:
             assert set(problem) == {"id", "severity", "message", "fix"}
+            assert problem["id"] != "check_crashed", problem
     gather.api_server(cluster)
 
 
@@ -150,6 +151,7 @@ def _live(given: Any) -> None:
         said = kept.check(GROUPS, HOSTVARS, _SETTINGS, {"n1": given}, None)
         for place in (*said["hosts"].values(), said["cluster"]):
             for problem in place["problems"]:
+                assert problem["id"] != "check_crashed", problem
                 shown(problem["message"])
                 shown(problem["fix"])
 

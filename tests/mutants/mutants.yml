@@ -148,8 +148,8 @@
   put: "self.passed += [check.id for check in checks]"
   tests: [plugins/plugin_utils/_checks, plugins/plugin_utils/_checks/between_hosts]
 - file: plugins/plugin_utils/_checks/levels.py
-  find: 'if problem["id"] not in off'
-  put: 'if problem["id"] in levels or True'
+  find: 'if (level := isolation.level(problem, levels)) != OFF'
+  put: 'if (level := isolation.level(problem, levels))'
   tests: [plugins/plugin_utils/_checks/test_levels.py]
 - file: plugins/plugin_utils/_checks/levels.py
   find: "level = OFF if value is False else value"

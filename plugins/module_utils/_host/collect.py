@@ -22,6 +22,7 @@ import threading
 import time
 from typing import Any, Callable, Mapping, NamedTuple, TypedDict
 
+from .._commands import CommandTimeoutError
 from . import (
     clock,
     downloads,
@@ -41,6 +42,7 @@ from . import (
     system,
 )
 from .container import container
+from .failures import CRASH, TIMEOUT
 
 # Where the commands of a host are, whatever the login's profile or sudo says.
 _PATH = "/usr/sbin:/usr/bin:/sbin:/bin:/usr/local/sbin:/usr/local/bin"
@@ -51,7 +53,8 @@ class Part(NamedTuple):
     """A collector, and how long it may take in seconds. last: it starts when the others are done, so as to measure."""
 
     collect: Callable[[Mapping[str, Any]], dict[str, Any]]
-    seconds: float = 5.0
+    # Enough for a command and its retry.
+    seconds: float = 30.0
     last: bool = False
 
 
@@ -71,12 +74,12 @@ class Answer(TypedDict):
 # By the name of their judge in plugin_utils/_checks/host.
 PARTS: dict[str, Part] = {
     "clock": Part(clock.collect),
-    "downloads": Part(downloads.collect, seconds=10.0),
-    "etcd_disk": Part(etcd_disk.collect, seconds=6.0, last=True),
-    "firewall": Part(firewall.collect, seconds=10.0),
+    "downloads": Part(downloads.collect),
+    "etcd_disk": Part(etcd_disk.collect, seconds=15.0, last=True),
+    "firewall": Part(firewall.collect),
     "identity": Part(identity.collect),
     "kernel": Part(kernel.collect),
-    "kubeadm": Part(kubeadm.collect, seconds=20.0),
+    "kubeadm": Part(kubeadm.collect),
     "names": Part(names.collect),
     "network": Part(network.collect),
     "packages": Part(packages.collect),
@@ -111,7 +114,7 @@ def collect(wants: Mapping[str, Any], parts: Mapping[str, Part]) -> Answer:
             thread.join(max(0.0, started + now[name].seconds - time.monotonic()))
             found[name], reason = thread.outcome or (
                 None,
-                f"it was not done after {now[name].seconds:g} s",
+                f"{TIMEOUT}the {name} collector did not finish in {now[name].seconds:g} s",
             )
             if reason:
                 failed[name] = reason
@@ -135,8 +138,23 @@ class _Thread(threading.Thread):
     def run(self) -> None:
         try:
             self.outcome = self._part.collect(self._wants), ""
-        except Exception as exc:  # a strange host must not cost what the other parts found
-            self.outcome = None, f"{type(exc).__name__}: {exc}"[:_MOST_REASON]
+        except Exception as exc:  # one failure must not cost what the other parts found
+            self.outcome = None, _reason(exc)[:_MOST_REASON]
+
+
+def _reason(exc: Exception) -> str:
+    if isinstance(exc, CommandTimeoutError):
+        return f"{TIMEOUT}{exc}"
+    if isinstance(exc, PermissionError) and os.geteuid() != 0:
+        return f"{type(exc).__name__}: {exc}"
+    # Imported only here, since it is slow to load.
+    import traceback
+
+    # The exception's text is left out: it may contain a proxy password.
+    frames = traceback.extract_tb(exc.__traceback__)
+    frame = [each for each in frames if "module_utils" in each.filename][-1]
+    path = frame.filename.rpartition("module_utils")[2][1:]
+    return f"{CRASH}{type(exc).__name__} at {path}:{frame.lineno}"
 
 
 def main(wants: Mapping[str, Any], _program: bytes) -> None:

@@ -69,10 +69,13 @@ def collect(wants: Mapping[str, Any]) -> dict[str, Any]:
 def _at_once(tasks: Sequence[Callable[[], Answer]]) -> list[Answer]:
     """What the tasks return, each in a thread of its own; the system's resolver alone may take longer than all."""
     answers = [Answer(None, f"no answer after {_SECONDS_ALL:g} s")] * len(tasks)
+    errors: list[Exception] = []
 
     def run(number: int) -> None:
-        answer = tasks[number]()
-        answers[number] = answer
+        try:
+            answers[number] = tasks[number]()
+        except Exception as exc:  # raised below: our bug must not look like an unreachable server
+            errors.append(exc)
 
     threads = [
         threading.Thread(target=run, args=(number,), daemon=True) for number in range(len(tasks))
@@ -82,6 +85,8 @@ def _at_once(tasks: Sequence[Callable[[], Answer]]) -> list[Answer]:
         thread.start()
     for thread in threads:
         thread.join(max(0.0, deadline - time.monotonic()))
+    if errors:
+        raise errors[0]
     # A copy: what comes in later is late.
     return list(answers)
 

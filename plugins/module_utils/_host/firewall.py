@@ -50,7 +50,7 @@ def collect(wants: Mapping[str, Any], root: Path = Path("/")) -> dict[str, Any]:
 
 
 def _printed(argv: list[str]) -> str | None:
-    """ "" where there is no such program, None where it does not answer."""
+    """ "" where there is no such program, None if it fails."""
     folders = os.environ.get("PATH", "").split(":")
     if not any(os.access(f"{folder}/{argv[0]}", os.X_OK) for folder in folders):
         return ""
@@ -63,7 +63,7 @@ def closed(
     """closed: what is sure to close ports to other hosts, over IPv4; perhaps: what may close them to some.
 
     rulesets: what iptables-save and nft printed, by tool; "" where there is no such program, None where
-    it did not answer. interfaces: those by which other hosts may come in. Each entry has a port and its
+    it failed. interfaces: those by which other hosts may come in. Each entry has a port and its
     protocol; by, the chain that drops it; tool, whose rules these are (ufw, firewalld, nftables, iptables);
     and family, table and chain, where they begin. Both are None where the rules are not known; reason says why.
     """
@@ -76,7 +76,7 @@ def closed(
     for name, printed in rulesets.items():
         chains = _chains(name, printed)
         if chains is None:
-            return _unknown(f"those of {name} could not be read in time")
+            return _unknown(f"the {name} command failed or its output is invalid")
         for port in list(ports)[:_MAX_PORTS]:
             key = (port["protocol"], port["port"])
             for drop in _drops(port, interfaces, chains):

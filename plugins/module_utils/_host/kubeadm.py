@@ -15,7 +15,7 @@ import time
 from pathlib import Path
 from typing import Any, Mapping
 
-from .._commands import run
+from .._commands import CommandTimeoutError, run_read_only, timed_out
 from . import control_plane
 from .files import line, names, text, there
 from .processes import commands
@@ -75,18 +75,20 @@ def state(wants: Mapping[str, Any], root: Path = Path("/")) -> dict[str, Any]:
     one to get it with; ca: whether the cluster's certificate is there; networks: the names of the network plugins'
     files, of which one is enough; without_network: whether kubeadm has run and there is none; initialized: then,
     whether kubeadm init came to its end, None where that is not known; control_plane: as control_plane.py collects it;
-    versions: those of the kubelet of a control plane and of a member's etcd, None where one does not say.
+    versions: those of the kubelet of a control plane and of a member's etcd, None where one does not say;
+    timeouts, only if there was one: the command that timed out, under initialized or versions.
     """
     deadline = time.monotonic() + _AT_WORK_SECONDS
-    versions = _versions(wants, root)
+    timeouts: dict[str, str] = {}
+    versions = _versions(wants, root, timeouts)
     while True:
         # Asked first: what it had done by then is seen.
         at_work = _runs("kubeadm", root)
-        found = _state(wants, root)
+        found = _state(wants, root, timeouts)
         # A kubelet that has what it needs for it joins by itself.
         joins = found["joining"] and not found["joined"] and _runs("kubelet", root)
         if not (at_work or joins) or time.monotonic() > deadline:
-            return {**found, "versions": versions}
+            return {**found, "versions": versions, **({"timeouts": timeouts} if timeouts else {})}
         time.sleep(_PAUSE_SECONDS)
 
 
@@ -94,7 +96,7 @@ def _runs(program: str, root: Path) -> bool:
     return any(True for _process in commands(program, root / "proc"))
 
 
-def _state(wants: Mapping[str, Any], root: Path) -> dict[str, Any]:
+def _state(wants: Mapping[str, Any], root: Path, timeouts: dict[str, str]) -> dict[str, Any]:
     config = wants.get("kube_config_dir") or _CONFIG
     certificates = wants.get("kube_cert_dir") or f"{config}/ssl"
     folder = root / config.lstrip("/")
@@ -110,7 +112,7 @@ def _state(wants: Mapping[str, Any], root: Path) -> dict[str, Any]:
         "ca": there(root / certificates.lstrip("/") / "ca.crt"),
         "networks": networks[:_MOST_NETWORKS],
         "without_network": without,
-        "initialized": _initialized(_programs(wants, root), admin) if asked else None,
+        "initialized": _initialized(_programs(wants, root), admin, timeouts) if asked else None,
         "control_plane": control_plane.collect(folder),
     }
 
@@ -119,7 +121,9 @@ def _programs(wants: Mapping[str, Any], root: Path) -> Path:
     return root / str(wants.get("bin_dir") or _BIN).lstrip("/")
 
 
-def _versions(wants: Mapping[str, Any], root: Path) -> dict[str, str | None]:
+def _versions(
+    wants: Mapping[str, Any], root: Path, timeouts: dict[str, str]
+) -> dict[str, str | None]:
     """An upgrade replaces these before the first API server."""
     config = wants.get("kube_config_dir") or _CONFIG
     used_with = {"etcd": control_plane.ETCD_ENV, "kubelet": f"{config}/{control_plane.API_SERVER}"}
@@ -127,17 +131,22 @@ def _versions(wants: Mapping[str, Any], root: Path) -> dict[str, str | None]:
     for name, file in used_with.items():
         program = _programs(wants, root) / name
         if there(root / file.lstrip("/")) and there(program):
-            version = _VERSION.search(said_by(program, _COMMAND_SECONDS))
+            try:
+                version = _VERSION.search(said_by(program, _COMMAND_SECONDS, retry=True))
+            except CommandTimeoutError as exc:
+                version, timeouts["versions"] = None, str(exc)
             found[name] = version.group() if version else None
     return found
 
 
-def _initialized(programs: Path, admin: Path) -> bool | None:
+def _initialized(programs: Path, admin: Path, timeouts: dict[str, str]) -> bool | None:
     kubectl = str(programs / "kubectl")
     # Proxies would lead elsewhere; --raw leaves no cache behind.
     argv = ["/usr/bin/env", "-i", "PATH=/usr/sbin:/usr/bin:/sbin:/bin"]
-    argv += [kubectl, f"--kubeconfig={admin}", "--request-timeout=3s", "get", "--raw", _MADE_LAST]
-    done = run({"kind": "command", "argv": argv}, _COMMAND_SECONDS)
+    argv += [kubectl, f"--kubeconfig={admin}", "get", "--raw", _MADE_LAST]
+    done = run_read_only({"kind": "command", "argv": argv}, _COMMAND_SECONDS)
+    if timed_out(done):
+        timeouts["initialized"] = str(CommandTimeoutError("kubectl get", _COMMAND_SECONDS))
     if done["rc"] == 0:
         return True
     # The server itself says so; one that does not answer, or refuses, tells nothing.

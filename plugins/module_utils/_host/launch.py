@@ -11,12 +11,14 @@ from __future__ import annotations
 
 import contextlib
 import json
+import signal
 import subprocess
 import sys
 from typing import TYPE_CHECKING, Any, Mapping, cast
 
 from .._sudo_run import PROMPT, clean, sudo_with
 from . import boot
+from .failures import CRASH, TIMEOUT
 
 if TYPE_CHECKING:
     from typing import Sequence
@@ -27,7 +29,7 @@ if TYPE_CHECKING:
 # Where one sudo takes longer than this, another one costs more than what it brings.
 _QUICK_SUDO_SECONDS = 5.0
 # What the collectors may take together, with the start of sudo and Python.
-_SECONDS = 40.0
+_SECONDS = 55.0
 _MOST_ANSWER = 2**18
 _COLLECT = f"{boot.PACKAGE}.collect"
 # What a host is asked comes through standard input, where nobody else can read it.
@@ -57,6 +59,9 @@ def launch(
             return _run([*argv, *_PYTHON], first + request, password)
         except LaunchError as exc:
             reason = str(exc)
+            # A second run without root would hide this behind "only root may read it".
+            if reason.startswith((CRASH, TIMEOUT)):
+                break
     return {"root": False, "container": None, "found": {}, "failed": {"": reason}}
 
 
@@ -96,11 +101,15 @@ def _run(argv: Sequence[str], text: bytes, password: str | None) -> Answer:
         # A sudo that has become root ends by itself, since its child does.
         with contextlib.suppress(PermissionError):
             process.kill()
-        raise LaunchError(f"there was no answer after {_SECONDS:g} s") from exc
+        raise LaunchError(f"{TIMEOUT}the collectors did not finish in {_SECONDS:g} s") from exc
     try:
         result = json.loads(answer[:_MOST_ANSWER])
     except (ValueError, RecursionError):
         said = clean(complaint[-2000:], password).splitlines() or ["it said nothing"]
+        if process.returncode == -signal.SIGALRM:
+            raise LaunchError(f"{TIMEOUT}the collectors did not finish") from None
+        if b"Traceback (most recent call last)" in complaint and _COLLECT.encode() in complaint:
+            raise LaunchError(f"{CRASH}{said[-1]}") from None
         raise LaunchError(f"{said[-1]}, and it ended with {process.returncode}") from None
     if not isinstance(result, dict):
         raise LaunchError("its answer is not a dictionary")

@@ -43,20 +43,21 @@ def collect(_wants: Mapping[str, Any]) -> dict[str, Any]:
 def parse(addresses: str | None, routes: list[str | None]) -> dict[str, Any]:
     """What the JSON of `ip address` and of `ip route` says; None for what is not known.
 
-    default is None without a default route, and routes is None where none could be read.
+    default is None without a default route, and routes is None if that is not known.
     complete is False where there was more than is returned.
     """
     interfaces, cut = _interfaces(_items(addresses))
     read = [_items(text) for text in routes]
-    if all(items is None for items in read):
-        return {"interfaces": interfaces, "routes": None, "default": None, "complete": not cut}
     found, defaults = _routes([item for items in read for item in items or ()])
+    # `ip -6` fails if IPv6 is disabled. Without the IPv4 table, a missing default route proves nothing.
+    if read[0] is None and not defaults:
+        return {"interfaces": interfaces, "routes": None, "default": None, "complete": not cut}
     first = min(defaults, key=lambda route: (":" in (route.via or ""), route.metric), default=None)
     return {
         "interfaces": interfaces,
         "routes": found[:_MAX_ROUTES],
         "default": None if first is None else {"dev": first.dev, "via": first.via},
-        "complete": not cut and len(found) <= _MAX_ROUTES,
+        "complete": not cut and read[0] is not None and len(found) <= _MAX_ROUTES,
     }
 
 

@@ -9,19 +9,29 @@
 
 from __future__ import annotations
 
+import contextlib
 import os
 import select
 import subprocess
 import time
 from typing import Sequence
 
+from .._commands import RETRY_FACTOR, CommandTimeoutError
+
 
 def output(argv: Sequence[str], timeout: float, limit: int = 1 << 20) -> str | None:
-    """What the program printed; timeout is in seconds, limit in bytes.
+    """The output of a read-only command; timeout is in seconds, limit in bytes.
 
-    None where it is missing, failed, was still running by then or printed more than that:
-    half of an output would be taken for the whole.
+    None if the command is missing, fails or prints more than the limit: partial output would be taken for the whole.
+    After a timeout it is retried with a longer one. Raises CommandTimeoutError if that expires too.
     """
+    for seconds in (timeout, timeout * RETRY_FACTOR):
+        with contextlib.suppress(subprocess.TimeoutExpired, TimeoutError):
+            return _attempt(argv, seconds, limit)
+    raise CommandTimeoutError(" ".join(argv), timeout)
+
+
+def _attempt(argv: Sequence[str], timeout: float, limit: int) -> str | None:
     try:
         # AnsibleModule.run_command knows neither a timeout nor a limit.
         process = subprocess.Popen(  # pylint: disable=ansible-bad-function
@@ -40,8 +50,6 @@ def output(argv: Sequence[str], timeout: float, limit: int = 1 << 20) -> str | N
             text = _read(process.stdout.fileno(), deadline, limit)
             if text is None or process.wait(max(0.0, deadline - time.monotonic())) != 0:
                 return None
-        except subprocess.TimeoutExpired:
-            return None
         finally:
             process.kill()
     return text.decode("utf-8", "replace")
@@ -52,7 +60,7 @@ def _read(reader: int, deadline: float, limit: int) -> bytes | None:
     while len(text) <= limit:
         left = max(0.0, deadline - time.monotonic())
         if not select.select([reader], [], [], left)[0]:
-            return None
+            raise TimeoutError
         chunk = os.read(reader, 65536)
         if not chunk:
             return text

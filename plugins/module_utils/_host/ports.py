@@ -15,7 +15,6 @@ import os
 import re
 import socket
 import struct
-import time
 from pathlib import Path
 from typing import Any, Iterator, Mapping, NamedTuple
 
@@ -27,7 +26,6 @@ _WAITING = {"tcp": "0A", "udp": "07"}
 _HEADING = "local_address"
 _MAX_TABLE = 4 << 20
 _MAX_TAKEN = 64
-_OWNERS_SECONDS = 2.0
 _SOCKET = re.compile(r"socket:\[(\d+)\]$")
 
 
@@ -82,9 +80,8 @@ def _address(digits: str) -> str:
 def _owners(proc: Path, inodes: set[int]) -> dict[int, int]:
     """The process that holds each of these sockets, as far as they may be seen."""
     found: dict[int, int] = {}
-    deadline = time.monotonic() + _OWNERS_SECONDS
     for pid in pids(proc) if inodes else ():
-        if len(found) == len(inodes) or time.monotonic() > deadline:
+        if len(found) == len(inodes):
             break
         # A process may end, and others' are not shown to every login.
         with contextlib.suppress(OSError):

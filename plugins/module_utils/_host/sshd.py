@@ -12,7 +12,8 @@ from __future__ import annotations
 import re
 from typing import Any, Mapping
 
-from .._commands import run
+from .._commands import CommandTimeoutError
+from .output import output
 
 # sshd needs its host keys for this, and so root.
 _SSHD = "/usr/sbin/sshd"
@@ -42,5 +43,8 @@ def collect(wants: Mapping[str, Any]) -> dict[str, Any]:
     # The login's own, should the configuration have a Match for it.
     login = f"user={wants.get('login', 'root')},host=localhost,addr=127.0.0.1"
     argv = [_SSHD, "-T", "-C", login]
-    done = run({"kind": "command", "argv": argv}, _TIMEOUT_SECONDS)
-    return {"limits": parse(str(done["stdout"])) if done["rc"] == 0 else None}
+    try:
+        return {"limits": parse(output(argv, _TIMEOUT_SECONDS) or "")}
+    except CommandTimeoutError:
+        # Without the user's name, the report groups all hosts with this timeout.
+        raise CommandTimeoutError("sshd -T", _TIMEOUT_SECONDS) from None

@@ -12,19 +12,25 @@ from __future__ import annotations
 import re
 from pathlib import Path
 
-from .._commands import run
+from .._commands import CommandTimeoutError, run, run_read_only, timed_out
 from .files import text
 
 _TAG = re.compile(r"^ +[^\s-]\S*:([\w.-]+) \\$", re.MULTILINE)
 _SCRIPT_BYTES = 4096
 
 
-def said_by(program: Path | str, seconds: float) -> str:
-    """The first line of its --version, or the tag of the image that it would start; empty where it says none."""
+def said_by(program: Path | str, seconds: float, retry: bool = False) -> str:
+    """The first line of its --version, or the tag of the image that it would start; empty where it says none.
+
+    With retry, a timeout is retried with a longer limit and then raises CommandTimeoutError.
+    """
     script = text(program, _SCRIPT_BYTES) or ""
     # With etcd_deployment_type docker, etcd is a script that starts the member's container, whatever it is asked.
     if script.startswith("#!") and "docker run " in script:
         tag = _TAG.search(script)
         return tag.group(1) if tag else ""
-    done = run({"kind": "command", "argv": [str(program), "--version"]}, seconds)
+    request = {"kind": "command", "argv": [str(program), "--version"]}
+    done = run_read_only(request, seconds) if retry else run(request, seconds)
+    if retry and timed_out(done):
+        raise CommandTimeoutError(f"{Path(program).name} --version", seconds)
     return done["stdout"].partition("\n")[0] if done["rc"] == 0 else ""

@@ -15,6 +15,7 @@ from dataclasses import dataclass
 
 from .._text.outside import show
 from .._text.words import MistakesError, did_you_mean
+from . import isolation
 from .assertions import current
 from .listed import ESSENTIAL
 from .model import Judged, Skipped
@@ -85,9 +86,9 @@ def apply(judged: Judged, levels: Mapping[str, str]) -> Judged:
     """The same with the user's severities; a check that is off says nothing and is among the skipped."""
     off = {name for name, level in levels.items() if level == OFF}
     problems = [
-        {**problem, "severity": levels.get(problem["id"], problem["severity"])}
+        {**problem, "severity": level}
         for problem in judged.problems
-        if problem["id"] not in off
+        if (level := isolation.level(problem, levels)) != OFF
     ]
     said = dict.fromkeys(
         [problem["id"] for problem in judged.problems]

@@ -59,6 +59,7 @@ class Check:
     the user re-levels it; place is where it is made. fixed_by_prepare is the part of the role prepare that fixes what
     it finds, by the name that the role's tasks/fixes.yml has for it. kubespray has the ids of Kubespray's assertions
     that stand for the same fault; formerly has the names by which users knew the check in an earlier release.
+    escalates marks a warning that blocks in severe cases, so that a crash or a timeout of the check blocks too.
     """
 
     id: str
@@ -69,6 +70,7 @@ class Check:
     fixed_by_prepare: str | None = None
     kubespray: tuple[str, ...] = ()
     formerly: tuple[str, ...] = ()
+    escalates: bool = False
 
 
 class Unknown(NamedTuple):

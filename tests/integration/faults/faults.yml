@@ -1001,17 +1001,26 @@ faults:
     finds: []
     unknown:
       firewall_active: >-
-        The firewall's rules are not known: those of ... could not be read in time.
+        The firewall's rules are not known: the ... command failed or its output is invalid.
   - fault: endless_commands
     finds: []
     unknown:
       firewall_active: >-
-        The firewall's rules are not known: those of ... could not be read in time.
+        The firewall's rules are not known: the ... command failed or its output is invalid.
   - fault: hanging_commands
-    finds: []
+    finds:
+      - id: check_timed_out
+        severity: block
+        message: >-
+          Timeout on the host: 'iptables-save' did not finish in 3 s, nor in 12 s when retried; 'sshd -T' did not finish
+          in 4 s, nor in 16 s when retried. Not checked: firewall_active, sshd_max_sessions, sshd_max_startups.
+        fix: >-
+          Check the host for high load or hung processes, then run the playbook again. To continue without the result,
+          set k8n_checks: {"check_timed_out": "warn"}.
+        cure: {none: The fault has overwritten the binaries.}
     unknown:
       firewall_active: >-
-        The firewall's rules are not known: those of ... could not be read in time.
+        Timeout on the host: 'iptables-save' did not finish in 3 s, nor in 12 s when retried.
   - fault: python_talks
     finds:
       - id: probe_failed
@@ -1083,6 +1092,9 @@ seams:
   - check: sudo_timed_out
     why: A host that holds up a run for longer than any other test.
     test: tests/unit/plugins/module_utils/test_sudo_check.py
+  - check: check_crashed
+    why: It reports a bug in this collection.
+    test: tests/unit/plugins/plugin_utils/_checks/test_isolation.py
   - check: between_failed
     why: It is said where our own code or its settings are at fault.
     test: tests/unit/plugins/plugin_utils/_report/test_preflight_model.py

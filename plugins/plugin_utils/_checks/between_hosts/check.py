@@ -12,6 +12,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import Any
 
+from ..isolation import isolated, isolated_by_place
 from ..model import Judged, by_place
 from . import clones, sizes, subnets
 
@@ -43,12 +44,18 @@ def check(
     judged = {host: Judged() for host in found}
     identities = {host: said.get("identity") for host, said in found.items()}
     networks = {host: said.get("network") for host, said in found.items()}
-    by_clones = by_place(clones.judge(identities))
-    by_subnets = by_place(subnets.judge(networks, network, others))
+    by_clones = by_place(
+        isolated_by_place(dict.fromkeys(found, clones.CHECKS), clones.judge, identities)
+    )
+    by_subnets = by_place(
+        isolated_by_place(
+            dict.fromkeys(found, subnets.CHECKS), subnets.judge, networks, network, others
+        )
+    )
     for host, of_host in judged.items():
         of_host.add(clones.CHECKS, by_clones.get(host, ()))
         of_host.add(subnets.CHECKS, by_subnets.get(host, ()))
-    cluster = Judged().add(sizes.CHECKS, sizes.judge(network, nodes))
+    cluster = Judged().add(sizes.CHECKS, isolated(sizes.CHECKS, sizes.judge, network, nodes))
     return {
         "hosts": {host: of_host.as_dict() for host, of_host in judged.items()},
         "cluster": cluster.as_dict(),

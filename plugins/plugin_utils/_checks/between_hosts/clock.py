@@ -25,6 +25,7 @@ CHECKS = (
         "warn",
         Stage.NETWORK,
         BETWEEN,
+        escalates=True,
     ),
 )
 # etcd warns of one second between its members; of minutes, certificates that were just made are not valid yet.

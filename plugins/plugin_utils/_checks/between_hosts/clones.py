@@ -17,6 +17,7 @@ from typing import Any
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import Problem
 
 from ..._ssh.reasons import ADD_KEY, REMOVE_KEY
+from ..isolation import isolated_by_place
 from ..model import BETWEEN, Check, Finding, Skipped, Stage, Unknown
 from .names import listed, texts
 
@@ -127,18 +128,26 @@ def judge(
                 yield host, Skipped(check.id, "There is no other host to compare it with.")
         return
     for kind in _KINDS:
-        copies: set[str] = set()
-        values = {host: _values(kind, identity) for host, identity in identities.items()}
-        for hosts, shared in _shared(values):
-            # Containers have the product UUID of the machine that they run on, and are no copies of each other.
-            if kind.key == "product_uuid" and _one_kernel([identities[host] for host in hosts]):
-                continue
-            problem = _problem(kind, hosts, shared)
-            copies.update(hosts)
-            yield from ((host, problem) for host in hosts)
-        for host, own in values.items():
-            if not own and host not in copies:
-                yield host, _not_known(kind, identities[host])
+        yield from isolated_by_place(
+            dict.fromkeys(identities, kind.check.id), _duplicates, kind, identities
+        )
+
+
+def _duplicates(
+    kind: _Kind, identities: Mapping[str, Mapping[str, Any] | None]
+) -> Iterator[tuple[str, Finding]]:
+    copies: set[str] = set()
+    values = {host: _values(kind, identity) for host, identity in identities.items()}
+    for hosts, shared in _shared(values):
+        # Containers have the product UUID of the machine that they run on, and are no copies of each other.
+        if kind.key == "product_uuid" and _one_kernel([identities[host] for host in hosts]):
+            continue
+        problem = _problem(kind, hosts, shared)
+        copies.update(hosts)
+        yield from ((host, problem) for host in hosts)
+    for host, own in values.items():
+        if not own and host not in copies:
+            yield host, _not_known(kind, identities[host])
 
 
 def _values(kind: _Kind, identity: Mapping[str, Any] | None) -> list[str]:

@@ -19,7 +19,10 @@ from collections.abc import Coroutine, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
+from ansible_collections.k8n.cluster.plugins.module_utils._host.failures import CRASH
+
 from ..._inventory.batches import split
+from ..isolation import describe
 from . import answers, plan
 from .agents import Agent, end
 from .answers import AgentError
@@ -255,8 +258,8 @@ def _losing(lost: dict[str, str], name: str) -> Iterator[None]:
         yield
     except AgentError as exc:
         lost[name] = str(exc)
-    except Exception as exc:  # whatever one host says is no reason to end the measurement of all
-        lost[name] = f"what it answered makes no sense ({type(exc).__name__})"
+    except Exception as exc:  # our bug must not end the measurement of the other hosts
+        lost[name] = f"{CRASH}{describe(exc)}"
 
 
 async def _together(each: Iterable[Coroutine[Any, Any, None]]) -> None:

@@ -9,12 +9,16 @@
 
 from __future__ import annotations
 
+import functools
 import math
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
+from ansible_collections.k8n.cluster.plugins.module_utils._host.failures import CRASH
+
 from ..._text.outside import show
-from ..model import Check, Judged, Unknown, by_place
+from ..isolation import crashed, isolated, isolated_by_place
+from ..model import Check, Finding, Judged, Unknown, by_place
 from . import clock, mtu, ports, rtt
 from .measure import Measured
 
@@ -37,16 +41,28 @@ def report(
     """
     clocks = {name: clock.read(each) for name, each in measured.clocks.items()}
     lost = {**without, **measured.lost}
-    deaf = ports.cut_off(measured)
-    paths = by_place(mtu.judge(measured.addresses, measured.mtus, settings))
+    deaf = functools.cache(lambda: ports.cut_off(measured))
+
+    def evaluate_ports(name: str) -> Iterator[Finding]:
+        return ports.judge(name, measured, deaf())
+
+    paths = by_place(
+        isolated_by_place(
+            dict.fromkeys(measured.addresses, mtu.CHECKS),
+            mtu.judge,
+            measured.addresses,
+            measured.mtus,
+            settings,
+        )
+    )
     sources = {source for source, _target in measured.mtus}
     hosts = {}
     for name in sorted({*measured.peers, *without}):
         judged = Judged()
         missing: list[Check] = []
         if name in measured.addresses:
-            judged.add(clock.CHECKS, clock.judge(name, clocks, limits))
-            judged.add(ports.CHECKS, ports.judge(name, measured, deaf))
+            judged.add(clock.CHECKS, isolated(clock.CHECKS, clock.judge, name, clocks, limits))
+            judged.add(ports.CHECKS, isolated(ports.CHECKS, evaluate_ports, name))
         else:
             missing += (*clock.CHECKS, *ports.CHECKS)
         if name in measured.addresses and (name not in lost or name in sources):
@@ -56,9 +72,14 @@ def report(
             missing += mtu.CHECKS
         reason = f"Nothing was measured between this host and the others: {lost.get(name)}."
         judged.add(missing, (Unknown(check.id, reason) for check in missing))
+        if lost.get(name, "").startswith(CRASH):
+            # Even if its own ports were tested, it has not tested those of the other hosts.
+            affected = dict.fromkeys([*missing, *ports.CHECKS])
+            *_unknown, problem = crashed(affected, lost[name].removeprefix(CRASH))
+            judged.add((), [problem])
         hosts[name] = judged.as_dict()
     rtt_ms = rtt.matrix(measured.round_trips)
-    cluster = Judged().add(rtt.CHECKS, rtt.judge(members, rtt_ms, settings))
+    cluster = Judged().add(rtt.CHECKS, isolated(rtt.CHECKS, rtt.judge, members, rtt_ms, settings))
     return {
         "hosts": hosts,
         "cluster": cluster.as_dict(),

@@ -14,6 +14,7 @@ from typing import Any
 
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import block, warn
 
+from ..isolation import isolated
 from ..model import BETWEEN, Check, Finding, Stage, Unknown
 from .wanted import Wanted, overlaps, read
 
@@ -62,6 +63,12 @@ def judge(settings: Mapping[str, Any] | None, nodes: int) -> Iterator[Finding]:
         for check in CHECKS:
             yield Unknown(check.id, "It is not known which networks Kubespray is going to use.")
         return
+    yield from isolated("pod_service_overlap", _overlapping, pods, services)
+    yield from isolated("pod_network_small", _small_pods, pods, settings or {}, nodes)
+    yield from isolated("service_network_small", _small_services, services)
+
+
+def _overlapping(pods: list[Wanted], services: list[Wanted]) -> Iterator[Finding]:
     for pod in pods:
         for service in services:
             if overlaps(pod.network, service.network):
@@ -71,7 +78,9 @@ def judge(settings: Mapping[str, Any] | None, nodes: int) -> Iterator[Finding]:
                     "two networks that do not.",
                     f"Set {pod.variable} or {service.variable} to another network.",
                 )
-    yield from _small_pods(pods, settings or {}, nodes)
+
+
+def _small_services(services: list[Wanted]) -> Iterator[Finding]:
     for service in services:
         if service.network.num_addresses < _LEAST_SERVICES:
             least = service.network.max_prefixlen - (_LEAST_SERVICES - 1).bit_length()

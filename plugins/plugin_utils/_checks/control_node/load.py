@@ -16,12 +16,24 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import block
 
 from ..._ansible import settings
 from ..._text.words import some
+from ..isolation import isolated
 from ..model import Finding, Skipped, Unknown
 from ..probed import found
 from .values import NOT_SSH, Machine, Value
 
 # A number of workers is only worth a word when it is off by so much.
 _FACTOR = 2
+
+# What check() evaluates.
+IDS = (
+    "forks_low",
+    "forks_high",
+    "controller_memory_low",
+    "open_files_low",
+    "sshd_max_sessions",
+    "sshd_max_startups",
+    "timeout_short",
+)
 
 
 def check(
@@ -44,17 +56,21 @@ def check(
     workers = min(int(forks.value), len(probes))
     serves = _serves(len(probes), machine)
     return [
-        *_forks(len(probes), workers, forks, machine, serves),
-        *_memory(workers, machine),
-        *_open_files(workers, machine),
-        *_sshd(
+        *isolated(
+            ("forks_low", "forks_high"), _forks, len(probes), workers, forks, machine, serves
+        ),
+        *isolated("controller_memory_low", _memory, workers, machine),
+        *isolated("open_files_low", _open_files, workers, machine),
+        *isolated(
+            ("sshd_max_sessions", "sshd_max_startups"),
+            _sshd,
             {host: probes.get(host) for host in sorted(delegates)},
             workers,
             persistent,
             lambda number: _is_low(number, serves),
             forks,
         ),
-        *_timeout(probes, timeout),
+        *isolated("timeout_short", _timeout, probes, timeout),
     ]
 
 

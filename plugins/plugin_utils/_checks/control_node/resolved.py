@@ -25,7 +25,8 @@ from ansible.release import __version__ as _core_version
 from ..._inventory import groups as _groups
 from ..._inventory import roles
 from ..._kubespray import collection
-from ..listed import OF_CONFIG_KEYS, OF_CONTROLLER
+from ..isolation import crashed, describe, isolated
+from ..listed import OF_CONFIG_KEYS, OF_CONTROLLER, OF_SSH
 from ..model import Finding, Judged, Skipped
 from . import config_files, config_keys, config_overridden, load, run, versions
 from . import ssh as ssh_settings
@@ -41,6 +42,17 @@ def check(
 
     connection and variables are those of one host, which stands for all; probes maps each host to its node_probe.
     """
+    try:
+        return _evaluate(connection, variables, probes)
+    except AnsibleError:
+        raise  # an error in the user's variables or configuration, which Ansible explains
+    except Exception as exc:  # in reading the settings that all checks share
+        return {}, Judged().add(OF_CONTROLLER, crashed(OF_CONTROLLER, describe(exc)))
+
+
+def _evaluate(
+    connection: Any, variables: Mapping[str, Any], probes: Mapping[str, object]
+) -> tuple[dict[str, Any], Judged]:
     kubespray = collection.find()
     found, findings = versions.check(kubespray, _core_version)
     in_effect = C.config.get_config_value("CONFIG_FILE")
@@ -53,7 +65,9 @@ def check(
     cache, callbacks = in_force.setting("CACHE_PLUGIN"), in_force.setting("CALLBACKS_ENABLED")
     machine = this_machine()
     persistent = ssh.persistent if ssh else None
-    findings += load.check(
+    findings += isolated(
+        load.IDS,
+        load.check,
         hosts,
         forks,
         machine,
@@ -61,8 +75,12 @@ def check(
         _delegates(roles.groups(variables["groups"], variables["hostvars"])),
         in_force.timeout(connection, variables),
     )
-    findings += load.check_task_timeout(in_force.setting("TASK_TIMEOUT"))
-    findings += ssh_settings.check(
+    findings += isolated(
+        "task_timeout_short", load.check_task_timeout, in_force.setting("TASK_TIMEOUT")
+    )
+    findings += isolated(
+        OF_SSH,
+        ssh_settings.check,
         ssh,
         lambda: _targets(variables["hostvars"], hosts),
         lambda name: kubespray is not None and collection.role_default(kubespray, name),
@@ -71,14 +89,18 @@ def check(
         set(_groups.hosts(variables["groups"])) - set(variables["ansible_play_hosts_all"])
     )
     limit = context.CLIARGS.get("subset")
-    findings += run.check_fact_cache(
+    findings += isolated(
+        ("limit_without_fact_cache", "fact_cache_public"),
+        run.check_fact_cache,
         cache,
         in_force.setting("CACHE_PLUGIN_CONNECTION"),
         in_force.cache_folder(),
         limit,
         left_out,
     )
-    findings += run.check_callbacks(callbacks, _missing_callback, sys.executable)
+    findings += isolated(
+        "callback_missing", run.check_callbacks, callbacks, _missing_callback, sys.executable
+    )
     findings += run.check_hosts(variables["groups"], hosts)
     values = {
         **found,
@@ -120,7 +142,14 @@ def _config(
     )
     folders = run.folders(map(str, inventories), map(str, context.CLIARGS.get("args") or ()))
     values = {**config_files.values(places), "overridden": []}
-    findings: list[Finding] = [*config_files.check(places, folders)]
+    findings: list[Finding] = [
+        *isolated(
+            ("config_named_missing", "config_world_writable", "config_not_read"),
+            config_files.check,
+            places,
+            folders,
+        )
+    ]
     if in_effect is None:
         findings += [
             Skipped(check.id, "Ansible has read no ansible.cfg.") for check in OF_CONFIG_KEYS
@@ -128,9 +157,12 @@ def _config(
         return values, findings
     path = Path(in_effect)
     known = knowledge()
+    of_keys = [each for each in OF_CONFIG_KEYS if each.id != "config_overridden"]
     values["overridden"] = config_overridden.overridden(settings, known.at_once, os.environ)
-    findings += config_keys.check(path, settings, known)
-    findings += config_overridden.check_overridden(path, values["overridden"])
+    findings += isolated(of_keys, config_keys.check, path, settings, known)
+    findings += isolated(
+        "config_overridden", config_overridden.check_overridden, path, values["overridden"]
+    )
     return values, findings
 
 

@@ -19,6 +19,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import warn
 
 from ..._ansible.settings import FILE_CACHES
 from ..._text.words import some
+from ..isolation import isolated
 from ..model import Finding, Skipped, Unknown
 from ..probed import found
 from . import inventory, localhost
@@ -84,9 +85,12 @@ def check_hosts(
     groups: Mapping[str, Collection[str]], probes: Mapping[str, object]
 ) -> Iterator[Finding]:
     """localhost among the hosts, and sudo that wants a password which nobody gave."""
-    if (local := localhost.problem(groups)) is not None:
-        yield local
-    yield from inventory.spare(groups)
+    yield from isolated("localhost_in_inventory", lambda: filter(None, [localhost.problem(groups)]))
+    yield from isolated("host_in_no_group", inventory.spare, groups)
+    yield from isolated("become_password_not_given", _become_password, probes)
+
+
+def _become_password(probes: Mapping[str, object]) -> Iterator[Finding]:
     asking = [
         host
         for host, probe in probes.items()

@@ -19,6 +19,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import block
 
 from ..._ansible import settings
 from ..._kubespray.collection import KubesprayError
+from ..isolation import isolated
 from ..listed import OF_SSH
 from ..model import Finding, Skipped, Unknown
 from .values import NOT_SSH, Value, ssh_options
@@ -83,10 +84,10 @@ def check(
     if ssh is None:
         return [Skipped(check.id, NOT_SSH) for check in OF_SSH]
     return [
-        *_persist(ssh),
-        *_control_path(ssh, targets),
-        *_common_args(ssh, role_default),
-        *_keys(ssh),
+        *isolated("control_persist_off", _persist, ssh),
+        *isolated("control_path_long", _control_path, ssh, targets),
+        *isolated("ssh_common_args_lost", _common_args, ssh, role_default),
+        *isolated(("host_key_checking_off", "known_hosts_discarded"), _keys, ssh),
     ]
 
 

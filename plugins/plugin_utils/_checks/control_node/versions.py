@@ -20,6 +20,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import Probl
 
 from ..._kubespray import collection
 from ..._kubespray import needs as _needs
+from ..isolation import isolated
 from ..model import Finding, Skipped, Unknown
 
 # What cannot be judged without a Kubespray whose files can be read.
@@ -40,7 +41,21 @@ def check(path: Path | None, core_version: str) -> tuple[dict[str, Any], list[Fi
         "python": {"path": sys.executable, "version": platform.python_version()},
         "kubespray": None,
     }
-    findings = _python(core_version, supported_pythons())
+    return values, [
+        *isolated("python_version", lambda: _python(core_version, supported_pythons())),
+        *isolated(
+            ("kubespray_missing", "kubespray_unreadable", *_AGAINST_KUBESPRAY),
+            _kubespray,
+            path,
+            core_version,
+            values,
+        ),
+    ]
+
+
+def _kubespray(path: Path | None, core_version: str, values: dict[str, Any]) -> list[Finding]:
+    """Also sets values["kubespray"]."""
+    findings: list[Finding] = []
     if path is None:
         script = collection.own_installation()
         fix = (
@@ -50,22 +65,25 @@ def check(path: Path | None, core_version: str) -> tuple[dict[str, Any], list[Fi
         )
         findings.append(warn("kubespray_missing", collection.NOT_INSTALLED, fix))
         findings.append(Skipped("kubespray_unreadable", "There is no Kubespray."))
-        return values, findings + _not_judged("Kubespray is not installed.")
+        return findings + _not_judged("Kubespray is not installed.")
     try:
         kubespray = collection.read(path)
         needs = _needs.needs(path)
     except collection.KubesprayError as exc:
         fix = f"Run: {collection.install_again(path)}"
         findings.append(block("kubespray_unreadable", exc.why, fix))
-        return values, findings + _not_judged("Kubespray's files cannot be read.")
+        return findings + _not_judged("Kubespray's files cannot be read.")
     values["kubespray"] = {
         "version": kubespray.version,
         "path": str(path),
         "ansible_core_window": kubespray.window,
     }
     if not _needs.accepts(kubespray, core_version):
-        findings.append(_core(kubespray, core_version))
-    return values, findings + [_need(kubespray, need) for need in needs if not need.fits]
+        findings += isolated("ansible_core_version", lambda: [_core(kubespray, core_version)])
+    for need in needs:
+        ids = (f"{need.kind}_missing", f"{need.kind}_version")
+        findings += isolated(ids, lambda each: [] if each.fits else [_need(kubespray, each)], need)
+    return findings
 
 
 def supported_pythons() -> list[str]:

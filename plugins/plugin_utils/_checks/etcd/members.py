@@ -9,12 +9,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import block, warn
 
 from ..._inventory.quorum import UNKNOWN, Quorum, explain_even, line
 from ..audit.waivers import Waiver
+from ..isolation import isolated
 from ..listed import EVEN_ETCD
 from ..model import Finding, Unknown
 
@@ -35,44 +36,59 @@ def check(
     cure says how to get the best placement; wrong is why k8n_waivers explains nothing, where it tries to; pin is what
     would keep the members in the inventory, where nothing does yet.
     """
-    found: list[Finding] = []
+    return [
+        *isolated(EVEN_ETCD, _even, quorum, best, cure, explained, wrong, by_list),
+        *isolated("zone_loss", _zone_loss, quorum, best, cure, by_list),
+        *isolated("etcd_not_pinned", _not_pinned, pin),
+    ]
+
+
+def _even(
+    quorum: Quorum,
+    best: Quorum | None,
+    cure: str | None,
+    explained: bool,
+    wrong: Sequence[str],
+    by_list: bool,
+) -> Iterator[Finding]:
     if quorum.even and not explained:
         tried = "".join(f" {text}" for text in wrong)
-        found.append(
-            block(
-                EVEN_ETCD,
-                explain_even(len(quorum.members)) + tried,
-                f"{cure} or, if the even number is meant, say so once: "
-                f"{'allow_even_etcd: true in the inventory, or ' if by_list else ''}{EVEN_ETCD} in the list "
-                f"k8n_waivers. {_change(best)}",
-            )
+        yield block(
+            EVEN_ETCD,
+            explain_even(len(quorum.members)) + tried,
+            f"{cure} or, if the even number is meant, say so once: "
+            f"{'allow_even_etcd: true in the inventory, or ' if by_list else ''}{EVEN_ETCD} in the list "
+            f"k8n_waivers. {_change(best)}",
         )
+
+
+def _zone_loss(
+    quorum: Quorum, best: Quorum | None, cure: str | None, by_list: bool
+) -> Iterator[Finding]:
     if quorum.fatal_zones and best is not None and not best.fatal_zones:
         listed = " or ".join(
             f"{zone} ({len(found.members)} of {len(quorum.members)} members)"
             for zone, found in quorum.fatal_zones.items()
         )
-        found.append(
-            warn(
-                "zone_loss",
-                f"The loss of the zone {listed} stops etcd, because {quorum.majority} members must be left. These "
-                f"hosts could survive the loss of any zone.",
-                f"{cure}{_other_zones(quorum, by_list)}. {_change(best)}",
-            )
+        yield warn(
+            "zone_loss",
+            f"The loss of the zone {listed} stops etcd, because {quorum.majority} members must be left. These "
+            f"hosts could survive the loss of any zone.",
+            f"{cure}{_other_zones(quorum, by_list)}. {_change(best)}",
         )
     elif UNKNOWN in quorum.zones:
         members = ", ".join(quorum.zones[UNKNOWN].members)
-        found.append(Unknown("zone_loss", f"The zone of {members} is not known."))
+        yield Unknown("zone_loss", f"The zone of {members} is not known.")
+
+
+def _not_pinned(pin: str | None) -> Iterator[Finding]:
     if pin:
-        found.append(
-            warn(
-                "etcd_not_pinned",
-                "A node added later could change which hosts are etcd members or control plane.",
-                "Once the cluster is deployed, set in the inventory: "
-                f"{' and '.join(f'`{line}`' for line in pin.splitlines())}.",
-            )
+        yield warn(
+            "etcd_not_pinned",
+            "A node added later could change which hosts are etcd members or control plane.",
+            "Once the cluster is deployed, set in the inventory: "
+            f"{' and '.join(f'`{line}`' for line in pin.splitlines())}.",
         )
-    return found
 
 
 def placed(option: str, members: Sequence[str], group: str | None) -> str:

@@ -16,6 +16,7 @@ from urllib.parse import urlsplit
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import block
 
 from ..._text.words import some
+from ..isolation import isolated
 from ..model import Check, Finding, Host, Skipped, Stage, Unknown
 
 CHECKS: tuple[Check, ...] = (
@@ -73,6 +74,12 @@ def _asked(entries: Sequence[Mapping[str, Any]], offline: bool) -> list[dict[str
 
 def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
     """The findings for what module_utils/_host/downloads.py collected."""
+    through = f" through {', '.join(found['proxies'])}" if found["proxies"] else ""
+    yield from isolated("download_unreachable", _files, found, host, through)
+    yield from isolated("registry_unreachable", _registries, found, host, through)
+
+
+def _files(found: Mapping[str, Any], host: Host, through: str) -> Iterator[Finding]:
     downloads, asked = _downloads(host), wants(host)
     where = _elsewhere(host)
     if not asked["urls"]:
@@ -85,6 +92,18 @@ def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
             "download_unreachable",
             f"It is not known what Kubespray downloads for a {found['machine']}.",
         )
+    by_origin: dict[str, list[Mapping[str, Any]]] = {}
+    for entry in found["failed"]:
+        by_origin.setdefault(_origin(entry["url"]), []).append(entry)
+    for origin, failed in by_origin.items():
+        yield _unreachable(
+            origin, failed, through, bool(downloads.get("offline")), _named(host, origin)
+        )
+
+
+def _registries(found: Mapping[str, Any], host: Host, through: str) -> Iterator[Finding]:
+    downloads, asked = _downloads(host), wants(host)
+    where = _elsewhere(host)
     if not asked["registries"]:
         # Wrong names are what registry_invalid says.
         reason = (
@@ -93,14 +112,6 @@ def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
             else "It is not known which images this host needs."
         )
         yield Skipped("registry_unreachable", where or reason)
-    through = f" through {', '.join(found['proxies'])}" if found["proxies"] else ""
-    by_origin: dict[str, list[Mapping[str, Any]]] = {}
-    for entry in found["failed"]:
-        by_origin.setdefault(_origin(entry["url"]), []).append(entry)
-    for origin, failed in by_origin.items():
-        yield _unreachable(
-            origin, failed, through, bool(downloads.get("offline")), _named(host, origin)
-        )
     for entry in found["failed_registries"]:
         what = [each["what"] for each in downloads["registries"] if each["host"] == entry["host"]]
         yield block(

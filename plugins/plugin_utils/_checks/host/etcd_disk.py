@@ -17,7 +17,13 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import block
 from ..model import Check, Finding, Host, Skipped, Stage, Unknown
 
 CHECKS: tuple[Check, ...] = (
-    Check("etcd_disk_slow", "the disk under etcd's data is fast enough", "warn", Stage.ETCD),
+    Check(
+        "etcd_disk_slow",
+        "the disk under etcd's data is fast enough",
+        "warn",
+        Stage.ETCD,
+        escalates=True,
+    ),
 )
 # https://etcd.io/docs/latest/faq/#what-does-the-etcd-warning-failed-to-send-out-heartbeat-on-time-mean
 # So many times the first one, members lose their leader again and again.

@@ -9,11 +9,15 @@
 
 from __future__ import annotations
 
+import contextlib
 from collections.abc import Iterator, Mapping
 from collections.abc import Set as AbstractSet
 from typing import Any, Protocol
 
+from ansible_collections.k8n.cluster.plugins.module_utils._host import failures
+
 from ..._text.outside import printable
+from ..isolation import crashed, isolated, timed_out
 from ..model import Check, Finding, Host, Judged, Skipped, Unknown
 from ..reasons import NOT_RUN
 from . import (
@@ -70,6 +74,18 @@ JUDGES: dict[str, Judge] = {
     "storage": storage,
     "system": system,
 }
+# By collector, the checks that use its data but are evaluated elsewhere: between hosts or on the control node.
+_OTHER_CHECKS = {
+    "identity": (
+        "hostname_duplicate",
+        "machine_id_duplicate",
+        "product_uuid_duplicate",
+        "mac_duplicate",
+        "host_key_duplicate",
+    ),
+    "network": ("pod_network_overlap", "service_network_overlap"),
+    "sshd": ("sshd_max_sessions", "sshd_max_startups"),
+}
 
 
 def wants(host: Host, off: AbstractSet[str] = frozenset()) -> dict[str, Any]:
@@ -83,7 +99,9 @@ def wants(host: Host, off: AbstractSet[str] = frozenset()) -> dict[str, Any]:
     told: dict[str, Any] = {"etcd_member": host.is_etcd_member, "left_out": left_out}
     for module in JUDGES.values():
         if asks := getattr(module, "wants", None):
-            told.update(asks(host))
+            # _evaluate() calls it again and reports the exception.
+            with contextlib.suppress(Exception):
+                told.update(asks(host))
     return told
 
 
@@ -95,13 +113,34 @@ def judge(answer: Answer | None, host: Host) -> Judged:
         if found is None:
             findings: list[Finding] = [Unknown(check.id, reason) for check in module.CHECKS]
         else:
-            try:
-                findings = list(module.judge(found, host))
-            except Exception as exc:  # what a host made up is no reason to end
-                said = f"What the host said of it makes no sense ({type(exc).__name__})."
-                findings = [Unknown(check.id, said) for check in module.CHECKS]
+            findings = list(isolated(module.CHECKS, _evaluate, module, found, host))
         judged.add(module.CHECKS, map(_shown, findings))
+    if answer is not None:
+        judged.add((), _collector_failures(answer))
     return judged
+
+
+def _evaluate(module: Judge, found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
+    # If this raises, the collector did not get its input, and its empty result must not pass.
+    if asks := getattr(module, "wants", None):
+        asks(host)
+    return module.judge(found, host)
+
+
+def _collector_failures(answer: Answer) -> Iterator[Finding]:
+    """One problem for all collectors that crashed, and one for all that timed out."""
+    for prefix, report in ((failures.CRASH, crashed), (failures.TIMEOUT, timed_out)):
+        ids: list[str] = []
+        details: dict[str, None] = {}
+        for name in {**JUDGES, **_OTHER_CHECKS}:
+            reason = answer.failed.get(name) or answer.failed.get("") or ""
+            if reason.startswith(prefix):
+                ids += [check.id for check in JUDGES[name].CHECKS] if name in JUDGES else []
+                ids += _OTHER_CHECKS.get(name, ())
+                details[reason[len(prefix) :]] = None
+        if ids:
+            *_unknown, problem = report(ids, printable("; ".join(details)))
+            yield problem
 
 
 def _subject(answer: Answer | None, name: str) -> tuple[dict[str, Any] | None, str]:
@@ -113,6 +152,8 @@ def _subject(answer: Answer | None, name: str) -> tuple[dict[str, Any] | None, s
         common = {"root": answer.root, "container": answer.container}
         return {**subject, **common, "kubeadm": answer.found.get("kubeadm")}, ""
     said = answer.failed.get(name) or answer.failed.get("") or "nothing was returned"
+    if said.startswith((failures.CRASH, failures.TIMEOUT)):
+        return None, f"{said}."
     return None, f"It could not be found out on the host: {said.rstrip('.')}."
 
 

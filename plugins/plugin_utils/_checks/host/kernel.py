@@ -14,6 +14,7 @@ from typing import Any
 
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import Problem, block, warn
 
+from ..isolation import isolated
 from ..model import Check, Finding, Host, Skipped, Stage, Unknown
 from ..reasons import NO_SETTINGS
 from . import refusals
@@ -27,6 +28,7 @@ CHECKS = (
         "the kernel was built with the options that the cluster needs",
         "warn",
         Stage.SOFTWARE,
+        escalates=True,
     ),
 )
 
@@ -81,8 +83,8 @@ def _modules(host: Host) -> list[Mapping[str, Any]] | None:
 
 def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
     """found is what module_utils/_host/kernel.py collected."""
-    yield from _judge_modules(found, host)
-    yield from _judge_options(found, host)
+    yield from isolated(_ID, _judge_modules, found, host)
+    yield from isolated(_OPTION, _judge_options, found, host)
 
 
 def _judge_options(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:

@@ -16,6 +16,7 @@ from typing import Any
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import block, warn
 
 from ..._progress.kubeadm import KEEP_ETCD, REINSTALL
+from ..isolation import isolated, timed_out
 from ..model import Check, Finding, Host, Skipped, Stage, Unknown
 from ..reasons import NO_SETTINGS, NOT_READ
 from . import refusals
@@ -78,7 +79,7 @@ def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
         for check in CHECKS:
             yield Skipped(check.id, refusals.NEITHER)
         return
-    yield from _broken_off(found, host)
+    yield from isolated((_INIT, _JOIN, _NETWORK), _broken_off, found, host)
     if not refusals.runs(found, host):
         for name in (_FORWARDING, _PROGRAM, _CONTROLLER):
             yield Skipped(name, refusals.RUN_ALREADY)
@@ -86,9 +87,9 @@ def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
         for name in (_FORWARDING, _PROGRAM, _CONTROLLER):
             yield Unknown(name, NO_SETTINGS)
     else:
-        yield from _forwarding(found, host)
-        yield from _programs(found, host)
-        yield from _controllers(found, host)
+        yield from isolated(_FORWARDING, _forwarding, found, host)
+        yield from isolated(_PROGRAM, _programs, found, host)
+        yield from isolated(_CONTROLLER, _controllers, found, host)
 
 
 def _broken_off(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
@@ -100,6 +101,8 @@ def _broken_off(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
     if not host.is_control_plane:
         yield Skipped(_INIT, _NO_CONTROL_PLANE)
         yield Skipped(_NETWORK, _NO_CONTROL_PLANE)
+    elif timeout := found.get("timeouts", {}).get("initialized"):
+        yield from timed_out((_INIT, _NETWORK), timeout)
     elif found["without_network"] and found["initialized"] is False:
         yield block(
             _INIT,

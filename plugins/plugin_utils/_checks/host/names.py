@@ -14,6 +14,7 @@ from typing import Any
 
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import warn
 
+from ..isolation import isolated
 from ..model import Check, Finding, Host, Skipped, Stage, Unknown
 
 CHECKS: tuple[Check, ...] = (
@@ -51,8 +52,8 @@ def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
         return
     # The addresses at which the cluster itself has, or will have, its DNS.
     own = (host.settings.get("network") or {}).get("dns") or []
-    yield from _silent(servers, own)
-    yield from _slow(servers, host.thresholds["name_server_ms"])
+    yield from isolated("name_server_silent", _silent, servers, own)
+    yield from isolated("name_server_slow", _slow, servers, host.thresholds["name_server_ms"])
 
 
 def _silent(servers: list[Mapping[str, Any]], own: list[str]) -> Iterator[Finding]:

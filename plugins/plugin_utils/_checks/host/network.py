@@ -15,6 +15,7 @@ from typing import Any
 
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import block, warn
 
+from ..isolation import isolated
 from ..model import Check, Finding, Host, Skipped, Stage, Unknown
 
 CHECKS: tuple[Check, ...] = (
@@ -26,7 +27,9 @@ CHECKS: tuple[Check, ...] = (
         kubespray=("stop_if_ip_var_does_not_match_local_ips",),
         formerly=("ip_not_local",),
     ),
-    Check("default_route_missing", "there is a default route", "warn", Stage.NETWORK),
+    Check(
+        "default_route_missing", "there is a default route", "warn", Stage.NETWORK, escalates=True
+    ),
     Check(
         "network_on_two_interfaces",
         "no two interfaces of the host are in one network",
@@ -41,14 +44,18 @@ _OWN = ("ip", "ip6")
 def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
     """The findings for what module_utils/_host/network.py collected."""
     wanted = {name: str(host.variables[name]) for name in _OWN if host.variables.get(name)}
-    yield from _addresses(found, wanted)
+    yield from isolated("ip_not_on_interface", _addresses, found, wanted)
+    yield from isolated("default_route_missing", _default_route, found, wanted)
+    yield from isolated("network_on_two_interfaces", _twice, found)
+
+
+def _default_route(found: Mapping[str, Any], wanted: Mapping[str, str]) -> Iterator[Finding]:
     if found["routes"] is None:
         yield Unknown(
             "default_route_missing", "The host's program ip did not say what the routes are."
         )
     elif found["default"] is None:
         yield _no_default(wanted)
-    yield from _twice(found)
 
 
 def _addresses(found: Mapping[str, Any], wanted: Mapping[str, str]) -> Iterator[Finding]:

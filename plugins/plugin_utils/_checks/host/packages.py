@@ -14,6 +14,7 @@ from typing import Any
 
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import block, warn
 
+from ..isolation import isolated
 from ..model import Check, Finding, Host, Skipped, Stage, Unknown
 
 CHECKS: tuple[Check, ...] = (
@@ -31,11 +32,11 @@ def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
     if found["users"] is None:
         yield Unknown("apt_locked", "Only root may ask who has dpkg's locks.")
     elif found["users"]:
-        yield _locked(found["users"])
+        yield from isolated("apt_locked", lambda: [_locked(found["users"])])
         # What is being installed is not whole yet.
         yield Unknown("packages_broken", "Packages are being installed at this moment.")
         return
-    yield from _broken(found)
+    yield from isolated("packages_broken", _broken, found)
 
 
 def _locked(users: list[Mapping[str, Any]]) -> Finding:

@@ -16,6 +16,7 @@ from typing import Any, NamedTuple
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import block, warn
 
 from ..._text.outside import word
+from ..isolation import isolated
 from ..model import Check, Finding, Host, Skipped, Stage, Unknown
 
 CHECKS: tuple[Check, ...] = (
@@ -24,6 +25,7 @@ CHECKS: tuple[Check, ...] = (
         "nothing of an earlier or another cluster is there",
         "warn",
         Stage.REMAINS,
+        escalates=True,
     ),
     Check(
         "container_engine_replaced",
@@ -84,19 +86,25 @@ def wants(host: Host) -> dict[str, Any]:
 
 def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
     """The findings for what module_utils/_host/remains.py collected."""
-    units, paths = found["units"], found["paths"]
+    units = found["units"]
     if units is None:
         for check in CHECKS:
             yield Unknown(check.id, "Without systemd it is not known what runs on the host.")
         return
-    others = list(_products(units, paths))
+    yield from isolated("remains_of_cluster", _clusters, found, host)
+    yield from isolated(
+        "container_engine_replaced", _engine, units, host.settings.get("container_manager")
+    )
+
+
+def _clusters(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
+    others = list(_products(found["units"], found["paths"]))
     findings = [*others, *_kubernetes(found, host, bool(others))]
     yield from findings
     if not findings and not found["root"]:
         yield Unknown(
             "remains_of_cluster", "Nothing was seen, but only root may look into all folders."
         )
-    yield from _engine(units, host.settings.get("container_manager"))
 
 
 def _products(units: Sequence[str], paths: Sequence[str]) -> Iterator[Finding]:

@@ -14,6 +14,7 @@ from typing import Any
 
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import warn
 
+from ..isolation import isolated
 from ..model import Check, Finding, Host, Skipped, Stage, Unknown
 
 CHECKS: tuple[Check, ...] = (
@@ -39,7 +40,11 @@ def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
     """The findings for what module_utils/_host/security.py collected."""
     family = found["family"]
     if found["selinux"] == "enforcing":
-        yield from _enforcing(family, host.settings)
+        yield from isolated("selinux_enforcing", _enforcing, family, host.settings)
+    yield from isolated("apparmor_missing", _apparmor, found, family)
+
+
+def _apparmor(found: Mapping[str, Any], family: list[str]) -> Iterator[Finding]:
     if found["apparmor"] is None:
         yield Unknown("apparmor_missing", "The host's /sys does not say whether AppArmor is on.")
     elif not found["apparmor"]:

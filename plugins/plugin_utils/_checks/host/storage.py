@@ -16,6 +16,7 @@ from typing import Any
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import Problem, block, warn
 
 from ..._text.outside import word
+from ..isolation import isolated
 from ..model import Check, Finding, Host, Stage, Unknown
 from ..reasons import NOT_READ
 
@@ -23,7 +24,13 @@ _SPACE, _INODES = "disk_space_low", "inodes_low"
 _READ_ONLY, _NOEXEC = "mount_read_only", "mount_noexec"
 _REMOTE_TMP = "login_tmp_not_writable"
 CHECKS = (
-    Check(_SPACE, "there is room where the cluster's directories lie", "warn", Stage.STORAGE),
+    Check(
+        _SPACE,
+        "there is room where the cluster's directories lie",
+        "warn",
+        Stage.STORAGE,
+        escalates=True,
+    ),
     Check(_INODES, "there are inodes left there", "warn", Stage.STORAGE),
     Check(_READ_ONLY, "what the run has to write is not mounted read-only", "block", Stage.STORAGE),
     Check(_NOEXEC, "what the cluster has to execute is not mounted noexec", "block", Stage.STORAGE),
@@ -80,6 +87,13 @@ def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
             for name, place in places.items()
             if name not in _ELSEWHERE or not place["read_only"]
         }
+    yield from isolated(_SPACE, _free_space, places, host)
+    yield from isolated(_INODES, _inodes, places, host.thresholds["inodes_free_percent"])
+    yield from isolated((_READ_ONLY, _NOEXEC), _mounts, places)
+    yield from isolated(_REMOTE_TMP, _of_login, found["remote_tmp"], places.get("remote_tmp") or {})
+
+
+def _free_space(places: Mapping[str, Mapping[str, Any]], host: Host) -> Iterator[Finding]:
     space = {
         name: place
         for name, place in places.items()
@@ -90,9 +104,6 @@ def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
             yield problem
     else:
         yield Unknown(_SPACE, NOT_READ)
-    yield from _inodes(places, host.thresholds["inodes_free_percent"])
-    yield from _mounts(places)
-    yield from _of_login(found["remote_tmp"], places.get("remote_tmp") or {})
 
 
 def _of_login(own: Mapping[str, Any] | None, place: Mapping[str, Any]) -> Iterator[Finding]:

@@ -15,6 +15,7 @@ from typing import Any
 
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import block, warn
 
+from ..isolation import isolated
 from ..model import Check, Finding, Host, Skipped, Stage, Unknown
 from ..reasons import NO_SETTINGS, NOT_READ
 from . import locales, refusals
@@ -84,18 +85,15 @@ _VERSION = re.compile(r"\d+(\.\d+)*")
 
 def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
     """found is what module_utils/_host/system.py collected."""
-    for part in (
-        _os,
-        _architecture,
-        _kernel,
-        _systemd,
-        _cgroup,
-        _memory,
-        _cpus,
-        _swap,
-        locales.judge,
-    ):
-        yield from part(found, host)
+    yield from isolated("os_unsupported", _os, found, host)
+    yield from isolated("architecture_unsupported", _architecture, found, host)
+    yield from isolated("kernel_old", _kernel, found, host)
+    yield from isolated(("systemd_missing", "host_not_ready"), _systemd, found, host)
+    yield from isolated("cgroup_v1", _cgroup, found, host)
+    yield from isolated("memory_low", _memory, found, host)
+    yield from isolated("cpu_low", _cpus, found, host)
+    yield from isolated("swap_on", _swap, found, host)
+    yield from isolated("locale_missing", locales.judge, found, host)
 
 
 def _os(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:

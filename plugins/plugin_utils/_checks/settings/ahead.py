@@ -19,9 +19,11 @@ from typing import Any
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import block
 
 from ..._kubespray.versions import minor
-from ..._text.outside import word
+from ..._text.outside import printable, word
+from .. import probed
 from ..deployed.model import PLAN
 from ..deployed.shape import Maybe, fits
+from ..isolation import isolated, timed_out
 from ..model import HOST, Check, Finding, Stage, Unknown
 from ..reasons import NO_SETTINGS
 from . import live
@@ -50,6 +52,10 @@ def programs(state: Mapping[str, Any]) -> dict[str, str | None]:
 
 def judge(wanted: Wanted, state: Mapping[str, Any]) -> Iterator[Finding]:
     """One finding for all that is of a later minor release on this host."""
+    return isolated([CHECK], _evaluate, wanted, state)
+
+
+def _evaluate(wanted: Wanted, state: Mapping[str, Any]) -> Iterator[Finding]:
     found, installs = programs(state), {"etcd": wanted.etcd, "kubelet": wanted.kubernetes}
     server = (live.control_plane(state) or {}).get("version") or ""
     # Its API server has followed it: kubernetes_version_differs says that.
@@ -75,6 +81,8 @@ def judge(wanted: Wanted, state: Mapping[str, Any]) -> Iterator[Finding]:
             "Finish the upgrade: install the newer Kubespray again (ansible-playbook k8n.cluster.upgrade_path prints "
             f"the commands), take out an older kube_version or etcd_version, and run {PLAN}.{meant}",
         )
+    elif timeout := probed.found(state, "timeouts", "versions"):
+        yield from timed_out([CHECK], printable(timeout))
     elif silent := [name for name, version in found.items() if not version]:
         yield Unknown(CHECK.id, f"the version of {' and '.join(silent)} is not known.")
     elif not all(installs[name] for name in found):

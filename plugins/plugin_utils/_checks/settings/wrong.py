@@ -15,6 +15,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import Probl
 
 from ..._kubespray import versions
 from ..._kubespray.settings import booleans, images, unread
+from ..isolation import isolated
 from ..model import INVENTORY, Check, Finding, Judged, Stage, Unknown
 from ..reasons import NO_SETTINGS
 
@@ -76,12 +77,20 @@ def judge(
     return Judged().add(
         CHECKS,
         [
-            *_images(wrong_images),
-            *_mirrors(mirrors),
-            *_urls(wrong_urls),
-            *_kubernetes(kubernetes),
-            *([nobody_reads] if isinstance(nobody_reads, Unknown) else _unread(nobody_reads)),
-            *([as_text] if isinstance(as_text, Unknown) else map(_boolean, as_text)),
+            *isolated("registry_invalid", _images, wrong_images),
+            *isolated("registry_invalid", _mirrors, mirrors),
+            *isolated("download_url_invalid", _urls, wrong_urls),
+            *isolated("kube_version_unknown", _kubernetes, kubernetes),
+            *(
+                [nobody_reads]
+                if isinstance(nobody_reads, Unknown)
+                else isolated("variable_unread", _unread, nobody_reads)
+            ),
+            *(
+                [as_text]
+                if isinstance(as_text, Unknown)
+                else isolated("boolean_as_text", lambda: map(_boolean, as_text))
+            ),
         ],
     )
 

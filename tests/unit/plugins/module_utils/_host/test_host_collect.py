@@ -45,8 +45,9 @@ def test_the_parts_do_not_notice_each_other(monkeypatch):
         "container": "lxc",
         "found": {"good": {"told": 1}, "bad": None, "hanging": None},
         "failed": {
-            "bad": ("OSError: " + "no such thing" * 50)[:200],
-            "hanging": "it was not done after 0.1 s",
+            "bad": "Internal error, a bug in k8n.cluster: OSError at _host/test_host_collect.py:"
+            f"{fail.__code__.co_firstlineno + 1}",
+            "hanging": "Timeout on the host: the hanging collector did not finish in 0.1 s",
         },
     }
 

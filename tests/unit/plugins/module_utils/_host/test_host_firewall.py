@@ -403,7 +403,7 @@ def test_what_cannot_be_read_is_not_known():
     assert firewall.closed({"nftables": None, "iptables": ""}, PORTS, ["eth0"]) == {
         "closed": None,
         "perhaps": None,
-        "reason": "those of nftables could not be read in time",
+        "reason": "the nftables command failed or its output is invalid",
     }
     assert firewall.closed({"nftables": "", "iptables": ""}, PORTS, ["eth0"])["reason"] == (
         "there may be rules, but neither nft nor iptables-save is there to show them"

@@ -88,7 +88,7 @@ def test_what_kubectl_is_asked(tmp_path, monkeypatch):
 
     assert kubeadm.state({}, tmp_path)["initialized"] is True
     assert (tmp_path / "usr/local/bin/kubectl.asked").read_text(encoding="utf-8") == (
-        f"--kubeconfig={tmp_path}/etc/kubernetes/admin.conf --request-timeout=3s get --raw "
+        f"--kubeconfig={tmp_path}/etc/kubernetes/admin.conf get --raw "
         "/api/v1/namespaces/kube-public/configmaps/cluster-info\n"
     )
 

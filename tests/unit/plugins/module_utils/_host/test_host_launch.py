@@ -107,7 +107,7 @@ def test_a_sudo_that_does_not_let_python_run_leaves_the_login(fake_sudo, text):
         ("exit 4", "it said nothing, and it ended with 4"),
         ("cat > /dev/null; echo '[]'", "its answer is not a dictionary"),
         ("head -c 300000 /dev/zero | tr '\\0' '['", "it said nothing, and it ended with 0"),
-        ("sleep 60", "there was no answer after 0.5 s"),
+        ("sleep 60", "Timeout on the host: the collectors did not finish in 0.5 s"),
     ],
 )
 def test_no_answer_at_all(tmp_path, monkeypatch, script, reason):

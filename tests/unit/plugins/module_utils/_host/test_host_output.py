@@ -6,6 +6,8 @@ from __future__ import annotations
 
 import time
 
+import pytest
+from ansible_collections.k8n.cluster.plugins.module_utils._commands import CommandTimeoutError
 from ansible_collections.k8n.cluster.plugins.module_utils._host.output import output
 
 
@@ -30,7 +32,8 @@ def test_without_end_there_is_an_end():
 def test_what_hangs_is_ended_in_time(tmp_path):
     started = time.monotonic()
 
-    assert output(["sh", "-c", f"echo $$ > {tmp_path}/pid; exec sleep 60"], 2.0) is None
+    with pytest.raises(CommandTimeoutError):
+        output(["sh", "-c", f"echo $$ > {tmp_path}/pid; exec sleep 60"], 0.5)
     assert time.monotonic() - started < 30
     pid = (tmp_path / "pid").read_text(encoding="utf-8").strip()
     # Ended and waited for.
@@ -38,4 +41,5 @@ def test_what_hangs_is_ended_in_time(tmp_path):
 
 
 def test_what_closes_its_output_and_hangs_is_ended_too():
-    assert output(["sh", "-c", "exec >&-; sleep 60"], 0.3) is None
+    with pytest.raises(CommandTimeoutError):
+        output(["sh", "-c", "exec >&-; sleep 60"], 0.1)

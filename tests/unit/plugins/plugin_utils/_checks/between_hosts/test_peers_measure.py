@@ -19,6 +19,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils import _peer_agent
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.between_hosts import (
     answers,
     measure,
+    report,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.between_hosts.agents import (
     remote_command,
@@ -158,14 +159,23 @@ def test_what_nobody_expected_of_one_host_costs_the_others_nothing(monkeypatch):
     hubs = [peer(number, "kube_control_plane", "etcd") for number in (1, 2)]
 
     found, _seconds = run(*hubs, wanted=ports())
-    assert found.lost == dict.fromkeys(("n1", "n2"), "what it answered makes no sense (KeyError)")
+    assert_crashed(found)
 
     found, _seconds = run(*hubs, peer(3, "kube_control_plane"), wanted=ports())
     assert found.lost == {}
 
     monkeypatch.setattr(answers, "clock", strange)
     found, _seconds = run(*hubs, wanted=ports())
-    assert found.lost == dict.fromkeys(("n1", "n2"), "what it answered makes no sense (KeyError)")
+    assert_crashed(found)
+
+
+def assert_crashed(found):
+    hosts = report.report(found, {}, [], 1, {}, report.THRESHOLDS)["hosts"]
+    for name in ("n1", "n2"):
+        assert found.lost[name].startswith("Internal error, a bug in k8n.cluster: KeyError at ")
+        assert ("check_crashed", "block") in [
+            (each["id"], each["severity"]) for each in hosts[name]["problems"]
+        ]
 
 
 def altered(path, old, new):

@@ -70,10 +70,6 @@ def test_what_a_judge_says(subject):
             Answer(False, None, {}, {}),
             "It could not be found out on the host: nothing was returned.",
         ),
-        (
-            Answer(False, None, {"a": {"x": []}}, {}),
-            "What the host said of it makes no sense (TypeError).",
-        ),
     ],
 )
 def test_what_was_not_found_out_does_not_pass(subject, answer, reason):
@@ -102,7 +98,7 @@ def test_what_a_host_wrote_into_a_finding_does_nothing_to_a_terminal(subject):
     assert judged.skipped == [("b_bad", "It says ?[31m?.")]
 
 
-def test_half_an_answer_is_none(subject):
+def test_findings_before_a_crash_are_kept(subject):
     """A judge that stumbles halfway must not leave its other checks as passed."""
 
     def function(_found, _host):
@@ -113,7 +109,8 @@ def test_half_an_answer_is_none(subject):
 
     judged = judge.judge(Answer(True, None, {"a": {}}, {}), HOST)
 
-    assert (judged.problems, judged.passed) == ([], [])
+    assert [each["id"] for each in judged.problems] == ["a_bad", "check_crashed"]
+    assert ([each.id for each in judged.unknown], judged.passed) == (["b_bad"], [])
 
 
 def test_what_the_collectors_are_told(subject):

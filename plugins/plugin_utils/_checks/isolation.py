@@ -1,0 +1,149 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""Confine an exception or a timeout to the checks that it affects.
+
+Those checks become unknown, and one problem names them. That problem blocks if any of them could have blocked.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+import traceback
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from typing import TYPE_CHECKING, Union
+
+from ansible_collections.k8n.cluster.plugins.module_utils._host import failures
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Problem
+
+from .model import Check, Finding, Stage, Unknown
+
+if TYPE_CHECKING:
+    from typing import ParamSpec
+
+    P = ParamSpec("P")
+
+CRASHED, TIMED_OUT = "check_crashed", "check_timed_out"
+CHECKS = (
+    Check(CRASHED, "no check failed with an internal error", "block", Stage.LAST),
+    Check(TIMED_OUT, "no check timed out on the host", "block", Stage.LAST),
+)
+# One id, or several ids or declarations.
+Checks = Union[str, Iterable[Union[str, Check]]]
+
+_ISSUES = "https://github.com/k8n/cluster/issues"
+_REMEDIES = {
+    CRASHED: f"Report this message at {_ISSUES}.",
+    TIMED_OUT: "Check the host for high load or hung processes, then run the playbook again.",
+}
+# A problem has four fixed keys in task results and reports, so the affected ids travel in its message.
+_AFFECTED = re.compile(r" Not checked: (\w+(?:, \w+)*)\.$")
+
+
+def isolated(
+    checks: Checks, evaluate: Callable[P, Iterable[Finding]], /, *args: P.args, **kwargs: P.kwargs
+) -> Iterator[Finding]:
+    """Yield the findings of evaluate(*args), which evaluates these checks; report an exception as check_crashed.
+
+    Findings from before the exception are kept. Calls can be nested: wrap each check, and also the code they share.
+    """
+    reported = set()
+    try:
+        for finding in evaluate(*args, **kwargs):
+            reported.add(_id(finding))
+            yield finding
+    except Exception as exc:
+        *unknown, problem = crashed(checks, describe(exc))
+        yield from (each for each in unknown if _id(each) not in reported)
+        yield problem
+
+
+def isolated_by_place(
+    checks: Mapping[str, Checks],
+    evaluate: Callable[P, Iterable[tuple[str, Finding]]],
+    /,
+    *args: P.args,
+    **kwargs: P.kwargs,
+) -> Iterator[tuple[str, Finding]]:
+    """Like isolated(), for an evaluator that yields (place, finding).
+
+    checks maps each place to the checks evaluated there: {**dict.fromkeys(hosts, HOST_CHECKS), CLUSTER: CLUSTER_CHECKS}
+    """
+    reported = set()
+    try:
+        for place, finding in evaluate(*args, **kwargs):
+            reported.add((place, _id(finding)))
+            yield place, finding
+    except Exception as exc:
+        error = describe(exc)
+        for place, affected in checks.items():
+            if ids := _ids(affected):
+                *unknown, problem = crashed(ids, error)
+                yield from ((place, each) for each in unknown if (place, _id(each)) not in reported)
+                yield place, problem
+
+
+def crashed(checks: Checks, error: str) -> list[Finding]:
+    """An Unknown for each check, followed by one check_crashed problem."""
+    return _failed(CRASHED, _ids(checks), f"{failures.CRASH}{error}.")
+
+
+def timed_out(checks: Checks, what: str) -> list[Finding]:
+    """An Unknown for each check, followed by one check_timed_out problem; what names the command and its limit."""
+    return _failed(TIMED_OUT, _ids(checks), f"{failures.TIMEOUT}{what}.")
+
+
+def describe(exc: Exception) -> str:
+    """The type of a caught exception and our innermost line. Its text is left out, since it may contain a secret."""
+    frames = traceback.extract_tb(exc.__traceback__)
+    frame = ([each for each in frames if "/plugin_utils/" in each.filename] or frames)[-1]
+    path = frame.filename.rpartition("/plugin_utils/")[2]
+    return f"{type(exc).__name__} at {path}:{frame.lineno}"
+
+
+def level(problem: Problem, levels: Mapping[str, str]) -> str:
+    """A problem's level under k8n_checks. A crash or a timeout follows the checks that it affects."""
+    if problem["id"] in levels:
+        return levels[problem["id"]]
+    if problem["id"] in _REMEDIES and (affected := _AFFECTED.search(problem["message"])):
+        return _highest(affected[1].split(", "), levels)
+    return problem["severity"]
+
+
+def _failed(kind: str, ids: list[str], reason: str) -> list[Finding]:
+    severity, fix = _highest(ids, {}), _REMEDIES[kind]
+    if severity == "block":
+        setting = json.dumps({ids[0] if len(ids) == 1 else kind: "warn"})
+        fix += f" To continue without the result, set k8n_checks: {setting}."
+    message = f"{reason} Not checked: {', '.join(ids)}."
+    return [
+        *(Unknown(name, reason) for name in ids),
+        Problem(id=kind, severity=severity, message=message, fix=fix),
+    ]
+
+
+def _highest(ids: Iterable[str], levels: Mapping[str, str]) -> str:
+    # The registry imports every evaluator, and they import this module.
+    from .registry import REGISTRY
+
+    def default(name: str) -> str:
+        check = REGISTRY.get(name)
+        return "block" if check is None or check.escalates else check.severity
+
+    found = (levels.get(name) or default(name) for name in ids)
+    return max(found, key=("off", "warn", "block").index, default="block")
+
+
+def _ids(checks: Checks) -> list[str]:
+    if isinstance(checks, str):
+        return [checks]
+    return [each if isinstance(each, str) else each.id for each in checks]
+
+
+def _id(finding: Finding) -> str:
+    return finding["id"] if isinstance(finding, dict) else finding.id
