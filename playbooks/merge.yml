@@ -75,6 +75,7 @@
     _k8n_hosts: "{{ groups['all'] | select('in', _k8n_cluster) | list }}"
     _k8n_probes: __k8n_parts.probes
     _k8n_states: __k8n_parts.states
+    _k8n_workload: __k8n_parts.workload
     _k8n_left_out: "{{ hostvars['localhost'].__k8n_batches.left_out }}"
     _k8n_started: "{{ hostvars['localhost'].__k8n_batches.started }}"
     _k8n_asked_since: "{{ hostvars['localhost'].__k8n_batches.asked_since }}"

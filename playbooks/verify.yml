@@ -25,6 +25,9 @@
     - name: Ask each host
       ansible.builtin.import_tasks: tasks/ask.yml
 
+    - name: Test that the cluster runs pods and carries traffic
+      ansible.builtin.import_tasks: tasks/workload.yml
+
 # With localhost, which is still there when every host of the cluster has failed: the plays after that are empty, and
 # nobody would say so.
 - name: The cluster is what the inventory says
@@ -57,9 +60,10 @@
     # By name: what templates yield of many hosts costs seconds. Where no host was asked, none has such a result.
     _k8n_probes: "{{ '__k8n_cluster_probe' if _k8n_asked else {} }}"
     _k8n_states: "{{ '__k8n_kubeadm' if _k8n_asked else {} }}"
+    _k8n_workload: "{{ '__k8n_traffic' if _k8n_asked else {} }}"
   tasks:
     # Chosen before anything runs: a run that is no batch has no task for it.
     - name: Judge what the hosts said; in a batch k8n.cluster.merge does
       ansible.builtin.import_tasks: "tasks/{{ 'keep' if k8n_batch | default(false) | bool else 'judge' }}.yml"
       vars:
-        _k8n_kept: {probes: __k8n_cluster_probe, states: __k8n_kubeadm}
+        _k8n_kept: {probes: __k8n_cluster_probe, states: __k8n_kubeadm, workload: __k8n_traffic}

@@ -4,6 +4,7 @@
 # What verify makes of what the hosts said. Who imports it gives
 # _k8n_hosts: those that were asked, or were to be,
 # _k8n_probes and _k8n_states: what cluster_probe and kubeadm_state returned of each, or the name of that,
+# _k8n_workload: likewise, the results of the workload test,
 # _k8n_take_all: whether all that is there now counts as deployed,
 # _k8n_left_out: the hosts of the inventory that were not to be asked,
 # _k8n_started: when the run began, and _k8n_asked_since: since when the hosts were asked.
@@ -20,6 +21,9 @@
     probes: "{{ _k8n_probes }}"
     left_out: "{{ _k8n_left_out }}"
     started: "{{ _k8n_asked_since }}"
+    workload: "{{ _k8n_workload }}"
+    checks: "{{ __k8n_whole.run.levels }}"
+    host_checks: "{{ __k8n_whole.levels }}"
     thresholds: "{{ __k8n_whole.run.thresholds }}"
   run_once: true
   register: __k8n_cluster
@@ -56,6 +60,7 @@
     between:
       - hosts: {}
         cluster: "{{ __k8n_cluster.cluster }}"
+        workload: "{{ __k8n_cluster.workload }}"
       - __k8n_deployed
       - __k8n_drift
     checks: "{{ __k8n_whole.run.levels }}"
@@ -126,6 +131,7 @@
   k8n.cluster.cluster_summary:
     nodes: "{{ __k8n_cluster.nodes }}"
     host: "{{ __k8n_cluster.api_server.host }}"
+    workload: "{{ __k8n_cluster.workload.text }}"
     kubeconfig: "{{ '' if ansible_check_mode else (__k8n_fetched | default({})).path | default('') }}"
   when: __k8n_cluster.api_server is not none
   run_once: true

@@ -18,6 +18,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed impor
     gather,
     summary,
 )
+from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.workload import records, verdict
 from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import ControllerAction
 
 
@@ -29,15 +30,22 @@ class ActionModule(ControllerAction):
         "left_out": {"type": "list", "elements": "str", "default": []},
         "started": {"type": "str", "default": ""},
         "thresholds": {"type": "dict", "default": {}},
+        "workload": {"type": "raw"},
+        "checks": {"type": "dict", "default": {}},
+        "host_checks": {"type": "dict", "default": {}},
     }
-    results_of_hosts = ("probes",)
+    results_of_hosts = ("probes", "workload")
 
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         groups = task_vars["groups"]
         if wrong := inventory.mistakes(groups):
             raise RefusedError("", " ".join(wrong))
         try:
-            wishes = levels.read({}, arguments["thresholds"])
+            wishes = levels.read(arguments["checks"], arguments["thresholds"])
+            own = {
+                host: levels.read(each, None).levels
+                for host, each in arguments["host_checks"].items()
+            }
         except levels.LevelsError as exc:
             raise RefusedError(str(exc), "Variables of the checks are wrong.") from exc
         left_out = arguments["left_out"]
@@ -51,7 +59,12 @@ class ActionModule(ControllerAction):
             gather.started(arguments["started"], now),
             now,
         )
-        hosts, whole = check.judge(cluster, lost)
+        workload = (
+            None if arguments["workload"] is None else records.read(cluster, arguments["workload"])
+        )
+        hosts, whole = check.judge(
+            cluster, lost, workload, lambda place: own.get(place, wishes.levels)
+        )
         return {
             "hosts": {
                 host: judged.as_dict()
@@ -62,4 +75,5 @@ class ActionModule(ControllerAction):
             "api_server": gather.api_server(cluster),
             "etcd_names": etcd_view.names(cluster),
             "nodes": summary.nodes(cluster),
+            "workload": workload and verdict.summary(workload, [*hosts.values(), whole]),
         }

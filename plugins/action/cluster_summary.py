@@ -37,6 +37,7 @@ class ActionModule(ControllerAction):
         },
         "host": {"type": "str", "required": True},
         "kubeconfig": {"type": "str", "default": ""},
+        "workload": {"type": "str", "default": ""},
     }
 
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
@@ -46,6 +47,7 @@ class ActionModule(ControllerAction):
                 arguments["host"],
                 arguments["kubeconfig"],
                 shutil.which("kubectl") is not None,
+                arguments["workload"],
             )
         )
         if C.DEFAULT_STDOUT_CALLBACK != SUMMARY_AT_THE_END:

@@ -125,6 +125,7 @@ class ActionModule(ControllerAction):
             matrices(arguments["between"], known),
             between.measured(arguments["between"]),
             arguments["report"],
+            between.workload(arguments["between"]),
         )
 
     def _write(self, report: model.Report, dest: str | None) -> tuple[dict[str, str], str]:

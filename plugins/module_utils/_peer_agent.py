@@ -385,14 +385,17 @@ def interface_mtus() -> list[int]:
     return sorted((size for size in found if 1280 <= size <= 65535), reverse=True)
 
 
-def path_mtus(targets: Iterable[tuple[str, int]], nonce: bytes) -> list[dict[str, int | None]]:
+def path_mtus(
+    targets: Iterable[tuple[str, int]], nonce: bytes, sizes: list[int] | None = None
+) -> list[dict[str, int | None]]:
     """For each address and UDP port of an agent: the MTU of the interface, and the largest packet that arrives.
 
-    largest is None where none does, both where there is no way at all.
+    largest is None where none does, both where there is no way at all. sizes replaces the MTUs in /sys, which are
+    those of the host even inside a pod's network namespace.
     """
     paths: list[Path | None] = []
     interface: list[int | None] = []
-    sizes = interface_mtus()
+    sizes = sizes or interface_mtus()
     for address, port in targets:
         try:
             path = Path(address, port, nonce)

@@ -52,6 +52,11 @@ states:
   description: For each host what M(k8n.cluster.kubeadm_state) had returned.
   returned: after C(k8n.cluster.verify)
   type: dict
+workload:
+  description: For each host the result of the probe step of M(k8n.cluster.workload_test).
+  returned: after C(k8n.cluster.verify)
+  type: dict
+  version_added: 0.2.0
 commands:
   description: For each host what M(k8n.cluster.kubespray_commands) had returned.
   returned: after C(k8n.cluster.audit)

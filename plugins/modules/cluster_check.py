@@ -55,6 +55,24 @@ options:
       - C(certificate_days) is how many days a certificate must be good for. The default is 30.
     type: dict
     default: {}
+  workload:
+    description:
+      - The result of the probe step of M(k8n.cluster.workload_test) for each host, given like O(probes).
+      - Without it, the checks of the workload test are left out.
+    type: raw
+    version_added: 0.2.0
+  checks:
+    description:
+      - The value of C(k8n_checks). A finding that is switched off or lowered to a warning does not suppress its
+        blocking consequences. M(k8n.cluster.preflight_report) applies the levels themselves.
+    type: dict
+    default: {}
+    version_added: 0.2.0
+  host_checks:
+    description: Replaces O(checks) for the hosts that it names.
+    type: dict
+    default: {}
+    version_added: 0.2.0
 """
 
 EXAMPLES = r"""
@@ -125,6 +143,23 @@ api_server:
   sample:
     host: node-10-10-1-3
     address: 10.10.1.3
+workload:
+  description: The outcome of the workload test, V(null) without O(workload).
+  type: dict
+  returned: success
+  version_added: 0.2.0
+  contains:
+    status:
+      description: The verdict.
+      type: str
+      choices: [passed, failed, incomplete, not_run]
+    text:
+      description: The verdict in one sentence.
+      type: str
+    failed_probes:
+      description: The number of failed pod-to-pod probes from each node to each of its peers.
+      type: dict
+  sample: {status: not_run, text: "Traffic was not tested: verify ran in check mode.", failed_probes: {}}
 etcd_names:
   description: What each host that is an etcd member is called in etcd.
   type: dict

@@ -270,12 +270,14 @@ kubernetes:
           type: int
         not_well:
           description:
-            - At most 40 of those that do not do their work, each with C(name), C(node), C(state), C(why), and C(image)
-              where that could not be pulled.
+            - The unhealthy pods, each with C(name), C(node), C(state), C(why), and C(image) if that could not be
+              pulled.
+            - If a container is failing, C(container) names it, and C(previous) says whether its previous log has the
+              error.
           type: list
           elements: dict
         more:
-          description: How many more of those there are.
+          description: Always V(0), because the list is complete.
           type: int
         dns:
           description: Of the pods of CoreDNS, the C(count), and how many are C(ready).
@@ -283,8 +285,7 @@ kubernetes:
     daemonsets:
       description:
         - The DaemonSets in C(kube-system) that have no pod on a node that they are meant for, each with C(name),
-          C(critical) (whether it serves the node itself), the first 20 of these nodes in C(missing), and how many
-          C(more) there are.
+          C(critical) (whether it serves the node itself), and these nodes in C(missing). C(more) is always V(0).
         - Of each node its name (C(node)), and whether the template excludes it by its name (C(excluded)).
       type: list
       elements: dict
@@ -303,7 +304,7 @@ kubernetes:
       elements: str
     webhooks:
       description:
-        - The first 20 webhooks with C(failurePolicy Fail) that do not answer, in C(found), and how many C(more).
+        - The webhooks with C(failurePolicy Fail) that do not respond, in C(found). C(more) is always V(0).
         - Each has C(kind), C(configuration), C(target), C(error) and C(rules).
       type: dict
     last_words:
@@ -425,7 +426,7 @@ sysctl:
       type: int
     differ:
       description:
-        - At most 20 settings that are not in force, each with C(key), C(written) and C(running).
+        - The settings that are not in force, each with C(key), C(written) and C(running).
         - C(running) is V(null) where the kernel has no such setting.
       type: list
       elements: dict
@@ -449,6 +450,51 @@ clock:
   returned: always
   type: int
   sample: 1796031237
+control_plane:
+  description: The health of the control plane on this host, V(null) without O(control_plane) or if none is installed.
+  returned: always
+  type: dict
+  version_added: 0.2.0
+  contains:
+    readyz:
+      description: V(ok), or why the API server is not ready.
+      type: str
+    components:
+      description:
+        - The scheduler and the controller manager, each with its C(name), whether its C(manifest) exists, the C(error)
+          of its health endpoint, and the last error in its C(log).
+      type: list
+      elements: dict
+    api_services:
+      description: The unavailable APIServices, each with C(name) and C(why). V(null) if they could not be listed.
+      type: list
+      elements: dict
+  sample:
+    readyz: ok
+    components:
+      - {name: kube-scheduler, manifest: true, error: null, log: null}
+    api_services: []
+not_enabled:
+  description: The systemd units of the kubelet, the container runtime and etcd that will not start at boot.
+  returned: always
+  type: list
+  elements: dict
+  version_added: 0.2.0
+  sample:
+    - {unit: kubelet.service, state: disabled}
+pause_image:
+  description: The pause image in the container runtime, V(null) without O(node) or if there is none.
+  returned: always
+  type: str
+  version_added: 0.2.0
+  sample: registry.example.org/pause:3.10.1
+failures:
+  description: The return values that are V(null) after a timeout or an internal error, each with C(part) and C(reason).
+  returned: always
+  type: list
+  elements: dict
+  version_added: 0.2.0
+  sample: []
 """
 
 from ansible.module_utils.basic import AnsibleModule

@@ -52,6 +52,11 @@ options:
     description: The administrator's kubeconfig on this machine. Empty if there is none.
     type: str
     default: ""
+  workload:
+    description: The verdict of the workload test, RV(k8n.cluster.cluster_check#module:workload.text).
+    type: str
+    default: ""
+    version_added: 0.2.0
 """
 
 EXAMPLES = r"""

@@ -87,6 +87,10 @@ run:
     probe_timeout:
       description: C(k8n_probe_timeout), in seconds.
       type: int
+    verify_workload:
+      description: C(k8n_verify_workload).
+      type: bool
+      version_added: 0.2.0
     verify_wait_seconds:
       description: C(k8n_verify_wait_seconds), V(null) where it is not set.
       type: float

@@ -15,7 +15,7 @@ from concurrent.futures import ThreadPoolExecutor
 from typing import Any, Callable, Mapping, Sequence
 from urllib.parse import quote
 
-from .._commands import run
+from .._commands import CommandTimeoutError, run, run_read_only, timed_out
 
 # Proxies and the tools' own variables would lead elsewhere; etcdctl even refuses a variable beside its flag.
 BARE = ["/usr/bin/env", "-i", "PATH=/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "ETCDCTL_API=3"]
@@ -60,7 +60,7 @@ def ask(argv: list[str], timeout: float) -> Any:
 
     Raises AskError where it prints none, or an empty one.
     """
-    done = run({"kind": "command", "argv": [*BARE, *argv]}, timeout, _MAX_OUTPUT)
+    done = run_read_only({"kind": "command", "argv": [*BARE, *argv]}, timeout, _MAX_OUTPUT)
     try:
         answer = json.loads(done["stdout"])
     except ValueError:
@@ -69,6 +69,20 @@ def ask(argv: list[str], timeout: float) -> Any:
     if not answer:
         raise AskError(_reason(done, argv[0]))
     return answer
+
+
+def read(argv: Sequence[str], timeout: float) -> str:
+    """The standard output of a read-only command. Raises CommandTimeoutError if its retry times out too."""
+    done = run_read_only({"kind": "command", "argv": list(argv)}, timeout, _MAX_OUTPUT)
+    if timed_out(done):
+        raise CommandTimeoutError(" ".join(each for each in argv if each not in BARE), timeout)
+    return str(done["stdout"])
+
+
+def failure(argv: Sequence[str], timeout: float) -> str | None:
+    """The standard error of a read-only command that fails, None if it succeeds."""
+    done = run_read_only({"kind": "command", "argv": [*BARE, *argv]}, timeout)
+    return str(done["stderr"] or f"exit status {done['rc']}") if done["rc"] else None
 
 
 def output(argv: Sequence[str], timeout: float, name: str, error: type[Exception]) -> str:

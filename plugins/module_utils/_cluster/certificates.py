@@ -24,7 +24,6 @@ from .._host.files import text
 _PEM = re.compile(r"-----BEGIN CERTIFICATE-----.+?-----END CERTIFICATE-----", re.DOTALL)
 # In a kubeconfig.
 _EMBEDDED = re.compile(r"^\s*client-certificate-data:\s*(\S+)\s*$", re.MULTILINE)
-_MAX_FILES = 100
 _NAMED = 5
 
 # Who has made a certificate, and so can make it again. ROTATED are those that the kubelet renews by itself, LOGIN is
@@ -90,7 +89,7 @@ def dates(patterns: Sequence[str]) -> tuple[list[dict[str, Any]], list[str]]:
     """
     ends: list[dict[str, Any]] = []
     unreadable: list[str] = []
-    for path in sorted({path for pattern in patterns for path in glob.glob(pattern)})[:_MAX_FILES]:
+    for path in sorted({path for pattern in patterns for path in glob.glob(pattern)}):
         try:
             found = [not_after(pem) for pem in pems(text(path) or "")]
         except CertificateError:

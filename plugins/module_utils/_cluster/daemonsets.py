@@ -16,8 +16,6 @@ from typing import Any, Collection, Mapping
 
 from .pods import Workload
 
-_MAX_NAMED = 20
-_MAX_SETS = 40
 _CRITICAL = "system-node-critical"
 # The kubelet knows these of itself, and sets a label again that somebody has taken away.
 _OF_THE_KUBELET = {"kubernetes.io/os": "operatingSystem", "kubernetes.io/arch": "architecture"}
@@ -60,12 +58,12 @@ def lacking(sets: Any, nodes: Any, owned: Collection[Workload]) -> list[dict[str
                             "node": node["metadata"]["name"],
                             "excluded": not is_meant_for(spec, node, by_name=True),
                         }
-                        for node in missing[:_MAX_NAMED]
+                        for node in missing
                     ],
-                    "more": len(missing[_MAX_NAMED:]),
+                    "more": 0,
                 }
             )
-    return found[:_MAX_SETS]
+    return found
 
 
 def is_meant_for(spec: Any, node: Any, by_name: bool = False) -> bool:

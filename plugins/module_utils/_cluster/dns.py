@@ -86,11 +86,7 @@ def ask(server: str, name: str, timeout: float, port: int = 53) -> str | None:
 def _answer(server: str, name: str, kind: int, timeout: float, port: int) -> str | None:
     """One question and its answer; kind is that of the record. Raises OSError."""
     family = socket.AF_INET6 if ":" in server else socket.AF_INET
-    number = os.urandom(2)
-    labels = b"".join(bytes([len(label)]) + label for label in name.encode("ascii").split(b"."))
-    question = labels + b"\0" + struct.pack(">HH", kind, 1)
-    # Recursion desired, one question.
-    message = number + struct.pack(">HHHHH", 0x0100, 1, 0, 0, 0) + question
+    message = query(name, kind)
     deadline = time.monotonic() + timeout
     with socket.socket(family, socket.SOCK_DGRAM) as asked:
         asked.connect((server, port))
@@ -102,8 +98,21 @@ def _answer(server: str, name: str, kind: int, timeout: float, port: int) -> str
             asked.settimeout(left)
             answer = asked.recv(4096)
             # Another answer is late, or not from there.
-            if len(answer) >= 12 and answer[:2] == number:
+            if len(answer) >= 12 and answer[:2] == message[:2]:
                 break
+    return error_in(answer)
+
+
+def query(name: str, kind: int) -> bytes:
+    """A DNS query for one record type; its first two bytes are a random id."""
+    labels = b"".join(bytes([len(label)]) + label for label in name.encode("ascii").split(b"."))
+    question = labels + b"\0" + struct.pack(">HH", kind, 1)
+    # Recursion desired, one question.
+    return os.urandom(2) + struct.pack(">HHHHH", 0x0100, 1, 0, 0, 0) + question
+
+
+def error_in(answer: bytes) -> str | None:
+    """The error in a DNS response, None if it has a record."""
     flags, _questions, records = struct.unpack(">HHH", answer[2:8])
     if flags & 0xF:
         return _RCODES.get(flags & 0xF, f"error {flags & 0xF}")

@@ -141,7 +141,7 @@ def status(answer: Any) -> dict[str, Any]:
         "version": str(said.get("version", "")),
         "size_bytes": int(said.get("dbSize", 0)),
         "used_bytes": int(said.get("dbSizeInUse", 0)),
-        "errors": [str(error)[:200] for error in (said.get("errors") or [])[:5]],
+        "errors": [str(error)[:200] for error in said.get("errors") or []],
     }
 
 

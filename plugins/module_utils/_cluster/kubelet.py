@@ -23,6 +23,7 @@ from urllib.parse import urlsplit
 
 from .._commands import run
 from .._host.files import text
+from .ask import read
 from .service import state
 from .tls import trusting
 
@@ -122,13 +123,11 @@ def login(kubeconfig: str, name: str, timeout: float) -> dict[str, Any] | None:
     }
     place = urlsplit(server)
     try:
-        context = _context(config)
-        token = _field(config, "token")
+        context, headers = credentials(config)
         asked = http.client.HTTPSConnection(
             place.hostname or "", place.port or 443, timeout=timeout, context=context
         )
         try:
-            headers = {"Authorization": f"Bearer {token}"} if token else {}
             asked.request("GET", f"/api/v1/nodes/{name.lower()}", headers=headers)
             answer = asked.getresponse()
             said = answer.read(_MAX_FILE).decode("utf-8", "replace")
@@ -146,6 +145,17 @@ def login(kubeconfig: str, name: str, timeout: float) -> dict[str, Any] | None:
         return {**found, "error": (getattr(exc, "strerror", None) or str(exc))[:_MAX_TEXT]}
     known = answer.status != 401 and not (answer.status == 403 and _ANONYMOUS in said)
     return {**found, "status": answer.status, "known": known}
+
+
+def credentials(config: str) -> tuple[ssl.SSLContext, dict[str, str]]:
+    """The TLS context and the HTTP headers that authenticate as this kubeconfig. Raises OSError, ValueError."""
+    token = _field(config, "token")
+    return _context(config), {"Authorization": f"Bearer {token}"} if token else {}
+
+
+def units(engine: str) -> list[str]:
+    """The systemd units of a node with this container_manager."""
+    return ["kubelet.service", *_UNITS.get(engine, ())]
 
 
 def _field(config: str, key: str) -> str | None:
@@ -185,7 +195,7 @@ def bridges(timeout: float) -> list[dict[str, str]]:
     """The bridges of network plugins that take the node's range, with an address in it."""
     argv = ["ip", "-j", "address", "show", "type", "bridge"]
     try:
-        links = json.loads(run({"kind": "command", "argv": argv}, timeout)["stdout"] or "[]")
+        links = json.loads(read(argv, timeout) or "[]")
         return list(_addresses(links))[:_MAX_BRIDGES]
     except (AttributeError, KeyError, TypeError, ValueError):
         return []

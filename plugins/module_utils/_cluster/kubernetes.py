@@ -63,6 +63,11 @@ class Places:
         server = control_plane.api_server(text(manifest) or "")
         return [self.kubectl, f"--kubeconfig={self.kubeconfig}", f"--server={server}"]
 
+    def get(self, timeout: float) -> list[str]:
+        """The command that prints the API path appended to it."""
+        # Raw: anything else makes kubectl keep a cache in root's home.
+        return [*self.command, f"--request-timeout={max(1, int(timeout * 0.8))}s", "get", "--raw"]
+
 
 def collect(places: Places, timeout: float) -> dict[str, Any]:
     """Its answers, each None with its reason in errors where there is none; timeout is in seconds for each."""
@@ -75,13 +80,7 @@ def collect(places: Places, timeout: float) -> dict[str, Any]:
     }
     if missing:
         return nothing
-    # Raw: anything else makes kubectl keep a cache in root's home.
-    base = [
-        *places.command,
-        f"--request-timeout={max(1, int(timeout * 0.8))}s",
-        "get",
-        "--raw",
-    ]
+    base = places.get(timeout)
 
     def version() -> str:
         return str(ask([*base, "/version"], timeout)["gitVersion"])[:40]
@@ -146,7 +145,7 @@ def _replicas(answer: Any) -> list[dict[str, Any]]:
             "replicas": int(each["spec"].get("replicas", 1)),
         }
         for each in answer["items"]
-    ][:10]
+    ]
 
 
 def settled(found: Mapping[str, Any]) -> bool:

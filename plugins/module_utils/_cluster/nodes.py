@@ -12,7 +12,6 @@ from __future__ import annotations
 from typing import Any
 
 _MAX_TEXT = 200
-_MAX_LISTED = 20
 _ROLE = "node-role.kubernetes.io/"
 _CORDONED = "node.kubernetes.io/unschedulable"
 # By this annotation the flannels of other nodes know of a node.
@@ -65,7 +64,7 @@ def _node(node: Any) -> dict[str, Any]:
             for label in node["metadata"].get("labels", {})
             if label.startswith(_ROLE)
         ],
-        "taints": [f"{each['key']}:{each['effect']}" for each in taints][:_MAX_LISTED],
+        "taints": [f"{each['key']}:{each['effect']}" for each in taints],
         "version": status.get("nodeInfo", {}).get("kubeletVersion", ""),
         "cordoned": bool(spec.get("unschedulable", False)),
         # Kubernetes writes the time into the taint that it adds for it.
@@ -75,7 +74,7 @@ def _node(node: Any) -> dict[str, Any]:
         ),
         "pod_ranges": [
             str(each)
-            for each in (spec.get("podCIDRs") or [spec.get("podCIDR")])[:_MAX_LISTED]
+            for each in (spec.get("podCIDRs") or [spec.get("podCIDR")])
             if each
         ],
         "in_flannel": node["metadata"].get("annotations", {}).get(_FLANNEL) == "true",
@@ -84,5 +83,5 @@ def _node(node: Any) -> dict[str, Any]:
             {"type": str(each["type"]), "why": str(each.get("message", ""))[:_MAX_TEXT]}
             for each in conditions
             if each["type"] != "Ready" and each.get("status") == "True"
-        ][:_MAX_LISTED],
+        ],
     }  # fmt: skip

@@ -16,7 +16,6 @@ from typing import Any, Collection, Mapping, Tuple
 
 Workload = Tuple[str, str, str]
 
-_MAX_PODS = 40
 _MAX_TEXT = 200
 # The label of CoreDNS with Kubespray and kubeadm; with dns_mode coredns_dual there are two.
 _DNS = ("kube-dns", "kube-dns-secondary")
@@ -86,8 +85,8 @@ def pods(answer: Any, now: float) -> dict[str, Any]:
     dns = [pod for pod in items if not is_gone(pod) and _label(pod) in _DNS]
     return {
         "count": len(items),
-        "not_well": not_well[:_MAX_PODS],
-        "more": len(not_well[_MAX_PODS:]),
+        "not_well": not_well,
+        "more": 0,
         "dns": {"count": len(dns), "ready": sum(_is_ready(pod) for pod in dns)},
     }
 
@@ -114,7 +113,23 @@ def _pod(pod: Any, alive: Collection[Workload | None], now: float) -> dict[str, 
         "name": pod["metadata"]["name"],
         "node": pod.get("spec", {}).get("nodeName", ""),
         **{key: text[:_MAX_TEXT] for key, text in found.items()},
+        **_failing_container(pod["status"], now),
     }
+
+
+def _failing_container(status: Any, now: float) -> dict[str, Any]:
+    """The container whose log explains the pod's state, and whether the log of its previous run does."""
+    for key in ("initContainerStatuses", "containerStatuses"):
+        for each in status.get(key) or ():
+            state = each.get("state") or {}
+            done = (
+                key == "initContainerStatuses" and state.get("terminated", {}).get("exitCode") == 0
+            )
+            loops = _is_in_a_loop(each, now)
+            if each.get("name") and not done and (loops or not each.get("ready")):
+                previous = bool(_how_it_ended(each)) and (loops or "waiting" in state)
+                return {"container": str(each["name"])[:_MAX_TEXT], "previous": previous}
+    return {}
 
 
 def is_gone(pod: Any) -> bool:
@@ -214,8 +229,12 @@ def _is_in_a_loop(container: Any, now: float) -> bool:
     running = (container.get("state") or {}).get("running") or {}
     if int(container.get("restartCount") or 0) < _LOOP_RESTARTS or not ended or not running:
         return False
-    lived = _seconds(ended.get("finishedAt")) - _seconds(ended.get("startedAt"))
-    lives = now - _seconds(running.get("startedAt"))
+    try:
+        lived = _seconds(ended.get("finishedAt")) - _seconds(ended.get("startedAt"))
+        lives = now - _seconds(running.get("startedAt"))
+    except ValueError:
+        # A container that was lost in a reboot (ContainerStatusUnknown) has no timestamps.
+        return False
     return lived < _LOOP_LIVED_SECONDS and lives < _LOOP_YOUNG_SECONDS
 
 

@@ -9,12 +9,26 @@
 
 from __future__ import annotations
 
+import os
 import time
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from typing import Any, Callable, TypeVar
 
-from . import certificates, dns, etcd, kubelet, kubernetes, registries, settings, sysctl
+from .._host import failures
+from . import (
+    certificates,
+    components,
+    dns,
+    etcd,
+    images,
+    kubelet,
+    kubernetes,
+    registries,
+    service,
+    settings,
+    sysctl,
+)
 
 T = TypeVar("T")
 
@@ -31,6 +45,10 @@ PARTS = (
     "sysctl",
     "settings",
     "clock",
+    "control_plane",
+    "not_enabled",
+    "pause_image",
+    "failures",
 )
 
 
@@ -58,11 +76,14 @@ def collect(wanted: Wanted) -> dict[str, Any]:
     # First of all: what waits below takes its time.
     now = int(time.time())
     wait = wanted.wait
+    units = kubelet.units(wanted.container_manager) if wanted.node else []
+    units += ["etcd.service", "etcd-events.service"] if wanted.etcd else []
     parts: dict[str, Callable[[], Any]] = {
         "certificates": lambda: certificates.collect(_patterns(wanted)),
         "sysctl": lambda: sysctl.collect(wanted.sysctl_file),
         "settings": lambda: _settings(wanted),
         "clock": lambda: now,
+        "not_enabled": lambda: service.not_enabled(units, wanted.timeout),
     }
     if wanted.etcd:
         places = etcd.Places(
@@ -78,7 +99,14 @@ def collect(wanted: Wanted) -> dict[str, Any]:
         parts["kubernetes"] = lambda: settle(
             lambda: kubernetes.collect(there, wanted.timeout), _is_settled, wait
         )
+        if os.path.exists(there.kubectl) and os.path.exists(there.kubeconfig):
+            parts["control_plane"] = lambda: settle(
+                lambda: components.collect(there, wanted.timeout), components.settled, wait
+            )
     if wanted.node:
+        parts["pause_image"] = lambda: images.pause_image(
+            f"{wanted.bin_dir}/crictl", wanted.timeout
+        )
         config = f"{wanted.kube_config_dir}/kubelet-config.yaml"
         here = kubelet.Places(
             f"{wanted.kube_config_dir}/kubelet.conf", config, wanted.container_manager
@@ -91,7 +119,12 @@ def collect(wanted: Wanted) -> dict[str, Any]:
             f"{wanted.containerd_cfg_dir}/certs.d", f"{wanted.bin_dir}/crictl", wanted.timeout
         )
     with ThreadPoolExecutor(len(parts)) as pool:
-        found = dict(zip(parts, pool.map(lambda call: call(), parts.values())))
+        futures = {name: pool.submit(call) for name, call in parts.items()}
+    errors = {name: error for name, future in futures.items() if (error := future.exception())}
+    found = {name: future.result() for name, future in futures.items() if name not in errors}
+    found["failures"] = [
+        {"part": name, "reason": failures.describe(error)} for name, error in errors.items()
+    ]
     return {name: found.get(name) for name in PARTS}
 
 

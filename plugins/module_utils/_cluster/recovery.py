@@ -20,6 +20,7 @@ import zlib
 from pathlib import Path
 from typing import Any, Callable, Sequence
 
+from .._commands import CommandTimeoutError
 from .._host.files import assignments, text
 from . import etcd, service
 from .ask import AskError, ask, do, output
@@ -60,7 +61,10 @@ class Member:
 
     def stop(self) -> bool:
         """Stop it; whether it ran, or tried to."""
-        was = service.state("etcd.service", _ASK_SECONDS)
+        try:
+            was = service.state("etcd.service", _ASK_SECONDS)
+        except CommandTimeoutError:
+            was = None
         do(["systemctl", "stop", "etcd"], RecoveryError)
         return was not in ("inactive", "failed")
 

@@ -18,13 +18,10 @@ import re
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any, Iterable, Mapping
 
-from .._commands import run
 from .._host.files import text
 from .._host.web import client
-from .ask import AskError, ask
+from . import ask, images
 
-_MAX_REGISTRIES = 10
-_MAX_SERVERS = 5
 _MAX_TEXT = 200
 _SECONDS = 3.0
 _LINE = re.compile(r"^\s*(?P<key>[\w\"-]+)\s*=\s*(?P<value>.+?)\s*$")
@@ -53,18 +50,14 @@ def collect(folder: str, crictl: str, timeout: float) -> list[dict[str, Any]] | 
     proxies = _proxies(timeout)
     return [
         {"registry": _PORT.sub(r":\1", name)[:_MAX_TEXT], "servers": _ask(servers, proxies)}
-        for name in wanted[:_MAX_REGISTRIES]
+        for name in wanted
         if (servers := read(text(f"{folder}/{name}/hosts.toml") or ""))
     ]
 
 
 def _used(crictl: str, timeout: float) -> set[str]:
     """The registries of the images on this host."""
-    try:
-        answer = ask([crictl, "images", "-o", "json"], timeout)
-        names = [name for image in answer["images"] for name in image.get("repoTags") or ()]
-    except (AskError, AttributeError, KeyError, TypeError):
-        return set()
+    names = images.names(crictl, timeout)
     return {str(name).split("/", 1)[0] for name in names if "/" in str(name)}
 
 
@@ -93,7 +86,7 @@ def read(hosts: str) -> list[tuple[str, bool]]:
     ]
     if fallback and fallback.rstrip("/") not in [url.rstrip("/") for url, _values in servers]:
         asked.append((f"{fallback.rstrip('/')}/v2", True))
-    return [(f"{url.rstrip('/')}/", verify) for url, verify in asked][:_MAX_SERVERS]
+    return [(f"{url.rstrip('/')}/", verify) for url, verify in asked]
 
 
 def _ask(servers: Iterable[tuple[str, bool]], proxies: Mapping[str, str]) -> list[dict[str, Any]]:
@@ -114,5 +107,5 @@ def _ask(servers: Iterable[tuple[str, bool]], proxies: Mapping[str, str]) -> lis
 def _proxies(timeout: float) -> dict[str, str]:
     """The proxies that systemd gives to containerd."""
     argv = ["systemctl", "show", "-p", "Environment", "containerd.service"]
-    said = str(run({"kind": "command", "argv": argv}, timeout)["stdout"])
+    said = ask.read(argv, timeout)
     return {name.lower(): value for name, value in _PROXY.findall(said)}

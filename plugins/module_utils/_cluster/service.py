@@ -9,14 +9,38 @@
 
 from __future__ import annotations
 
-from .._commands import run
+from typing import Iterable
+
+from .._host.files import assignments
+from .ask import read
+
+# Values of UnitFileState with which systemd does not start a unit at boot.
+_NOT_AT_BOOT = ("disabled", "masked", "enabled-runtime", "linked", "linked-runtime")
 
 
 def state(unit: str, timeout: float) -> str | None:
     """What systemd says of a unit, such as active, failed or activating; None where there is no such unit."""
     argv = ["systemctl", "show", "-p", "LoadState", "-p", "ActiveState", unit]
-    lines = str(run({"kind": "command", "argv": argv}, timeout)["stdout"]).splitlines()
+    lines = read(argv, timeout).splitlines()
     found = dict(line.split("=", 1) for line in lines if "=" in line)
     if found.get("LoadState") not in ("loaded", "masked"):
         return None
     return "masked" if found["LoadState"] == "masked" else found.get("ActiveState", "")[:40] or None
+
+
+def not_enabled(units: Iterable[str], timeout: float) -> list[dict[str, str]]:
+    """Those of the installed units that will not start at boot. Raises CommandTimeoutError."""
+    show = ["systemctl", "show", "-p", "UnitFileState", "-p", "WantedBy", "-p", "RequiredBy"]
+    found = {unit: assignments(read([*show, unit], timeout)) for unit in units}
+    states = {unit: properties.get("UnitFileState", "") for unit, properties in found.items()}
+
+    def is_pulled_in(unit: str) -> bool:
+        """Kubespray's kubelet.service wants the container runtime."""
+        others = f"{found[unit].get('WantedBy', '')} {found[unit].get('RequiredBy', '')}".split()
+        return states[unit] != "masked" and any(states.get(other) == "enabled" for other in others)
+
+    return [
+        {"unit": unit, "state": value}
+        for unit, value in states.items()
+        if value in _NOT_AT_BOOT and not is_pulled_in(unit)
+    ]

@@ -14,7 +14,6 @@ from typing import Any
 
 from .._host.files import text
 
-_MAX_NAMED = 20
 _MAX_VALUE = 100
 
 
@@ -37,7 +36,7 @@ def collect(path: str, proc: str = "/proc/sys") -> dict[str, Any] | None:
             continue
         if running is None or _parts(running) != _parts(value):
             differ.append({"key": key, "written": value[:_MAX_VALUE], "running": running})
-    return {"path": path, "count": len(written), "differ": differ[:_MAX_NAMED]}
+    return {"path": path, "count": len(written), "differ": differ}
 
 
 def _parts(value: str) -> list[str]:

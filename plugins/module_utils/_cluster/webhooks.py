@@ -21,7 +21,6 @@ from urllib.parse import urlsplit
 
 from .tls import trusting
 
-_MAX_NAMED = 20
 _MAX_TEXT = 200
 _AT_ONCE = 8
 _HTTPS = 443
@@ -70,7 +69,7 @@ def silent(
 
     with ThreadPoolExecutor(_AT_ONCE) as pool:
         found = [each for each in pool.map(look, asked) if each]
-    return {"count": len(asked), "found": found[:_MAX_NAMED], "more": len(found[_MAX_NAMED:])}
+    return {"count": len(asked), "found": found, "more": 0}
 
 
 def _rule(rule: Any) -> str:

@@ -22,7 +22,6 @@ import threading
 import time
 from typing import Any, Callable, Mapping, NamedTuple, TypedDict
 
-from .._commands import CommandTimeoutError
 from . import (
     clock,
     downloads,
@@ -42,7 +41,7 @@ from . import (
     system,
 )
 from .container import container
-from .failures import CRASH, TIMEOUT
+from .failures import TIMEOUT, describe
 
 # Where the commands of a host are, whatever the login's profile or sudo says.
 _PATH = "/usr/sbin:/usr/bin:/sbin:/bin:/usr/local/sbin:/usr/local/bin"
@@ -143,18 +142,9 @@ class _Thread(threading.Thread):
 
 
 def _reason(exc: Exception) -> str:
-    if isinstance(exc, CommandTimeoutError):
-        return f"{TIMEOUT}{exc}"
     if isinstance(exc, PermissionError) and os.geteuid() != 0:
         return f"{type(exc).__name__}: {exc}"
-    # Imported only here, since it is slow to load.
-    import traceback
-
-    # The exception's text is left out: it may contain a proxy password.
-    frames = traceback.extract_tb(exc.__traceback__)
-    frame = [each for each in frames if "module_utils" in each.filename][-1]
-    path = frame.filename.rpartition("module_utils")[2][1:]
-    return f"{CRASH}{type(exc).__name__} at {path}:{frame.lineno}"
+    return describe(exc)
 
 
 def main(wants: Mapping[str, Any], _program: bytes) -> None:

@@ -5,9 +5,25 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Prefixes of the reason for a failed collector, by which the control node tells a crash from a timeout."""
+"""Why a collector failed. By the prefix, the control node tells a crash from a timeout."""
 
 from __future__ import annotations
 
+from .._commands import CommandTimeoutError
+
 CRASH = "Internal error, a bug in k8n.cluster: "
 TIMEOUT = "Timeout on the host: "
+
+
+def describe(exc: BaseException) -> str:
+    """The reason for an exception that a collector raised."""
+    if isinstance(exc, CommandTimeoutError):
+        return f"{TIMEOUT}{exc}"
+    # Imported only here, since it is slow to load.
+    import traceback
+
+    # The exception's text is left out: it may contain a proxy password.
+    frames = traceback.extract_tb(exc.__traceback__)
+    frame = [each for each in frames if "module_utils" in each.filename][-1]
+    path = frame.filename.rpartition("module_utils")[2][1:]
+    return f"{CRASH}{type(exc).__name__} at {path}:{frame.lineno}"

@@ -98,6 +98,12 @@ def timed_out(checks: Checks, what: str) -> list[Finding]:
     return _failed(TIMED_OUT, _ids(checks), f"{failures.TIMEOUT}{what}.")
 
 
+def not_collected(checks: Checks, reason: str) -> list[Finding]:
+    """As crashed() or timed_out(), for the reason that failures.describe() gave on the host."""
+    kind = TIMED_OUT if reason.startswith(failures.TIMEOUT) else CRASHED
+    return _failed(kind, _ids(checks), f"{reason}.")
+
+
 def describe(exc: Exception) -> str:
     """The type of a caught exception and our innermost line. Its text is left out, since it may contain a secret."""
     frames = traceback.extract_tb(exc.__traceback__)

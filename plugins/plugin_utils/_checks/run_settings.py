@@ -57,6 +57,7 @@ _SETTINGS: dict[str, tuple[str, Callable[[object], Any], str, Any]] = {
     "k8n_between": ("between", _flag, "true or false", True),
     "k8n_fetch_kubeconfig": ("fetch_kubeconfig", _flag, "true or false", False),
     "k8n_probe_timeout": ("probe_timeout", _whole_seconds, "a number of seconds above 0", 180),
+    "k8n_verify_workload": ("verify_workload", _flag, "true or false", True),
     "k8n_verify_wait_seconds": ("verify_wait_seconds", _seconds, "a number of seconds", None),
 }
 

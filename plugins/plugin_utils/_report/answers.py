@@ -98,7 +98,9 @@ def read(path: Path, names: Collection[str], now: datetime) -> Batch | None:
         ago = round((now - ended).total_seconds())
         hosts = {}
         for host, said in data["hosts"].items():
-            results = {name: _as_now(dict(said["results"][name]), ago) for name in names}
+            # Release 0.1.0 had no workload test.
+            stored = {"workload": {}, **said["results"]}
+            results = {name: _as_now(dict(stored[name]), ago) for name in names}
             hosts[host] = Said(str(said["address"]), results, str(said.get("gathered", "")))
         # What it says may be longer ago than there are dates.
         return Batch(started, min(ended - started, _LONGEST), hosts)

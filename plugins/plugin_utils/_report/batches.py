@@ -25,7 +25,7 @@ PREFLIGHT, MERGE = "k8n.cluster.preflight", "k8n.cluster.merge"
 VERIFY, AUDIT = "k8n.cluster.verify", "k8n.cluster.audit"
 # The playbooks that merge can merge, and the names of what they leave of each host: a preflight what it has found,
 # the others what the host has answered.
-MERGED = {PREFLIGHT: ("probes",), VERIFY: ("probes", "states"), AUDIT: ("commands",)}
+MERGED = {PREFLIGHT: ("probes",), VERIFY: ("probes", "states", "workload"), AUDIT: ("commands",)}
 PLAN, SCRIPT, _HOSTS, _FACTS = "batches.json", "run.sh", "hosts", "facts"
 # Hosts change: what is older is said.
 _OLD_SECONDS = 3600

@@ -60,3 +60,11 @@ def _pairs(sample: Mapping[str, int]) -> str:
 
 def _seconds(value: float) -> str:
     return f"{value * 1000:.1f} ms" if value < 1 else f"{value:.1f} s"
+
+
+def workload(between: Iterable[object]) -> dict[str, str] | None:
+    """The status and the text of the workload test, as cluster_check returned them; None outside verify."""
+    for result in between:
+        if isinstance(result, Mapping) and isinstance(result.get("workload"), Mapping):
+            return {key: result["workload"][key] for key in ("status", "text")}
+    return None

@@ -93,6 +93,7 @@ def document(report: Report) -> dict[str, Any]:
             for matrix in run.matrices
         ],
         "between": None if run.between is None else _plain(run.between),
+        "workload": _plain(run.workload),
         "settings": None if run.settings is None else _plain(run.settings),
     }
 

@@ -27,8 +27,21 @@ def matrices(between: Iterable[object], known: Mapping[str, Known]) -> tuple[Mat
         for matrix in (
             *_matrix("Round trip", "ms", result.get("rtt_ms"), known),
             *_matrix("Ports tried and not open", "", _closed(result.get("ports")), known),
+            *_pod_traffic(result.get("workload"), known),
         )
     )
+
+
+def _pod_traffic(workload: object, known: Mapping[str, Known]) -> Iterable[Matrix]:
+    """Of a large cluster, the nodes of the paths with the most failures."""
+    failed = workload["failed_probes"] if isinstance(workload, Mapping) else {}
+    paths = [(source, target) for source, row in failed.items() for target in row]
+    paths.sort(key=lambda path: -failed[path[0]][path[1]])
+    nodes = list(dict.fromkeys(node for path in paths for node in path))
+    # The reference host of a run with --limit is not among the known ones.
+    shown = {name: Known() for name in (*known, *nodes) if name in nodes[:_AT_A_GLANCE]}
+    part = f" ({len(shown)} of {len(nodes)} nodes)" if len(shown) < len(nodes) else ""
+    return _matrix(f"Failed pod-to-pod probes{part}", "", failed, shown)
 
 
 def _closed(ports: object) -> dict[str, dict[str, int]]:

@@ -118,6 +118,7 @@ class Run:
     matrices: tuple[Matrix, ...] = ()
     between: Mapping[str, Any] | None = None
     report: str = "preflight"
+    workload: Mapping[str, str] | None = None
 
     def levels_of(self, host: str) -> Mapping[str, str]:
         return self.host_levels.get(host, self.levels)

@@ -44,6 +44,8 @@ def table(report: Report, width: int, before: Told | None = None) -> str:
     width = max(width, _LEAST_WIDTH)
     found, fixes = findings(report)
     lines = [*_wrap(_headline(report), width)]
+    if report.run.workload:
+        lines += _wrap(clean(report.run.workload["text"]), width)
     if before is not None:
         new = [each for each in found if each.severity == BLOCK or not _was_told(each, before)]
         lines += [

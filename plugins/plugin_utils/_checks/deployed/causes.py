@@ -12,12 +12,32 @@ Only something at least as severe hides something, so what blocks goes on to blo
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Collection, Iterator, Mapping
 
+from ..isolation import level
 from ..model import Judged, Unknown
+
+# The user's k8n_checks at a place.
+LevelsAt = Callable[[str], Mapping[str, str]]
 
 _HERE, _ANYWHERE, _EVERYWHERE = "here", "anywhere", "on every host that it is made for"
 
+_ETCD_DOWN = ("etcd_no_leader", "etcd_alarm")
+_NODE_DOWN = (
+    "container_engine_not_running", "kubelet_not_running", "kubelet_without_api_server", "kubelet_refused",
+    "node_not_ready", "node_missing", "unreachable", "probe_failed",
+)  # fmt: skip
+_API_DOWN = ("control_plane_missing", "api_server_silent", "api_server_not_ready", *_ETCD_DOWN)
+_COMPONENT_DOWN = ("control_plane_component_missing", "control_plane_component_unhealthy")
+# The CNI plugin or kube-proxy cannot do its work.
+_NETWORK_DOWN = (
+    "daemonset_incomplete", "system_pod_not_running", "system_image_not_pulled", "pod_range_differs",
+    "node_not_in_flannel", "sysctl_not_loaded",
+)  # fmt: skip
+_ON_POD_NETWORK = (
+    "pod_mtu_wrong", "host_to_pod_blocked", "service_unreachable", "pod_to_api_blocked", "pod_dns_failed",
+    "node_port_unreachable",
+)  # fmt: skip
 # A check; others that explain its finding; and where their findings must be.
 _CAUSES = (
     # An API server that cannot write does not come up.
@@ -69,23 +89,60 @@ _CAUSES = (
     ),
     ("cluster_dns_silent", ("daemonset_incomplete", "sysctl_not_loaded", "container_engine_not_running"), _HERE),
     ("etcd_database_large", ("etcd_alarm",), _ANYWHERE),
+    ("etcd_unreadable", ("etcd_member_missing", "etcd_member_unhealthy", *_ETCD_DOWN), _ANYWHERE),
+    ("cluster_unreadable", _API_DOWN, _ANYWHERE),
+    ("api_server_not_ready", ("api_server_silent",), _HERE),
+    ("api_server_not_ready", _ETCD_DOWN, _ANYWHERE),
+    ("api_server_not_ready", ("etcd_member_unhealthy",), _EVERYWHERE),
+    ("control_plane_component_unhealthy", (*_API_DOWN, *_NODE_DOWN, "system_pod_not_running"), _HERE),
+    ("control_plane_component_unhealthy", _ETCD_DOWN, _ANYWHERE),
+    ("system_pod_not_placed", _COMPONENT_DOWN, _EVERYWHERE),
+    ("service_not_enabled", ("kubelet_not_running", "container_engine_not_running", "etcd_member_unhealthy"), _HERE),
+    ("check_timed_out", ("container_engine_not_running",), _HERE),
+    # The workload test, from its lowest layer up.
+    ("workload_not_tested", (*_API_DOWN, "unreachable", "probe_failed"), _ANYWHERE),
+    (
+        "workload_not_created",
+        (*_API_DOWN, *_COMPONENT_DOWN, "cluster_unreadable", "webhook_silent", "system_pod_not_running"),
+        _ANYWHERE,
+    ),
+    ("node_not_tested", (*_NODE_DOWN, "node_pressure", "image_registry_silent"), _HERE),
+    ("pod_not_started", (*_NODE_DOWN, *_NETWORK_DOWN, "node_pressure"), _HERE),
+    ("kubelet_unreachable", _NODE_DOWN, _HERE),
+    ("pod_network_broken", _NETWORK_DOWN, _HERE),
+    *((check, ("pod_network_broken",), _ANYWHERE) for check in (*_ON_POD_NETWORK, "cluster_dns_silent")),
+    *((check, _NETWORK_DOWN, _HERE) for check in _ON_POD_NETWORK),
+    ("service_unreachable", ("host_to_pod_blocked", "node_not_tested"), _ANYWHERE),
+    ("node_port_unreachable", ("service_unreachable", "host_to_pod_blocked"), _ANYWHERE),
+    ("pod_to_api_blocked", (*_API_DOWN, "service_unreachable", "pod_mtu_wrong", "unreachable"), _ANYWHERE),
+    ("cluster_dns_silent", ("service_unreachable", "host_to_pod_blocked"), _ANYWHERE),
+    (
+        "pod_dns_failed",
+        (
+            *_NODE_DOWN, *_NETWORK_DOWN, "cluster_dns_down", "cluster_dns_silent", "dns_policy_refuses",
+            "service_unreachable", "pod_to_api_blocked",
+        ),
+        _ANYWHERE,
+    ),
+    ("api_service_unavailable", ("pod_network_broken", "host_to_pod_blocked"), _ANYWHERE),
 )  # fmt: skip
 
 
-def explain(places: Mapping[str, Judged]) -> None:
+def explain(places: Mapping[str, Judged], levels_at: LevelsAt = lambda _place: {}) -> None:
     """Move each problem that another one explains to what is unknown; places are all hosts and the cluster."""
     # Of what was found, not of what is left: a cause may itself have one.
-    found = {
-        place: {each["id"]: each["severity"] for each in judged.problems}
-        for place, judged in places.items()
-    }
+    found: dict[str, dict[str, str]] = {}
+    for place, judged in places.items():
+        for each in judged.problems:
+            # At the user's level: a cause that is switched off must not hide a blocking consequence.
+            found.setdefault(each["id"], {})[place] = level(each, levels_at(place))
     for place, judged in places.items():
         for problem in list(judged.problems):
             cause = next(
                 (
                     cause
                     for cause, severity in _causes(problem["id"], place, found, places)
-                    if severity in ("block", problem["severity"])
+                    if severity in ("block", level(problem, levels_at(place)))
                 ),
                 None,
             )
@@ -107,11 +164,11 @@ def _causes(
         if effect != check:
             continue
         for cause in causes:
-            at = [each for each, problems in found.items() if cause in problems]
+            at: Collection[str] = found.get(cause, {})
             if where == _HERE:
-                at = [each for each in at if each == place]
+                at = [place] if place in at else []
             elif where == _EVERYWHERE and any(cause in judged.passed for judged in places.values()):
                 at = []
             for each in at:
                 there = "" if each == place else f" on {each}"
-                yield f"{cause}{there}", found[each][cause]
+                yield f"{cause}{there}", found[cause][each]

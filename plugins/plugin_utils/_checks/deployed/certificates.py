@@ -30,7 +30,9 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import block
 from ..model import Finding, Unknown
 from .model import Cluster, deployed, listed
 
-HOST_CHECKS = (deployed("certificate_expires", "no certificate on the host ends soon", "warn"),)
+HOST_CHECKS = (
+    deployed("certificate_expires", "no certificate on the host ends soon", "warn", escalates=True),
+)
 CLUSTER_CHECKS = ()
 CHECKS = HOST_CHECKS
 THRESHOLDS = {"certificate_days": 30.0}

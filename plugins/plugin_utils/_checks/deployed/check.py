@@ -9,21 +9,27 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping, Sequence
 
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import Problem
 
-from ..model import Judged, by_place
+from .. import isolation
+from ..model import Check, Finding, Judged, by_place
+from ..workload import layers, startup, traffic
+from ..workload.records import Workload
 from . import (
+    boot,
     causes,
     certificates,
     clock,
+    components,
     control_plane,
     dns,
     etcd,
     kubelet,
     nodes,
     pods,
+    readable,
     registries,
     rules,
     sysctl,
@@ -31,32 +37,72 @@ from . import (
 from .model import CLUSTER, Cluster
 
 
-def judge(cluster: Cluster, lost: Mapping[str, Problem]) -> tuple[dict[str, Judged], Judged]:
+def judge(
+    cluster: Cluster,
+    lost: Mapping[str, Problem],
+    workload: Workload | None = None,
+    levels_at: causes.LevelsAt = lambda _place: {},
+) -> tuple[dict[str, Judged], Judged]:
     """What is to be said of each host, and of the cluster.
 
-    lost is why a host could not be looked at, where that is a problem.
+    lost is why a host could not be looked at, where that is a problem. Without workload, its checks are left out.
     """
     hosts = {host: Judged() for host in cluster.hosts}
-    whole = Judged()
+    places = {**hosts, CLUSTER: Judged()}
     for host, problem in lost.items():
         hosts[host].problems.append(problem)
-    # Each with the hosts that its HOST_CHECKS are about.
-    for each, about in (
-        (etcd, cluster.etcd),
-        (control_plane, cluster.control_plane),
-        (kubelet, cluster.kubelets),
-        (nodes, cluster.kubelets),
-        (pods, cluster.kubelets),
-        (rules, ()),
-        (dns, cluster.kubelets),
-        (registries, cluster.kubelets),
-        (certificates, cluster.hosts),
-        (sysctl, cluster.hosts),
-        (clock, cluster.hosts),
+    # Each with the hosts that its HOST_CHECKS are about, and the part of the probe that it reads there.
+    for each, evaluate, about, part in (
+        (etcd, etcd.judge, cluster.etcd, "etcd"),
+        (control_plane, control_plane.judge, cluster.control_plane, "kubernetes"),
+        (components, components.evaluate, cluster.control_plane, "control_plane"),
+        (readable, readable.evaluate, (), None),
+        (kubelet, kubelet.judge, cluster.kubelets, "kubelet"),
+        (nodes, nodes.judge, cluster.kubelets, None),
+        (pods, pods.judge, cluster.kubelets, None),
+        (rules, rules.judge, (), None),
+        (dns, dns.judge, cluster.kubelets, "dns"),
+        (registries, registries.judge, cluster.kubelets, "registries"),
+        (certificates, certificates.judge, cluster.hosts, "certificates"),
+        (sysctl, sysctl.judge, cluster.hosts, "sysctl"),
+        (boot, boot.evaluate, cluster.hosts, "not_enabled"),
+        (clock, clock.judge, cluster.hosts, None),
     ):
-        said = by_place(each.judge(cluster))
+        checks = {**dict.fromkeys(about, each.HOST_CHECKS), CLUSTER: each.CLUSTER_CHECKS}
+        said = by_place(isolation.isolated_by_place(checks, evaluate, cluster))
         for host in about:
-            hosts[host].add(each.HOST_CHECKS, said.get(host, ()))
-        whole.add(each.CLUSTER_CHECKS, said.get(CLUSTER, ()))
-    causes.explain({**hosts, CLUSTER: whole})
-    return hosts, whole
+            for failure in cluster.part(host, "failures") or ():
+                if failure["part"] == part:
+                    said[host] = isolation.not_collected(each.HOST_CHECKS, failure["reason"])
+        _add(places, checks, said)
+    if workload is not None:
+        checks = {
+            **dict.fromkeys(workload.nodes, startup.HOST_CHECKS + layers.CHECKS),
+            CLUSTER: startup.CLUSTER_CHECKS,
+        }
+        _add(places, checks, by_place(_workload(cluster, workload)))
+    causes.explain(places, levels_at)
+    return hosts, places[CLUSTER]
+
+
+def _workload(cluster: Cluster, workload: Workload) -> Iterator[tuple[str, Finding]]:
+    checks = {**dict.fromkeys(workload.nodes, startup.HOST_CHECKS), CLUSTER: startup.CLUSTER_CHECKS}
+    yield from isolation.isolated_by_place(checks, startup.evaluate, cluster, workload)
+    for check in layers.CHECKS:
+        yield from isolation.isolated_by_place(
+            dict.fromkeys(workload.nodes, check.id), traffic.evaluate, workload, check.id
+        )
+
+
+def _add(
+    places: Mapping[str, Judged],
+    checks: Mapping[str, Sequence[Check]],
+    said: Mapping[str, Sequence[Finding]],
+) -> None:
+    for place, judged in places.items():
+        findings = said.get(place, ())
+        # Several layers can report the same network policy.
+        judged.add(
+            checks.get(place, ()),
+            [each for number, each in enumerate(findings) if each not in findings[:number]],
+        )

@@ -14,6 +14,7 @@ from collections.abc import Iterator
 
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import block
 
+from ..isolation import isolated
 from ..model import Finding, Stage, Unknown
 from .model import CLUSTER, Cluster, deployed, listed
 
@@ -41,7 +42,7 @@ _VERSION = re.compile(r"v?(\d+)\.(\d+)\.")
 def judge(cluster: Cluster) -> Iterator[tuple[str, Finding]]:
     """Each finding with its place, a host or the cluster."""
     for host in cluster.control_plane:
-        for finding in _host(cluster, host):
+        for finding in isolated(HOST_CHECKS, _host, cluster, host):
             yield host, finding
     minors = versions(cluster)
     if not minors:

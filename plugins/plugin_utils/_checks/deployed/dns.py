@@ -15,6 +15,7 @@ from typing import Any
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import block, warn
 
 from ..._text.outside import word
+from ..isolation import isolated, isolated_by_place
 from ..model import Finding, Skipped, Unknown
 from . import view
 from .model import CLUSTER, Cluster, deployed
@@ -33,11 +34,11 @@ _NOT_MADE = ("manual", "none")
 
 def judge(cluster: Cluster) -> Iterator[tuple[str, Finding]]:
     """Each finding with its place, a host or the cluster."""
-    yield from _down(cluster)
+    yield from isolated_by_place({CLUSTER: _DOWN}, _down, cluster)
     for host in cluster.kubelets:
         part = cluster.part(host, "dns")
         if part is not None:
-            for finding in _answers(part, _is_made(cluster, host)):
+            for finding in isolated(_ID, _answers, part, _is_made(cluster, host)):
                 yield host, finding
         elif host in cluster.found:
             yield (

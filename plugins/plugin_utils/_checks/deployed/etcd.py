@@ -20,6 +20,7 @@ from typing import Any
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import block, warn
 
 from ..._inventory import quorum
+from ..isolation import isolated
 from ..model import Check, Finding, Stage, Unknown
 from . import etcd_database
 from .etcd_database import NODES
@@ -69,9 +70,9 @@ def judge(cluster: Cluster) -> Iterator[tuple[str, Finding]]:
     """Each finding with its place, a host or the cluster."""
     view = view_of(cluster)
     for host in cluster.etcd:
-        for finding in _host(cluster, view, host):
+        for finding in isolated(HOST_CHECKS, _host, cluster, view, host):
             yield host, finding
-    for finding in _cluster(cluster, view):
+    for finding in isolated(CLUSTER_CHECKS, _cluster, cluster, view):
         yield CLUSTER, finding
 
 
@@ -95,11 +96,11 @@ def _host(cluster: Cluster, view: View, host: str) -> Iterator[Finding]:
             (HOST_CHECKS[0], HOST_CHECKS[2]),
             "its etcd belongs to another cluster than that of the other hosts.",
         )
-        yield from etcd_database.judge(cluster, host, part)
+        yield from isolated(HOST_CHECKS[3:], etcd_database.judge, cluster, host, part)
         return
-    yield from _membership(cluster, view, host)
+    yield from isolated((HOST_CHECKS[0], HOST_CHECKS[2]), _membership, cluster, view, host)
     if part is not None:
-        yield from etcd_database.judge(cluster, host, part)
+        yield from isolated(HOST_CHECKS[3:], etcd_database.judge, cluster, host, part)
 
 
 def _unknown(checks: Iterable[Check], why: str) -> Iterator[Finding]:

@@ -27,7 +27,7 @@ from .shape import PROBE, fits
 
 _VARIABLES = (
     "ip", "access_ip", "ip6", "access_ip6", "ansible_host", "kube_override_hostname", "node_taints", "dns_mode",
-    "kube_apiserver_port",
+    "kube_apiserver_port", "kube_config_dir", "kube_proxy_nodeport_addresses", "kube_proxy_nodeport_addresses_cidr",
     "etcd_member_name", "etcd_events_cluster_enabled",
 )  # fmt: skip
 _LEFT_OUT = "the host was left out of this run (--limit)."

@@ -17,6 +17,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._cluster.kubelet impor
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import block
 
 from ..._text.outside import word
+from ..isolation import isolated
 from ..model import Finding, Unknown
 from . import view
 from .model import Cluster, deployed, listed
@@ -75,11 +76,11 @@ def _host(
         )
     elif not part["engine"]:
         yield Unknown(_ENGINE, "no service of a container engine is known on this host.")
-    yield from _kubelet(part)
-    yield from _login(cluster, part, host)
-    yield from _range(part, node)
+    yield from isolated(_KUBELET, _kubelet, part)
+    yield from isolated((_REACHES, _KNOWN), _login, cluster, part, host)
+    yield from isolated(_RANGE, _range, part, node)
     if has_flannel:
-        yield from _flannel(part, node)
+        yield from isolated(_IN_FLANNEL, _flannel, part, node)
 
 
 def _state(unit: Mapping[str, str]) -> str:

@@ -29,9 +29,11 @@ PLAN, APPLY = "ansible-playbook k8n.cluster.plan -b", "ansible-playbook k8n.clus
 _KUBELET_GROUPS = frozenset({"k8s_cluster", "kube_control_plane", "kube_node", "calico_rr"})
 
 
-def deployed(check_id: str, title: str, severity: str, stage: Stage = Stage.NODES) -> Check:
+def deployed(
+    check_id: str, title: str, severity: str, stage: Stage = Stage.NODES, escalates: bool = False
+) -> Check:
     """The declaration of a check of a deployed cluster."""
-    return Check(check_id, title, severity, stage, DEPLOYED)
+    return Check(check_id, title, severity, stage, DEPLOYED, escalates=escalates)
 
 
 @dataclass(frozen=True)

@@ -15,6 +15,7 @@ from typing import Any
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import block, warn
 
 from ..._text.outside import word
+from ..isolation import isolated, isolated_by_place
 from ..model import Finding, Unknown
 from . import control_plane, view
 from .model import CLUSTER, Cluster, deployed, listed
@@ -27,6 +28,7 @@ HOST_CHECKS = (
     deployed("node_pressure", "the node has room and its network", "block"),
     deployed("node_cordoned", "the node is not cordoned", "warn"),
     deployed("node_tainted", "no taint keeps pods away that the inventory does not know", "warn"),
+    deployed("node_uninitialized", "the cloud provider has initialized the node", "warn"),
 )
 CLUSTER_CHECKS = (
     deployed("node_foreign", "the cluster has no node beside the inventory's", "warn"),
@@ -41,6 +43,7 @@ _OLDER_MINORS = 3
 _OF_ITSELF = ("node.kubernetes.io/", "node.cloudprovider.kubernetes.io/", "node.cilium.io/", _TAINT)
 # Kubespray's role node-taint sets it for nvidia_gpu_nodes.
 _OF_KUBESPRAY = ("nvidia.com/gpu:NoSchedule",)
+_UNINITIALIZED = "node.cloudprovider.kubernetes.io/uninitialized:NoSchedule"
 _KEEPS_AWAY = ("NoSchedule", "NoExecute")
 # Conditions of a node that are well when they are False, and what helps.
 _PRESSURE = {
@@ -71,7 +74,7 @@ def judge(cluster: Cluster) -> Iterator[tuple[str, Finding]]:
     for host in cluster.kubelets:
         for finding in _host(cluster, host, node_of.get(host), nodes):
             yield host, finding
-    yield from _foreign(nodes, node_of)
+    yield from isolated_by_place({CLUSTER: CLUSTER_CHECKS}, _foreign, nodes, node_of)
 
 
 def _host(
@@ -93,15 +96,23 @@ def _host(
             f"The node is not Ready (its state is {node['ready']}){why}",
             "Fix what 'journalctl -u kubelet -n 50' says on this host.",
         )
-    yield from _role(cluster, host, node)
-    yield from _skew(cluster, node)
+    yield from isolated("node_role_wrong", _role, cluster, host, node)
+    yield from isolated("version_skew", _skew, cluster, node)
     for each in node["pressure"]:
         if each["type"] in _PRESSURE:
             why = f": {each['why']}" if each["why"] else ""
             yield block(
                 "node_pressure", f"The node has {each['type']}{why}", _PRESSURE[each["type"]]
             )
-    yield from _closed(cluster, host, node)
+    yield from isolated(("node_cordoned", "node_tainted"), _closed, cluster, host, node)
+    if _UNINITIALIZED in node["taints"]:
+        yield warn(
+            "node_uninitialized",
+            f"No cloud controller manager has initialized this node: it still has the taint {_UNINITIALIZED}, so "
+            "ordinary pods are not scheduled to it.",
+            "Install the cloud controller manager of your provider, or fix what its log shows. If the cluster has "
+            "none, remove cloud_provider: external from the inventory, and remove the taint.",
+        )
 
 
 def _closed(cluster: Cluster, host: str, node: Mapping[str, Any]) -> Iterator[Finding]:

@@ -19,6 +19,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._cluster.pods import (
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import block, warn
 
 from ..._text.outside import word
+from ..isolation import isolated_by_place
 from ..model import Finding, Unknown
 from . import view
 from .model import CLUSTER, Cluster, deployed, listed
@@ -46,8 +47,11 @@ _ESSENTIAL = (
 def judge(cluster: Cluster) -> Iterator[tuple[str, Finding]]:
     """Each finding with its place, a host or the cluster."""
     host_of = view.hosts_of_nodes(cluster)
-    yield from _pods(cluster, host_of)
-    yield from _daemonsets(cluster, host_of)
+    of_pods = {**dict.fromkeys(cluster.kubelets, (_RUNS, _PULLED)), CLUSTER: (_PLACED,)}
+    yield from isolated_by_place(of_pods, _pods, cluster, host_of)
+    yield from isolated_by_place(
+        dict.fromkeys(cluster.kubelets, _DAEMONSETS), _daemonsets, cluster, host_of
+    )
 
 
 def _pods(cluster: Cluster, host_of: Mapping[str, str]) -> Iterator[tuple[str, Finding]]:
@@ -65,6 +69,8 @@ def _pods(cluster: Cluster, host_of: Mapping[str, str]) -> Iterator[tuple[str, F
         place = host_of.get(pod["node"], CLUSTER)
         at.setdefault((place, place != CLUSTER and pod["state"] in PULL_STATES), []).append(pod)
     for (place, pulls), there in at.items():
+        # Essential pods first: a message names only a few.
+        there.sort(key=lambda pod: not pod["name"].startswith(_ESSENTIAL))
         if pulls:
             yield place, _not_pulled(there, more)
         else:
@@ -80,7 +86,7 @@ def _not_running(
 ) -> Finding:
     # Those of the same name that wait for a node all say the same.
     why = next((f" {pod['name']}: {pod['why'].rstrip('.')}." for pod in there if pod["why"]), "")
-    states = listed(f"{pod['name']} ({pod['state']})" for pod in there)
+    states = listed(f"{pod['name']} ({_state(pod)})" for pod in there)
     return _make(there)(  # type: ignore[no-any-return]  # it is block or warn
         _PLACED if place == CLUSTER else _RUNS,
         f"Pods of kube-system do not run as they should: {states}.{why}{more}",
@@ -88,10 +94,16 @@ def _not_running(
     )
 
 
+def _state(pod: Mapping[str, str]) -> str:
+    return pod["state"] + (f", container {pod['container']}" if pod.get("container") else "")
+
+
 def _describe(pod: Mapping[str, str]) -> str:
     name = word(pod["name"])
     # Where it has never ended there is no previous log, and kubectl fails.
     previous = "" if pod["state"] == NOT_READY else " --previous"
+    if pod.get("container"):
+        previous = f" -c {word(pod['container'])}" + (" --previous" if pod.get("previous") else "")
     return (
         f"kubectl -n kube-system describe pod {name}; kubectl -n kube-system logs {name}{previous}"
     )

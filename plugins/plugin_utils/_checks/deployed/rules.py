@@ -15,6 +15,7 @@ from typing import Any
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import block, warn
 
 from ..._text.outside import word
+from ..isolation import isolated
 from ..model import Finding, Unknown
 from . import view
 from .model import CLUSTER, Cluster, deployed, listed
@@ -45,7 +46,7 @@ def judge(cluster: Cluster) -> Iterator[tuple[str, Finding]]:
         if found is None:
             yield CLUSTER, Unknown(check, "no API server has listed them.")
         else:
-            yield from ((CLUSTER, finding) for finding in said(cluster, found))
+            yield from ((CLUSTER, finding) for finding in isolated(check, said, cluster, found))
 
 
 def _webhooks(cluster: Cluster, found: Mapping[str, Any]) -> Iterator[Finding]:

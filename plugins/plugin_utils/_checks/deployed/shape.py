@@ -20,6 +20,10 @@ class Maybe:
     shape: object
 
 
+class Added(Maybe):
+    """Like Maybe, and the key may be missing: stored batch results of release 0.1.0 lack it."""
+
+
 _MAX_ITEMS = 20000
 _MAX_NUMBER = 2**63
 _MAX_TEXT = 1000
@@ -35,7 +39,17 @@ _NODE = {
     "pressure": [{"type": str, "why": str}],
 }  # fmt: skip
 _PODS = {
-    "not_well": [{"name": str, "node": str, "state": str, "why": str, "image": str}],
+    "not_well": [
+        {
+            "name": str,
+            "node": str,
+            "state": str,
+            "why": str,
+            "image": str,
+            "container": Added(str),
+            "previous": Added(bool),
+        }
+    ],
     "more": int,
     "dns": {"count": int, "ready": int},
 }
@@ -99,13 +113,25 @@ PROBE = {
     ),
     "registries": Maybe([{"registry": str, "servers": [{"url": str, "error": Maybe(str)}]}]),
     "dns": Maybe({"name": str, "answers": [{"server": str, "error": Maybe(str)}]}),
-    "certificates": {
-        "count": int,
-        "first": [{"path": str, "not_after": int}],
-        "unreadable": _TEXTS,
-    },
+    "certificates": Maybe(
+        {
+            "count": int,
+            "first": [{"path": str, "not_after": int}],
+            "unreadable": _TEXTS,
+        }
+    ),
     "sysctl": Maybe({"path": str, "differ": [{"key": str, "written": str, "running": Maybe(str)}]}),
     "clock": int,
+    "control_plane": Added(
+        {
+            "readyz": str,
+            "components": [{"name": str, "manifest": bool, "error": Maybe(str), "log": Maybe(str)}],
+            "api_services": Maybe([{"name": str, "why": str}]),
+        }
+    ),
+    "not_enabled": Added([{"unit": str, "state": str}]),
+    "pause_image": Added(str),
+    "failures": Added([{"part": str, "reason": str}]),
 }
 
 
@@ -115,7 +141,8 @@ def fits(value: object, shape: object) -> bool:
         return value is None or fits(value, shape.shape)
     if isinstance(shape, dict):
         return isinstance(value, Mapping) and all(
-            key in value and fits(value[key], each) for key, each in shape.items()
+            fits(value[key], each) if key in value else isinstance(each, Added)
+            for key, each in shape.items()
         )
     if isinstance(shape, list):
         return (

@@ -38,12 +38,18 @@ def nodes(cluster: Cluster) -> list[dict[str, Any]]:
     ]
 
 
-def text(found: Sequence[Mapping[str, Any]], host: str, kubeconfig: str, kubectl: bool) -> str:
+def text(
+    found: Sequence[Mapping[str, Any]],
+    host: str,
+    kubeconfig: str,
+    kubectl: bool,
+    workload: str = "",
+) -> str:
     """The last words; host is one with an API server, kubeconfig the file on this machine or "" where there is none.
 
     kubectl tells whether this machine has one.
     """
-    lines = ["NODES", *_table(found), ""]
+    lines = ["NODES", *_table(found), "", *([workload, ""] if workload else [])]
     if not kubeconfig:
         return "\n".join(
             [

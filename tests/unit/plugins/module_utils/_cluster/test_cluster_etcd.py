@@ -246,7 +246,7 @@ def test_an_etcdctl_that_hangs_is_ended(places, tmp_path):
     (tmp_path / "etcdctl").write_text("#!/bin/sh\nexec sleep 60\n", encoding="utf-8")
 
     assert set(etcd.collect(there, 0.5)["errors"].values()) == {
-        "it was still running after 0.5 seconds"
+        "it was still running after 2 seconds"
     }
 
 

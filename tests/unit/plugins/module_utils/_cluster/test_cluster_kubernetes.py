@@ -469,8 +469,8 @@ def test_flannel_has_written_into_one_of_two_nodes():
 def test_pods_without_number():
     found = pods_of({"items": [pod(f"p{n}", "Pending") for n in range(100)]}, NOW)
 
-    assert len(found["not_well"]) == 40
-    assert (found["count"], found["more"]) == (100, 60)
+    assert len(found["not_well"]) == 100
+    assert (found["count"], found["more"]) == (100, 0)
 
 
 @pytest.mark.parametrize(

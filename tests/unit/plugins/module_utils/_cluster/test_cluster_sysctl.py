@@ -80,7 +80,7 @@ def test_no_such_file(tmp_path):
     assert sysctl.collect(str(tmp_path)) is None
 
 
-def test_a_file_of_anything_stays_small(tmp_path):
+def test_a_file_of_anything_is_listed_in_full_with_short_values(tmp_path):
     file = tmp_path / "99-sysctl.conf"
     file.write_bytes(
         b"\xff\xfe=\x00\n" + b"".join(b"k%d = %s\n" % (n, b"x" * 500) for n in range(400))
@@ -89,5 +89,5 @@ def test_a_file_of_anything_stays_small(tmp_path):
     found = sysctl.collect(str(file), str(tmp_path))
 
     assert found is not None
-    assert len(found["differ"]) == 20
+    assert len(found["differ"]) == 401
     assert all(len(each["written"]) <= 100 for each in found["differ"])

@@ -128,12 +128,12 @@ def test_another_system_is_not_meant():
     assert lacking([daemonset()], [node("n1", os="windows")]) == {}
 
 
-def test_bounded():
+def test_every_node_without_a_pod_is_listed():
     found = daemonsets.lacking(
         {"items": [daemonset()]}, {"items": [node(f"n{each}") for each in range(100)]}, set()
     )
-    assert len(found[0]["missing"]) == 20
-    assert found[0]["more"] == 80
+    assert len(found[0]["missing"]) == 100
+    assert found[0]["more"] == 0
 
 
 def budget(name, pods, needed, allowed=0):

@@ -134,7 +134,7 @@ def test_faults_that_are_made_at_once_do_not_hide_each_other(
 ) -> None:
     alone = set().union(*map(ids, in_turns(names)))
     with monkeypatch.context() as unexplained:
-        unexplained.setattr(causes, "explain", lambda places: None)
+        unexplained.setattr(causes, "explain", lambda places, levels_at: None)
         each = in_turns(names)
     at_once = {
         place: Judged(

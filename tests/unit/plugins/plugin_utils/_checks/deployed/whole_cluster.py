@@ -118,6 +118,19 @@ def probe(host: str) -> dict[str, Any]:
         },
         "sysctl": {"path": "/etc/sysctl.d/99-sysctl.conf", "count": 8, "differ": []},
         "clock": int(NOW) - 5,
+        "control_plane": {
+            "readyz": "ok",
+            "components": [
+                {"name": name, "manifest": True, "error": None, "log": None}
+                for name in ("kube-controller-manager", "kube-scheduler")
+            ],
+            "api_services": [],
+        }
+        if host == "n1"
+        else None,
+        "not_enabled": [],
+        "pause_image": "10.0.0.9:5000/pause:3.10.1",
+        "failures": [],
     }
 
 

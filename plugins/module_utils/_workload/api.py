@@ -1,0 +1,102 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""A client for the API server of this host, with the administrator's credentials.
+
+The test polls and sends one request per node, so a kubectl process per request would dominate its cost. It also needs
+status codes, to tell a policy from a fault.
+"""
+
+from __future__ import annotations
+
+import http.client
+import json
+import socket
+from contextlib import closing
+from typing import Any, Iterator
+from urllib.parse import quote, urlsplit
+
+from .._cluster.kubelet import credentials
+from .._host import control_plane
+from .._host.files import text
+
+# An admission webhook may take up to 30 seconds.
+_TIMEOUT = 35.0
+_PAGE = 500
+_MAX_TEXT = 500
+_POLICY_WORDS = ("is forbidden", "denied the request", "denied request")
+
+
+class ApiError(Exception):
+    """A request failed. status is the HTTP status, None if there was no response."""
+
+    def __init__(self, message: str, status: int | None = None) -> None:
+        super().__init__(one_line(message))
+        self.status = status
+
+
+def one_line(message: object) -> str:
+    """A message of bounded length, without a final full stop."""
+    return " ".join(str(message).split())[:_MAX_TEXT].rstrip(".")
+
+
+def is_policy(message: str) -> bool:
+    """Whether an error is a decision of admission control. Events carry only the text, not the status."""
+    return any(words in message for words in _POLICY_WORDS)
+
+
+def describe(exc: Exception, timeout: float) -> str:
+    """A network error in a few words."""
+    if isinstance(exc, socket.timeout):
+        return f"no response within {timeout:g} s"
+    return one_line(getattr(exc, "strerror", None) or exc)
+
+
+class Api:
+    """Thread-safe: every request has its own connection. All methods raise ApiError."""
+
+    def __init__(self, kube_config_dir: str) -> None:
+        path = f"{kube_config_dir}/admin.conf"
+        manifest = text(f"{kube_config_dir}/{control_plane.API_SERVER}") or ""
+        self._server = urlsplit(control_plane.api_server(manifest)).netloc
+        try:
+            self._context, self._headers = credentials(text(path) or "")
+        except (OSError, ValueError) as exc:
+            raise ApiError(f"cannot load the credentials in {path}: {exc}") from exc
+
+    def request(self, method: str, path: str, body: Any = None, timeout: float = _TIMEOUT) -> Any:
+        """The decoded response; an empty dictionary if it is not JSON."""
+        headers = {**self._headers, "Content-Type": "application/json", "User-Agent": "k8n-verify"}
+        connection = http.client.HTTPSConnection(
+            self._server, timeout=timeout, context=self._context
+        )
+        try:
+            with closing(connection):
+                connection.request(
+                    method, path, None if body is None else json.dumps(body), headers
+                )
+                response = connection.getresponse()
+                content = response.read().decode("utf-8", "replace")
+        except (OSError, http.client.HTTPException) as exc:
+            raise ApiError(describe(exc, timeout)) from exc
+        try:
+            decoded = json.loads(content)
+        except ValueError:
+            decoded = {}
+        if response.status >= 300:
+            raise ApiError(decoded.get("message") or content or response.reason, response.status)
+        return decoded
+
+    def items(self, path: str, query: str = "") -> Iterator[Any]:
+        """All items of a list, fetched page by page."""
+        token = ""
+        while True:
+            page = self.request("GET", f"{path}?limit={_PAGE}&continue={token}&{query}")
+            yield from page.get("items") or ()
+            token = quote(page.get("metadata", {}).get("continue") or "", safe="")
+            if not token:
+                return

@@ -1,0 +1,21 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""The kinds of probe."""
+
+from __future__ import annotations
+
+# From the pod to another pod: TCP, a burst of UDP packets, one full-size packet, a TCP stream.
+POD, LOSS, MTU, STREAM = "pod", "loss", "mtu", "stream"
+# From the pod to Services. HAIRPIN replaces SERVICE if the pod is the only endpoint.
+SERVICE, HAIRPIN, API, NODE_PORT = "service", "hairpin", "api", "node_port"
+DNS_UDP, DNS_TCP = "dns_udp", "dns_tcp"
+
+HOST_TO_POD, HOST_TO_SERVICE, OWN_NODE_PORT = "host_to_pod", "host_to_service", "own_node_port"
+KUBELET = "kubelet"
+# These start in the host's network namespace.
+ON_HOST = (HOST_TO_POD, HOST_TO_SERVICE, OWN_NODE_PORT, KUBELET)

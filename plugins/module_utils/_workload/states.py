@@ -1,0 +1,22 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""How far the workload test got on a node."""
+
+from __future__ import annotations
+
+RUNNING = "running"
+# The test was switched off, or the run is in check mode.
+DISABLED = "disabled"
+# Not a fault of the cluster: the whole test, or this node's part of it, could not run.
+REJECTED, SKIPPED = "rejected", "skipped"
+# Faults, by component: API server, controller manager, scheduler, node.
+API_FAILED, NOT_CREATED, NOT_SCHEDULED, NOT_STARTED = (
+    "api_failed", "not_created", "not_scheduled", "not_started",
+)  # fmt: skip
+# The test's own task failed on the host.
+INTERRUPTED = "interrupted"

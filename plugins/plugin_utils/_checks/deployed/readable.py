@@ -1,0 +1,68 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""State that could not be read fails the run, because the checks that need it cannot."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import block
+
+from ..model import Finding, Stage, Unknown
+from .model import CLUSTER, Cluster, deployed
+
+HOST_CHECKS = ()
+CLUSTER_CHECKS = (
+    deployed(
+        "etcd_unreadable", "the members and the health of etcd can be read", "block", Stage.ETCD
+    ),
+    deployed(
+        "cluster_unreadable",
+        "nodes, system pods and policies can be listed",
+        "block",
+        Stage.CONTROL_PLANE,
+    ),
+)
+CHECKS = CLUSTER_CHECKS
+_ETCD = {"members": "the etcd members", "health": "the health of etcd"}
+_KUBERNETES = {
+    "nodes": "the nodes",
+    "pods": "the system pods",
+    "daemonsets": "the system DaemonSets",
+    "dns_replicas": "the CoreDNS Deployments",
+    "dns_policies": "the NetworkPolicies of kube-system",
+    "webhooks": "the admission webhooks",
+}
+_FIXES = {
+    "etcd": "Fix what the etcd log shows on {} ('journalctl -u etcd -n 50', or the log of the etcd pod).",
+    "kubernetes": "Fix what 'kubectl get nodes' and 'kubectl -n kube-system get pods' show as root on {}.",
+}
+
+
+def evaluate(cluster: Cluster) -> Iterator[tuple[str, Finding]]:
+    """Each finding, all of them about the cluster."""
+    yield from _unread(cluster, "etcd_unreadable", cluster.etcd, "etcd", _ETCD)
+    yield from _unread(
+        cluster, "cluster_unreadable", cluster.control_plane, "kubernetes", _KUBERNETES
+    )
+
+
+def _unread(
+    cluster: Cluster, check: str, hosts: Sequence[str], name: str, needed: Mapping[str, str]
+) -> Iterator[tuple[str, Finding]]:
+    parts = {host: part for host in hosts if (part := cluster.part(host, name)) is not None}
+    if not parts:
+        # These hosts are outside --limit, or have a blocking finding of their own.
+        yield CLUSTER, Unknown(check, "no host that could read it has responded in this run.")
+    elif unread := [key for key in needed if all(part[key] is None for part in parts.values())]:
+        host, part = next(iter(parts.items()))
+        message = (
+            f"Could not read {', '.join(needed[key] for key in unread)}, so the state of the cluster is unknown. "
+            f"On {host}: {part['errors'].get(unread[0], 'it is not installed')}."
+        )
+        yield CLUSTER, block(check, message, _FIXES[name].format(host))

@@ -1,0 +1,87 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""The results of the workload test on all nodes, validated and typed."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+from typing import Any, NamedTuple
+
+from ansible_collections.k8n.cluster.plugins.module_utils._workload import kinds, states
+
+from ..deployed.model import Cluster
+from ..deployed.shape import fits
+from .steps import why_failed
+
+_PROBE = {
+    "kind": str, "source": str, "target": str, "address": str, "port": int, "attempts": int, "failed": int,
+    "error": str,
+}  # fmt: skip
+_RECORD = {"state": str, "reason": str, "note": str, "policies": [str], "probes": [_PROBE]}
+
+
+class Probe(NamedTuple):
+    """The last round of one probe. source and target are the same host if the destination is a Service."""
+
+    kind: str
+    source: str
+    target: str
+    address: str
+    port: int
+    attempts: int
+    failed: int
+    error: str
+
+
+class Outcome(NamedTuple):
+    """How far the test got on a node: one of states, and why."""
+
+    state: str
+    reason: str
+
+
+@dataclass(frozen=True)
+class Workload:
+    """notes say which parts were left out; policies name network policies that may apply to the test pods."""
+
+    nodes: Mapping[str, Outcome]
+    probes: list[Probe]
+    notes: list[str]
+    policies: list[str]
+
+
+def read(cluster: Cluster, results: Mapping[str, Any]) -> Workload:
+    """results are the registered results of the probe step, by host."""
+    nodes, records = {}, []
+    for host in cluster.kubelets:
+        if host not in cluster.found:
+            continue
+        result: Any = results.get(host)
+        if fits(result, _RECORD):
+            records.append(result)
+            nodes[host] = Outcome(result["state"], result["reason"])
+        elif result == {}:
+            nodes[host] = Outcome(
+                states.DISABLED, "the batch was run by a release without the workload test"
+            )
+        else:
+            nodes[host] = Outcome(states.INTERRUPTED, why_failed(result))
+    absent = {host for host, outcome in nodes.items() if outcome.state != states.RUNNING}
+    probes = [
+        Probe(**{key: each[key] for key in _PROBE})
+        for record in records
+        for each in record["probes"]
+        if each["source"] in cluster.hosts
+        and each["target"] in cluster.hosts
+        # A pod without its listener says nothing about the network.
+        and (each["kind"] == kinds.KUBELET or each["target"] not in absent)
+    ]
+    notes = dict.fromkeys(record["note"] for record in records if record["note"])
+    policies = dict.fromkeys(name for record in records for name in record["policies"])
+    return Workload(nodes, probes, list(notes), list(policies))

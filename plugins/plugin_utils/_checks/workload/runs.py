@@ -1,0 +1,46 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""Identify a run of the workload test, so that a later run can tell that it was killed."""
+
+from __future__ import annotations
+
+import hashlib
+import os
+import socket
+from collections.abc import Iterable, Mapping
+from typing import Any
+
+from ansible_collections.k8n.cluster.plugins.module_utils._host.files import text
+
+
+def _machine() -> str:
+    """Equal for two runs only if a pid means the same process to both."""
+    boot = text("/proc/sys/kernel/random/boot_id")
+    pids = os.path.realpath("/proc/self/ns/pid").rpartition("/")[2]
+    return hashlib.sha256(f"{socket.gethostname()} {boot} {pids}".encode()).hexdigest()[:16]
+
+
+def owner(pid: int) -> str:
+    """The owner annotation of the run whose ansible-playbook has this pid."""
+    return f"{_machine()}/{pid}"
+
+
+def abandoned(runs: Iterable[Mapping[str, Any]]) -> list[str]:
+    """The namespaces of runs that have expired, or whose process on this control node is gone."""
+    return [run["namespace"] for run in runs if run["expired"] or _is_dead(run["owner"])]
+
+
+def _is_dead(annotation: str) -> bool:
+    machine, _slash, pid = annotation.partition("/")
+    if machine != _machine() or not pid.isdecimal():
+        return False
+    try:
+        os.kill(int(pid), 0)
+    except (OSError, OverflowError) as exc:
+        return isinstance(exc, ProcessLookupError)
+    return False

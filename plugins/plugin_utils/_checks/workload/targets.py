@@ -1,0 +1,100 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""Which node probes what. Apart from the API servers' requests, a node's share does not grow with the cluster."""
+
+from __future__ import annotations
+
+import ipaddress
+import random
+import re
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from contextlib import suppress
+from typing import Any
+
+from ansible_collections.k8n.cluster.plugins.module_utils._workload import kinds
+from ansible_collections.k8n.cluster.plugins.module_utils._workload.objects import PORT
+
+from ..._text.outside import address as ip_address
+from ..between_hosts.plan import hub_pairs, worker_pairs
+
+FULL_MESH, NEIGHBOURS = 10, 3
+_HTTPS, _DNS = 443, 53
+
+Probe = dict[str, Any]
+
+
+def peers(hosts: Sequence[str], seed: str) -> dict[str, list[str]]:
+    """All pairs of a small cluster, else a ring. It is shuffled, so that it crosses zones and differs between runs."""
+    ring = random.Random(seed).sample(hosts, len(hosts))
+    found: dict[str, list[str]] = {host: [] for host in hosts}
+    for source, target in (
+        hub_pairs(hosts) if len(hosts) <= FULL_MESH else worker_pairs(ring, (), NEIGHBOURS)
+    ):
+        found[source].append(target)
+    return found
+
+
+def of_pod(host: str, plan: Mapping[str, Any], workload: Mapping[str, Any]) -> Iterator[Probe]:
+    """The probes of a host whose test pod runs."""
+    pods, others = workload["pods"], workload["peers"][host]
+    for peer in others:
+        yield from _probes(
+            (kinds.POD, kinds.LOSS, kinds.MTU, kinds.STREAM), peer, pods[peer]["ips"], PORT
+        )
+        yield from _node_port(kinds.NODE_PORT, peer, plan, workload)
+    # The kubelet probes its own pods; an API server calls webhooks and aggregated APIs on any node.
+    for target in (host, *(others if host in plan["api_hosts"] else ())):
+        yield from _probes((kinds.HOST_TO_POD,), target, pods[target]["ips"], PORT)
+    service = kinds.SERVICE if others else kinds.HAIRPIN
+    yield from _probes((service, kinds.HOST_TO_SERVICE), host, workload["service_ips"], PORT)
+    yield from _probes((kinds.API,), host, workload["api_ips"], _HTTPS)
+    yield from _node_port(kinds.OWN_NODE_PORT, host, plan, workload)
+    if plan["hosts"][host]["dns"]:
+        yield from _probes((kinds.DNS_UDP, kinds.DNS_TCP), host, workload["service_ips"], _DNS)
+
+
+def of_api_server(workload: Mapping[str, Any]) -> Iterator[Probe]:
+    """A request to every kubelet: for the log of its test pod, or for its health if it has none."""
+    for host, pod in workload["pods"].items():
+        if pod["node"]:
+            yield {
+                "kind": kinds.KUBELET,
+                "target": host,
+                "address": pod["node"],
+                "port": 0,
+                "pod": pod["name"],
+            }
+
+
+def _probes(
+    wanted: Iterable[str], target: str, addresses: Sequence[str], port: int
+) -> Iterator[Probe]:
+    for kind in wanted:
+        for address in filter(None, map(ip_address, addresses)):
+            yield {"kind": kind, "target": target, "address": address, "port": port}
+
+
+def _node_port(
+    kind: str, target: str, plan: Mapping[str, Any], workload: Mapping[str, Any]
+) -> Iterator[Probe]:
+    """Kubernetes requires NodePorts on workers only, and kube-proxy serves them only within nodePortAddresses."""
+    host = plan["hosts"][target]
+    if not workload["node_port"] or not host["worker"]:
+        return
+    networks = []
+    for word in re.findall(r"[0-9A-Fa-f:.]+/\d+", host["node_port_addresses"]):
+        with suppress(ValueError):
+            networks.append(ipaddress.ip_network(word, strict=False))
+    served = [
+        address
+        for address in filter(None, map(ip_address, workload["pods"][target]["node_ips"]))
+        if not networks or any(ipaddress.ip_address(address) in each for each in networks)
+    ]
+    for service in workload["service_ips"]:
+        same_family = [address for address in served if (":" in address) == (":" in service)]
+        yield from _probes((kind,), target, same_family[:1], workload["node_port"])

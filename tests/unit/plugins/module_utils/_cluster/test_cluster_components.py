@@ -1,0 +1,76 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Readiness, units and images, with MOCK programs."""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+from ansible_collections.k8n.cluster.plugins.module_utils._cluster import (
+    ask,
+    components,
+    images,
+    kubernetes,
+    service,
+)
+from ansible_collections.k8n.cluster.plugins.module_utils._commands import CommandTimeoutError
+
+
+def test_failed_readiness_checks_and_components_are_named(programs, tmp_path):
+    programs(
+        kubectl='echo "Error from server: [+]ping ok [-]etcd failed: reason withheld" >&2; exit 1'
+    )
+    (tmp_path / "manifests").mkdir()
+    (tmp_path / "manifests" / "kube-scheduler.yaml").write_text("    - --secure-port=1\n")
+
+    found = components.collect(
+        kubernetes.Places(f"{tmp_path}/kubectl", f"{tmp_path}/admin.conf"), 60
+    )
+
+    assert (found["readyz"], found["api_services"]) == ("failed checks: etcd", None)
+    assert [(each["manifest"], each["error"]) for each in found["components"]] == [
+        (False, None),
+        (True, "https://127.0.0.1:1/healthz: Connection refused"),
+    ]
+    assert not components.settled(found)
+
+
+@pytest.mark.parametrize(
+    ("kubelet", "runtime", "expected"),
+    [
+        ("enabled", "disabled", []),
+        ("enabled", "masked", ["containerd"]),
+        ("disabled", "disabled", ["kubelet", "containerd"]),
+        ("enabled-runtime", "enabled", ["kubelet"]),
+    ],
+)
+def test_a_unit_starts_at_boot_if_it_is_enabled_or_wanted_by_an_enabled_one(
+    monkeypatch, kubelet, runtime, expected
+):
+    shown = {
+        "kubelet": f"UnitFileState={kubelet}",
+        "containerd": f"UnitFileState={runtime}\nWantedBy=kubelet",
+        "etcd": "",
+    }
+    monkeypatch.setattr(service, "read", lambda argv, _timeout: shown[argv[-1]])
+
+    assert [each["unit"] for each in service.not_enabled(shown, 1)] == expected
+
+
+@pytest.mark.parametrize(
+    ("pinned", "expected"), [("r/pause:3.9", "r/pause:3.9"), ("r/etcd:9", "r/pause:3.10")]
+)
+def test_the_pause_image_is_the_pinned_one_or_the_newest(programs, pinned, expected):
+    names = ("r/pause:3.9", "r/pause:3.10", "r/etcd:9", "pause/web:9")
+    listed = {"images": [{"repoTags": [name], "pinned": name == pinned} for name in names]}
+    directory = programs(crictl=f"echo '{json.dumps(listed)}'")
+
+    assert images.pause_image(f"{directory}/crictl", 60) == expected
+
+
+def test_a_command_that_hangs_is_a_timeout_and_not_empty_output():
+    with pytest.raises(CommandTimeoutError, match="'sleep 600' did not finish"):
+        ask.read(["sleep", "600"], 0.02)

@@ -1,0 +1,289 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""From the plan of the workload test to its findings, with simulated hosts."""
+
+from __future__ import annotations
+
+import os
+import subprocess
+from collections import Counter
+
+import pytest
+from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed.model import CLUSTER
+from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.workload import (
+    blame,
+    layers,
+    plan,
+    runs,
+)
+from ansible_collections.k8n.cluster.plugins.plugin_utils._report.matrices import matrices
+from ansible_collections.k8n.cluster.plugins.plugin_utils._report.model import Known
+from hypothesis import given, settings
+from hypothesis import strategies as st
+from simulated_workload import Simulation, cluster_of
+
+
+def failing(kinds, source=None, target=None, share=1):
+    return lambda host, probe: (
+        share
+        * (
+            probe["kind"] in kinds.split()
+            and source in (None, host)
+            and target in (None, probe["target"])
+        )
+    )
+
+
+def cut_off(node):
+    """Its pods reach nothing, and some connections to Services fail on all other nodes."""
+
+    def fails(host, probe):
+        if probe["kind"] == "kubelet":
+            return 0
+        return node in (host, probe["target"]) or 0.5 * (probe["kind"] in ("service", "dns_udp"))
+
+    return fails
+
+
+def severities(problems):
+    return {key: each["severity"] for key, each in problems.items()}
+
+
+def test_a_healthy_cluster_passes_every_layer():
+    test = Simulation(cluster_of(3))
+
+    assert test.verify() == {}
+    assert {check.id for check in layers.CHECKS} <= set(test.places["n2"].passed)
+    assert test.verdict["text"] == (
+        "Workload test passed: pods ran on 3 of 3 nodes, and 94 of 94 probes passed (6 node-to-node paths)."
+    )
+    assert test.requests[-1][1:] == ("delete", {"namespaces": [test.requests[0][2]["namespace"]]})
+
+
+@pytest.mark.parametrize("size", [3, 10, 30])
+def test_a_node_that_is_cut_off_is_one_finding(size):
+    test = Simulation(cluster_of(size), cut_off("n3"))
+    test.cluster.found["n3"]["dns"]["answers"][0]["error"] = "no answer"
+
+    assert severities(test.verify()) == {("n3", "pod_network_broken"): "block"}
+    assert test.verdict["status"] == "failed"
+    (matrix,) = matrices([{"workload": test.verdict}], dict.fromkeys(test.cluster.hosts, Known()))
+    assert len(matrix.rows) == min(size, 16)
+    assert set(matrix.values[matrix.rows.index("n3")]) == {None, 8}
+
+
+def test_the_message_names_direction_protocol_and_family():
+    def fails(_host, probe):
+        return probe["kind"] == "loss" and probe["address"] == "fd86::2"
+
+    assert Simulation(cluster_of(3), fails).verify()["n2", "pod_network_broken"]["message"] == (
+        "Pod network: traffic fails from pods on n1, n3 to pods on this node (UDP, IPv6). fd86::2 port 8080: timeout."
+    )
+
+
+@pytest.mark.parametrize(
+    ("fails", "place", "check", "severity"),
+    [
+        (failing("pod", source="n2"), "n2", "pod_network_broken", "block"),
+        (failing("pod", "n2", "n3"), "n3", "pod_network_broken", "block"),
+        (failing("pod loss mtu stream dns_udp"), CLUSTER, "pod_network_broken", "block"),
+        (failing("mtu stream", target="n2"), "n2", "pod_mtu_wrong", "block"),
+        (failing("stream", target="n2"), "n2", "pod_mtu_wrong", "block"),
+        (failing("host_to_pod", "n1"), "n1", "host_to_pod_blocked", "block"),
+        (
+            failing("service own_node_port node_port api", target="n3"),
+            "n3",
+            "service_unreachable",
+            "block",
+        ),
+        (failing("service own_node_port node_port"), CLUSTER, "service_unreachable", "block"),
+        (failing("service", share=0.25), CLUSTER, "service_unreachable", "warn"),
+        (failing("api", "n2", share=0.25), "n2", "pod_to_api_blocked", "block"),
+        (failing("dns_tcp", "n2"), "n2", "pod_dns_failed", "block"),
+        (failing("dns_udp", share=0.5), CLUSTER, "pod_dns_failed", "block"),
+        (failing("node_port", target="n2"), "n2", "node_port_unreachable", "block"),
+        (failing("node_port"), CLUSTER, "node_port_unreachable", "warn"),
+        (failing("kubelet", target="n2"), "n2", "kubelet_unreachable", "block"),
+        (failing("kubelet"), "n1", "kubelet_unreachable", "block"),
+    ],
+)
+def test_each_layer_is_reported_once(fails, place, check, severity):
+    test = Simulation(cluster_of(3), fails)
+
+    assert severities(test.verify()) == {(place, check): severity}
+    assert test.verdict["status"] == {"block": "failed", "warn": "incomplete"}[severity]
+
+
+@pytest.mark.parametrize(
+    ("hosts", "state", "place", "check", "severity"),
+    [
+        ("n2", "not_started", "n2", "pod_not_started", "block"),
+        ("n2", "skipped", "n2", "node_not_tested", "warn"),
+        ("n1 n2 n3", "rejected", CLUSTER, "workload_not_tested", "warn"),
+        ("n1 n2 n3", "api_failed", CLUSTER, "workload_not_created", "block"),
+        ("n1 n2 n3", "not_created", CLUSTER, "workload_not_created", "block"),
+        ("n1 n2 n3", "not_scheduled", CLUSTER, "workload_not_created", "block"),
+    ],
+)
+def test_a_pod_that_does_not_run_is_reported_with_its_reason(hosts, state, place, check, severity):
+    test = Simulation(cluster_of(3), pods=dict.fromkeys(hosts.split(), (state, "THE REASON")))
+
+    found = test.verify()
+
+    assert severities(found) == {(place, check): severity}
+    assert found[place, check]["message"].endswith(": THE REASON.")
+    assert {check.id for check in layers.CHECKS} & set(test.places["n2"].passed) == {
+        "kubelet_unreachable"
+    }
+    assert test.verdict["status"] != "passed"
+
+
+@pytest.mark.parametrize(
+    ("fails", "expected"),
+    [
+        (
+            lambda _host, probe: probe["kind"] != "kubelet",
+            {(CLUSTER, "workload_not_tested"): "warn"},
+        ),
+        (failing("api"), {(CLUSTER, "workload_not_tested"): "warn"}),
+        (cut_off("n2"), {("n2", "pod_network_broken"): "block"}),
+        (failing("mtu"), {(CLUSTER, "pod_mtu_wrong"): "block"}),
+    ],
+)
+def test_a_cluster_wide_policy_excuses_only_what_it_can_cause(fails, expected):
+    assert (
+        severities(
+            Simulation(cluster_of(3), fails, policies=["globalnetworkpolicies/deny"]).verify()
+        )
+        == expected
+    )
+
+
+def test_a_disabled_test_contacts_no_host_and_passes_nothing():
+    test = Simulation(cluster_of(3))
+
+    assert (
+        test.verify(test.records(planned=plan.stopped("disabled", "verify ran in check mode")))
+        == {}
+    )
+    assert test.requests == []
+    assert test.verdict["text"] == "Traffic was not tested: verify ran in check mode."
+    assert "pod_network_broken" in dict(test.places["n2"].skipped)
+
+
+def test_batches_of_release_0_1_0_say_that_traffic_was_not_tested():
+    test = Simulation(cluster_of(3))
+
+    assert test.verify({host: {} for host in test.cluster.hosts}) == {}
+    assert test.verdict["status"] == "not_run"
+
+
+def test_batches_of_one_worker_test_both_directions_and_merge():
+    test = Simulation(cluster_of(3), cut_off("n3"))
+    merged = {host: test.records([host])[host] for host in test.cluster.hosts}
+
+    assert [*test.verify(merged)] == [("n3", "pod_network_broken")]
+    assert test.verdict["failed_probes"] == {
+        "n1": {"n2": 0, "n3": 8},
+        "n2": {"n1": 0},
+        "n3": {"n1": 8},
+    }
+
+
+def test_a_lost_listener_is_not_a_network_fault():
+    test = Simulation(cluster_of(3), failing("pod loss mtu", target="n2"))
+    test.results["n2", "probe"] = {"error": "the test pod was stopped"}
+
+    assert severities(test.verify()) == {("n2", "node_not_tested"): "warn"}
+
+
+@pytest.mark.parametrize(
+    "result", [{"failed": True, "msg": "timed out"}, {"found": {"probes": []}}, {"found": 7}]
+)
+@pytest.mark.parametrize("step", ["create", "probe"])
+def test_a_step_without_a_usable_result_fails_the_test_and_still_cleans_up(step, result):
+    test = Simulation(cluster_of(3))
+    test.results["n1", step] = result
+
+    assert [*severities(test.verify()).values()] == ["block"]
+    assert test.requests[-1][1] == "delete"
+
+
+def test_a_node_that_is_down_gets_no_pod_and_no_second_finding():
+    test = Simulation(cluster_of(3))
+    test.cluster.found["n2"]["kubelet"]["service"] = "inactive"
+
+    assert [*test.verify()] == [("n2", "kubelet_not_running")]
+    assert [*test.requests[0][2]["hosts"]] == ["n1", "n3"]
+
+
+@pytest.mark.parametrize("level", ["off", "warn"])
+def test_a_waived_cause_hides_no_broken_traffic(level):
+    test = Simulation(cluster_of(3), cut_off("n2"))
+    test.cluster.found["n2"]["sysctl"]["differ"] = [
+        {"key": "net/ipv4/ip_forward", "written": "1", "running": "0"}
+    ]
+
+    assert [*test.verify()] == [("n2", "sysctl_not_loaded")]
+    assert ("n2", "pod_network_broken") in test.verify(levels={"sysctl_not_loaded": level})
+
+
+@pytest.mark.parametrize(
+    ("variables", "kind"),
+    [
+        ({"dns_mode": "manual"}, "dns_udp"),
+        ({"kube_proxy_nodeport_addresses": "[192.168.0.0/24]"}, "node_port"),
+    ],
+)
+def test_what_the_settings_switch_off_is_not_probed(variables, kind):
+    test = Simulation(cluster_of(3), failing(kind, target="n2"))
+    test.cluster.hosts["n2"].variables.update(variables)
+
+    assert test.verify() == {}
+
+
+def test_the_probes_of_a_worker_do_not_grow_with_the_cluster():
+    def most(size):
+        test = Simulation(cluster_of(size))
+        assert test.verify() == {}
+        return max(
+            Counter(each.source for each in test.workload.probes if each.source != "n1").values()
+        )
+
+    assert most(30) == most(300)
+
+
+def test_only_expired_runs_and_dead_runs_of_this_control_node_are_removed():
+    with subprocess.Popen(["true"]) as ended:
+        pass
+    owners = {
+        "alive": runs.owner(os.getpid()),
+        "killed": runs.owner(ended.pid),
+        "elsewhere": f"0/{ended.pid}",
+    }
+    others = [
+        {"namespace": name, "owner": owner, "expired": False} for name, owner in owners.items()
+    ]
+    test = Simulation(
+        cluster_of(3), other_runs=[*others, {"namespace": "old", "owner": "", "expired": True}]
+    )
+    test.results["n1", "delete"] = {"error": "refused"}
+
+    test.records()
+
+    own, *removed = test.requests[-1][2]["namespaces"]
+    assert removed == ["killed", "old"]
+    assert test.warning.endswith(f"run: kubectl delete namespace --ignore-not-found {own}")
+
+
+@settings(derandomize=True, deadline=None, max_examples=100, database=None)
+@given(st.dictionaries(st.tuples(*[st.sampled_from("abcde")] * 2), st.booleans(), min_size=1))
+def test_every_failed_pair_is_blamed_once_on_one_of_its_ends(tried):
+    failed = [pair for pair, fails in tried.items() if fails]
+
+    blamed = [(node, pair) for node, pairs in blame.blame(tried, failed) for pair in pairs]
+
+    assert sorted(pair for _node, pair in blamed) == sorted(failed)
+    assert all(node in (None, *pair) for node, pair in blamed)
