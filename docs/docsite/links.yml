@@ -5,3 +5,6 @@ edit_on_github:
   repository: k8n/cluster
   branch: main
   path_prefix: ""
+extra_links:
+  - description: Manual
+    url: https://github.com/k8n/cluster/blob/main/README.md#documentation

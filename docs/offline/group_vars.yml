@@ -1,9 +1,8 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Where Kubespray's files and images come from in a place without internet, if it is served without the playbook
-# bundle_serve, which writes the same: docs/air-gapped.md. Copy it to group_vars/all/offline_place.yml of a cluster
-# directory and change the first two lines; `make e2e` uses it as it is.
+# Download sources for an air-gapped environment with your own servers: see docs/air-gapped.md.
+# Copy this file to group_vars/all/offline_place.yml and set the first two variables. `make e2e` uses it unchanged.
 files_repo: http://files.example.org/files
 registry_host: registry.example.org
 

@@ -256,7 +256,7 @@ class LabCluster(Cluster):
         super().__init__(folder, addresses, ["-F", str(self.state / "ssh_config")])
 
     def run(self, *argv: str, cwd: Path | None = None, watch: Watch | None = None) -> Ran:
-        """As a user would; what a whole deploy took is kept for docs/e2e.md."""
+        """As a user would; what a whole deploy took is kept for .cache/e2e.md."""
         ran = super().run(*argv, cwd=cwd, watch=watch)
         if argv[:2] in (DEPLOY[:2], UP) and ran.code == 0:
             _measured.keep(self.name, f"run {self._runs}", ran, len(self.hosts), self.versions)

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What the runs of the end-to-end tests have measured, kept until it is written into docs/e2e.md."""
+"""What the runs of the end-to-end tests have measured, kept until it is written into .cache/e2e.md."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
 ROOT = Path(__file__).resolve().parent.parent.parent
 RESULTS = ROOT / ".cache" / "e2e"
-PAGE = ROOT / "docs" / "e2e.md"
+PAGE = ROOT / ".cache" / "e2e.md"
 _HEAD = """\
 | cluster | run | day | hosts | time | tasks | changes |
 |---|---|---|---|---|---|---|
@@ -73,10 +73,12 @@ def kept() -> list[dict[str, Any]]:
 
 
 def page() -> None:
-    """Write docs/e2e.md anew from what was noted here; of runs that were not made here it keeps what it has."""
+    """Write .cache/e2e.md anew from what was noted here; of runs that were not made here it keeps what it has."""
     runs = kept()
     here = {_kind(run["name"], run["what"]) for run in runs}
-    top, *parts = PAGE.read_text(encoding="utf-8").split("\n## ")
+    PAGE.parent.mkdir(parents=True, exist_ok=True)
+    before = PAGE.read_text(encoding="utf-8") if PAGE.exists() else _HEAD
+    top, *parts = before.split("\n## ")
     above, _head, rows = top.partition(_HEAD)
     table = [
         row for row in rows.splitlines() if row and _kind(*row[2:].split(" | ")[:2]) not in here

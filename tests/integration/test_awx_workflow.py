@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The workflow of docs/scale.md, made by AWX's own modules on a server that keeps what they send."""
+"""The workflow of docs/automation.md, made by AWX's own modules on a server that keeps what they send."""
 
 from __future__ import annotations
 
@@ -89,7 +89,7 @@ def awx() -> Iterator[str]:
 )
 def test_a_node_for_each_batch_and_the_merge_after_them(awx: str, tmp_path: Path) -> None:
     [play] = re.findall(
-        r"^```yaml\n(- name: The batches as.+?)^```", (ROOT / "docs/scale.md").read_text(), re.M | re.S
+        r"^```yaml\n(- name: Run preflight as.+?)^```", (ROOT / "docs/automation.md").read_text(), re.M | re.S
     )  # fmt: skip
     (tmp_path / "site.yml").write_text(play.replace("/srv/", f"{tmp_path}/"))
     (tmp_path / "hosts").write_text(INVENTORY)

@@ -29,7 +29,8 @@ pytestmark = pytest.mark.skipif(
     reason="slow: run it with nox -s execution-environment",
 )
 DEFINITION = ROOT / "extensions/execution_environment/execution-environment.yml"
-PAGE = (ROOT / "docs/execution_environment.md").read_text()
+MANUAL = (ROOT / "docs/automation.md").read_text()
+PAGE = MANUAL.partition("\n## Execution environment\n")[2].partition("\n## ")[0]
 NAVIGATOR, SETTINGS, VARIABLES = re.findall(r"^```yaml\n(.+?)^```", PAGE, re.M | re.S)
 IMAGE = "localhost/k8n-ee"
 BASE = "localhost/k8n-ee-base"

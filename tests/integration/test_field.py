@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What users met in the field (docs/field.md), played by the real playbooks on this machine or a stand-in."""
+"""Synthetic cases modelled on public reports, played by the real playbooks on this machine or a stand-in."""
 
 from __future__ import annotations
 

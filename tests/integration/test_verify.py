@@ -4,8 +4,8 @@
 
 """verify against a real etcd over TLS on three real hosts, with what Kubespray lets pass in silence.
 
-There is no Kubernetes here: kubectl on the control plane host is a PLACEHOLDER that prints answers written by hand
-after the reference of the API, and the cluster's DNS is a script.
+There is no Kubernetes here: kubectl on the control plane host is a PLACEHOLDER that prints synthetic answers
+modelled on the reference of the API, and the cluster's DNS is a script.
 """
 
 from __future__ import annotations

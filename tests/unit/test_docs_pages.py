@@ -41,11 +41,28 @@ def test_everything_there_is_stands_in_the_list_of_contents(folder: str) -> None
     assert {name for name in names if f"`{name}`" not in text} == set()
 
 
+def test_the_readme_lists_every_page() -> None:
+    listed = re.findall(r"^\| \[.+?\]\(docs/(.+?)\)", read("README.md"), re.MULTILINE)
+    assert sorted(listed) == sorted(path.name for path in (ROOT / "docs").glob("*.md"))
+
+
+def test_every_page_that_the_product_names_exists() -> None:
+    named = {
+        page: path.name
+        for folder in ("playbooks", "plugins", "roles", "extensions")
+        for path in (ROOT / folder).rglob("*")
+        if path.suffix in (".py", ".yml", ".j2", ".md")
+        for page in re.findall(r"\bdocs/[\w-]+\.md", path.read_text(encoding="utf-8"))
+    }
+    assert named
+    assert {page: source for page, source in named.items() if not (ROOT / page).is_file()} == {}
+
+
 @pytest.fixture
 def site(tmp_path: Path) -> Path:
     """What is laid out for Sphinx: two pages and a picture."""
     (tmp_path / "docs" / "images").mkdir(parents=True)
-    for name in ("README.md", "docs/verify.md", "docs/images/flow.svg"):
+    for name in ("README.md", "docs/checks.md", "docs/images/flow.svg"):
         (tmp_path / name).touch()
     return tmp_path
 
@@ -53,29 +70,17 @@ def site(tmp_path: Path) -> Path:
 @pytest.mark.parametrize(
     ("page", "written", "there"),
     [
-        ("README", "[v](docs/verify.md)", "[v](/docs/verify.md)"),
-        ("docs/verify", "[r](../README.md#how-it-ends)", "[r](/README.md#how-it-ends)"),
-        ("docs/verify", "![f](images/flow.svg)", "![f](/docs/images/flow.svg)"),
+        ("README", "[v](docs/checks.md)", "[v](/docs/checks.md)"),
+        ("docs/checks", "[r](../README.md#limits)", "[r](/README.md#limits)"),
+        ("docs/checks", "![f](images/flow.svg)", "![f](/docs/images/flow.svg)"),
         (
-            "README", "[g](docs/docsite/rst/guide_grow.rst)",
-            "[g](/collections/k8n/cluster/docsite/guide_grow.rst)",
-        ),
-        (
-            "docs/verify", "[p](../playbooks/verify.yml)",
+            "docs/checks", "[p](../playbooks/verify.yml)",
             "[p](https://github.com/k8n/cluster/blob/main/playbooks/verify.yml)",
         ),
         # What is nowhere stays a link to a page, which Sphinx then misses.
-        ("docs/verify", "[n](../plugins/nothing.py)", "[n](/plugins/nothing.py)"),
-        ("docs/verify", "[a](#variables) [w](https://kubespray.io)", "[a](#variables) [w](https://kubespray.io)"),
-        (
-            "collections/k8n/cluster/docsite/guide_grow", "`the checks <../../verify.md>`__",
-            ":doc:`the checks </docs/verify>`",
-        ),
-        (
-            "collections/k8n/cluster/docsite/guide_grow", "`it <https://kubespray.io>`__",
-            "`it <https://kubespray.io>`__",
-        ),
-        ("collections/k8n/cluster/index", "[v](docs/verify.md)", "[v](docs/verify.md)"),
+        ("docs/checks", "[n](../plugins/nothing.py)", "[n](/plugins/nothing.py)"),
+        ("docs/checks", "[a](#variables) [w](https://kubespray.io)", "[a](#variables) [w](https://kubespray.io)"),
+        ("collections/k8n/cluster/index", "[v](docs/checks.md)", "[v](docs/checks.md)"),
     ],
 )  # fmt: skip
 def test_links(site: Path, page: str, written: str, there: str) -> None:

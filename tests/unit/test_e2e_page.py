@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""docs/e2e.md after a run of some of the end-to-end tests."""
+"""The result pages in .cache after some of the end-to-end tests or benchmarks have run."""
 
 from __future__ import annotations
 
@@ -10,14 +10,14 @@ import json
 from pathlib import Path
 
 import pytest
+from ansible_collections.k8n.cluster.tests.bench.kubespray import page as bench
 from ansible_collections.k8n.cluster.tests.e2e import _measured
 
 
 def test_a_run_replaces_only_what_it_has_measured_again(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    page = tmp_path / "e2e.md"
-    page.write_text(f"# Measured\n\n{_measured._HEAD}")
+    page = tmp_path / ".cache" / "e2e.md"
     monkeypatch.setattr(_measured, "PAGE", page)
 
     def measure(day: str, *runs: tuple[str, str]) -> None:
@@ -41,3 +41,13 @@ def test_a_run_replaces_only_what_it_has_measured_again(
         "## one: run 3",
         "## three: run 2",
     ]
+
+
+def test_a_benchmark_replaces_only_its_own_row(tmp_path, monkeypatch):
+    monkeypatch.setattr(bench, "PAGE", tmp_path / ".cache" / "bench.md")
+    for core, wall in (("2.18.1", 20), ("2.19.1", 30), ("2.18.2", 40)):
+        took = {"b": bench.Median(wall, 1), "d": bench.Median(10, 1)}
+        bench.write(core, "3, near", "v2.31.0", 1, took)
+
+    rows = [line.split(" | ") for line in bench.PAGE.read_text().splitlines()[2:]]
+    assert [(row[0], row[7]) for row in rows] == [("| 2.18", "**4.00**"), ("| 2.19", "**3.00**")]

@@ -11,10 +11,7 @@ import re
 from pathlib import Path
 
 REPOSITORY = "https://github.com/k8n/cluster/blob/main/"
-# antsibull-docs moves the guides from the one place to the other.
-GUIDES = ("docs/docsite/rst/", "collections/k8n/cluster/docsite/")
 MARKDOWN = re.compile(r"(?<=\]\()(?!\w+:|#)([^)#\s]+)((?:#[^)\s]*)?\))")
-RST = re.compile(r"`([^`<]+?)\s+<(?!\w+:)([^`>]+)>`__?")
 
 
 def for_the_site(page: str, text: str, site: Path, repository: Path) -> str:
@@ -22,13 +19,10 @@ def for_the_site(page: str, text: str, site: Path, repository: Path) -> str:
 
     A link to nothing is left as it is, or made one that Sphinx does not find: either way it ends the build.
     """
-    guide = page.startswith(GUIDES[1])
-    folder = posixpath.dirname(GUIDES[0] + "page" if guide else page)
+    folder = posixpath.dirname(page)
 
     def target(link: str) -> str:
         path = posixpath.normpath(posixpath.join(folder, link))
-        if path.startswith(GUIDES[0]):
-            return "/" + path.replace(*GUIDES, 1)
         if (site / path).is_file() or not (repository / path).exists():
             return "/" + path
         return REPOSITORY + path
@@ -36,13 +30,5 @@ def for_the_site(page: str, text: str, site: Path, repository: Path) -> str:
     def markdown(found: re.Match[str]) -> str:
         return target(found[1]) + found[2]
 
-    def rst(found: re.Match[str]) -> str:
-        to = target(found[2])
-        if to.startswith("/"):
-            return f":doc:`{found[1]} <{posixpath.splitext(to)[0]}>`"
-        return f"`{found[1]} <{to}>`__"
-
-    if guide:
-        return RST.sub(rst, text)
     # What antsibull-docs and the site itself wrote has no links of the repository.
     return MARKDOWN.sub(markdown, text) if (site / f"{page}.md").is_file() else text

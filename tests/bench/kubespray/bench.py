@@ -102,7 +102,7 @@ def far_away(place: Place) -> Iterator[None]:
 def report(place: Place, versions: tuple[str, str], costs: Mapping[str, Sequence[Cost]]) -> None:
     """Print a table; its ratios are to the median of Kubespray's own settings, or of the first ones.
 
-    Where (b) and (d) were measured, they go into docs/performance.md.
+    Where (b) and (d) were measured, they go into .cache/bench.md.
     """
     core, kubespray = versions
     far = f"{place.milliseconds} ms away" if place.milliseconds else "near"

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The table by ansible-core in docs/performance.md, into which bench.py writes what it has measured."""
+"""The table by ansible-core in .cache/bench.md, into which bench.py writes what it has measured."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import NamedTuple
 
-PAGE = Path(__file__).resolve().parents[3] / "docs" / "performance.md"
+PAGE = Path(__file__).resolve().parents[3] / ".cache" / "bench.md"
 _HEAD = """\
 | core | hosts | Kubespray | day | runs | (b) wall, CPU | (d) wall, CPU | b : d wall | b : d CPU | e : d CPU |
 |---|---|---|---|---|---|---|---|---|---|
@@ -38,9 +38,8 @@ def write(core: str, hosts: str, kubespray: str, rounds: int, took: Mapping[str,
         f"**{b.cpu / d.cpu:.2f}**",
         f"{took['e'].cpu / d.cpu:.2f}" if "e" in took else "",
     )
-    above, head, rest = PAGE.read_text(encoding="utf-8").partition(_HEAD)
-    assert head, f"{PAGE} does not have the table any more"
-    table, _gap, below = f"\n{rest}".partition("\n\n")
-    rows = [row for row in table.splitlines() if row and not row.startswith(key)]
+    table = PAGE.read_text(encoding="utf-8").partition(_HEAD)[2] if PAGE.exists() else ""
+    rows = [row for row in table.splitlines() if not row.startswith(key)]
     rows.append(f"{key} {' | '.join(cells)} |")
-    PAGE.write_text(above + head + "\n".join(sorted(rows)) + f"\n\n{below}", encoding="utf-8")
+    PAGE.parent.mkdir(parents=True, exist_ok=True)
+    PAGE.write_text(_HEAD + "\n".join(sorted(rows)) + "\n", encoding="utf-8")
