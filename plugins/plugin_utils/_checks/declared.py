@@ -20,12 +20,12 @@ _DECLARES = re.compile(r"^CHECKS\b.* = ", re.MULTILINE)
 _PACKAGE = __name__.rpartition(".")[0]
 
 
-def modules(mark: str = "") -> Iterator[ModuleType]:
-    """Those in whose text something fits mark, a regular expression.
+def modules(mark: str = "", directory: str = "") -> Iterator[ModuleType]:
+    """Those in whose text something fits mark, a regular expression; directory limits the search.
 
     No others are imported: Ansible compiles what it imports from a collection anew in each task.
     """
-    for path in sorted(_CHECKS.rglob("*.py")):
+    for path in sorted((_CHECKS / directory).rglob("*.py")):
         text = path.read_text(encoding="utf-8")
         if re.search(mark, text) and _DECLARES.search(text):
             name = ".".join(path.relative_to(_CHECKS).with_suffix("").parts)

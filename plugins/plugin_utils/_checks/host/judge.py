@@ -17,25 +17,10 @@ from typing import Any, Protocol
 from ansible_collections.k8n.cluster.plugins.module_utils._host import failures
 
 from ..._text.outside import printable
+from .. import declared
 from ..isolation import crashed, isolated, timed_out
 from ..model import Check, Finding, Host, Judged, Skipped, Unknown
 from ..reasons import NOT_RUN
-from . import (
-    clock,
-    downloads,
-    etcd_disk,
-    firewall,
-    kernel,
-    kubeadm,
-    names,
-    network,
-    packages,
-    ports,
-    remains,
-    security,
-    storage,
-    system,
-)
 from .answer import Answer
 
 
@@ -57,22 +42,9 @@ class Judge(Protocol):
         """
 
 
-# By the name of their collector.
+# Every module of this directory that declares CHECKS. Its collector has the same name.
 JUDGES: dict[str, Judge] = {
-    "clock": clock,
-    "downloads": downloads,
-    "etcd_disk": etcd_disk,
-    "firewall": firewall,
-    "kernel": kernel,
-    "kubeadm": kubeadm,
-    "names": names,
-    "network": network,
-    "packages": packages,
-    "ports": ports,
-    "remains": remains,
-    "security": security,
-    "storage": storage,
-    "system": system,
+    module.__name__.rpartition(".")[2]: module for module in declared.modules(directory="host")
 }
 # By collector, the checks that use its data but are evaluated elsewhere: between hosts or on the control node.
 _OTHER_CHECKS = {
