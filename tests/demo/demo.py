@@ -220,6 +220,8 @@ def demo(chosen: Stage) -> str:
     # Kubespray's thirteen hundred tasks in some fifty lines.
     ran = playbook("deploy", "-b", *fetch, callback="k8n.cluster.progress")
     expect(ran, 0, "deploy")
+    if "Workload test passed" not in ran.output:
+        raise DemoError("the workload test of verify did not pass.")
     return nodes(chosen)
 
 
@@ -233,8 +235,8 @@ def nodes(chosen: Stage) -> str:
     if len(re.findall(r"^\S+ +Ready ", listed, re.M)) != len(chosen.hosts):
         raise DemoError(f"not every node is Ready:\n{listed}")
     return (
-        f"The three mistakes were named by preflight and fixed by prepare; Kubespray installed the cluster, and verify "
-        f"found it as it should be.\n\n$ kubectl get nodes\n{listed}\n"
+        f"The three mistakes were named by preflight and fixed by prepare; Kubespray installed the cluster, and it "
+        f"passed the workload test of verify.\n\n$ kubectl get nodes\n{listed}\n"
         f"The kubeconfig is {kubeconfig} (an administrator's login, mode 0600). To try next:\n"
         f"  export KUBECONFIG={kubeconfig}\n"
         f"  .demo/kubectl get pods --all-namespaces --output wide\n"

@@ -20,6 +20,7 @@ IN_TURN = (
     # Takes the cluster off its host in the end.
     "test_renew_and_reset.py",
     "test_three_hosts.py",
+    "test_workload.py",
     "test_broken.py",
     # Leaves the fourth host in the place of the third.
     "test_members.py",

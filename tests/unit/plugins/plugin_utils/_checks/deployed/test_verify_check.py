@@ -13,9 +13,11 @@ import pytest
 from ansible_collections.k8n.cluster.plugins.module_utils._cluster.probe import Wanted, collect
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import block, warn
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed import (
+    boot,
     certificates,
     check,
     clock,
+    components,
     control_plane,
     dns,
     etcd,
@@ -23,6 +25,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed impor
     kubelet,
     nodes,
     pods,
+    readable,
     registries,
     rules,
     shape,
@@ -33,6 +36,7 @@ from whole_cluster import ADDRESSES, DAY, NOW, lose, probe, whole
 
 JUDGES = (
     etcd, control_plane, kubelet, nodes, pods, rules, dns, registries, certificates, sysctl, clock,
+    components, readable, boot,
 )  # fmt: skip
 RENEW = "On the control node run 'ansible-playbook k8n.cluster.renew -b': "
 CERTIFICATES = {
@@ -179,7 +183,10 @@ def test_every_check_of_a_whole_cluster_passes(cluster):
     hosts, all_of_it = check.judge(cluster, {})
 
     workers = {
-        each.id for judge in JUDGES if judge is not control_plane for each in judge.HOST_CHECKS
+        each.id
+        for judge in JUDGES
+        if judge not in (control_plane, components)
+        for each in judge.HOST_CHECKS
     }
     assert set(hosts["n2"].passed) == set(hosts["n3"].passed) == workers
     assert set(hosts["n1"].passed) == {each.id for judge in JUDGES for each in judge.HOST_CHECKS}

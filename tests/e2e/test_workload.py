@@ -1,0 +1,157 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The workload test of verify is safe to run on a production cluster. test_broken.py has the faults that it finds."""
+
+from __future__ import annotations
+
+import json
+import signal
+from concurrent.futures import ThreadPoolExecutor
+
+import pytest
+from _cluster import PLAN, VERIFY, Watch, kill, well
+from _kubernetes import apply, items, kubectl, settles, whole
+from _shared import three
+
+pytestmark = pytest.mark.first_day
+
+PASSED = "Workload test passed: pods ran on 3 of 3 nodes"
+LISTENING = "Listen in the test pods"
+
+
+@pytest.fixture(scope="module")
+def cluster(closed):
+    return whole(three(closed))
+
+
+def leftovers(cluster):
+    kinds = "namespaces,priorityclasses,pods,services"
+    return items(cluster, f"{kinds} --all-namespaces --selector app.kubernetes.io/name=k8n-verify")
+
+
+def is_clean(cluster):
+    listeners = (cluster.on_host(host, "pgrep -u 65534 python").stdout for host in cluster.hosts)
+    return not leftovers(cluster) and not any(listeners)
+
+
+def test_a_run_does_not_disturb_one_that_is_under_way(cluster):
+    second = []
+
+    def meanwhile(first):
+        first.send_signal(signal.SIGSTOP)
+        second.append(cluster.run(*VERIFY))
+        first.send_signal(signal.SIGCONT)
+
+    first = cluster.run(*VERIFY, watch=Watch(LISTENING, meanwhile))
+
+    assert PASSED in well(first)
+    assert PASSED in well(second[0])
+    assert not any(each.changed for each in first.results)
+
+
+def test_the_next_run_removes_what_a_killed_one_left(cluster):
+    assert cluster.run(*VERIFY, watch=Watch(LISTENING, kill)).code == -signal.SIGKILL
+    pods = [each for each in leftovers(cluster) if each["kind"] == "Pod"]
+    assert {each["spec"]["nodeName"] for each in pods} == set(cluster.hosts)
+    assert {each["spec"]["preemptionPolicy"] for each in pods} == {"Never"}
+
+    assert PASSED in well(cluster.run(*VERIFY))
+    assert settles(lambda: is_clean(cluster))
+
+
+def test_check_mode_the_variable_and_plan_create_nothing(cluster):
+    def namespaces_created():
+        counter = '\'^apiserver_request_total.*resource="namespaces".*verb="POST"\''
+        return kubectl(cluster, f"get --raw /metrics | grep {counter}")
+
+    before = namespaces_created()
+
+    assert "Traffic was not tested: verify ran in check mode." in well(
+        cluster.run(*VERIFY, "--check")
+    )
+    off = cluster.run(*VERIFY, "-e", "k8n_verify_workload=false")
+    assert "Traffic was not tested: k8n_verify_workload is false." in well(off)
+    well(cluster.run(*PLAN))
+    assert namespaces_created() == before
+
+
+def test_one_worker_is_tested_against_the_control_plane(cluster):
+    (control_plane,) = cluster.groups()["kube_control_plane"]
+    worker = next(host for host in cluster.hosts if host != control_plane)
+
+    well(cluster.run(*VERIFY, "--limit", worker, "-e", "k8n_report_dir=reports"))
+
+    report = json.loads((cluster.directory / "reports" / "verify.json").read_text())
+    assert report["workload"]["status"] == "passed"
+    (matrix,) = report["matrices"]
+    assert (matrix["rows"], matrix["values"]) == ([worker, control_plane], [[None, 0], [0, None]])
+
+
+def test_batches_are_merged(cluster):
+    given = "k8n_batch_playbook=k8n.cluster.verify k8n_batch_size=1"
+    well(cluster.run("ansible-playbook", "k8n.cluster.batches", "-e", given))
+
+    assert PASSED in well(cluster.run("sh", "batches/run.sh", "-b"))
+
+
+def test_a_cluster_wide_default_deny_is_a_warning(cluster):
+    """Flannel enforces no policies. A MOCK of Calico's CRD holds one, and nftables drops what it would deny."""
+    name = "globalnetworkpolicies.crd.projectcalico.org"
+    plural, _dot, group = name.partition(".")
+    version = {
+        "name": "v1",
+        "served": True,
+        "storage": True,
+        "schema": {"openAPIV3Schema": {"type": "object"}},
+    }
+    spec = {
+        "group": group,
+        "scope": "Cluster",
+        "names": {"plural": plural, "kind": "GlobalNetworkPolicy"},
+        "versions": [version],
+    }
+
+    def nft(script):
+        with ThreadPoolExecutor() as pool:
+            list(
+                pool.map(
+                    lambda host: cluster.said(host, f"sudo nft 'add table inet deny; {script}'"),
+                    cluster.hosts,
+                )
+            )
+
+    apply(
+        cluster,
+        [
+            {
+                "apiVersion": "apiextensions.k8s.io/v1",
+                "kind": "CustomResourceDefinition",
+                "metadata": {"name": name},
+                "spec": spec,
+            }
+        ],
+    )
+    try:
+        kubectl(cluster, f"wait --for condition=Established crd/{name}")
+        apply(
+            cluster,
+            [
+                {
+                    "apiVersion": f"{group}/v1",
+                    "kind": "GlobalNetworkPolicy",
+                    "metadata": {"name": "deny"},
+                }
+            ],
+        )
+        nft(
+            "add chain inet deny c { type filter hook forward priority -1; }; add rule inet deny c th dport 8080 drop"
+        )
+        output = " ".join(well(cluster.run(*VERIFY)).split())
+    finally:
+        nft("delete table inet deny")
+        kubectl(cluster, f"delete crd {name}")
+
+    assert "Found: 1 warning. Workload test incomplete:" in output
+    assert f"because of network policies ({plural}/deny)" in output
