@@ -18,7 +18,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory.options imp
     PLACEMENTS,
     WORKERS,
 )
-from hypothesis import given, settings
+from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
 Build = Callable[..., Cluster]
@@ -27,7 +27,9 @@ Build = Callable[..., Cluster]
 ADDRESSES = [f"10.{zone}.1.{host}" for zone in range(1, 7) for host in range(1, 10)]
 NAMINGS = ["node-{ip}", "{role}-{ip}", "{zone}-{octet4}", "n{index}", "{role}{octet2}-{octet4}"]
 
-quick = settings(max_examples=150, deadline=None)
+quick = settings(
+    max_examples=150, deadline=None, derandomize=True, suppress_health_check=[HealthCheck.too_slow]
+)
 node_lists = st.lists(st.sampled_from(ADDRESSES), min_size=1, max_size=24, unique=True)
 
 

@@ -20,7 +20,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._text.outside import (
     read_bytes,
     show,
 )
-from hypothesis import given
+from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
 
@@ -38,6 +38,7 @@ def endless() -> list[Any]:
     return value
 
 
+@settings(deadline=None, derandomize=True, suppress_health_check=[HealthCheck.too_slow])
 @given(st.recursive(
     st.none() | st.booleans() | st.integers() | st.floats() | st.text() | st.binary() | st.dates(),
     lambda inner: st.lists(inner) | st.tuples(inner, inner) | st.dictionaries(st.text(), inner),

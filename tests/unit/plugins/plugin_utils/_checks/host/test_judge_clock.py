@@ -20,7 +20,7 @@ def judged(synchronised, services=(), container=None, settings=None):
 @pytest.mark.parametrize("container", [None, "lxc"])
 def test_a_clock_that_is_kept(container):
     # By whom does not matter: a virtual machine may have its time from its hypervisor.
-    assert judged(True, container=container).passed == ["time_not_synchronised"]
+    assert judged(True, container=container).passed == [each.id for each in clock.CHECKS]
 
 
 def test_nobody_keeps_it():

@@ -41,7 +41,7 @@ def test_the_modules_without_which_kubespray_ends_are_looked_for():
 def test_all_of_them_are_there():
     found = {"br_netfilter": "loaded", "ip_vs": "loadable", "ip_vs_rr": "builtin"}
 
-    assert judged(modules=found).passed == ["kernel_module_missing", "kernel_option_missing"]
+    assert judged(modules=found).passed == [each.id for each in kernel.CHECKS]
 
 
 def test_a_module_that_the_kernel_has_not():

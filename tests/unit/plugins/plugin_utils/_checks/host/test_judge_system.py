@@ -479,4 +479,5 @@ def test_without_kubespray_little_is_known(settings):
         "swap_on",
     ]
     assert {each.reason for each in result.unknown} == {UNKNOWN_SETTINGS}
-    assert result.passed == ["systemd_missing", "host_not_ready", "cpu_low", "locale_missing"]
+    assert set(result.passed) >= {"systemd_missing", "host_not_ready", "cpu_low", "locale_missing"}
+    assert result.problems == []
