@@ -54,7 +54,7 @@ def test_a_run_does_not_disturb_one_that_is_under_way(cluster):
 def test_the_next_run_removes_what_a_killed_one_left(cluster):
     assert cluster.run(*VERIFY, watch=Watch(LISTENING, kill)).code == -signal.SIGKILL
     pods = [each for each in leftovers(cluster) if each["kind"] == "Pod"]
-    assert {each["spec"]["nodeName"] for each in pods} == set(cluster.hosts)
+    assert {each["spec"].get("nodeName") for each in pods} == {None, *cluster.hosts}
     assert {each["spec"]["preemptionPolicy"] for each in pods} == {"Never"}
 
     assert PASSED in well(cluster.run(*VERIFY))

@@ -46,7 +46,8 @@ def one_line(message: object) -> str:
 
 def is_policy(message: str) -> bool:
     """Whether an error is a decision of admission control. Events carry only the text, not the status."""
-    return any(words in message for words in _POLICY_WORDS)
+    # RBAC also says "is forbidden", but a controller without its permissions is a fault.
+    return any(words in message for words in _POLICY_WORDS) and 'forbidden: User "' not in message
 
 
 def describe(exc: Exception, timeout: float) -> str:

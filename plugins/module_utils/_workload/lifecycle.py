@@ -14,7 +14,7 @@ from datetime import datetime
 from typing import Any, Iterable, Iterator, Mapping, Sequence
 
 from .._cluster import nodes as node_list
-from . import objects, startup, states
+from . import controllers, objects, startup, states
 from .api import Api, ApiError, is_policy
 
 _NAMESPACES = "/api/v1/namespaces"
@@ -40,6 +40,7 @@ def create(api: Api, request: Mapping[str, Any]) -> dict[str, Any]:
     }
     found: dict[str, Any] = {
         "service_ips": [], "api_ips": [], "node_port": None, "note": "", "policies": [], "other_runs": [],
+        "fault": "",
     }  # fmt: skip
     try:
         pods = _start(api, request, images, found) if images else {}
@@ -98,7 +99,13 @@ def _start(
         api.request("POST", _daemonsets(name), objects.daemonset(number, image, nodes, name))
     kubernetes = api.request("GET", f"{_NAMESPACES}/default/services/kubernetes")
     found["api_ips"] = kubernetes["spec"]["clusterIPs"]
+    expected, errors = controllers.create(api, name, next(iter(by_image)))
     pods = startup.wait(api, name, images, request["patience"])
+    # Otherwise the DaemonSet has already shown the cause.
+    if any(pod["state"] == states.RUNNING for pod in pods.values()):
+        errors.update(controllers.wait(api, name, expected, request["patience"]))
+        for kind, error in errors.items():
+            found["note" if is_policy(error) else "fault"] = f"a new {kind} got no pod: {error}"
     found["policies"] = list(_policies(api, policies))
     return pods
 

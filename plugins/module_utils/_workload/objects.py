@@ -69,14 +69,30 @@ def service(kind: str) -> dict[str, Any]:
 
 
 def daemonset(number: int, image: str, nodes: Iterable[str], priority: str) -> dict[str, Any]:
-    """One pod on each of these nodes, valid under the restricted Pod Security level."""
-    name = f"{NAME}-{number}"
-    labels = {**LABELS, "app.kubernetes.io/instance": name}
+    """One pod on each of these nodes."""
     # A field selector takes exactly one value.
     terms = [
         {"matchFields": [{"key": "metadata.name", "operator": "In", "values": [node]}]}
         for node in nodes
     ]
+    required = {"requiredDuringSchedulingIgnoredDuringExecution": {"nodeSelectorTerms": terms}}
+    return _workload(f"{NAME}-{number}", image, priority, {"affinity": {"nodeAffinity": required}})
+
+
+def gated(kind: str, image: str, priority: str) -> dict[str, Any]:
+    """A Deployment, StatefulSet or Job with one pod that is never scheduled."""
+    made = _workload(
+        kind.lower(), image, priority, {"schedulingGates": [{"name": "k8n.cluster/never"}]}
+    )
+    if kind == "Job":
+        del made["spec"]["selector"]
+        made["spec"]["template"]["spec"]["restartPolicy"] = "Never"
+    return made
+
+
+def _workload(name: str, image: str, priority: str, placement: dict[str, Any]) -> dict[str, Any]:
+    """Its pods are valid under the restricted Pod Security level."""
+    labels = {**LABELS, "app.kubernetes.io/instance": name}
     container = {
         "name": NAME,
         "image": image,
@@ -92,9 +108,8 @@ def daemonset(number: int, image: str, nodes: Iterable[str], priority: str) -> d
             "capabilities": {"drop": ["ALL"]},
         },
     }
-    required = {"requiredDuringSchedulingIgnoredDuringExecution": {"nodeSelectorTerms": terms}}
     pod = {
-        "affinity": {"nodeAffinity": required},
+        **placement,
         "tolerations": [{"operator": "Exists"}],
         "priorityClassName": priority,
         "automountServiceAccountToken": False,

@@ -39,7 +39,7 @@ def wait(
         pods = [keep(pod) for pod in api.items(f"{base}/pods", objects.SELECTOR)]
         late = waited >= _DECIDED_SECONDS
         events = api.items(f"{base}/events", "fieldSelector=type%3DWarning") if late else ()
-        found = describe(nodes, pods, events)
+        found = describe(nodes, pods, list(events))
         if all(waited >= _limit(pod, patience, len(nodes)) for pod in found.values()):
             return {
                 node: {
@@ -60,19 +60,16 @@ def _limit(pod: Mapping[str, Any], patience: float, count: int) -> float:
 
 
 def describe(
-    nodes: Iterable[str], pods: Iterable[Any], events: Iterable[Any]
+    nodes: Iterable[str], pods: Iterable[Any], events: Collection[Any]
 ) -> dict[str, dict[str, Any]]:
     """The state of each node's pod. events are the warnings of the namespace, oldest first."""
     about: dict[str, str] = {}
     on_node: dict[str, Any] = {}
-    refusal = ""
+    refusal = creation_error(events, "DaemonSet")
     for event in events:
-        message = event.get("message", "")
         if event["involvedObject"]["kind"] == "Pod":
-            about[event["involvedObject"]["name"]] = message
+            about[event["involvedObject"]["name"]] = event.get("message", "")
             on_node[event.get("source", {}).get("host", "")] = event
-        elif event.get("reason") == "FailedCreate" and not _CACHE_LAG.search(message):
-            refusal = message
     by_node = {pod["spec"]["nodeName"]: pod for pod in pods}
     found = {}
     for node in nodes:
@@ -86,6 +83,16 @@ def describe(
                 states.REJECTED if is_policy(refusal) else states.NOT_CREATED, refusal
             )
     return found
+
+
+def creation_error(events: Iterable[Any], kind: str) -> str:
+    """The last error with which the controller of this kind failed to create a pod; empty if there is none."""
+    errors = [
+        event.get("message", "")
+        for event in events
+        if (event["involvedObject"]["kind"], event.get("reason")) == (kind, "FailedCreate")
+    ]
+    return next((one_line(each) for each in reversed(errors) if not _CACHE_LAG.search(each)), "")
 
 
 def stuck(state: str, reason: str) -> dict[str, Any]:

@@ -23,7 +23,14 @@ _PROBE = {
     "kind": str, "source": str, "target": str, "address": str, "port": int, "attempts": int, "failed": int,
     "error": str,
 }  # fmt: skip
-_RECORD = {"state": str, "reason": str, "note": str, "policies": [str], "probes": [_PROBE]}
+_RECORD = {
+    "state": str,
+    "reason": str,
+    "note": str,
+    "fault": str,
+    "policies": [str],
+    "probes": [_PROBE],
+}
 
 
 class Probe(NamedTuple):
@@ -54,6 +61,8 @@ class Workload:
     probes: list[Probe]
     notes: list[str]
     policies: list[str]
+    # A workload controller that created no pod; empty if all did.
+    fault: str
 
 
 def read(cluster: Cluster, results: Mapping[str, Any]) -> Workload:
@@ -84,4 +93,5 @@ def read(cluster: Cluster, results: Mapping[str, Any]) -> Workload:
     ]
     notes = dict.fromkeys(record["note"] for record in records if record["note"])
     policies = dict.fromkeys(name for record in records for name in record["policies"])
-    return Workload(nodes, probes, list(notes), list(policies))
+    fault = next((record["fault"] for record in records if record["fault"]), "")
+    return Workload(nodes, probes, list(notes), list(policies), fault)

@@ -72,16 +72,11 @@ def evaluate(cluster: Cluster, workload: Workload) -> Iterator[tuple[str, Findin
         yield from ((host, finding) for finding in _node(outcome))
     for state, (component, what) in _COMPONENTS.items():
         if reasons := by_state.get(state):
-            logs = f"kubectl -n kube-system logs -l component={component} --tail=50"
             message = f"{what.format(listed(reasons))}: {next(iter(reasons.values()))}."
-            yield (
-                CLUSTER,
-                block(
-                    _CREATED,
-                    message,
-                    f"Fix what the log of {component} shows: {view.on_admin(cluster, logs)}.",
-                ),
-            )
+            yield CLUSTER, _not_created(cluster, component, message)
+    if workload.fault:
+        message = f"A workload controller does not work; {workload.fault}."
+        yield CLUSTER, _not_created(cluster, "kube-controller-manager", message)
     rejections = [*list(by_state.get(states.REJECTED, {}).values())[:1], *workload.notes[:1]]
     yield from ((CLUSTER, not_tested(reason)) for reason in rejections)
     if by_state.keys() == {states.DISABLED}:
@@ -90,6 +85,13 @@ def evaluate(cluster: Cluster, workload: Workload) -> Iterator[tuple[str, Findin
     elif not by_state.keys() & {states.RUNNING, states.NOT_STARTED, *_COMPONENTS}:
         unknown = (_CREATED,) if rejections else (_CREATED, _TESTED)
         yield from ((CLUSTER, Unknown(check, "no test pod ran.")) for check in unknown)
+
+
+def _not_created(cluster: Cluster, component: str, message: str) -> Problem:
+    logs = f"kubectl -n kube-system logs -l component={component} --tail=50"
+    return block(
+        _CREATED, message, f"Fix what the log of {component} shows: {view.on_admin(cluster, logs)}."
+    )
 
 
 def _node(outcome: Outcome) -> Iterator[Finding]:

@@ -32,7 +32,7 @@ _POD = {
 }  # fmt: skip
 _CREATED = {
     "pods": [_POD], "service_ips": [str], "api_ips": [str], "node_port": Maybe(int), "note": str, "policies": [str],
-    "other_runs": [{"namespace": str, "owner": str, "expired": bool}],
+    "other_runs": [{"namespace": str, "owner": str, "expired": bool}], "fault": str,
 }  # fmt: skip
 _PROBED = {"attempts": int, "failed": int, "error": str}
 _MAX_REASON = 500
@@ -125,6 +125,7 @@ def probe(
     """Run the host's probes and return its record. reference is the record of the plan's reference host, if any."""
     record = {
         **_state_of(listener),
+        "fault": workload.get("fault", ""),
         "note": workload.get("note", ""),
         "policies": list(workload.get("policies", ())[:_NAMED_POLICIES]),
         "probes": [each for each in reference.get("probes", ()) if each["target"] == host],

@@ -37,6 +37,10 @@ def pod(status, node="a"):
     return {"metadata": {"name": f"test-{node}"}, "spec": {"nodeName": node}, "status": status}
 
 
+def gated(owner):
+    return {"metadata": {"name": owner, "ownerReferences": [{"kind": owner}]}, "status": {}}
+
+
 def event(kind, reason, message):
     involved = {"kind": kind, "name": "test-a"}
     return {
@@ -60,7 +64,11 @@ class MockApi:
         running = {**container(running={}), "podIPs": [{"ip": "10.233.64.2"}]}
         self.lists = {
             "nodes": [node("a"), node("b"), node("c", "False")],
-            "pods": [pod(running), pod(running, "b")],
+            "pods": [
+                pod(running),
+                pod(running, "b"),
+                *map(gated, ("ReplicaSet", "StatefulSet", "Job")),
+            ],
             **lists,
         }
         self.refuses, self.sent = refuses, []
@@ -84,7 +92,7 @@ def create(api):
         "c": {"names": ["c"], "image": "pause:1"},
     }
     return lifecycle.create(
-        api, {"namespace": NAMESPACE, "owner": "o", "lifetime": 9, "patience": 20, "hosts": hosts}
+        api, {"namespace": NAMESPACE, "owner": "o", "lifetime": 9, "patience": 0, "hosts": hosts}
     )
 
 
@@ -118,6 +126,26 @@ def test_a_policy_is_told_from_a_fault(message, state):
     first = create(MockApi(lambda _path, _body: ApiError(message)))["pods"][0]
 
     assert (first["state"], first["reason"]) == (state, message)
+
+
+@pytest.mark.parametrize(
+    ("kind", "owner"),
+    [("Deployment", "ReplicaSet"), ("StatefulSet", "StatefulSet"), ("Job", "Job")],
+)
+@pytest.mark.parametrize(
+    ("error", "key"),
+    [
+        ('pods is forbidden: User "controller" cannot create', "fault"),
+        ("pods is forbidden: exceeded quota", "note"),
+    ],
+)
+def test_every_workload_controller_must_create_its_pod(kind, owner, error, key):
+    api = MockApi(events=[event(owner, "FailedCreate", error)])
+    api.lists["pods"].remove(gated(owner))
+
+    found = create(api)
+
+    assert found[key] == found["fault"] + found["note"] == f"a new {kind} got no pod: {error}"
 
 
 def test_without_a_node_port_the_rest_is_tested():

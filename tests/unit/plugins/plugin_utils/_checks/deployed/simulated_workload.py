@@ -48,7 +48,7 @@ class Simulation:
             found = {
                 "pods": [self._pod(name) for name in request["hosts"]],
                 "service_ips": ["10.233.0.9", "fd85::9"], "api_ips": ["10.233.0.1"], "node_port": 30001, "note": "",
-                "policies": [], "other_runs": [], **self.created,
+                "policies": [], "other_runs": [], "fault": "", **self.created,
             }  # fmt: skip
         elif step == "probe":
             shares = (self.fails(host, each) for each in request["probes"])
