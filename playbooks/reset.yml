@@ -60,6 +60,8 @@
         state: absent
       loop: [deployed.json, hosts.json, settings.json, plan.json, facts]
       delegate_to: localhost
+      vars:
+        ansible_become: false
       run_once: true
       when:
         - __k8n_reset.confirmed | default(false)

@@ -62,13 +62,15 @@
             owner: "{{ __k8n_login.stdout }}"
             recurse: true
 
+        # The keyword become would lose to ansible_become in group_vars/all, which applies to localhost too.
         - name: Make a folder for its owner only
           ansible.builtin.file:
             path: "{{ _k8n_kept }}"
             state: directory
             mode: "0700"
           delegate_to: localhost
-          become: false
+          vars:
+            ansible_become: false
 
         # An inventory that init has not made is often in a git repository, and knows of no such secrets.
         - name: Keep it out of git
@@ -78,7 +80,8 @@
             force: false
             mode: "0644"
           delegate_to: localhost
-          become: false
+          vars:
+            ansible_become: false
 
         - name: Fetch it
           ansible.builtin.fetch:
@@ -95,7 +98,8 @@
             path: "{{ _k8n_kept }}/{{ __k8n_taken }}.part"
             mode: "0600"
           delegate_to: localhost
-          become: false
+          vars:
+            ansible_become: false
 
         - name: Keep the keys of Kubernetes, which only the control plane has
           ansible.builtin.import_tasks: tasks/pki.yml
@@ -110,7 +114,8 @@
             argv: [mv, "{{ _k8n_kept }}/{{ __k8n_taken }}.part", "{{ _k8n_kept }}/{{ __k8n_taken }}.tar.gz"]
           changed_when: true
           delegate_to: localhost
-          become: false
+          vars:
+            ansible_become: false
 
         - name: Keep the newest ones
           ansible.builtin.file:
@@ -121,8 +126,8 @@
             _k8n_all: "{{ query('ansible.builtin.fileglob', _k8n_kept ~ '/*Z.tar.gz') | sort }}"
             # [:-0] is nothing.
             _k8n_old: "{{ _k8n_all[: -(_k8n_count | int)] }}"
+            ansible_become: false
           delegate_to: localhost
-          become: false
 
         - name: Say where it is
           ansible.builtin.debug:

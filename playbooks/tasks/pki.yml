@@ -42,7 +42,8 @@
     mode: u=rwX,go=
     recurse: true
   delegate_to: localhost
-  become: false
+  vars:
+    ansible_become: false
   when: _k8n_pki is directory
 
 - name: Say where they are

@@ -29,14 +29,13 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action imp
     ControllerAction,
     say,
 )
-from ansible_collections.k8n.cluster.plugins.plugin_utils._files import private_file
+from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state import git
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import deployed, roles
-from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory.mistakes import (
-    IpListError,
-    Mistakes,
-)
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import collection
-from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings import chosen
+from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings import (
+    chosen,
+    recorded,
+)
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import (
     changes,
     health,
@@ -101,22 +100,15 @@ class ActionModule(ControllerAction):
                 "", f"A plan is about the whole cluster{without}. Leave --limit out."
             )
         folder = Path(str(hostvars[next(iter(cluster.hosts))]["inventory_dir"]))
-        mistakes = Mistakes()
-        record = deployed.read(folder, mistakes)
-        try:
-            mistakes.raise_if_any()
-        except IpListError as exc:
-            raise RefusedError("", str(exc)) from exc
+        record = deployed.STATE.read(folder)
+        stored = model.STATE.read(folder)
         wanted = wanted_by(groups, {}, arguments["settings"])
         hosts = {
             name: [sorted(host.groups), sorted(cluster.addresses(name))]
             for name, host in cluster.hosts.items()
         }
-        try:
-            recorded = drift.finished(drift.read(folder / drift.FILE), record)
-        except ValueError as exc:
-            raise RefusedError("", str(exc)) from exc
-        drifted = drift.changed(recorded, arguments["probes"])
+        baseline = drift.finished(drift.STATE.read(folder) or {}, record)
+        drifted = drift.changed(baseline, arguments["probes"])
         findings = health.evaluate(cluster, lost, drifted, wishes.levels, host_checks)
         settings, changed = self._changed(folder, list(cluster.hosts), [*drifted], wanted.settings)
         found = (
@@ -149,7 +141,8 @@ class ActionModule(ControllerAction):
             made = made._replace(steps=(), refused=((gone.lost, gone.first), *made.refused))
         path = folder / run.SAVED
         go = arguments["apply"] and bool(made.steps)
-        saved = _saved(path) if go else None
+        # A saved plan without steps approves nothing.
+        saved = stored if go and stored and stored.steps else None
         left = made if saved is None else made.left_of(saved)
         if left is None:
             raise RefusedError(
@@ -177,11 +170,8 @@ class ActionModule(ControllerAction):
             ]
             if go and wiped:
                 self._ask_before_reset(wiped, reset.name_of(record, arguments["settings"]))
-            try:
-                path.parent.mkdir(mode=0o700, exist_ok=True)
-                private_file.write(path, made.text())
-            except OSError as exc:
-                raise RefusedError("", f"{path} cannot be written: {exc}.") from exc
+            git.protect(folder)
+            model.STATE.write(folder, made.text())
             if made.steps and not arguments["apply"]:
                 say(f"The plan is in {path}. To carry it out: {APPLY}\n")
         return {
@@ -209,7 +199,7 @@ class ActionModule(ControllerAction):
             found = chosen.of_task(self._task, self._loader, hosts, others)
             if found is None:
                 return {}, changes.NOTHING
-            before = changes.read(folder)
+            before = recorded.STATE.read(folder)
             if before is None:
                 return found.digests, changes.NOTHING._replace(compared=False)
             return found.digests, changes.find(found, before, drifted)
@@ -236,19 +226,6 @@ def _blocking(result: Mapping[str, Any]) -> Iterator[Problem]:
         for each in place.get("problems", ()):
             if each["severity"] == "block":
                 yield block(each["id"], where + each["message"], each["fix"])
-
-
-def _saved(path: Path) -> model.Plan | None:
-    """The plan that somebody has seen; one without a step says nothing of what is to be done now."""
-    try:
-        saved = model.read(path.read_text(encoding="utf-8"))
-        return saved if saved.steps else None
-    except FileNotFoundError:
-        return None
-    except (OSError, ValueError, TypeError, KeyError, AttributeError, RecursionError) as exc:
-        raise RefusedError(
-            "", f"{path} cannot be read ({exc}). Run k8n.cluster.plan again."
-        ) from exc
 
 
 def _ask() -> None:

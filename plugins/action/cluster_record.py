@@ -6,14 +6,12 @@
 
 from __future__ import annotations
 
-import contextlib
 from collections.abc import Iterable, Mapping, Sequence
 from pathlib import Path
 from typing import Any, ClassVar
 
 from ansible import context
 from ansible.utils.display import Display
-from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.refused import RefusedError
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.settled import Settled
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.settings.wanted import wanted_by
 from ansible_collections.k8n.cluster.plugins.plugin_utils._cluster_dir import record
@@ -21,13 +19,16 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action imp
     ControllerAction,
     say,
 )
+from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state import git
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import (
     deployed,
     groups,
     roles,
 )
-from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory.mistakes import Mistakes
-from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings import chosen
+from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings import (
+    chosen,
+    recorded,
+)
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import changes
 from ansible_collections.k8n.cluster.plugins.plugin_utils._text.outside import is_word
 
@@ -62,7 +63,8 @@ class ActionModule(ControllerAction):
         variables = {name: Settled(hostvars[name]) for name in groups.hosts(inventory)}
         addresses = {name: _address(variables[name], name) for name in variables}
         wanted = wanted_by(inventory, {}, arguments["settings"])
-        before_this = deployed.read(Path(folder), Mistakes())
+        before_this = deployed.STATE.read(Path(folder), arguments["adopt"])
+        settings = recorded.STATE.read(Path(folder), arguments["adopt"])
         made = deployed.of_groups(inventory, addresses)
         left = deployed.leaving(before_this, addresses, arguments["nodes"])
         reached = {name: _plain(variables[name], "ansible_host") for name in addresses}
@@ -82,7 +84,9 @@ class ActionModule(ControllerAction):
             ),
         ).text()
         path = Path(folder) / deployed.FILE
-        before = self.update(path, text)
+        if not self._task.check_mode:
+            git.protect(Path(folder))
+        before = deployed.STATE.write(Path(folder), text, self._task.check_mode, arguments["adopt"])
         if text != before and not self._task.check_mode:
             say(
                 f"\nWhat the cluster was made with is in {path}: the inventory keeps to it when hosts come and go. "
@@ -90,7 +94,16 @@ class ActionModule(ControllerAction):
             )
         # Whoever verifies a cluster for the first time has just made it, or takes it as it is.
         first = before_this is None
-        self._remember(Path(folder), list(addresses), wanted.settings, arguments, first)
+        self._remember(
+            Path(folder),
+            list(addresses),
+            wanted.settings,
+            arguments,
+            first,
+            None if arguments["adopt"] else settings,
+        )
+        for warning in git.warnings(Path(folder)):
+            say(f"WARNING: {warning}")
         return {
             "changed": text != before,
             "path": str(path),
@@ -109,15 +122,12 @@ class ActionModule(ControllerAction):
         others: Iterable[str],
         arguments: Mapping[str, Any],
         first: bool,
+        before: chosen.Digests | None,
     ) -> None:
         """What else is set for Kubespray, with which plan compares the inventory."""
         # With tags Kubespray has done a part, of which only a plan knows that it is enough.
         tags = {*context.CLIARGS.get("tags", ("all",)), *context.CLIARGS.get("skip_tags", ())}
         installed = first or arguments["adopt"] or (arguments["installed"] and tags == {"all"})
-        before = None
-        # One that cannot be read is written again.
-        with contextlib.suppress(ValueError):
-            before = None if arguments["adopt"] else changes.read(folder)
         # Where Kubespray has not run, only hosts that came or went are written. What else is set now may never have
         # been deployed, and plan would not find it any more.
         if not installed and (before is None or before.keys() == {*hosts}):
@@ -125,11 +135,11 @@ class ActionModule(ControllerAction):
         try:
             found = chosen.of_task(self._task, self._loader, hosts, others)
             if found:
-                self.update(folder / changes.FILE, changes.text(found, before, installed))
+                text = changes.text(found, before, installed)
+                recorded.STATE.write(folder, text, self._task.check_mode, arguments["adopt"])
         except Exception as exc:  # whatever it is: the cluster is well, and only plan wants to know
-            why = exc.msg if isinstance(exc, RefusedError) else exc
             display.warning(
-                f"{changes.FILE} is not written, so that k8n.cluster.plan may find settings changed that are not: {why}"
+                f"{changes.FILE} is not written, so that k8n.cluster.plan may find settings changed that are not: {exc}"
             )
 
 

@@ -13,12 +13,13 @@ from ansible import context
 from ansible.utils.display import Display
 from ansible.utils.vars import load_extra_vars
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.refused import RefusedError
+from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed import drift
 from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import (
     ControllerAction,
     say,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import deployed, groups
-from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory.mistakes import Mistakes
+from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings import recorded
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import reset
 
 display = Display()
@@ -39,8 +40,10 @@ class ActionModule(ControllerAction):
             )
         hosts = groups.hosts(task_vars["groups"])
         folder = Path(str(task_vars["hostvars"][hosts[0]]["inventory_dir"]))
-        # One that cannot be read is no reason to keep the cluster.
-        record = deployed.read(folder, Mistakes())
+        record = deployed.STATE.read(folder)
+        # A reset deletes these too, which it must not do to a file that it cannot read.
+        drift.STATE.read(folder)
+        recorded.STATE.read(folder)
         name = reset.name_of(record, arguments["settings"])
         say("\n" + "\n".join(reset.lines(name, hosts, record)) + "\n")
         if self._task.check_mode:

@@ -10,11 +10,11 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any, ClassVar
 
-from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed import drift, written
+from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed import drift
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.model import Judged, Unknown
 from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import ControllerAction
+from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state.store import StateError
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import deployed, groups
-from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory.mistakes import Mistakes
 
 
 class ActionModule(ControllerAction):
@@ -34,22 +34,26 @@ class ActionModule(ControllerAction):
         path = Path(folder) / drift.FILE
         new = arguments["installed"] or arguments["adopt"]
         try:
-            before = drift.read(path) if folder else {}
-        except ValueError as exc:
-            if not new:
-                return _result(
-                    {host: [Unknown(drift.HOST_CHECKS[0].id, f"{exc}.")] for host in now}
-                )
-            before = {}
-        record = deployed.read(Path(folder), Mistakes()) if folder else None
-        before = drift.finished(before, record)
+            recorded = drift.STATE.read(Path(folder), arguments["adopt"]) if folder else None
+            record = deployed.STATE.read(Path(folder), arguments["adopt"]) if folder else None
+        except StateError as exc:
+            if new:
+                raise
+            # deployed_check blocks on it, and verify can still print its report.
+            return _result({host: [Unknown(drift.HOST_CHECKS[0].id, exc.message)] for host in now})
+        before = drift.finished(recorded or {}, record)
         # What Kubespray has just made is what there is to be.
         known = {**before, **now} if new else {**now, **before}
         changed = False
         # Elsewhere nothing is ours to write.
         if folder and (arguments["adopt"] or path.parent.is_dir()):
-            text = written.text({host: known[host] for host in hosts if host in known})
-            changed = self.update(path, text) != text
+            text = drift.STATE.dumps(
+                {"hosts": {host: known[host] for host in hosts if host in known}}
+            )
+            stored = drift.STATE.write(
+                Path(folder), text, self._task.check_mode, arguments["adopt"]
+            )
+            changed = stored != text
         compared = now if new else before
         found = {host: list(drift.judge(compared.get(host), now[host])) for host in now}
         return {"changed": changed, **_result(found)}

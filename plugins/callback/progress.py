@@ -73,6 +73,7 @@ from ansible import context
 from ansible.plugins.callback import CallbackBase
 from ansible.plugins.loader import callback_loader
 from ansible.release import __version__ as core_version
+from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state.store import StateError
 from ansible_collections.k8n.cluster.plugins.plugin_utils._progress import command, log
 from ansible_collections.k8n.cluster.plugins.plugin_utils._progress.report import Report, diffs
 from ansible_collections.k8n.cluster.plugins.plugin_utils._progress.run import Call, Run
@@ -269,7 +270,7 @@ class CallbackModule(CallbackBase):
         if stats is not None:
             try:
                 self._run.keep()
-            except OSError as exc:
+            except StateError as exc:
                 self._display.warning(f"The times of this run could not be kept: {exc}")
         self._log.close()
 

@@ -22,6 +22,8 @@ description:
   - Digests of what else is set for Kubespray go to C(.k8n/settings.json), with which M(k8n.cluster.cluster_plan)
     compares the inventory. Values that may be secret are left out. Where it is missing, it is written when Kubespray
     has run, or with O(adopt). Where it cannot be written, that is a warning.
+  - Fails if an existing file cannot be read. O(adopt) replaces a damaged file and keeps a copy, but never replaces a
+    file of a newer release. Writes C(.k8n/.gitignore) if it is missing, and warns if git still ignores the files.
   - Runs on the control node and contacts no host.
 extends_documentation_fragment:
   - k8n.cluster.attributes

@@ -22,6 +22,7 @@ from ansible.utils.display import Display
 from ._ansible import registered, without_facts
 from ._ansible.refused import RefusedError
 from ._files import private_file
+from ._files.state.store import StateError
 from ._text.outside import printable_lines
 
 display = Display()
@@ -82,6 +83,8 @@ class ControllerAction(ActionBase):
         try:
             self._read_results(arguments, variables)
             found = self.act(arguments, variables)
+        except StateError as exc:
+            return {**result, "failed": True, "msg": printable_lines(str(exc))}
         except RefusedError as exc:
             if str(exc):
                 # Printed, since a task's result shows a line break as \n.

@@ -30,6 +30,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._cluster_dir import (
     wishes,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._cluster_dir.mistakes import InitError
+from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state.store import StateError
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import deployed
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory.cluster import build_cluster
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory.mistakes import (
@@ -208,7 +209,8 @@ def _files(given: str) -> None:
         Path(name).write_bytes(raw)
     with contextlib.suppress(InitError):
         record.read(Path.cwd())
-    release.record(Path.cwd())
+    with contextlib.suppress(StateError):
+        release.record(Path.cwd())
     deployed.read(Path.cwd(), Mistakes())
     timings.load(Path.cwd(), "key")
     folders.is_at_work(Path.cwd())

@@ -35,6 +35,7 @@ NOT_SHOWN = {
     "ansible_core_version": "its cure installs another ansible-core: test_controller.py does it, from the web",
     "control_plane_left": "its cure takes a host out of a cluster: tests/e2e/test_second_control_plane.py",
     "kubespray_changed": "its cure installs another Kubespray: test_controller.py does it, from the web",
+    "state_unreadable": "its fix is adopt, which needs a cluster: test_state_files.py runs the tasks of that",
     "python_version": "it needs a Python on which an ansible-core runs that does not name it, and one that it names",
     "sshd_max_sessions": "it needs an sshd: the fault few_sessions of test_faults.py, and the role's molecule scenario",
     "sshd_max_startups": "it needs an sshd: likewise",

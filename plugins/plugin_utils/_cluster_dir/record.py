@@ -10,12 +10,12 @@
 from __future__ import annotations
 
 import hashlib
-import json
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
+from .._files.state.store import StateError, StateFile
 from .mistakes import InitError
 
 FILE = Path(".k8n") / "init.json"
@@ -36,19 +36,34 @@ class Record:
 
     def text(self) -> str:
         """What is kept of it on disk."""
-        return (
-            json.dumps(
-                {
-                    "kubespray": self.kubespray,
-                    "files": dict(self.files),
-                    "removed": dict(self.removed),
-                    "variables": list(self.variables),
-                },
-                indent=1,
-                sort_keys=True,
-            )
-            + "\n"
+        return STATE.dumps(
+            {
+                "kubespray": self.kubespray,
+                "files": dict(self.files),
+                "removed": dict(self.removed),
+                "variables": list(self.variables),
+            }
         )
+
+
+def _parse(data: Mapping[str, Any]) -> Record:
+    return Record(
+        str(data["kubespray"]),
+        {str(name): str(value) for name, value in data["files"].items()},
+        tuple(str(name) for name in data["variables"]),
+        {str(name): dict(value) for name, value in data["removed"].items()},
+    )
+
+
+STATE = StateFile(
+    FILE,
+    1,
+    _parse,
+    "Restore it from version control, or delete it; every file that differs from what init writes then counts as "
+    "yours and is left alone.",
+    oldest=0,
+    sort_keys=True,
+)
 
 
 def checksum(content: bytes) -> str:
@@ -58,19 +73,7 @@ def checksum(content: bytes) -> str:
 
 def read(directory: Path) -> Record:
     """The record of a directory, an empty one where it has none; raises InitError where it is damaged."""
-    path = directory / FILE
     try:
-        data = json.loads(path.read_text(encoding="utf-8"))
-        return Record(
-            str(data["kubespray"]),
-            {str(name): str(value) for name, value in data["files"].items()},
-            tuple(str(name) for name in data["variables"]),
-            {str(name): dict(value) for name, value in data["removed"].items()},
-        )
-    except FileNotFoundError:
-        return Record()
-    except (OSError, ValueError, TypeError, KeyError, AttributeError) as exc:
-        raise InitError(
-            f"{path}: cannot be read ({exc}). Delete it; every file that differs from what init writes then "
-            f"counts as yours and is left alone."
-        ) from exc
+        return STATE.read(directory) or Record()
+    except StateError as exc:
+        raise InitError(str(exc)) from exc

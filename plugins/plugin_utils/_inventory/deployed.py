@@ -10,13 +10,13 @@
 from __future__ import annotations
 
 import ipaddress
-import json
 from collections.abc import Collection, Mapping, Sequence
 from pathlib import Path
 from types import MappingProxyType
 from typing import NamedTuple, Union
 
-from .._text.outside import OutsideError, check_file, is_word, show
+from .._files.state.store import RESTORE_OR_ADOPT, DamagedError, StateError, StateFile
+from .._text.outside import is_word, show
 from .groups import CLUSTER_GROUPS
 from .groups import hosts as hosts_of
 from .mistakes import Mistakes
@@ -24,7 +24,6 @@ from .options import WORKERS
 from .roles import CONTROL_PLANE, ETCD
 
 FILE = Path(".k8n") / "deployed.json"
-_VERSION = 1
 
 
 class Member(NamedTuple):
@@ -58,7 +57,6 @@ class Deployed(NamedTuple):
     def text(self) -> str:
         """What is kept of it on disk."""
         data = {
-            "version": _VERSION,
             "control_plane": [member._asdict() for member in self.control_plane],
             "etcd": [member._asdict() for member in self.etcd],
             "workers": self.workers,
@@ -68,7 +66,7 @@ class Deployed(NamedTuple):
             "settings": dict(self.settings),
             "versions": dict(self.versions),
         }
-        return json.dumps(data, indent=1) + "\n"
+        return STATE.dumps(data)
 
 
 def settings(
@@ -143,28 +141,18 @@ def leaving(
 
 
 def read(folder: Path, mistakes: Mistakes) -> Deployed | None:
-    """What was deployed from this folder; None where nothing is known of it, or after a mistake."""
-    path = folder / FILE
+    """For the inventory plugin, which collects its errors. Everything else uses STATE.read()."""
     try:
-        check_file(path)
-        return _deployed(json.loads(path.read_text(encoding="utf-8")))
-    except (FileNotFoundError, NotADirectoryError):
-        return None
-    except (
-        OSError, OutsideError, ValueError, TypeError, KeyError, AttributeError, RecursionError
-    ) as exc:  # fmt: skip
-        mistakes.add(
-            str(FILE),
-            f"it cannot be read ({type(exc).__name__}: {exc}); take it from your version control, or name "
-            "control_plane and etcd as they are deployed and delete it",
-        )
+        return STATE.read(folder)
+    except StateError as exc:
+        # adopt is no fix here: it needs the inventory.
+        restore = "Restore it from version control, or set control_plane and etcd as deployed and move the file away"
+        fix = restore if isinstance(exc, DamagedError) else exc.fix.rstrip(".")
+        mistakes.add(str(FILE), f"it cannot be read: {exc.cause}. {fix}")
         return None
 
 
 def _deployed(data: Mapping[str, object]) -> Deployed:
-    if data["version"] != _VERSION:
-        raise ValueError(f"its version is {show(data['version'])}, wanted {_VERSION}")
-
     def members(key: str) -> tuple[Member, ...]:
         found = data[key]
         if not isinstance(found, list) or not found:
@@ -191,7 +179,7 @@ def _deployed(data: Mapping[str, object]) -> Deployed:
         control_plane,
         etcd,
         workers and str(workers),
-        members("hosts") if "hosts" in data else (),
+        members("hosts") if data.get("hosts", []) != [] else (),
         plain("etcd_member_names"),
         words("settings"),
         words("versions"),
@@ -211,3 +199,6 @@ def _word(value: object) -> str:
     if not isinstance(value, str):
         raise TypeError(f"{show(value)} is not a text")
     return value
+
+
+STATE = StateFile(FILE, 1, _deployed, RESTORE_OR_ADOPT)

@@ -10,17 +10,16 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Mapping, Sequence
-from pathlib import Path
 from typing import NamedTuple
 
-from .._checks.deployed import written
 from .._checks.deployed.model import ADOPT, Cluster
 from .._kubespray.reach import Reach, Roles
 from .._kubespray.settings.chosen import Chosen, Digests
+from .._kubespray.settings.recorded import STATE
 from .._text.words import some
 from .model import SETTINGS, WHOLE_RUN, Refusal, Step
 
-FILE = Path(".k8n") / "settings.json"
+FILE = STATE.path
 _ENGINE, _NODE = "container-engine", "node"
 # What a run by tags needs besides: what Kubespray's own tasks find out of the hosts, and the files that roles install,
 # which may be gone from the hosts' /tmp. Only the container engine fetches its own.
@@ -50,14 +49,6 @@ class Changes(NamedTuple):
 NOTHING = Changes({}, {}, (), ())
 
 
-def read(folder: Path) -> Digests | None:
-    """What was written down; None where nothing was. Raises ValueError where that cannot be read."""
-    try:
-        return written.read(folder / FILE, FILE, dict)
-    except ValueError as exc:
-        raise ValueError(f"{exc}. To write it again: {ADOPT}") from exc
-
-
 def text(chosen: Chosen, before: Digests | None, installed: bool) -> str:
     """What is written down of a cluster that was verified; installed: all of Kubespray has just run.
 
@@ -76,7 +67,7 @@ def text(chosen: Chosen, before: Digests | None, installed: bool) -> str:
                     hosts[host].pop(name, None)
                     if name in before[host]:
                         hosts[host][name] = before[host][name]
-    return written.text(hosts)
+    return STATE.dumps({"hosts": hosts})
 
 
 def _off(

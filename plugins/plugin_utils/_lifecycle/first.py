@@ -15,9 +15,7 @@ from pathlib import Path
 from .._checks.deployed.etcd_view import in_pods
 from .._checks.deployed.etcd_view import view as etcd_view
 from .._checks.deployed.model import Cluster, hosts_of, normal
-from .._files import private_file
 from .._inventory import deployed
-from .._inventory.mistakes import Mistakes
 from .._text.words import some
 from .model import FIRST, Planned, Step
 
@@ -61,8 +59,6 @@ def _asks(cluster: Cluster, host: str, head: deployed.Member) -> bool:
 
 def write_down(folder: Path, heads: Sequence[str]) -> None:
     """These hosts come first from now on, so that the one that was first leaves as any other does."""
-    if record := deployed.read(folder, Mistakes()):
+    if record := deployed.STATE.read(folder):
         order = sorted(record.control_plane, key=lambda member: member.name not in heads)
-        private_file.write(
-            folder / deployed.FILE, record._replace(control_plane=tuple(order)).text()
-        )
+        deployed.STATE.write(folder, record._replace(control_plane=tuple(order)).text())

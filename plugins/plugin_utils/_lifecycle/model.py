@@ -14,6 +14,8 @@ import json
 from collections.abc import Mapping
 from typing import Any, NamedTuple
 
+from .._files.state.store import DIRECTORY, StateFile
+
 # What is refused, with why, and what to do.
 Refusal = tuple[str, str]
 LEAVE, JOIN, SETTLE = "leave", "join", "settle"
@@ -149,7 +151,7 @@ class Plan(NamedTuple):
     def text(self) -> str:
         """What is kept of it on disk."""
         steps = [step._asdict() for step in self.steps]
-        return json.dumps({"version": 1, **self._asdict(), "steps": steps}, indent=1) + "\n"
+        return STATE.dumps({**self._asdict(), "steps": steps})
 
     def left_of(self, saved: Plan) -> Plan | None:
         """What is left of a saved one: made from the same, and its steps are the last ones of that. Else None."""
@@ -167,15 +169,19 @@ def no_snapshot(title: str, way: str) -> Refusal:
     )
 
 
-def read(text: str) -> Plan:
-    """A plan that text() has written. Raises ValueError, TypeError or KeyError where it is none."""
-    data = json.loads(text)
-    if data.pop("version") != 1:
-        raise ValueError("another version")
+def _parse(data: Mapping[str, Any]) -> Plan:
     steps = tuple(
-        Step(**{**each, **{key: tuple(each[key]) for key in _LISTS}}) for each in data.pop("steps")
+        Step(**{**each, **{key: tuple(each[key]) for key in _LISTS}}) for each in data["steps"]
     )
-    return Plan(steps, tuple(map(tuple, data.pop("refused"))), **data)
+    return Plan(steps, tuple(map(tuple, data["refused"])), data["etcd"], data["digest"])
+
+
+STATE = StateFile(DIRECTORY / "plan.json", 1, _parse, "Delete it and plan again: rm {path}")
+
+
+def read(text: str) -> Plan:
+    """A plan that text() has written. Raises StateError."""
+    return STATE.loads(text)
 
 
 def digest(*inputs: object) -> str:

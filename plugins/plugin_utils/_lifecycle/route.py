@@ -14,8 +14,8 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any, NamedTuple
 
+from .._files.state.store import StateError
 from .._inventory import deployed
-from .._inventory.mistakes import IpListError, Mistakes
 from .._kubespray import collection
 from .._kubespray.installation import origin, release
 from .._kubespray.installation import proxy as _proxy
@@ -66,11 +66,9 @@ def _made_by(
 
     current is what the role controller has written of the installed Kubespray.
     """
-    wrong = Mistakes()
-    record = deployed.read(folder, wrong)
     try:
-        wrong.raise_if_any()
-    except IpListError as exc:
+        record = deployed.STATE.read(folder)
+    except StateError as exc:
         mistakes.append(str(exc))
         return "", ""
     versions = record.versions if record else {}

@@ -18,13 +18,36 @@ from typing import Any
 
 from .._checks.deployed.model import PLAN
 from .._files import private_file
+from .._files.state.store import DIRECTORY, StateError, StateFile
 from .._text.outside import address
 from . import first
 from .commands import CHECKS, KUBESPRAY, LEAVING, commands
-from .model import ADD, FIRST, REJOIN, RENEW, RESTORE, SETTINGS, UPGRADE, UPGRADE_ETCD, Plan, Step
+from .model import (
+    ADD,
+    FIRST,
+    REJOIN,
+    RENEW,
+    RESTORE,
+    SETTINGS,
+    STATE,
+    UPGRADE,
+    UPGRADE_ETCD,
+    Plan,
+    Step,
+)
 
-SAVED = Path(".k8n") / "plan.json"
-_TIMES = Path(".k8n") / "steps.json"
+SAVED = STATE.path
+
+
+def _seconds(data: dict[str, Any]) -> dict[str, float]:
+    # Version 0 is the mapping alone.
+    found = data["seconds"] if data.pop("version") else data
+    return {kind: float(seconds) for kind, seconds in found.items()}
+
+
+TIMES = StateFile(
+    DIRECTORY / "steps.json", 1, _seconds, "It holds only durations. Delete it: rm {path}", oldest=0
+)
 
 
 def leaving(step: Step) -> str:
@@ -86,11 +109,7 @@ def _safe(step: Step) -> str:
 
 def times(folder: Path) -> dict[str, float]:
     """How many seconds a step of each kind took the last time."""
-    try:
-        found = json.loads((folder / _TIMES).read_text(encoding="utf-8"))
-        return {str(what): float(seconds) for what, seconds in found.items()}
-    except (OSError, ValueError, TypeError, AttributeError):
-        return {}
+    return TIMES.read(folder) or {}
 
 
 def run(
@@ -117,10 +136,14 @@ def run(
                     f"{_stopped(step, arguments)}"
                 )
                 return code
-        if step.what == FIRST:
-            first.write_down(folder, step.heads)
-        took = {**times(folder), step.kind: round(time.monotonic() - began, 1)}
-        private_file.write(folder / _TIMES, json.dumps(took) + "\n")
+        try:
+            if step.what == FIRST:
+                first.write_down(folder, step.heads)
+            took = {**times(folder), step.kind: round(time.monotonic() - began, 1)}
+            TIMES.write(folder, TIMES.dumps({"seconds": took}))
+        except StateError as exc:
+            say(f"\nSTOPPED after step {number} of {len(plan.steps)}: {exc}")
+            return 1
     # What comes next is another plan.
     (folder / SAVED).unlink()
     end = (

@@ -240,7 +240,7 @@ class Run:
         return [*lines, (f"\n{self._summary}", "plain")] if self._well and self._summary else lines
 
     def keep(self) -> None:
-        """Remember how long this run took if it came to a good end; OSError where that cannot be written."""
+        """Remember how long this run took if it came to a good end; StateError if that cannot be written."""
         if self._well and self._logs and self._starts:
             run = timings.Run(self.state.elapsed, self.count.more, self._starts)
             timings.save(self._logs, self._key, run)

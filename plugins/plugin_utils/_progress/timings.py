@@ -10,18 +10,24 @@
 from __future__ import annotations
 
 import hashlib
-import json
-import os
 import re
-import tempfile
 import time
 from collections.abc import Iterable
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
+from .._files.state.store import StateError, StateFile
+
 FILE = "timings.json"
-_VERSION = 2
+# Runs of version 1 have other keys: they match no run, and age out.
+STATE = StateFile(
+    Path(FILE),
+    2,
+    lambda data: {**data["runs"]},
+    "It holds only durations. Delete it: rm {path}",
+    indent=None,
+)
 # Playbooks, sizes and options that are kept, the newest; one of Kubespray's needs some 30 kB.
 _KEPT = 20
 # In a key: in what runs of the same plays may differ that have about the same tasks. The limit comes last.
@@ -84,7 +90,7 @@ def more(folder: Path, wanted: str) -> dict[int, int]:
 
 
 def save(folder: Path, wanted: str, run: Run) -> None:
-    """Keep a run as the last one of that key. The file is replaced as a whole; OSError where it cannot be."""
+    """Keep a run as the last one of that key. The file is replaced as a whole; StateError if it cannot be."""
     runs = _read(folder)
     runs.pop(wanted, None)
     runs[wanted] = {
@@ -95,25 +101,15 @@ def save(folder: Path, wanted: str, run: Run) -> None:
     }
     # The oldest come first: a new one joins at the end.
     kept = dict(list(runs.items())[-_KEPT:])
-    handle, name = tempfile.mkstemp(dir=folder, prefix=f".{FILE}.")  # mode 0600
-    try:
-        with os.fdopen(handle, "w", encoding="utf-8") as stream:
-            json.dump({"version": _VERSION, "runs": kept}, stream, separators=(",", ":"))
-        os.replace(name, folder / FILE)
-    except BaseException:
-        os.unlink(name)
-        raise
+    STATE.write(folder, STATE.dumps({"runs": kept}))
 
 
 def _read(folder: Path) -> dict[str, Any]:
     try:
-        data = json.loads((folder / FILE).read_text(encoding="utf-8"))
-    except (OSError, ValueError):
+        return STATE.read(folder) or {}
+    except StateError:
+        # A callback cannot stop a run. save() refuses to replace the file, and reports why.
         return {}
-    if not isinstance(data, dict) or data.get("version") != _VERSION:
-        return {}
-    runs = data.get("runs")
-    return runs if isinstance(runs, dict) else {}
 
 
 class Estimate:

@@ -17,6 +17,14 @@
     src: "{{ bundle_serve_dir }}/manifest.json"
   register: __bundle_serve_manifest
 
+- name: Refuse a bundle of a newer release
+  ansible.builtin.assert:
+    that: _bundle_serve_manifest.version | default(0) | int <= 1
+    fail_msg: >-
+      {{ bundle_serve_dir }}/manifest.json has format version {{ _bundle_serve_manifest.version | default(0) }}, and
+      this release reads up to version 1. Install the release of k8n.cluster that wrote it, or a newer one.
+    quiet: true
+
 - name: Look whether nginx is there already
   ansible.builtin.stat:
     path: /etc/nginx

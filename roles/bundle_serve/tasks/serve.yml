@@ -61,5 +61,6 @@
     # The one before may be yours.
     backup: true
   delegate_to: localhost
-  become: false
+  vars:
+    ansible_become: false
   when: bundle_serve_group_vars | length > 0

@@ -53,6 +53,7 @@
         mode: "0644"
       vars:
         _controller_record:
+          version: 1
           path: "{{ _controller_release }}"
           digest: "{{ __controller_plan.digest }}"
           origin: "{{ __controller_plan.origin }}"

@@ -1080,6 +1080,9 @@ seams:
   - check: kubespray_changed
     why: Likewise.
     test: tests/unit/plugins/plugin_utils/_checks/settings/test_kept.py
+  - check: state_unreadable
+    why: The fault is in a file on the control node.
+    test: tests/unit/plugins/plugin_utils/_checks/settings/test_kept.py
   - check: mirror_file_wrong
     why: The lab's mirror answers everything with an empty file; a whole one takes a bundle.
     test: tests/unit/plugins/plugin_utils/_checks/between_hosts/test_mirror_judge.py

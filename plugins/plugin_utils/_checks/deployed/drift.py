@@ -15,10 +15,10 @@ from typing import NamedTuple
 
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import Problem, warn
 
+from ..._files.state.store import RESTORE_OR_ADOPT, StateFile, tables
 from ..._inventory.deployed import Deployed
 from ..._text.outside import printable
 from ..model import Finding, Skipped
-from . import written
 from .model import ADOPT, deployed, listed
 from .shape import SETTINGS, fits
 
@@ -35,6 +35,16 @@ _PODS = f"""{_DEPLOY} -e '{{"upgrade_cluster_setup": true}}'"""
 
 # The values by their names, by the file that they are in.
 Settings = Mapping[str, Mapping[str, str]]
+
+
+STATE: StateFile[dict[str, Settings]] = StateFile(
+    FILE,
+    1,
+    lambda data: {host: tables(places) for host, places in data["hosts"].items()},
+    RESTORE_OR_ADOPT,
+    max_bytes=2**28,
+    sort_keys=True,
+)
 
 
 class Difference(NamedTuple):
@@ -63,15 +73,6 @@ def said(probes: Mapping[str, object]) -> dict[str, Settings]:
         for host, probe in probes.items()
         if isinstance(probe, Mapping) and fits(probe.get("settings"), SETTINGS)
     }
-
-
-def read(path: Path) -> dict[str, Settings]:
-    """What was written down of each host. Raises ValueError where that cannot be read."""
-    return written.read(path, FILE, _host) or {}
-
-
-def _host(places: Mapping[str, Mapping[str, str]]) -> Settings:
-    return {place: dict(values) for place, values in places.items()}
 
 
 def judge(before: Settings | None, now: Settings) -> Iterator[Finding]:

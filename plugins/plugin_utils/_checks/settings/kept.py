@@ -19,10 +19,12 @@ from typing import Any
 
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import block
 
-from ..._inventory.deployed import FILE, Deployed, Settings, read
-from ..._inventory.mistakes import IpListError, Mistakes
+from ..._files.state.store import StateError
+from ..._inventory.deployed import FILE, STATE, Deployed, Settings
 from ..._inventory.roles import CONTROL_PLANE, ETCD
+from ..._kubespray.settings import recorded
 from ..._text.outside import word
+from ..deployed import drift
 from ..deployed.model import CLUSTER, PLAN, hosts_of
 from ..model import HOST, INVENTORY, Check, Finding, Judged, Stage, Unknown, by_place
 from ..reasons import NO_SETTINGS
@@ -32,6 +34,7 @@ from .wanted import Wanted, is_upgrade, wanted_by
 LEFT = "control_plane_left"
 _MOVED, _SETTING = "cluster_member_moved", "cluster_setting_changed"
 _KUBESPRAY, _VERSION = "kubespray_changed", "kubernetes_version_differs"
+_UNREADABLE = "state_unreadable"
 # What an upgrade settles.
 BY_UPGRADE = frozenset({_KUBESPRAY, _VERSION})
 _RUNS = Check(
@@ -68,7 +71,10 @@ CLUSTER_CHECKS = (
         INVENTORY,
     ),
 )
-CHECKS = (*HOST_CHECKS, *CLUSTER_CHECKS)
+_STATE = Check(
+    _UNREADABLE, "the state files in .k8n can be read", "block", Stage.INVENTORY, INVENTORY
+)
+CHECKS = (*HOST_CHECKS, *CLUSTER_CHECKS, _STATE)
 
 _SILENT = f"No control plane host has said whether a cluster runs there, and there is no {FILE}."
 _GROUPS = {CONTROL_PLANE: "control plane", ETCD: "etcd"}
@@ -99,14 +105,12 @@ def check(
     planned has the hosts that some groups are about to get, in their order: that is no difference. The rest is as for
     wanted_by() and judge().
     """
-    mistakes = Mistakes()
-    record = read(folder, mistakes) if folder else None
+    unreadable = dict(_unreadable(folder)) if folder else {}
+    record = STATE.read(folder) if folder and FILE not in unreadable else None
     wanted = wanted_by(groups, addresses, found)
     said = by_place(judge(wanted, record, states, planned))
-    try:
-        mistakes.raise_if_any()
-    except IpListError as exc:
-        said.setdefault(CLUSTER, []).append(Unknown(_MOVED, str(exc)))
+    if FILE in unreadable:
+        said.setdefault(CLUSTER, []).append(Unknown(_MOVED, f"{FILE} cannot be read."))
     hosts = {host: Judged() for host, state in states.items() if live.control_plane(state)}
     for host, judged in hosts.items():
         judged.add([_RUNS], said.get(host, ()))
@@ -115,11 +119,22 @@ def check(
             hosts.setdefault(host, Judged()).add([ahead.CHECK], ahead.judge(wanted, state))
     whole = Judged()
     whole.add(CLUSTER_CHECKS, said.get(CLUSTER, ()))
+    if folder:
+        whole.add([_STATE], [*unreadable.values()])
     return {
         "hosts": {host: judged.as_dict() for host, judged in hosts.items()},
         "cluster": whole.as_dict(),
         "upgrade": is_upgrade(record, wanted),
     }
+
+
+def _unreadable(folder: Path) -> Iterator[tuple[Path, Finding]]:
+    """A deploy must stop before Kubespray runs if it could not record the result."""
+    for file in (STATE, drift.STATE, recorded.STATE):
+        try:
+            file.read(folder)
+        except StateError as exc:
+            yield file.path, block(_UNREADABLE, exc.message, exc.fix)
 
 
 def controller(release: str) -> str:

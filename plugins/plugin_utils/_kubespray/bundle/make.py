@@ -9,12 +9,11 @@
 
 from __future__ import annotations
 
-import json
 from collections.abc import Callable, Iterable, Sequence
 from pathlib import Path
 from typing import Any
 
-from ..._files import private_file
+from ..._files.state.store import StateFile
 from ..settings.public import closed, public
 from ..settings.values import Values
 from . import fetch, wanted
@@ -22,6 +21,7 @@ from .files import checksum
 
 MANIFEST = "manifest.json"
 WHEELS = "wheels"
+STATE = StateFile(Path(MANIFEST), 1, dict, "Delete it; the downloads are kept: rm {path}", oldest=0)
 
 
 def make(
@@ -31,11 +31,14 @@ def make(
 
     root is the installed Kubespray; machines are as `uname -m` has them. Raises fetch.FetchError and OSError.
     """
+    # Do not download into a bundle whose manifest must not be replaced.
+    STATE.read(folder)
     values = public(values, root)
     # kubeadm, which is among the files, says which images it pulls.
     files = _fetched("files", wanted.files(values, machines), folder, say)
     images = _fetched("images", wanted.images(values, machines, folder), folder, say)
     manifest = {
+        "version": STATE.version,
         "kube_version": values.text("kube_version"),
         "machines": list(machines),
         "files": files,
@@ -47,7 +50,7 @@ def make(
             for path in sorted((folder / WHEELS).glob("*"))
         },
     }
-    private_file.write(folder / MANIFEST, json.dumps(manifest, indent=1) + "\n")
+    STATE.write(folder, STATE.dumps(manifest))
     return manifest
 
 

@@ -16,12 +16,14 @@ import os
 import re
 import shlex
 import subprocess
-from dataclasses import dataclass
+from dataclasses import dataclass, fields
 from pathlib import Path
 from typing import Any
 
+from ..._files.state.store import StateFile
 from .. import collection as _kubespray
 from .. import needs
+from .origin import Origin
 
 # ansible-core itself depends on packaging; only ansible-test's import check is without it.
 with contextlib.suppress(ImportError):
@@ -59,17 +61,31 @@ def collection(release: Path, name: str) -> Path:
     return release / "collections" / "ansible_collections" / Path(*name.split("."))
 
 
+def _parse(data: dict[str, Any]) -> dict[str, Any]:
+    origin = {field.name: str(data["origin"][field.name]) for field in fields(Origin)}
+    return {**data, "path": str(data["path"]), "origin": origin}
+
+
+# The role controller writes it.
+STATE = StateFile(
+    Path(RECORD),
+    1,
+    _parse,
+    "Delete it, and k8n.cluster.controller installs that release again: rm {path}",
+    oldest=0,
+)
+
+
 def record(release: Path) -> dict[str, Any] | None:
     """What was written when the release was complete; None where it is half made, was moved or was copied.
 
-    A venv works at the path that it was made for only.
+    A venv works at the path that it was made for only. Raises StateError.
     """
+    data = STATE.read(release)
     try:
-        data = json.loads((release / RECORD).read_text(encoding="utf-8"))
-        here = os.path.samefile(data["path"], release)
-    except (OSError, ValueError, KeyError, TypeError):
+        return data if data and os.path.samefile(data["path"], release) else None
+    except (OSError, ValueError):
         return None
-    return dict(data) if here else None
 
 
 def extra_requirements(ara: bool) -> list[str]:

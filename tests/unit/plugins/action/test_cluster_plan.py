@@ -130,9 +130,7 @@ def test_a_plan_is_carried_out_only_as_it_was_saved(directory: Path) -> None:
     record.write_text("{")
     broken = run(directory, "apply.yml")
     assert broken.returncode == 2
-    assert ".k8n/deployed.json: it cannot be read (JSONDecodeError" in " ".join(
-        broken.stdout.split()
-    )
+    assert ".k8n/deployed.json cannot be read: it is truncated" in " ".join(broken.stdout.split())
     record.unlink()
 
     inventory.write_text(inventory.read_text().replace("32.99", "32.98"))
@@ -239,7 +237,7 @@ def test_a_changed_setting_is_planned(directory: Path) -> None:
     kept.write_text("{")
     broken = run(directory, "plan.yml")
     assert broken.returncode == 2
-    assert ".k8n/settings.json cannot be read (" in broken.stdout
+    assert ".k8n/settings.json cannot be read: " in broken.stdout
 
 
 def test_a_lost_control_plane_is_no_plan_and_what_is_left_is_said(directory: Path) -> None:

@@ -102,11 +102,11 @@ def test_what_is_set_is_written_down_when_kubespray_has_run(directory: Path) -> 
     assert kept(250, "deployed.yml", "--tags", "all,node") == first
     assert kept(250, "deployed.yml") != first
 
-    # The cluster was deployed and is well, whatever becomes of this file.
     path.unlink()
     path.mkdir()
-    said = " ".join(ran(300, "deployed.yml").split())
-    assert ".k8n/settings.json is not written, so that k8n.cluster.plan may find settings" in said
+    failed = ansible(directory, "playbook", "deployed.yml")
+    assert failed.returncode == 2
+    assert ".k8n/settings.json cannot be read: Is a directory" in failed.stdout
 
 
 def test_nothing_is_written_where_init_was_never_run(directory: Path) -> None:

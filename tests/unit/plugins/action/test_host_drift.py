@@ -55,7 +55,7 @@ def test_only_what_nobody_has_deployed_is_found(tmp_path: Path) -> None:
 
     path.write_text("<<<<<<< HEAD")
     (unknown,) = said(tmp_path, 250)["unknown"]
-    assert unknown["reason"].startswith(".k8n/hosts.json cannot be read (")
+    assert unknown["reason"].startswith(f"{path} cannot be read: ")
     assert path.read_text() == "<<<<<<< HEAD"
 
 

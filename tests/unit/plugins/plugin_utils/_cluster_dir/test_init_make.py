@@ -286,9 +286,9 @@ def test_a_damaged_record(prod, kubespray):
     (prod / record.FILE).write_text("{")
     with pytest.raises(InitError) as raised:
         init(prod, kubespray())
-    assert str(raised.value).startswith(f"- {prod}/.k8n/init.json: cannot be read (Expecting")
+    assert str(raised.value).startswith(f"- {prod}/.k8n/init.json cannot be read: it is truncated")
     assert str(raised.value).endswith(
-        "Delete it; every file that differs from what init writes then counts as yours and is left alone."
+        "delete it; every file that differs from what init writes then counts as yours and is left alone."
     )
 
 

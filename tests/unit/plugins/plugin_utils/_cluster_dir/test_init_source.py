@@ -71,7 +71,12 @@ def test_a_commit_that_the_version_must_be(controlled, empty, kubespray):
     )
     here = kubespray("2.30.0").parent
     (here / "release.json").write_text(
-        json.dumps({"path": str(here), "origin": {"identity": commit}})
+        json.dumps(
+            {
+                "path": str(here),
+                "origin": {"kind": "tag", "version": "v2.31.0", "place": "/k", "identity": commit},
+            }
+        )
     )
     assert choose(f"v2.30.0@{commit}", "", controlled, None) == Source(kubespray("2.30.0"))
 

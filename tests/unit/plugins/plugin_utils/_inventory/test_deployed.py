@@ -145,31 +145,33 @@ def test_workers_that_are_listed_are_no_choice(build: Build, tmp_path: Path) -> 
 @pytest.mark.parametrize(
     ("text", "why"),
     [
-        ("{", "JSONDecodeError: Expecting property name enclosed in double quotes"),
-        ("[]", "TypeError: list indices must be integers"),
-        ("[" * 1_000_000, "RecursionError: "),
-        ("{}", "KeyError: 'version'"),
-        ('{"version": 2}', "ValueError: its version is 2, wanted 1"),
-        ('{"version": 1, "control_plane": [], "etcd": []}', "ValueError: control_plane is []"),
-        ('{"version": 1, "control_plane": [{"name": "a", "address": 1}]}', "TypeError: 1 is not"),
+        ("{", "it is truncated or not valid JSON"),
+        ("[]", "it is not a JSON object"),
+        pytest.param("[" * 1_000_000, "its structure is invalid", id="nested"),
+        ("{}", "it has no version"),
+        ('{"version": 1, "control_plane": [], "etcd": []}', "control_plane is []"),
+        (
+            '{"version": 1, "control_plane": [{"name": "a", "address": 1}]}',
+            "its structure is invalid (1 is not",
+        ),
         (
             '{"version": 1, "control_plane": [{"name": "a", "address": "b"}], "etcd": [{"name": "a", "address": "b"}], '
             '"workers": "none"}',
-            "ValueError: workers is 'none', wanted one of all, exclude_control_plane, exclude_etcd, exclude_both",
+            "workers is 'none', wanted one of all, exclude_control_plane, exclude_etcd, exclude_both",
         ),
         (
             '{"version": 1, "control_plane": [{"name": "a", "address": "b"}], "etcd": [{"name": "a", "address": "b"}], '
             '"workers": "all", "etcd_member_names": {"a": "{{ evil }}"}}',
-            "ValueError: etcd_member_names has '{{ evil }}', which is not a name or an address",
+            "etcd_member_names has '{{ evil }}', which is not a name or an address",
         ),
         (
             '{"version": 1, "control_plane": [{"name": "a", "address": "{{ evil }}"}]}',
-            "ValueError: control_plane has '{{ evil }}', which is not a name or an address",
+            "control_plane has '{{ evil }}', which is not a name or an address",
         ),
         (
             '{"version": 1, "control_plane": [{"name": "a", "address": "b"}], "etcd": [{"name": "a", "address": "b"}], '
             '"workers": "all", "ansible_host": {"a": "-oProxyCommand=evil"}}',
-            "ValueError: ansible_host has '-oProxyCommand=evil', which is not a name or an address",
+            "ansible_host has '-oProxyCommand=evil', which is not a name or an address",
         ),
     ],
 )
@@ -180,10 +182,17 @@ def test_a_damaged_record_moves_nothing(build: Build, tmp_path: Path, text: str,
 
     (mistake,) = refusal(build, nodes=FIRST, folder=tmp_path)
 
-    assert mistake.startswith(f".k8n/deployed.json: it cannot be read ({why}")
+    assert mistake.startswith(f".k8n/deployed.json: it cannot be read: {why}")
     assert mistake.endswith(
-        "; take it from your version control, or name control_plane and etcd as they are deployed and delete it"
+        "Restore it from version control, or set control_plane and etcd as deployed and move the file away"
     )
+
+
+def test_a_newer_record_needs_a_newer_collection(build: Build, tmp_path: Path) -> None:
+    (tmp_path / ".k8n").mkdir()
+    (tmp_path / deployed.FILE).write_text('{"version": 2}')
+    (mistake,) = refusal(build, nodes=FIRST, folder=tmp_path)
+    assert "Install the release of k8n.cluster that wrote it" in mistake
 
 
 def test_a_pipe_is_no_record(build: Build, tmp_path: Path) -> None:

@@ -237,14 +237,3 @@ def test_a_plan_says_where_no_settings_were_written_down(root: Path) -> None:
         "\nWhether settings have changed is not known: there is no .k8n/settings.json yet. The next k8n.cluster.deploy "
         "writes it. If the cluster has all that is set now, this does: ansible-playbook k8n.cluster.adopt -b",
     ]
-
-
-def test_what_is_written_is_read_again(tmp_path: Path) -> None:
-    assert changes.read(tmp_path) is None
-    path = tmp_path / changes.FILE
-    path.parent.mkdir()
-    path.write_text(changes.text(set_to(tmp_path, x=1), None, True))
-    assert changes.read(tmp_path) == {"a": {"x": "1"}, "b": {"x": "1"}}
-    path.write_text('{"version": 2}')
-    with pytest.raises(ValueError, match=r"settings\.json cannot be read \(its version is not 1\)"):
-        changes.read(tmp_path)

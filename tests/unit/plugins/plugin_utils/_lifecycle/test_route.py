@@ -126,7 +126,7 @@ def test_all_mistakes_at_once(folder: Path) -> None:
     (folder / deployed.FILE).write_text("{}")
     wrong, damaged = mistakes(folder, source="two words")
     assert wrong == "k8n_kubespray_source is no URL and no path of a git repository."
-    assert damaged.startswith(".k8n/deployed.json: it cannot be read (KeyError: 'version')")
+    assert damaged.startswith(f"{folder}/.k8n/deployed.json cannot be read: it has no version")
 
 
 def test_no_way_from_what_is_no_release_and_none_back(folder: Path) -> None:

@@ -10,6 +10,7 @@ import json
 from pathlib import Path
 
 import pytest
+from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state.store import StateError
 from ansible_collections.k8n.cluster.plugins.plugin_utils._progress import timings
 from ansible_collections.k8n.cluster.plugins.plugin_utils._progress.timings import Estimate, Run
 
@@ -66,11 +67,11 @@ def test_the_oldest_go(tmp_path: Path) -> None:
 
 @pytest.mark.parametrize(
     "content",
-    ["", "{", "[]", '{"version": 1}', '{"version": 2, "runs": [1]}', '{"version":2,"runs":{"k":{"seconds":"x"}}}',
+    ['{"version":2,"runs":{"k":{"seconds":"x"}}}',
      '{"version":2,"runs":{"k":{"seconds":1,"more":{"0":1e999},"starts":[]}}}',
      '{"version":2,"runs":{"k":{"seconds":1,"more":[7],"starts":[]}}}'],
 )  # fmt: skip
-def test_a_broken_file_is_no_estimate_and_is_replaced(tmp_path: Path, content: str) -> None:
+def test_a_broken_run_is_no_estimate_and_is_replaced(tmp_path: Path, content: str) -> None:
     (tmp_path / "timings.json").write_text(content)
     assert timings.load(tmp_path, "k") is None
     timings.save(tmp_path, "k", RUN)
@@ -78,7 +79,8 @@ def test_a_broken_file_is_no_estimate_and_is_replaced(tmp_path: Path, content: s
 
 
 def test_a_folder_that_cannot_be_written_to_says_so(tmp_path: Path) -> None:
-    with pytest.raises(OSError):
+    (tmp_path / "missing").touch()
+    with pytest.raises(StateError):
         timings.save(tmp_path / "missing", "k", RUN)
 
 
@@ -94,3 +96,12 @@ def test_on_other_hosts_the_plays_have_as_many_tasks(tmp_path: Path) -> None:
     assert timings.more(tmp_path, key(1)) == {0: 9, 1: 7}  # the newest that had the play
     assert timings.more(tmp_path, key(5)) == {0: 9, 1: 9}
     assert timings.more(tmp_path, key(8, "tags=etcd")) == {0: 2}
+
+
+@pytest.mark.parametrize("content", ["", "{", '{"version": 3}', '{"version": 2, "runs": [1]}'])
+def test_an_unreadable_file_is_no_estimate_and_is_kept(tmp_path: Path, content: str) -> None:
+    (tmp_path / "timings.json").write_text(content)
+    assert timings.load(tmp_path, "k") is None
+    with pytest.raises(StateError, match="cannot be read"):
+        timings.save(tmp_path, "k", RUN)
+    assert (tmp_path / "timings.json").read_text() == content

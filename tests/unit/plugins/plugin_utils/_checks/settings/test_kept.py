@@ -306,7 +306,9 @@ def test_what_is_not_known_does_not_pass(tmp_path: Path) -> None:
     said = kept.check(GROUPS, ADDRESSES, SETTINGS, LIVE, tmp_path)
     (unknown,) = said["cluster"]["unknown"]
     assert unknown["id"] == "cluster_member_moved"
-    assert unknown["reason"].startswith(".k8n/deployed.json: it cannot be read")
+    assert unknown["reason"] == ".k8n/deployed.json cannot be read."
+    (problem,) = said["cluster"]["problems"]
+    assert (problem["id"], problem["severity"]) == ("state_unreadable", "block")
 
 
 def test_no_host_writes_what_a_person_is_told_to_set() -> None:

@@ -9,6 +9,7 @@ import shutil
 from pathlib import Path
 
 import pytest
+from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state.store import StateError
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.installation import release
 from release_tree import MINOR, PYTHON, install, manifest, package
 
@@ -106,8 +107,14 @@ def record(folder: Path, **data: object) -> None:
 
 def test_a_record_is_complete_at_its_own_path_only(sound: Path, tmp_path: Path) -> None:
     assert release.record(sound) is None
-    record(sound, path=str(sound), digest="1")
-    assert release.record(sound) == {"path": str(sound), "digest": "1"}
+    origin = {"kind": "tag", "version": "v2.31.0", "place": "/k", "identity": "abc"}
+    record(sound, path=str(sound), digest="1", origin=origin)
+    assert release.record(sound) == {
+        "path": str(sound),
+        "digest": "1",
+        "origin": origin,
+        "version": 0,
+    }
     (tmp_path / "link").symlink_to(tmp_path)
     assert release.record(tmp_path / "link" / sound.name) is not None
     moved = sound.rename(tmp_path / "moved")
@@ -115,9 +122,10 @@ def test_a_record_is_complete_at_its_own_path_only(sound: Path, tmp_path: Path) 
 
 
 @pytest.mark.parametrize("text", ["", "{", "[]", "{}", '{"path": 1}'])
-def test_a_broken_record_is_none(sound: Path, text: str) -> None:
+def test_a_broken_record_is_an_error(sound: Path, text: str) -> None:
     (sound / "release.json").write_text(text)
-    assert release.record(sound) is None
+    with pytest.raises(StateError, match="cannot be read"):
+        release.record(sound)
 
 
 def test_the_last_line_can_be_copied() -> None:

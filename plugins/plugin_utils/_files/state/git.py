@@ -1,0 +1,65 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""Keep the shared state files in git, and the rest of .k8n out of it."""
+
+from __future__ import annotations
+
+import contextlib
+import shlex
+import subprocess
+from collections.abc import Iterator
+from pathlib import Path
+
+from .. import private_file
+from .store import DIRECTORY
+
+SHARED = ("deployed.json", "hosts.json", "init.json", "settings.json")
+# These rules take precedence over "/.k8n/*" in the directory above, whichever release of init wrote that.
+RULES = "*\n" + "".join(f"!/{name}\n" for name in (".gitignore", *SHARED))
+_PRIVATE = ("artifacts", "batches", "credentials", "logs", "reports")
+_TIMEOUT_SECONDS = 20
+
+
+def protect(directory: Path) -> None:
+    """Write .k8n/.gitignore unless it exists. If that fails, so does the write of the state file, with the cause."""
+    path = directory / DIRECTORY / ".gitignore"
+    with contextlib.suppress(OSError):
+        if not path.exists():
+            path.parent.mkdir(mode=0o700, exist_ok=True)
+            private_file.write(path, RULES, 0o644)
+
+
+def warnings(directory: Path) -> Iterator[str]:
+    """Shared files that git ignores and, in a directory made by init, private ones that it does not."""
+    shared = [str(DIRECTORY / name) for name in SHARED if (directory / DIRECTORY / name).is_file()]
+    from_init = (directory / DIRECTORY / "init.json").is_file()
+    private = [name for name in _PRIVATE if from_init and (directory / name).is_dir()]
+    git = ["git", "-C", str(directory)]
+    try:
+        done = subprocess.run(
+            [*git, "check-ignore", "--", *shared, *private],
+            capture_output=True,
+            check=False,
+            timeout=_TIMEOUT_SECONDS,
+        )
+    except (OSError, subprocess.SubprocessError):
+        return
+    # 128 outside a repository.
+    if done.returncode not in (0, 1):
+        return
+    ignored = done.stdout.decode(errors="replace").splitlines()
+    if missing := [name for name in shared if name in ignored]:
+        yield (
+            f"git ignores {', '.join(missing)}, so other clones have no record of the cluster. Remove the rule from "
+            f".gitignore, or run: {shlex.join([*git, 'add', '--force', *missing])}"
+        )
+    if exposed := [f"/{name}/" for name in private if name not in ignored]:
+        yield (
+            f"git does not ignore directories that can hold credentials or host details. Add these lines to "
+            f"{directory / '.gitignore'}: {' '.join(exposed)}"
+        )

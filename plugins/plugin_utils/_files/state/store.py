@@ -1,0 +1,163 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""Read and write stored JSON files: versioned, atomic, and never over a file that could not be read."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+import re
+import shlex
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any, Generic, TypeVar
+
+from ..._text.outside import MOST_BYTES, OutsideError, printable, read_bytes, show
+from .. import private_file
+
+DIRECTORY = Path(".k8n")
+RESTORE_OR_ADOPT = "Restore it from version control, or record the live cluster: ansible-playbook k8n.cluster.adopt -b"
+_CONFLICT = re.compile(r"^(?:<{7}|={7}|>{7})(?:\s|$)", re.MULTILINE)
+_T = TypeVar("_T")
+
+
+class StateError(Exception):
+    """A stored file cannot be read or written."""
+
+    def __init__(self, path: Path, cause: str, fix: str, verb: str = "read") -> None:
+        self.cause, self.fix = printable(cause), fix
+        self.message = f"{path} cannot be {verb}: {self.cause}. The file was not changed."
+        super().__init__(f"{self.message} {fix}")
+
+
+class DamagedError(StateError):
+    """The content is invalid. A file that is newer or inaccessible is not damaged."""
+
+
+@dataclass(frozen=True)
+class StateFile(Generic[_T]):
+    """One kind of stored file.
+
+    parse gets the JSON object of any version from oldest to version and migrates it. A file without a version has
+    version 0. recovery is the fix for a damaged file; {path} in it is filled in, quoted for a shell.
+    """
+
+    path: Path
+    version: int
+    parse: Callable[[dict[str, Any]], _T]
+    recovery: str
+    oldest: int = 1
+    max_bytes: int = MOST_BYTES
+    sort_keys: bool = False
+    indent: int | None = 1
+
+    def dumps(self, data: Mapping[str, Any]) -> str:
+        """The content of a file of the current version."""
+        versioned = {"version": self.version, **data}
+        return json.dumps(versioned, indent=self.indent, sort_keys=self.sort_keys) + "\n"
+
+    def loads(self, content: str | bytes, directory: Path = Path()) -> _T:
+        """Parse the content of a file. Raises StateError."""
+        path = directory / self.path
+        try:
+            data = json.loads(content)
+            if not isinstance(data, dict):
+                raise ValueError("it is not a JSON object")
+            version = data.setdefault("version", 0)
+            if isinstance(version, bool) or not isinstance(version, int) or version < self.oldest:
+                found = f"its version is {show(version)}" if version else "it has no version"
+                raise ValueError(f"{found}, expected {self.version}")
+            if version > self.version:
+                raise StateError(
+                    path,
+                    f"it has format version {show(version)}, and this release reads up to version {self.version}",
+                    "Install the release of k8n.cluster that wrote it, or a newer one.",
+                )
+            return self.parse(data)
+        except (
+            ValueError,
+            TypeError,
+            KeyError,
+            AttributeError,
+            OverflowError,
+            RecursionError,
+        ) as exc:
+            fix = self.recovery.format(path=shlex.quote(str(path)))
+            raise DamagedError(path, _cause(exc), fix) from exc
+
+    def read(self, directory: Path, adopt: bool = False) -> _T | None:
+        """None if the file does not exist, and with adopt also if it is damaged. Raises StateError."""
+        content = self._content(directory)
+        try:
+            return None if content is None else self.loads(content, directory)
+        except DamagedError:
+            if adopt:
+                return None
+            raise
+
+    def write(
+        self, directory: Path, text: str, check_mode: bool = False, adopt: bool = False
+    ) -> str:
+        """Store text from dumps() if it differs, and return the previous content. Raises StateError.
+
+        Only adopt replaces a damaged file, and it keeps a copy beside it.
+        """
+        path = directory / self.path
+        before = self._content(directory)
+        damaged = before is not None and self.read(directory, adopt) is None
+        if text.encode() != before and not check_mode:
+            try:
+                # A file that cannot be read back would stop every later run.
+                self.loads(text)
+                path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
+                if damaged and before:
+                    suffix = hashlib.sha256(before).hexdigest()[:8]
+                    private_file.write(path.with_name(f"{path.name}.damaged-{suffix}"), before)
+                private_file.write(path, text)
+            except DamagedError as exc:
+                raise StateError(
+                    path, exc.cause, "Correct that value and run again.", "written"
+                ) from exc
+            except OSError as exc:
+                fix = "Check the free disk space and the permissions of its directory."
+                raise StateError(path, exc.strerror or str(exc), fix, "written") from exc
+        return (before or b"").decode(errors="replace")
+
+    def _content(self, directory: Path) -> bytes | None:
+        path = directory / self.path
+        try:
+            return read_bytes(path, self.max_bytes)
+        except (FileNotFoundError, NotADirectoryError):
+            return None
+        except (OSError, OutsideError) as exc:
+            cause = getattr(exc, "strerror", None) or str(exc)
+            raise StateError(
+                path, cause, "Check the type, size, owner and mode of the file."
+            ) from exc
+
+
+def tables(data: Mapping[str, Any]) -> dict[str, dict[str, str]]:
+    """For parsers: validate a mapping of mappings of strings."""
+    for name, table in data.items():
+        if not isinstance(table, dict) or not all(isinstance(each, str) for each in table.values()):
+            raise ValueError(f"{show(name)} is not a mapping of strings")
+    return dict(data)
+
+
+def _cause(error: Exception) -> str:
+    if isinstance(error, json.JSONDecodeError):
+        if marker := _CONFLICT.search(error.doc):
+            line = error.doc.count("\n", 0, marker.start()) + 1
+            return f"it has an unresolved merge conflict at line {line}"
+        if not error.doc.strip():
+            return "it is empty"
+        return f"it is truncated or not valid JSON (line {error.lineno}, column {error.colno})"
+    if isinstance(error, KeyError):
+        return f"the key {error} is missing"
+    return str(error) if isinstance(error, ValueError) else f"its structure is invalid ({error})"

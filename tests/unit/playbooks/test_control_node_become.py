@@ -1,0 +1,86 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""ansible_become in group_vars/all must not cause sudo on the control node."""
+
+from __future__ import annotations
+
+import importlib
+import sys
+
+import pytest
+import yaml
+from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import ControllerAction
+from ansible_collections.k8n.cluster.tests.unit import apart
+
+ROOT = apart.CHECKOUT
+NO_CONNECTION = {"assert", "debug", "fail", "meta", "set_fact", "import_tasks", "import_playbook"}
+# bundle_serve installs packages there. The others fall back to localhost only to fail in their first task.
+EXEMPT = {"bundle_serve", "etcd_leave", "etcd_rejoin", "etcd_restore", "snapshot"}
+
+
+def walk(entries, directory, inherited=None):
+    """Each play and task with its variables, through blocks and static imports."""
+    for entry in entries or ():
+        variables = {**(inherited or {}), **entry.get("vars", {})}
+        yield entry, variables
+        for key in ("pre_tasks", "tasks", "post_tasks", "block", "rescue", "always"):
+            yield from walk(entry.get(key), directory, variables)
+        path = directory / entry.get("ansible.builtin.import_tasks", "")
+        if path.is_file():
+            yield from walk(yaml.safe_load(path.read_text()), path.parent, variables)
+
+
+def entries_of(path):
+    return walk(yaml.safe_load(path.read_text()), path.parent)
+
+
+def connects(task):
+    action = next((key for key in task if key.count(".") == 2), "")
+    name = action.rpartition(".")[2]
+    if action.startswith("k8n."):
+        module = importlib.import_module(f"ansible_collections.k8n.cluster.plugins.action.{name}")
+        return not issubclass(module.ActionModule, ControllerAction)
+    return bool(action) and name not in NO_CONNECTION
+
+
+def test_delegated_tasks_set_the_variable():
+    found = [
+        (task["name"], variables.get("ansible_become"))
+        for path in (*ROOT.glob("playbooks/**/*.yml"), *ROOT.glob("roles/*/tasks/*.yml"))
+        for task, variables in entries_of(path)
+        if task.get("delegate_to") == "localhost"
+    ]
+    assert found
+    assert [name for name, become in found if become is not False] == []
+
+
+@pytest.mark.parametrize(
+    "name", sorted({path.stem for path in ROOT.glob("playbooks/*.yml")} - EXEMPT)
+)
+def test_plays_on_localhost_set_the_variable_or_run_no_module(name):
+    plays = yaml.safe_load((ROOT / f"playbooks/{name}.yml").read_text())
+    local = [play for play in plays if "localhost" in play.get("hosts", "").split(":")]
+    assert not [
+        task["name"]
+        for task, variables in walk(local, ROOT / "playbooks")
+        if connects(task)
+        and "delegate_to" not in task
+        and variables.get("ansible_become") is not False
+    ]
+
+
+def test_the_snapshot_directory_is_made_without_sudo(tmp_path):
+    tasks = (task for task, _variables in entries_of(ROOT / "playbooks/snapshot.yml"))
+    task = next(each for each in tasks if each.get("delegate_to") == "localhost")
+    play = {"hosts": "a", "gather_facts": False, "become": True, "tasks": [task]}
+    (tmp_path / "play.yml").write_text(yaml.safe_dump([play]))
+    (tmp_path / "hosts").write_text(
+        f"a\n[all:vars]\nansible_become=true\nansible_become_exe=/bin/false\n_k8n_kept={tmp_path}/kept\n"
+        f"ansible_python_interpreter={sys.executable}\n"
+    )
+    ran = apart.ansible(
+        tmp_path, "playbook", "-i", "hosts", "play.yml", ANSIBLE_BECOME_ALLOW_SAME_USER="true"
+    )
+    assert (tmp_path / "kept").is_dir(), ran.stdout
