@@ -5,6 +5,34 @@
 - name: Evaluate Kubespray's own checks
   ansible.builtin.import_playbook: k8n.cluster.audit
 
+- name: Protect stored data and access
+  hosts: >-
+    {{ 'k8s_cluster:kube_control_plane:kube_node:etcd:calico_rr'
+       if k8n_playbook | default('cluster') in ['cluster', 'upgrade_cluster', 'recover_control_plane']
+       else 'all:!all' }}
+  gather_facts: false
+  become: true
+  # Kubespray reports a host that cannot be read, and .k8n/settings.json stands in for it here.
+  ignore_errors: true
+  ignore_unreachable: true
+  strategy: linear
+  tags: [always]
+  tasks:
+    - name: Read the settings of the live API servers
+      k8n.cluster.kubeadm_state:
+        bin_dir: "{{ bin_dir | default(omit) }}"
+        kube_config_dir: "{{ kube_config_dir | default(omit) }}"
+        kube_cert_dir: "{{ kube_cert_dir | default(omit) }}"
+      when: "'kube_control_plane' in group_names"
+      register: __k8n_kubeadm
+
+    - name: Refuse unconfirmed changes
+      k8n.cluster.change_guard:
+        states: __k8n_kubeadm
+      run_once: true
+      ignore_errors: false
+      any_errors_fatal: true
+
 # Where its kubelet.env is, Kubespray takes kubelet for installed, and restarts it after a change of resolv.conf. The
 # systemd unit comes later: a run that ended between the two has left nothing to restart, and the next one would fail.
 - name: What an earlier run has left of the kubelet

@@ -67,9 +67,16 @@
     - name: What a drain would mean
       k8n.cluster.drain_forecast:
         nodes: "{{ _k8n_drained }}"
+        # Kubespray reads it only in an upgrade.
+        pod_selectors: >-
+          {{ dict(_k8n_selective | zip(_k8n_selective | map('extract', hostvars, 'drain_pod_selector')))
+             if __k8n_deployed.upgrade | default(false) else {} }}
         bin_dir: "{{ hostvars[_k8n_server].bin_dir | default(omit) }}"
         kube_config_dir: "{{ hostvars[_k8n_server].kube_config_dir | default(omit) }}"
       vars:
+        _k8n_selective: >-
+          {{ _k8n_asked | map('extract', hostvars) | selectattr('drain_pod_selector', 'defined')
+             | map(attribute='inventory_hostname') | list }}
         _k8n_server: "{{ (__k8n_cluster.api_server or {}).host | default(inventory_hostname) }}"
       delegate_to: "{{ _k8n_server }}"
       become: true
@@ -84,6 +91,7 @@
         probes: "{{ _k8n_probes }}"
         left_out: "{{ _k8n_left_out }}"
         settings: __k8n_settings
+        states: "{{ '__k8n_kubeadm' if _k8n_asked else {} }}"
         differences: __k8n_deployed
         forecast: "{{ __k8n_forecast.nodes | default({}, true) }}"
         checks: "{{ (_k8n_wanted.run | default({})).levels | default({}) }}"

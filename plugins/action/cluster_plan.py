@@ -9,7 +9,7 @@ from __future__ import annotations
 import time
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
-from typing import Any, ClassVar
+from typing import Any, ClassVar, NamedTuple
 
 from ansible import context
 from ansible.utils.display import Display
@@ -17,9 +17,18 @@ from ansible.utils.vars import load_extra_vars
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import Problem, block
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible import terminal
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.refused import RefusedError
+from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.settled import Settled
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks import levels
-from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed import drift, gather
-from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed.model import APPLY, PLAN
+from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed import (
+    drift,
+    gather,
+    view,
+)
+from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed.model import (
+    APPLY,
+    PLAN,
+    Cluster,
+)
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.settings.wanted import (
     Wanted,
     is_upgrade,
@@ -36,23 +45,40 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings im
     chosen,
     recorded,
 )
+from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings.history import History
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import (
     changes,
+    drains,
+    guard,
     health,
     model,
     obstacles,
+    options,
     plan,
     recovery,
     releases,
+    repair,
     reset,
+    result,
     run,
     text,
     upgrade,
     way_back,
 )
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.api_risks import Risk
 from ansible_collections.k8n.cluster.plugins.plugin_utils._text.words import some
 
 display = Display()
+
+
+class _Settings(NamedTuple):
+    """The present settings against the deployed ones."""
+
+    digests: chosen.Digests
+    changed: changes.Changes
+    risks: Sequence[Risk] = ()
+    lines: Sequence[str] = ()
+    uncompared: Sequence[str] = ()
 
 
 class ActionModule(ControllerAction):
@@ -62,6 +88,7 @@ class ActionModule(ControllerAction):
         "probes": {"type": "dict", "required": True},
         "settings": {"type": "raw", "required": True},
         "differences": {"type": "raw", "required": True},
+        "states": {"type": "raw", "default": {}},
         "forecast": {"type": "dict", "default": {}},
         "left_out": {"type": "list", "elements": "str", "default": []},
         "checks": {"type": "dict", "default": {}},
@@ -71,6 +98,7 @@ class ActionModule(ControllerAction):
         "apply": {"type": "bool", "default": False},
     }
     results = ("settings", "differences")
+    results_of_hosts = ("states",)
 
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         groups, hostvars = task_vars["groups"], task_vars["hostvars"]
@@ -110,21 +138,28 @@ class ActionModule(ControllerAction):
         baseline = drift.finished(drift.STATE.read(folder) or {}, record)
         drifted = drift.changed(baseline, arguments["probes"])
         findings = health.evaluate(cluster, lost, drifted, wishes.levels, host_checks)
-        settings, changed = self._changed(folder, list(cluster.hosts), [*drifted], wanted.settings)
+        given = options.read(
+            load_extra_vars(self._loader), Settled(hostvars[next(iter(cluster.hosts))])
+        )
+        settings = self._settings(folder, cluster, [*drifted], wanted.settings, arguments["states"])
+        upgrades = is_upgrade(record, wanted)
+        offered = None if upgrades else repair.step(drifted)
+        changed = settings.changed._replace(repair=offered if given.repair else None)
         found = (
             _blocking(arguments["differences"]),
-            arguments["forecast"],
+            _drains(cluster, arguments["forecast"], hostvars, given.budgets, upgrades),
             {**groups, roles.ETCD: roles.etcd_members(groups, hostvars)},
             model.digest(
-                hosts, dict(wanted.settings), wanted.kubernetes, wanted.kubespray, settings
+                hosts, dict(wanted.settings), wanted.kubernetes, wanted.kubespray, settings.digests
             ),
             changed,
         )
-        if record and is_upgrade(record, wanted):
+        if record and upgrades:
             release = _release(arguments["settings"], wanted, wishes)
             made = upgrade.make(cluster, lost, record, *found, release)
         else:
             made = plan.make(cluster, lost, record, *found)
+        made = guard.restrict(made, guard.refusals(settings.risks, given.confirmed))
         # Files of this form only: snapshot keeps what it has not finished under another name.
         snapshots = sorted((folder / ".k8n" / "snapshots").glob("*Z.tar.gz"))
         firsts = {
@@ -145,23 +180,35 @@ class ActionModule(ControllerAction):
         saved = stored if go and stored and stored.steps else None
         left = made if saved is None else made.left_of(saved)
         if left is None:
+            stale = f"The plan in {path} no longer fits: the cluster, the inventory or the settings have changed since."
+            summary = result.of(
+                made._replace(steps=(), refused=((stale, ""),)), findings, settings.lines
+            )
+            self._report(folder, summary)
             raise RefusedError(
                 "",
-                f"The plan in {path} no longer fits: the cluster, the inventory or the settings have changed since. "
-                f"Nothing was done. Run {PLAN}, and look at what it says now.",
+                f"{stale} Nothing was done. Run {PLAN}, and look at what it says now.",
+                **summary,
             )
         made = left
-        say(
-            "\n" + "\n".join(text.lines(made, run.times(folder), changed.compared, findings)) + "\n"
-        )
+        review = [
+            *text.settings(settings.lines, settings.uncompared),
+            *guard.confirmations(settings.risks, given.confirmed),
+        ]
+        lines = text.lines(made, run.times(folder), changed.compared, findings, review)
+        say("\n".join(["", *lines, *text.offer(made, offered if findings.drift else None), ""]))
         if gone:
             say(
                 "\n"
                 + "\n".join([gone.verdict] if back else [gone.title, gone.verdict, gone.way])
                 + "\n"
             )
+        summary = result.of(made, findings, settings.lines)
+        self._report(folder, summary)
         if made.refused and not made.steps:
-            raise RefusedError("", "Nothing was done; what is refused, and why, is said above.")
+            raise RefusedError(
+                "", "Nothing was done; what is refused, and why, is said above.", **summary
+            )
         if go and saved is None:
             _ask()
         if not self._task.check_mode:
@@ -170,13 +217,11 @@ class ActionModule(ControllerAction):
             ]
             if go and wiped:
                 self._ask_before_reset(wiped, reset.name_of(record, arguments["settings"]))
-            git.protect(folder)
             model.STATE.write(folder, made.text())
             if made.steps and not arguments["apply"]:
-                say(f"The plan is in {path}. To carry it out: {APPLY}\n")
+                say(f"The plan is in {path}. To carry it out: {APPLY}{given.arguments()}\n")
         return {
-            "steps": [step.title for step in made.steps],
-            "refused": [what for what, _fix in made.refused],
+            **summary,
             "path": str(path),
             "go": go and not self._task.check_mode,
         }
@@ -187,24 +232,57 @@ class ActionModule(ControllerAction):
         given = load_extra_vars(self._loader).get(reset.VARIABLE)
         reset.named(name, given, display, "it" if len(hosts) == 1 else "them")
 
-    def _changed(
+    def _report(self, folder: Path, summary: Mapping[str, Any]) -> None:
+        if not self._task.check_mode:
+            git.protect(folder)
+            result.STATE.write(folder, result.STATE.dumps(summary))
+        say(f"RESULT: {summary['outcome']}\n")
+
+    def _settings(
         self,
         folder: Path,
-        hosts: Sequence[str],
+        cluster: Cluster,
         drifted: Sequence[str],
         others: Iterable[str],
-    ) -> tuple[chosen.Digests, changes.Changes]:
-        """What is set for Kubespray, and what of that is no longer what was deployed."""
+        states: Mapping[str, Any],
+    ) -> _Settings:
+        before = recorded.STATE.read(folder)
         try:
-            found = chosen.of_task(self._task, self._loader, hosts, others)
+            found = chosen.of_task(self._task, self._loader, [*cluster.hosts], others)
             if found is None:
-                return {}, changes.NOTHING
-            before = recorded.STATE.read(folder)
+                return _Settings({}, changes.NOTHING)
+            history = History(found, before, recorded.KEY.read(folder))
+            risks = guard.of_task(self._task, self._loader, cluster.control_plane, states, history)
             if before is None:
-                return found.digests, changes.NOTHING._replace(compared=False)
-            return found.digests, changes.find(found, before, drifted)
+                return _Settings(found.digests, changes.NOTHING._replace(compared=False), risks)
+            changed = changes.find(history, before.hosts, drifted)
+            lines = [
+                line
+                for name, hosts in changed.hosts.items()
+                for line in history.describe(name, hosts)
+            ]
+            return _Settings(found.digests, changed, risks, lines, history.uncompared())
         except (collection.KubesprayError, OSError, ValueError) as exc:
             raise RefusedError("", str(exc)) from exc
+
+
+def _drains(
+    cluster: Cluster,
+    forecast: Mapping[str, Any],
+    hostvars: Mapping[str, Any],
+    accepted: Sequence[str],
+    upgrades: bool,
+) -> dict[str, Any]:
+    """A node that has left the inventory has the variables of the group all, as localhost does."""
+    hosts = (
+        {node["name"]: host for host, node in view.nodes_of(cluster).items()} if upgrades else {}
+    )
+    return {
+        node: drains.effective(
+            forecast.get(node), Settled(hostvars[hosts.get(node, "localhost")]), accepted, upgrades
+        )
+        for node in {*forecast, *hosts}
+    }
 
 
 def _release(
@@ -219,10 +297,10 @@ def _release(
     return obstacles.Release(wanted.kubespray, wanted.kubernetes, wanted.etcd, etcd_from, problems)
 
 
-def _blocking(result: Mapping[str, Any]) -> Iterator[Problem]:
+def _blocking(found: Mapping[str, Any]) -> Iterator[Problem]:
     """A plan has no table of hosts, which would say who "this host" is."""
-    places = {f"{host}: ": place for host, place in result.get("hosts", {}).items()}
-    for where, place in {**places, "": result.get("cluster", {})}.items():
+    places = {f"{host}: ": place for host, place in found.get("hosts", {}).items()}
+    for where, place in {**places, "": found.get("cluster", {})}.items():
         for each in place.get("problems", ()):
             if each["severity"] == "block":
                 yield block(each["id"], where + each["message"], each["fix"])

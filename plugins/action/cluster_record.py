@@ -29,6 +29,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings im
     chosen,
     recorded,
 )
+from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings.history import History
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import changes
 from ansible_collections.k8n.cluster.plugins.plugin_utils._text.outside import is_word
 
@@ -122,7 +123,7 @@ class ActionModule(ControllerAction):
         others: Iterable[str],
         arguments: Mapping[str, Any],
         first: bool,
-        before: chosen.Digests | None,
+        before: recorded.Recorded | None,
     ) -> None:
         """What else is set for Kubespray, with which plan compares the inventory."""
         # With tags Kubespray has done a part, of which only a plan knows that it is enough.
@@ -130,12 +131,20 @@ class ActionModule(ControllerAction):
         installed = first or arguments["adopt"] or (arguments["installed"] and tags == {"all"})
         # Where Kubespray has not run, only hosts that came or went are written. What else is set now may never have
         # been deployed, and plan would not find it any more.
-        if not installed and (before is None or before.keys() == {*hosts}):
+        if not installed and before is None:
             return
+        # A record of version 1 gains the values of the settings that have not changed.
+        if not installed and before and before.hosts.keys() == {*hosts} and not before.untracked:
+            return
+        key = recorded.KEY.read(folder)
         try:
             found = chosen.of_task(self._task, self._loader, hosts, others)
             if found:
-                text = changes.text(found, before, installed)
+                history = History(
+                    found, before, key or recorded.create_key(folder, self._task.check_mode)
+                )
+                digests = changes.to_record(history, before.hosts if before else None, installed)
+                text = history.text(digests, installed)
                 recorded.STATE.write(folder, text, self._task.check_mode, arguments["adopt"])
         except Exception as exc:  # whatever it is: the cluster is well, and only plan wants to know
             display.warning(

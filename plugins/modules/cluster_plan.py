@@ -20,6 +20,9 @@ description:
     it none is found, and the plan says so.
   - If there are no steps, it lists the findings of the read-only checks of C(k8n.cluster.verify). It always lists
     drift.
+  - It refuses what M(k8n.cluster.change_guard) would, unless the extra variable C(k8n_confirm) names it. The extra
+    variable C(k8n_repair) requests a step that repairs drift, and C(k8n_accept_budgets) names PodDisruptionBudgets
+    that do not block a drain.
   - Everything else that differs is refused, with what to do instead.
   - Where another Kubespray is installed than the cluster was made with, it plans the upgrade to that, and nothing else.
   - Where members of etcd or hosts of the control plane do not answer, it says what Kubespray's
@@ -44,6 +47,11 @@ options:
     description: The result of M(k8n.cluster.deployed_check), or the name that a task has registered it by.
     type: raw
     required: true
+  states:
+    description: For each control plane host the result of M(k8n.cluster.kubeadm_state), or the registered name.
+    type: raw
+    default: {}
+    version_added: 0.2.0
   forecast:
     description:
       - What M(k8n.cluster.drain_forecast) returned of each node that is no host of the inventory, and before an upgrade
@@ -96,6 +104,21 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+outcome:
+  description:
+    - The first of the choices that applies.
+    - It is also written to C(.k8n/plan-result.json), with RV(steps), RV(refused) and RV(settings).
+  returned: if a plan was made or refused
+  type: str
+  choices: [refused, changes, unhealthy, drifted, no_changes]
+  version_added: 0.2.0
+settings:
+  description: Each changed setting with its old value, new value and source. Secrets are hidden.
+  returned: if a plan was made or refused
+  type: list
+  elements: str
+  sample: ["kubelet_max_pods: 110 -> 200 (set in group_vars/all.yml)"]
+  version_added: 0.2.0
 steps:
   description: The titles of the steps, in order.
   returned: success

@@ -19,9 +19,9 @@ description:
     and no host of the control plane; only whoever names hosts in O(k8n.cluster.ip_list#inventory:control_plane) or
     O(k8n.cluster.ip_list#inventory:etcd) does. M(k8n.cluster.deployed_check) compares any inventory with it. Commit the
     file; it holds no secret.
-  - Digests of what else is set for Kubespray go to C(.k8n/settings.json), with which M(k8n.cluster.cluster_plan)
-    compares the inventory. Values that may be secret are left out. Where it is missing, it is written when Kubespray
-    has run, or with O(adopt). Where it cannot be written, that is a warning.
+  - The other Kubespray variables go to C(.k8n/settings.json), with which M(k8n.cluster.cluster_plan) compares the
+    inventory. Values that may be secret are not stored. If the file is missing, it is written when Kubespray has run,
+    or with O(adopt). If it cannot be written, that is a warning.
   - Fails if an existing file cannot be read. O(adopt) replaces a damaged file and keeps a copy, but never replaces a
     file of a newer release. Writes C(.k8n/.gitignore) if it is missing, and warns if git still ignores the files.
   - Runs on the control node and contacts no host.

@@ -24,6 +24,11 @@ options:
     type: list
     elements: str
     required: true
+  pod_selectors:
+    description: For each node, a label selector that limits its drain, as Kubespray's C(drain_pod_selector) does.
+    type: dict
+    default: {}
+    version_added: 0.2.0
   timeout:
     description: For how many seconds each question is asked.
     type: float
@@ -53,6 +58,7 @@ nodes:
       data: [default/cache-0]
       bound: [default/db-0]
       forbidden: []
+      overlapping: [{pod: default/db-0, budgets: [default/all, default/db]}]
 errors:
   description: Why RV(nodes) is V(null).
   returned: always
@@ -70,6 +76,7 @@ def main() -> None:
     module = AnsibleModule(
         argument_spec={
             "nodes": {"type": "list", "elements": "str", "required": True},
+            "pod_selectors": {"type": "dict", "default": {}},
             **LOGIN,
             "timeout": {"type": "float", "default": 10.0},
         },
@@ -77,7 +84,9 @@ def main() -> None:
     )
     given = module.params
     places = Places(f"{given['bin_dir']}/kubectl", f"{given['kube_config_dir']}/admin.conf")
-    module.exit_json(changed=False, **collect(places, given["nodes"], given["timeout"]))
+    module.exit_json(
+        changed=False, **collect(places, given["nodes"], given["timeout"], given["pod_selectors"])
+    )
 
 
 if __name__ == "__main__":

@@ -99,6 +99,27 @@ control_plane:
     runtime:
       description: The socket of the container engine.
       type: str
+api_server:
+  description: The settings of the API server on which stored data and access depend. V(null) if the host has none.
+  returned: success
+  type: dict
+  version_added: 0.2.0
+  contains:
+    flags:
+      description: The values of its flags for storage, authentication and authorization, as a list for each flag.
+      type: dict
+    encrypted:
+      description: The resources that are encrypted at rest.
+      type: list
+      elements: str
+    providers:
+      description: The encryption providers.
+      type: list
+      elements: str
+    key_names:
+      description: The names of the encryption keys. The keys are not returned.
+      type: list
+      elements: str
 versions:
   description:
     - The version of the program C(kubelet) on a host of the control plane, and of C(etcd) on a member that is a
@@ -120,13 +141,16 @@ timeouts:
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.k8n.cluster.plugins.module_utils._arguments import PLACES
+from ansible_collections.k8n.cluster.plugins.module_utils._cluster import api_access
 from ansible_collections.k8n.cluster.plugins.module_utils._host.kubeadm import state
 
 
 def main() -> None:
     """Look, and return what is there."""
     module = AnsibleModule(argument_spec=PLACES, supports_check_mode=True)
-    module.exit_json(changed=False, **state(module.params))
+    found = state(module.params)
+    api_server = api_access.collect(module.params["kube_config_dir"])
+    module.exit_json(changed=False, api_server=api_server, **found)
 
 
 if __name__ == "__main__":

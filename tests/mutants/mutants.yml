@@ -405,8 +405,8 @@
   put: "whole = whole or None in needed"
   tests: [plugins/plugin_utils/_kubespray/test_reach.py]
 - file: plugins/plugin_utils/_kubespray/settings/chosen.py
-  find: "                if not _is_secret(name, value):"
-  put: "                if not _is_secret(name, None):"
+  find: "                if not is_secret(name, value):"
+  put: "                if not is_secret(name, None):"
   tests: [plugins/plugin_utils/_kubespray/settings/test_chosen.py]
 - file: plugins/plugin_utils/_lifecycle/changes.py
   find: "if before is not None and not installed:"

@@ -10,7 +10,9 @@
 from __future__ import annotations
 
 from collections import Counter
-from typing import Any, Collection
+from functools import partial
+from typing import Any, Collection, Mapping
+from urllib.parse import quote
 
 from . import policies
 from .ask import ask_all, ask_pages
@@ -22,14 +24,26 @@ _MAX_NAMED = 20
 _STAY = ("DaemonSet", "Node")
 
 
-def collect(places: Places, nodes: Collection[str], timeout: float) -> dict[str, Any]:
+def collect(
+    places: Places,
+    nodes: Collection[str],
+    timeout: float,
+    pod_selectors: Mapping[str, str] | None = None,
+) -> dict[str, Any]:
     """For each of the nodes what forecast() says, None where the API server does not answer; errors says why.
 
-    timeout is in seconds, for each page.
+    timeout is in seconds, for each page. pod_selectors has the --pod-selector of each node's drain.
     """
     base = [*places.command, "get", "--raw"]
+    selectors = {node: str(each) for node, each in (pod_selectors or {}).items() if each}
+
+    def matching(selector: str) -> set[str]:
+        path = f"/api/v1/pods?labelSelector={quote(selector, safe='')}"
+        return set(ask_pages(base, path, lambda pod: _name(pod["metadata"]), timeout)["items"])
+
     found = ask_all(
         {
+            **{f"pods with {each}": partial(matching, each) for each in selectors.values()},
             "pods": lambda: ask_pages(base, "/api/v1/pods", keep_pod, timeout)["items"],
             "budgets": lambda: ask_pages(
                 base, "/apis/policy/v1/poddisruptionbudgets", keep_budget, timeout
@@ -43,7 +57,13 @@ def collect(places: Places, nodes: Collection[str], timeout: float) -> dict[str,
         return {"nodes": None, "errors": found["errors"]}
     return {
         "nodes": {
-            node: forecast(found["pods"], found["budgets"], node, found["volumes"])
+            node: forecast(
+                found["pods"],
+                found["budgets"],
+                node,
+                found["volumes"],
+                found[f"pods with {selectors[node]}"] if node in selectors else None,
+            )
             for node in nodes
         },
         "errors": {},
@@ -64,6 +84,11 @@ def keep_pod(pod: Any) -> dict[str, Any]:
         "stays": owner is not None and owner["kind"] in _STAY,
         "owner": None if made_by is None else [metadata["namespace"], *made_by],
         "over": is_gone(pod) or pod["status"].get("phase") == "Succeeded",
+        "pending": pod["status"].get("phase") == "Pending",
+        "ready": any(
+            each["type"] == "Ready" and each["status"] == "True"
+            for each in pod["status"].get("conditions") or ()
+        ),
         "data": any("emptyDir" in volume for volume in spec.get("volumes") or ()),
         "claims": [
             f"{metadata['namespace']}/{volume['persistentVolumeClaim']['claimName']}"
@@ -96,27 +121,61 @@ def keep_volume(volume: Any) -> dict[str, Any]:
 
 def keep_budget(budget: Any) -> dict[str, Any]:
     """What is needed of a PodDisruptionBudget."""
+    spec, status = budget["spec"], budget.get("status") or {}
     return {
         "namespace": str(budget["metadata"]["namespace"]),
         "name": str(budget["metadata"]["name"]),
-        "selector": budget["spec"].get("selector") or {},
-        "allowed": int((budget.get("status") or {}).get("disruptionsAllowed") or 0),
+        # In policy/v1 an empty selector matches every pod of the namespace, and a missing one matches none.
+        "selector": spec.get("selector"),
+        "allowed": int(status.get("disruptionsAllowed") or 0),
+        "evicts_unready": spec.get("unhealthyPodEvictionPolicy") == "AlwaysAllow"
+        or 0 < int(status.get("desiredHealthy") or 0) <= int(status.get("currentHealthy") or 0),
     }
 
 
-def forecast(pods: Any, budgets: Any, node: str, volumes: Any = ()) -> dict[str, Any]:
+def _name(item: Any) -> str:
+    return f"{item['namespace']}/{item['name']}"
+
+
+def _evictions(pods: Any, budgets: Any) -> dict[str, Any]:
+    """What the eviction API would refuse. Neither list is cut, since budgets are accepted by name."""
+    forbidden, overlapping = set(), []
+    for pod in pods:
+        if pod["pending"]:
+            continue
+        covering = [
+            budget
+            for budget in budgets
+            if budget["namespace"] == pod["namespace"]
+            and budget["selector"] is not None
+            and policies.selects(budget["selector"], pod["labels"])
+        ]
+        if len(covering) > 1:
+            overlapping.append({"pod": _name(pod), "budgets": [*map(_name, covering)]})
+        for budget in covering:
+            if budget["allowed"] <= 0 and (pod["ready"] or not budget["evicts_unready"]):
+                forbidden.add(_name(budget))
+    return {"forbidden": sorted(forbidden), "overlapping": overlapping}
+
+
+def forecast(
+    pods: Any, budgets: Any, node: str, volumes: Any = (), selected: Collection[str] | None = None
+) -> dict[str, Any]:
     """How many pods leave the node; the names of some.
 
     single have no other pod that does their work meanwhile, lost are made again by nobody, data have a volume that goes
     with them, bound have one that stays on the host; forbidden are the budgets that let none of the node's pods go now.
+    overlapping are pods under several budgets. If selected is given, the drain evicts only those pods.
     """
     there = {each["claim"] for each in volumes if each["local"] or node in each["only"]}
     alive = [pod for pod in pods if not pod["over"]]
     count = Counter(tuple(pod["owner"]) for pod in alive if pod["owner"])
     leaving = [pod for pod in alive if pod["node"] == node and not pod["stays"]]
+    if selected is not None:
+        leaving = [pod for pod in leaving if _name(pod) in selected]
 
     def named(chosen: Any) -> list[str]:
-        return [f"{each['namespace']}/{each['name']}" for each in chosen][:_MAX_NAMED]
+        return [_name(each) for each in chosen][:_MAX_NAMED]
 
     return {
         "pods": len(leaving),
@@ -124,14 +183,5 @@ def forecast(pods: Any, budgets: Any, node: str, volumes: Any = ()) -> dict[str,
         "lost": named(pod for pod in leaving if not pod["owner"]),
         "data": named(pod for pod in leaving if pod["data"]),
         "bound": named(pod for pod in leaving if there.intersection(pod["claims"])),
-        "forbidden": named(
-            budget
-            for budget in budgets
-            if not budget["allowed"]
-            and any(
-                pod["namespace"] == budget["namespace"]
-                and policies.selects(budget["selector"], pod["labels"])
-                for pod in leaving
-            )
-        ),
+        **_evictions(leaving, budgets),
     }

@@ -14,7 +14,8 @@ from typing import NamedTuple
 
 from .._checks.deployed.model import ADOPT, Cluster
 from .._kubespray.reach import Reach, Roles
-from .._kubespray.settings.chosen import Chosen, Digests
+from .._kubespray.settings.chosen import Digests
+from .._kubespray.settings.history import History
 from .._kubespray.settings.recorded import STATE
 from .._text.words import some
 from .model import SETTINGS, WHOLE_RUN, Refusal, Step
@@ -36,7 +37,7 @@ class Changes(NamedTuple):
     """What brings each variable that has changed to the cluster, and the hosts that have another value.
 
     drifted are hosts that are no longer what was deployed. refused is what no run of Kubespray does. compared is
-    whether it is known what was set before.
+    whether it is known what was set before. repair is the step for drift, if the user has requested it.
     """
 
     reached: Mapping[str, Reach]
@@ -44,12 +45,13 @@ class Changes(NamedTuple):
     drifted: Sequence[str]
     refused: tuple[Refusal, ...]
     compared: bool = True
+    repair: Step | None = None
 
 
 NOTHING = Changes({}, {}, (), ())
 
 
-def text(chosen: Chosen, before: Digests | None, installed: bool) -> str:
+def to_record(chosen: History, before: Digests | None, installed: bool) -> Digests:
     """What is written down of a cluster that was verified; installed: all of Kubespray has just run.
 
     What has not come to the cluster stays as it was before.
@@ -67,17 +69,18 @@ def text(chosen: Chosen, before: Digests | None, installed: bool) -> str:
                     hosts[host].pop(name, None)
                     if name in before[host]:
                         hosts[host][name] = before[host][name]
-    return STATE.dumps({"hosts": hosts})
+    return hosts
 
 
 def _off(
-    name: str, hosts: Sequence[str], chosen: Chosen, roles: Roles
+    name: str, hosts: Sequence[str], chosen: History, roles: Roles
 ) -> tuple[str, list[str]] | None:
     """The add-on that a variable has switched off, with the folders of its manifests."""
-    return roles.addon(name) if chosen.values(hosts[0]).flag(name) is False else None
+    addon = roles.addon(name)
+    return addon if addon and chosen.values(hosts[0]).flag(name) is False else None
 
 
-def find(chosen: Chosen, before: Digests, drifted: Sequence[str]) -> Changes:
+def find(chosen: History, before: Digests, drifted: Sequence[str]) -> Changes:
     """What is set otherwise than before; drifted are hosts that are no longer what was deployed."""
     changed = chosen.changed(before)
     if not changed:
@@ -86,24 +89,30 @@ def find(chosen: Chosen, before: Digests, drifted: Sequence[str]) -> Changes:
     roles = Roles(chosen.root)
     reached: dict[str, Reach] = {}
     refused = []
-    for name, hosts in changed.items():
+    for name, hosts in [*changed.items()]:
         if addon := _off(name, hosts, chosen, roles):
             config = str(chosen.values(hosts[0]).text("kube_config_dir"))
             refused.append(_stays(name, *addon, config))
         elif (reach := roles.reach(name)).tags != frozenset():
             reached[name] = reach
+        else:
+            # Only another playbook reads it, so it is no difference to the cluster.
+            del changed[name]
     return Changes(reached, changed, drifted, tuple(refused))
 
 
 def combined(steps: Sequence[Step], changes: Changes, cluster: Cluster) -> list[Step]:
     """These steps, and after them one for the settings that none of them brings.
 
-    A whole run brings what text() then writes down: all but what waits for an upgrade of the control plane.
+    A whole run brings what to_record() then writes down: all but what waits for an upgrade of the control plane.
     """
     made, left = [*steps], dict(changes.reached)
+    if changes.repair and not made:
+        made.append(changes.repair)
     whole = next((number for number, step in enumerate(made) if step.is_whole_run), None)
     if whole is not None:
-        left = {name: reach for name, reach in left.items() if reach.upgrades}
+        upgrades = made[whole].variables.get(_UPGRADE)
+        left = {name: reach for name, reach in left.items() if reach.upgrades and not upgrades}
         if come := [name for name in changes.reached if name not in left]:
             made[whole] = made[whole]._replace(effects=(*made[whole].effects, come_too(come)))
     if left:

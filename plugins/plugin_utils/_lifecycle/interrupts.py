@@ -52,6 +52,11 @@ def of_upgrade(
         f"Each node is drained, upgraded and opened again: the control plane one by one{then}. Pods to evict, as it is "
         f"now: {evicted}."
     )
+    notes: dict[str, list[str]] = {}
+    for host, drain in drains.items():
+        for note in drain.get("notes", ()):
+            notes.setdefault(note, []).append(host)
+    yield from (f"{some(hosts)}: {note}" for note, hosts in notes.items())
     for host, drain in drains.items():
         losses = [f"{text}: {some(drain[key])}" for key, text in LOSSES.items() if drain[key]]
         if losses:

@@ -19,9 +19,10 @@ from .._checks.deployed.shape import DRAIN, fits
 from .._inventory.deployed import FILE, Deployed
 from .._text.outside import word
 from .._text.words import some
+from . import drains
 from .interrupts import LOSSES
 from .members import Change
-from .model import BALANCERS, FORGET, MORE_PODS, REMOVE, VERIFY, Planned, Step
+from .model import BALANCERS, FORGET, REMOVE, VERIFY, Planned, Step
 
 _BALANCERS = f"ansible-playbook k8n.cluster.kubespray -b --tags {BALANCERS}"
 # For a host that is dead: nothing there can be asked or reset, and nobody says that its pods have ended, for which
@@ -95,12 +96,9 @@ def _leaves(node: Mapping[str, Any], address: str, drain: object) -> Planned:
         return step._replace(what=FORGET, variables={**step.variables, **_DEAD}, effects=(gone,))
     if not isinstance(drain, Mapping) or not fits(drain, DRAIN):
         return f"{name} is not removed: what a drain would do is not known.", f"{VERIFY}."
-    if drain["forbidden"]:
-        return (
-            f"{name} is not removed: PodDisruptionBudgets let none of its pods go: {some(drain['forbidden'])}. The "
-            "drain would wait, and fail.",
-            MORE_PODS,
-        )
+    if obstacle := drains.obstacle(drain):
+        why, fix = obstacle
+        return f"{name} is not removed: {why} The drain would wait, and fail.", fix
     return step._replace(effects=tuple(_evicted(drain)), loses=(*drain["lost"], *drain["bound"]))
 
 
@@ -110,6 +108,7 @@ def _evicted(drain: Mapping[str, Any]) -> Iterator[str]:
     yield (
         f"{evicted} evicted, then the host is reset: all of Kubernetes goes from it, and all rules of iptables."
     )
+    yield from drain.get("notes", ())
     # The host does not come back.
     bound = "not started anywhere else, since their volumes are on this host"
     for key, text in {**LOSSES, "bound": bound}.items():

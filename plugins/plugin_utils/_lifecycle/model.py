@@ -22,7 +22,7 @@ LEAVE, JOIN, SETTLE = "leave", "join", "settle"
 ADD, RENEW, FORGET, REMOVE, SETTINGS = "add", "renew", "forget", "remove", "settings"
 # Each alone in its plan, but for the members of etcd, which may be upgraded before the rest.
 UPGRADE, UPGRADE_ETCD, RESTORE, REJOIN = "upgrade", "upgrade_etcd", "restore", "rejoin"
-FIRST = "first"
+FIRST, REPAIR = "first", "repair"
 # In their order: all others want etcd as the inventory has it, verify wants every host of that, and pods that are
 # evicted find their place on a new one. Settings come last, since a whole run before has brought most of them.
 _SENTENCES = {
@@ -33,6 +33,7 @@ _SENTENCES = {
     LEAVE: "Take {} out of etcd",
     JOIN: "Add {} to etcd",
     SETTLE: "Tell all hosts that etcd is {}",
+    REPAIR: "Repair drift on {}",
 }
 _TITLES = {
     ADD: "Add the",
@@ -127,7 +128,7 @@ class Step(NamedTuple):
         nothing is left running there. Some steps take one host after another. Where a part of a run was to
         bring settings, and was interrupted, hosts are no longer what was deployed: that part is still enough.
         """
-        if self.what in (RENEW, REJOIN, UPGRADE_ETCD) and {*self.hosts} <= {*saved.hosts}:
+        if self.what in (RENEW, REJOIN, UPGRADE_ETCD, REPAIR) and {*self.hosts} <= {*saved.hosts}:
             saved = saved._replace(hosts=self.hosts, through=self.through)
         if self._replace(effects=(), loses=()) == saved._replace(effects=(), loses=()):
             return self if {*self.loses} <= {*saved.loses} else None

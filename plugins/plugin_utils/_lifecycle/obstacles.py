@@ -25,8 +25,8 @@ from .._inventory.deployed import FILE, Deployed
 from .._kubespray import versions
 from .._text.outside import word
 from .._text.words import some
-from . import members, renewals
-from .model import MORE_PODS, NO_NODES, VERIFY, Refusal, no_snapshot
+from . import drains, members, renewals
+from .model import NO_NODES, VERIFY, Refusal, no_snapshot
 
 _PATH = "ansible-playbook k8n.cluster.upgrade_path"
 # Half way there is no going back for it.
@@ -238,11 +238,8 @@ def _undrained(
         drain = forecast.get(node["name"])
         if not isinstance(drain, Mapping) or not fits(drain, DRAIN):
             unknown.append(host)
-        elif drain["forbidden"]:
-            yield (
-                f"{host} cannot be drained: PodDisruptionBudgets let none of its pods go: {some(drain['forbidden'])}. "
-                "Kubespray would wait, and fail.",
-                MORE_PODS,
-            )
+        elif obstacle := drains.obstacle(drain):
+            why, fix = obstacle
+            yield f"{host} cannot be drained: {why} Kubespray would wait, and fail.", fix
     if unknown:
         yield f"What a drain of {some(unknown)} would do is not known.", f"{VERIFY}."

@@ -92,10 +92,12 @@ def make(
         elif not refused:
             steps += members.steps(cluster, change, new)
         steps += (each for each in others if isinstance(each, Step))
+        # Drift may be why a node is not Ready.
+        repaired = changed.repair.hosts if changed.repair and not steps else ()
         steps = changes.combined(_in_order(steps), changed, cluster)
         if steps:
             refused += [
-                *_unwell(cluster, lost, new),
+                *_unwell(cluster, lost, [*new, *repaired]),
                 *members.unwell(cluster, change),
                 *_not_added(cluster, lost, nodes, record, new, change),
                 *_taken(cluster, steps),

@@ -27,6 +27,7 @@ from .model import (
     FIRST,
     REJOIN,
     RENEW,
+    REPAIR,
     RESTORE,
     SETTINGS,
     STATE,
@@ -91,7 +92,7 @@ def _safe(step: Step) -> str:
     hosts = ", ".join(step.hosts)
     if step.what == RENEW:
         return "What is renewed stays so, and the rest goes on until it ends. Fix what the failed task says above."
-    if step.what == SETTINGS:
+    if step.what in (SETTINGS, REPAIR):
         return "What has its new settings keeps them. Fix what the failed task says above."
     if step.what not in (ADD, FIRST):
         return (

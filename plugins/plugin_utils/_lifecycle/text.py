@@ -10,13 +10,16 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 
-from .._checks.deployed.model import ADOPT
+from .._checks.deployed.model import ADOPT, PLAN
+from .._kubespray.settings.recorded import KEY
 from .._text.lines import counted
 from .._text.outside import printable
+from .._text.words import some
 from . import changes, health
-from .model import JOIN, LEAVE, REJOIN, RESTORE, Plan
+from .model import JOIN, LEAVE, REJOIN, RESTORE, Plan, Refusal, Step
+from .options import REPAIR
 
 
 def lines(
@@ -24,6 +27,7 @@ def lines(
     times: Mapping[str, float],
     compared: bool = True,
     found: health.Health = health.HEALTHY,
+    review: Iterable[str] = (),
 ) -> Iterator[str]:
     """times has by the kind of a step how many seconds it took the last time; compared is as in changes.Changes."""
     if plan.steps:
@@ -56,6 +60,7 @@ def lines(
         if step.kind in times:
             minutes, seconds = divmod(round(times[step.kind]), 60)
             yield f"   The last step of this kind took {minutes}:{seconds:02}."
+    yield from review
     if plan.steps:
         moves = any(step.what in (LEAVE, JOIN, RESTORE, REJOIN) for step in plan.steps)
         yield f"\netcd: {plan.etcd}{'' if moves else ' No step changes its members.'}"
@@ -69,5 +74,33 @@ def lines(
         yield from health.lines("UNHEALTHY", found.blocking)
         yield from health.lines("WARNING", found.warnings)
     yield from health.lines("DRIFT", found.drift)
-    for what, fix in plan.refused:
+    yield from refusals(plan.refused)
+
+
+def settings(changed: Sequence[str], uncompared: Sequence[str]) -> Iterator[str]:
+    """changed are lines of History.describe(); uncompared are names of secrets."""
+    if changed:
+        yield "\nChanged settings:"
+        yield from (f"   {printable(line, len(line))}" for line in changed)
+    if uncompared:
+        yield (
+            f"\nSecrets not compared: {some(uncompared)}. They were not recorded with the {KEY.path} of this "
+            "directory. The next deploy or adopt records them."
+        )
+
+
+def offer(plan: Plan, repair: Step | None) -> Iterator[str]:
+    """How to request a repair that the plan does not have."""
+    if repair and repair.title not in (step.title for step in plan.steps):
+        when = (
+            "Once nothing else is planned or refused, request"
+            if plan.steps or plan.refused
+            else "Request"
+        )
+        yield f"\nOPTIONAL STEP: {repair.title}\n   {when} it with: {PLAN} -e {REPAIR}=true"
+
+
+def refusals(refused: Iterable[Refusal]) -> Iterator[str]:
+    """Each with its fix."""
+    for what, fix in refused:
         yield f"\nREFUSED: {printable(what)}\n   {printable(fix)}"

@@ -17,7 +17,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import Probl
 
 from ..._files.state.store import RESTORE_OR_ADOPT, StateFile, tables
 from ..._inventory.deployed import Deployed
-from ..._text.outside import printable
+from ..._text.outside import printable, word
 from ..model import Finding, Skipped
 from .model import ADOPT, deployed, listed
 from .shape import SETTINGS, fits
@@ -33,6 +33,14 @@ _DEPLOY = "ansible-playbook k8n.cluster.deploy -b"
 # Otherwise Kubespray's cluster.yml leaves the pods of a control plane that is there as they are.
 _PODS = f"""{_DEPLOY} -e '{{"upgrade_cluster_setup": true}}'"""
 
+# The phase of kubeadm init that writes each manifest.
+KUBEADM_PHASES = {
+    "kube-apiserver.yaml": "control-plane apiserver",
+    "kube-controller-manager.yaml": "control-plane controller-manager",
+    "kube-scheduler.yaml": "control-plane scheduler",
+    "etcd.yaml": "etcd local",
+}
+NEW, GONE = "is new", "is gone"
 # The values by their names, by the file that they are in.
 Settings = Mapping[str, Mapping[str, str]]
 
@@ -53,6 +61,16 @@ class Difference(NamedTuple):
     place: str
     name: str
     change: str
+
+    @property
+    def file(self) -> str:
+        """The last part of its place."""
+        return self.place.rpartition("/")[2]
+
+    @property
+    def is_lost_component(self) -> bool:
+        """Kubespray cannot restore such a manifest: kubeadm upgrade refuses to run without it."""
+        return self.file in KUBEADM_PHASES and not self.name and self.change == GONE
 
     def __str__(self) -> str:
         return printable(f"{self.place}: {f'{self.name} {self.change}'.lstrip()}")
@@ -86,9 +104,20 @@ def judge(before: Settings | None, now: Settings) -> Iterator[Finding]:
 def problem(differences: Sequence[Difference]) -> Problem:
     """The finding for a drifted host."""
     pods = any("/manifests/" in each.place for each in differences)
+    message = f"This host is no longer what was deployed: {listed(map(str, differences))}."
+    if lost := [each for each in differences if each.is_lost_component]:
+        config = word(f"{lost[0].place.rpartition('/manifests/')[0]}/kubeadm-config.yaml")
+        commands = (
+            f"kubeadm init phase {KUBEADM_PHASES[each.file]} --config {config}" for each in lost
+        )
+        return warn(
+            _ID,
+            message,
+            f"Kubespray does not restore a missing manifest. Run as root on this host: {' && '.join(commands)}",
+        )
     return warn(
         _ID,
-        f"This host is no longer what was deployed: {listed(map(str, differences))}.",
+        message,
         f"To have Kubespray write its own again: {_PODS if pods else _DEPLOY}. To keep what there is, set it in "
         f"group_vars, too, or the next deploy takes it back; then run {ADOPT}.",
     )
@@ -128,5 +157,5 @@ def _differences(before: Settings, now: Settings) -> Iterator[Difference]:
 
 def _change(before: object, now: object) -> str:
     if before is None:
-        return "is new"
-    return "is gone" if now is None else f"is {now} instead of {before}"
+        return NEW
+    return GONE if now is None else f"is {now} instead of {before}"

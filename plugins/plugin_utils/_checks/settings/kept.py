@@ -130,7 +130,7 @@ def check(
 
 def _unreadable(folder: Path) -> Iterator[tuple[Path, Finding]]:
     """A deploy must stop before Kubespray runs if it could not record the result."""
-    for file in (STATE, drift.STATE, recorded.STATE):
+    for file in (STATE, drift.STATE, recorded.STATE, recorded.KEY):
         try:
             file.read(folder)
         except StateError as exc:

@@ -26,6 +26,7 @@ from ..._ansible import without_facts
 from ..._text import secrets
 from ..._text.outside import OutsideError, bounded, show
 from .. import collection, variable_names
+from .sources import Source, Sources
 from .unread import OURS, words_of_templates
 from .values import Values
 from .variables import KubesprayVariables
@@ -78,6 +79,7 @@ class Chosen:
         # Facts are there in one run and not in the next.
         written = without_facts.as_written(manager)
         given = {host: written.get_vars(host=written._inventory.get_host(host)) for host in hosts}
+        self._given, self._sources = given, Sources(manager, loader)
         self._folder = str(given[hosts[0]].get("inventory_dir") or "")
         self._variables = KubesprayVariables(root, written, loader, play_vars)
         kubesprays = self._without(given[hosts[0]], hosts[0])
@@ -108,17 +110,17 @@ class Chosen:
         self, values: Values, own: Mapping[str, Any], has_sets: bool
     ) -> Iterable[tuple[str, str]]:
         for name, written in own.items():
-            if self._counts(name) and not _is_secret(name, written):
+            if self._counts(name) and not is_secret(name, written):
                 value = values.get(name)
-                if not _is_secret(name, value):
-                    yield name, self._digest(value, has_sets and "{{" in show(written, _LONGEST))
+                if not is_secret(name, value):
+                    yield name, self.digest(value, has_sets and "{{" in show(written, _LONGEST))
 
     def _counts(self, name: str) -> bool:
         """Whether it is Kubespray's. A single word may stand there by chance."""
         is_read = name in self._known.names or ("_" in name and name in self._known.words)
         return is_read and not _OF_RUNS.fullmatch(name) and name not in self._others
 
-    def _digest(self, value: object, is_set: bool = False) -> str:
+    def digest(self, value: object, is_set: bool = False) -> str:
         """The same wherever the inventory lies: each who works with it may have it in another folder."""
         try:
             text = json.dumps(_plain(value, is_set), sort_keys=True)
@@ -143,12 +145,35 @@ class Chosen:
             # One that is new has had no others.
             was = before.get(host, now)
             for name in filter(self._counts, {**was, **now}):
-                new = now.get(name) or self._digest(values.get(name))
+                new = now.get(name) or self.digest(values.get(name))
                 if new != (
-                    was.get(name) or self._digest(values.evaluate(self._variables.default(name)))
+                    was.get(name) or self.digest(values.evaluate(self._variables.default(name)))
                 ):
                     found.setdefault(name, []).append(host)
         return found
+
+    def own(self, host: str) -> dict[str, Any]:
+        """The variables that the user has set for a host, before templating."""
+        return _own(self._given[host])
+
+    def secret_names(self, host: str) -> list[str]:
+        """Kubespray's variables that are set and have no digest."""
+        return [
+            name
+            for name in self.own(host)
+            if self._counts(name) and name not in self._found[host][1]
+        ]
+
+    def default(self, name: str) -> Any:
+        """Kubespray's default, before templating; None if it is not known."""
+        return self._variables.default(name)
+
+    def source(self, host: str, name: str) -> Source | None:
+        """Where the user has set a variable; None if it is a default or one of Ansible's own."""
+        given = self._given[host]
+        if name not in given or name in C.INTERNAL_STATIC_VARS:
+            return None
+        return self._sources.find(name, given[name], host, given["group_names"])
 
     def values(self, host: str) -> Values:
         """Kubespray's variables on a host."""
@@ -177,16 +202,16 @@ def _own(given: Mapping[str, Any]) -> dict[str, Any]:
     }
 
 
-def _is_secret(name: str, value: object) -> bool:
+def is_secret(name: str, value: object) -> bool:
     """Whether it may be one, or hold one, by what it is called and what stands in it."""
     try:
         bounded(value)
     except OutsideError:
         return True
     if isinstance(value, Mapping):
-        return any(_is_secret(f"{name} {key}", each) for key, each in value.items())
+        return any(is_secret(f"{name} {key}", each) for key, each in value.items())
     if isinstance(value, (list, tuple)):
-        return any(_is_secret(name, each) for each in value)
+        return any(is_secret(name, each) for each in value)
     if value is None or isinstance(value, bool):
         return False
     # Of what is encrypted it says that.

@@ -5,17 +5,58 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The Kubespray variables that were deployed, in .k8n/settings.json."""
+"""The Kubespray variables that were deployed, in .k8n/settings.json, and the local key for their secrets."""
 
 from __future__ import annotations
 
+import os
+from collections.abc import Mapping, Sequence
+from pathlib import Path
+from typing import Any, NamedTuple
+
+from ..._files.state import git
 from ..._files.state.store import DIRECTORY, RESTORE_OR_ADOPT, StateFile, tables
 
+Tables = Mapping[str, Mapping[str, str]]
+
+
+class Recorded(NamedTuple):
+    """hosts has a digest by host and variable; that of a secret is keyed.
+
+    values (as JSON) and sources are by variable and digest, so that they are stored once for any number of hosts.
+    untracked are the hosts recorded by version 1, which left secrets out.
+    """
+
+    hosts: Tables
+    values: Tables
+    sources: Tables
+    untracked: Sequence[str]
+
+
+def _parse(data: Mapping[str, Any]) -> Recorded:
+    hosts = tables(data["hosts"])
+    if data["version"] == 1:
+        return Recorded(hosts, {}, {}, sorted(hosts))
+    return Recorded(
+        hosts, tables(data["values"]), tables(data["sources"]), [*map(str, data["untracked"])]
+    )
+
+
 STATE = StateFile(
-    DIRECTORY / "settings.json",
-    1,
-    lambda data: tables(data["hosts"]),
-    RESTORE_OR_ADOPT,
-    max_bytes=2**28,
-    sort_keys=True,
+    DIRECTORY / "settings.json", 2, _parse, RESTORE_OR_ADOPT, max_bytes=2**28, sort_keys=True
 )
+KEY = StateFile(
+    DIRECTORY / "key.json",
+    1,
+    lambda data: bytes.fromhex(data["key"]),
+    "Delete it; secrets are compared again after the next deploy: rm {path}",
+)
+
+
+def create_key(directory: Path, check_mode: bool) -> bytes:
+    """Create the key of this copy of the directory. Raises StateError."""
+    key = os.urandom(32)
+    if not check_mode:
+        git.protect(directory)
+        KEY.write(directory, KEY.dumps({"key": key.hex()}))
+    return key

@@ -14,6 +14,7 @@ from typing import Any
 import ansible_collections.k8n.cluster
 import pytest
 import yaml
+from ansible_collections.k8n.cluster.plugins.module_utils._cluster.api_access import FLAGS
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import deployed
 from ansible_collections.k8n.cluster.tests.unit import apart
 from ansible_collections.k8n.cluster.tests.unit.plugins.action import kubespray_tree
@@ -203,6 +204,15 @@ def test_where_another_kubespray_is_installed_the_plan_is_the_upgrade(directory:
         planned.stdout
     )
 
+    given["forecast"] = {host: {**DRAIN, "forbidden": ["ns/operator"]} for host in addresses}
+    (directory / "plan.yml").write_text(play(False, **given))
+    assert "cannot be drained" in run(directory, "plan.yml").stdout
+    for option, note in (
+        ("k8n_accept_budgets=ns/operator", "Accepted PodDisruptionBudgets: ns/operator."),
+        ('{"drain_nodes": false}', "Cordoned but not drained"),
+    ):
+        assert note in run(directory, "plan.yml", "-e", option).stdout
+
     # The next minor release of etcd, for which Kubespray refuses members that are older than this.
     given["settings"]["etcd"] = {"version": "3.7.0"}
     (directory / "plan.yml").write_text(play(False, **given))
@@ -230,6 +240,8 @@ def test_a_changed_setting_is_planned(directory: Path) -> None:
         "1. Apply the settings kubelet_max_pods\n   Kubespray's cluster.yml --tags download,facts,node\n"
         in planned.stdout
     )
+    assert "kubelet_max_pods: default 110 -> 99 (set in group_vars/all.yml)" in planned.stdout
+
     # The same name with another value is another plan.
     settings.write_text("kubelet_max_pods: 98")
     assert "no longer fits" in " ".join(run(directory, "apply.yml").stdout.split())
@@ -284,3 +296,31 @@ def test_drift_is_reported_and_not_recorded(directory: Path) -> None:
     assert "PLAN: no steps, but there is drift on " in planned.stdout
     assert "maxPods is 9 instead of 110" in planned.stdout
     assert (directory / ".k8n/hosts.json").read_text() == before
+    assert "OPTIONAL STEP: Repair drift on " in planned.stdout
+    assert outcome(directory) == "drifted"
+    requested = run(directory, "plan.yml", "-e", "k8n_repair=true")
+    assert "1. Repair drift on " in requested.stdout
+    assert "k8n.cluster.apply -b -e k8n_repair=true" in requested.stdout
+    assert outcome(directory) == "changes"
+    assert "STEP 1" not in run(directory, "apply.yml").stdout
+
+
+def outcome(folder: Path) -> str:
+    return json.loads((folder / ".k8n/plan-result.json").read_text())["outcome"]
+
+
+def test_no_step_switches_encryption_off_unless_confirmed(directory: Path) -> None:
+    kubespray_tree.install(directory)
+    drifted(directory)
+    flags = {**{name: [] for name in FLAGS}, "encryption-provider-config": ["/a"]}
+    server = {"flags": flags, "encrypted": [], "providers": [], "key_names": []}
+    head = json.loads(RECORDED.read_text())["roles"]["control_plane"]
+    (directory / "plan.yml").write_text(play(False, states={head: {"api_server": server}}))
+    refused = run(directory, "plan.yml", "-e", "k8n_repair=true")
+    assert (refused.returncode, outcome(directory)) == (2, "refused")
+    assert not (directory / ".k8n/plan.json").exists()
+    confirmed = run(
+        directory, "plan.yml", "-e", "k8n_repair=true k8n_confirm=kube_encrypt_secret_data"
+    )
+    assert (confirmed.returncode, outcome(directory)) == (0, "changes")
+    assert "CONFIRMED: kube_encrypt_secret_data: " in confirmed.stdout

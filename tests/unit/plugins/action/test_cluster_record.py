@@ -90,13 +90,13 @@ def test_what_is_set_is_written_down_when_kubespray_has_run(directory: Path) -> 
         each: dict[str, str] = found[MEMBERS[0]]
         return each
 
-    assert [*kept(100, "play.yml")] == ["kubelet_max_pods"]
+    assert [*kept(100, "play.yml")] == ["kubelet_max_pods", "kubelet_password"]
     # Of a cluster that was there before the file nobody knows whether it has that.
     path.unlink()
     ran(150, "play.yml")
     assert not path.exists()
     first = kept(200, "deployed.yml")
-    assert [*first] == ["kubelet_max_pods"]
+    assert [*first] == ["kubelet_max_pods", "kubelet_password"]
     assert kept(250, "play.yml") == first
     # Only a part of it has run.
     assert kept(250, "deployed.yml", "--tags", "all,node") == first

@@ -66,6 +66,7 @@ def test_what_leaves_a_node_and_what_forbids_it():
         "data": ["default/web-a"],
         "bound": ["default/own-a"],
         "forbidden": ["default/one"],
+        "overlapping": [],
     }
     assert "secret" not in str(pods)
 
@@ -85,3 +86,61 @@ def test_a_volume_that_its_driver_has_on_one_host(hosts, bound):
     kept = drain.keep_volume(volume("db", csi={"driver": "topolvm.io"}, nodeAffinity=affinity))
     own = pod("db-0", "n1", volumes=[{"persistentVolumeClaim": {"claimName": "db"}}])
     assert drain.forecast([own], [], "n1", [kept])["bound"] == (["default/db-0"] if bound else [])
+
+
+def raw_pod(name="a", phase="Running", ready="True"):
+    return {
+        "metadata": {"namespace": "ns", "name": name},
+        "spec": {"nodeName": "n1"},
+        "status": {"phase": phase, "conditions": [{"type": "Ready", "status": ready}]},
+    }
+
+
+def exhausted(name="b", healthy=0, **spec):
+    status = {"disruptionsAllowed": 0, "currentHealthy": healthy, "desiredHealthy": 1}
+    return drain.keep_budget(
+        {"metadata": {"namespace": "ns", "name": name}, "spec": spec, "status": status}
+    )
+
+
+@pytest.mark.parametrize(
+    ("state", "spec", "blocks"),
+    [
+        ({}, {}, False),
+        ({}, {"selector": {}}, True),
+        ({"phase": "Pending"}, {"selector": {}}, False),
+        ({"ready": "False"}, {"selector": {}}, True),
+        ({"ready": "False"}, {"selector": {}, "healthy": 1}, False),
+        ({"ready": "False"}, {"selector": {}, "unhealthyPodEvictionPolicy": "AlwaysAllow"}, False),
+        ({}, {"selector": {}, "unhealthyPodEvictionPolicy": "AlwaysAllow"}, True),
+    ],
+)
+def test_the_rules_of_the_eviction_api(state, spec, blocks):
+    found = drain.forecast([drain.keep_pod(raw_pod(**state))], [exhausted(**spec)], "n1")
+    assert found["forbidden"] == (["ns/b"] if blocks else [])
+
+
+def test_a_pod_under_two_budgets_is_named_even_if_both_allow_eviction():
+    found = drain.forecast([pod("web-a", "n1")], [budget(name, "web", 1) for name in "xy"], "n1")
+    assert found["overlapping"] == [{"pod": "default/web-a", "budgets": ["default/x", "default/y"]}]
+
+
+def test_no_blocking_budget_is_cut_off():
+    budgets = [exhausted(str(number), selector={}) for number in range(30)]
+    assert len(drain.forecast([drain.keep_pod(raw_pod())], budgets, "n1")["forbidden"]) == 30
+
+
+def test_the_api_server_evaluates_the_pod_selector(monkeypatch):
+    # Mock of the API server.
+    lists = {
+        "/api/v1/pods": [raw_pod("a"), raw_pod("b")],
+        "/api/v1/pods?labelSelector=app%21%3Ddb": [raw_pod("b")],
+    }
+    monkeypatch.setattr(
+        drain,
+        "ask_pages",
+        lambda _argv, path, keep, _timeout: {"items": [*map(keep, lists.get(path, ()))]},
+    )
+    for selector, lost in (("app!=db", ["ns/b"]), ("", ["ns/a", "ns/b"])):
+        found = drain.collect(drain.Places("kubectl", "admin.conf"), ["n1"], 1, {"n1": selector})
+        assert found["nodes"]["n1"]["lost"] == lost

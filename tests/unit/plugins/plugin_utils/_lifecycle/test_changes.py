@@ -6,7 +6,6 @@
 
 from __future__ import annotations
 
-import json
 from collections.abc import Sequence
 from dataclasses import replace
 from pathlib import Path
@@ -195,7 +194,7 @@ def test_settings_come_with_a_whole_run_that_is_planned_anyway(root: Path) -> No
     )
     assert at_once in saved.steps[1].effects[1]
     # Interrupted after that.
-    written = json.loads(changes.text(now, before.digests, True))["hosts"]
+    written = changes.to_record(now, before.digests, True)
     left = planned(cluster(), changed=changes.find(now, written, ()))
     assert len(left.steps) == 1
     assert left.left_of(model.read(saved.text())) == left
@@ -209,8 +208,7 @@ def test_a_step_without_a_whole_run_brings_no_setting(root: Path) -> None:
 
 
 def after(now: Chosen, before: Chosen | None, installed: bool = True) -> dict[str, str]:
-    written = changes.text(now, before.digests if before else None, installed)
-    found: dict[str, dict[str, str]] = json.loads(written)["hosts"]
+    found = changes.to_record(now, before.digests if before else None, installed)
     assert found["a"] == found["b"]
     return found["a"]
 

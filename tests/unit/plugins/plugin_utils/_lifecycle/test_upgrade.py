@@ -318,7 +318,8 @@ def test_no_upgrade_begins_where_a_drain_would_fail_or_is_not_known() -> None:
         (
             f"{second} cannot be drained: PodDisruptionBudgets let none of its pods go: default/web. Kubespray would "
             "wait, and fail.",
-            "Give their workloads more pods, or allow one disruption, then plan again.",
+            "Give their workloads more pods, or allow one disruption, then plan again. If an operator releases them "
+            "during a drain, accept them: -e k8n_accept_budgets=default/web",
         ),
         (f"What a drain of {last} would do is not known.", f"{model.VERIFY}."),
     )

@@ -28,7 +28,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.installatio
     Origin,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings import recorded
-from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import model, run
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import model, result, run
 from ansible_collections.k8n.cluster.plugins.plugin_utils._progress import timings
 
 RELEASED = Path(__file__).parent / "released"
@@ -36,6 +36,8 @@ FILES: list[StateFile[Any]] = [
     deployed.STATE,
     drift.STATE,
     recorded.STATE,
+    recorded.KEY,
+    result.STATE,
     record.STATE,
     release.STATE,
     make.STATE,
@@ -112,7 +114,10 @@ def test_released_files_open_whole():
     assert deployed.STATE.loads(released("deployed")).text() == released("deployed")
     assert drift.STATE.dumps({"hosts": drift.STATE.loads(released("hosts"))}) == released("hosts")
     assert run.TIMES.loads(released("steps")) == json.loads(released("steps"))
-    assert recorded.STATE.loads(released("settings")) == json.loads(released("settings"))["hosts"]
+    assert (
+        recorded.STATE.loads(released("settings")).hosts
+        == json.loads(released("settings"))["hosts"]
+    )
     init = '{"kubespray": "2.31.0", "files": {"a": "b"}, "variables": ["c"], "removed": {}}'
     assert record.STATE.loads(init) == record.Record("2.31.0", {"a": "b"}, ("c",))
     assert timings.STATE.loads('{"version": 1, "runs": {"a": {"total": 3}}}') == {"a": {"total": 3}}

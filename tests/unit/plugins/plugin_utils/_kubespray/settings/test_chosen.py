@@ -17,7 +17,10 @@ from ansible.inventory.manager import InventoryManager
 from ansible.parsing.dataloader import DataLoader
 from ansible.parsing.vault import VaultLib, VaultSecret
 from ansible.vars.manager import VariableManager
+from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings import recorded
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings.chosen import Chosen
+from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings.history import History
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import guard
 
 DEFAULTS = """
 # addon_enabled has no default
@@ -31,6 +34,11 @@ kubelet_token_webhook: true
 any_errors_fatal: true
 download_run_once: false
 etcd_retries: 4
+container_manager: containerd
+containerd_snapshotter: overlayfs
+crio_root: /crio
+kube_encrypt_secret_data: false
+supplementary_addresses_in_ssl_keys: []
 """
 HOSTS = "[kube_control_plane]\nn1\n[kube_node]\nn2\nn3\n[k8s_cluster:children]\nkube_control_plane\nkube_node\n"
 PASSWORD = b"of the vault"
@@ -171,3 +179,117 @@ def test_a_switch_is_no_secret_whatever_its_name(given: Given) -> None:
     before = given(kubelet_token_webhook=True).digests
     assert [*before["n1"]] == ["kubelet_token_webhook"]
     assert "True" not in json.dumps(before)
+
+
+KEY = b"k" * 32
+GROUP = "group_vars/k8s_cluster.yml"
+
+
+def stored(chosen):
+    history = History(chosen, None, KEY)
+    return history.text(history.digests, True)
+
+
+def since(text, chosen, key=KEY):
+    return History(chosen, recorded.STATE.loads(text), key)
+
+
+def review(text, chosen, key=KEY):
+    history = since(text, chosen, key)
+    changed = history.changed(history.recorded.hosts)
+    return [line for name, hosts in changed.items() for line in history.describe(name, hosts)]
+
+
+def encrypted(text):
+    return VaultLib([("default", VaultSecret(PASSWORD))]).encrypt(text).decode()
+
+
+def test_a_change_shows_both_values_and_its_source(given):
+    before = stored(given(kubelet_max_pods=200))
+    files = {
+        "host_vars/n3.yml": {"kubelet_max_pods": 50},
+        "group_vars/all.yml": {"kubelet_max_pods": 7},
+    }
+    assert review(before, given(files, kubelet_max_pods=250)) == [
+        f"kubelet_max_pods on n1, n2: 200 -> 250 (set in {GROUP})",
+        "kubelet_max_pods on n3: 200 -> 50 (set in host_vars/n3.yml)",
+    ]
+    assert review(before, given()) == [
+        f"kubelet_max_pods: 200 -> default 110 (no longer set, was in {GROUP})"
+    ]
+    inline = {"hosts.ini": f"{HOSTS}[all:vars]\nkubelet_max_pods=9\n"}
+    assert review(stored(given()), given(inline)) == [
+        "kubelet_max_pods: default 110 -> 9 (set in hosts.ini)"
+    ]
+
+
+@pytest.mark.parametrize(
+    "content",
+    [
+        lambda secret: f"kube_admin_password: {secret}",
+        lambda secret: f"kube_admin_password: '{{{{ own }}}}'\nown: {secret}",
+        lambda secret: f"registries: [{{host: a, auth: {secret}}}]",
+        lambda secret: f"registries: http://me:{secret}@proxy",
+        lambda secret: f"registries: me:{secret}@proxy",
+        lambda secret: f"registries: [{{name: DB_PASSWORD, value: {secret}}}]",
+        lambda secret: f"registries: \"{{{{ lookup('env', 'UNSET', default='{secret}') }}}}\"",
+        lambda secret: encrypted(f"registries: {secret}"),
+        lambda secret: encrypted(f"mine: {secret}"),
+        lambda secret: "registries: !vault |\n  " + encrypted(secret).replace("\n", "\n  "),
+    ],
+)
+def test_a_secret_shows_as_changed_and_is_not_stored(given, content):
+    def chosen(secret):
+        return given(
+            {"group_vars/all.yml": content(secret)},
+            kubelet_extra="{{ via }}",
+            via="{{ mine | default('') }}",
+        )
+
+    before = stored(chosen("hunter1"))
+    assert review(before, chosen("hunter1")) == []
+    lines = review(before, chosen("hunter2"))
+    assert len(lines) == 1 and ": changed (value hidden; set in group_vars/" in lines[0]
+    assert "hunter" not in before + lines[0]
+
+
+@pytest.mark.parametrize("key", [None, b"another"])
+def test_without_the_key_a_secret_is_reported_as_not_compared(given, key):
+    before = stored(given(kube_admin_password="a"))
+    assert review(before, given(kube_admin_password="a"), key) == []
+    assert since(before, given(kube_admin_password="a"), key).uncompared() == [
+        "kube_admin_password"
+    ]
+    assert "no longer set" in review(before, given(), key)[0]
+    assert "changed" in review(stored(given()), given(kube_admin_password="a"), key)[0]
+
+
+def test_version_1_is_migrated_without_a_false_or_lost_change(given):
+    same = {"kube_admin_password": "a", "registries": ["r"]}
+    old = json.dumps({"version": 1, "hosts": given(kubelet_max_pods=200, **same).digests})
+    assert review(old, given(kubelet_max_pods=200, **same)) == []
+    now = given(kubelet_max_pods=250, **same)
+    migrated = since(old, now).text(json.loads(old)["hosts"], False)
+    for text in (old, migrated):
+        assert review(text, now) == [f"kubelet_max_pods: (not recorded) -> 250 (set in {GROUP})"]
+        assert since(text, now).uncompared() == ["kube_admin_password"]
+    assert since(migrated, now).old_value("registries", "n1") == '["r"]'
+
+
+@pytest.mark.parametrize(
+    ("name", "old", "new", "refused"),
+    [
+        ("containerd_snapshotter", "overlayfs", "zfs", True),
+        ("crio_root", "/a", "/b", False),
+        ("supplementary_addresses_in_ssl_keys", ["a"], ["b"], True),
+        ("supplementary_addresses_in_ssl_keys", ["a"], ["a", "b"], False),
+        ("kube_encrypt_secret_data", True, False, True),
+        ("kube_encrypt_secret_data", False, True, False),
+        ("kubelet_max_pods", 1, 2, False),
+    ],
+)
+def test_recorded_changes_that_need_confirmation(given, name, old, new, refused):
+    history = since(stored(given(**{name: old})), given(**{name: new}))
+    risks = guard.of_task(None, None, ["n1"], {"n1": {"unreachable": True}}, history)
+    assert [risk.variable for risk in risks] == ([name] if refused else [])
+    assert guard.of_task(None, None, ["n1"], {"n1": {"ran": False}}, history) == []

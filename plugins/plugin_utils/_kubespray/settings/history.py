@@ -1,0 +1,174 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""The present settings against the recorded ones, secrets included, and the next record."""
+
+from __future__ import annotations
+
+import hmac
+import json
+from collections.abc import Iterator, Sequence
+
+from ansible.errors import AnsibleError
+
+from ..._text.outside import OutsideError, bounded, show
+from ..._text.words import some
+from . import disclosure
+from .chosen import Chosen, Digests
+from .recorded import STATE, Recorded
+
+_LONGEST = 10**6
+_KEYED = "hmac:"
+# In place of the digest of a secret that cannot be decrypted, or for which there is no key.
+_UNKNOWN = f"{_KEYED}unknown"
+
+
+class History:
+    """Extends the digests of Chosen with keyed ones of secrets. The key stays out of git, so they cannot be guessed."""
+
+    def __init__(self, chosen: Chosen, recorded: Recorded | None, key: bytes | None) -> None:
+        self.root, self.values = chosen.root, chosen.values
+        self.recorded = recorded or Recorded({}, {}, {}, ())
+        self._chosen, self._key = chosen, key
+        self._prefix = f"{_KEYED}{self._mac('key id')[:8]}:"
+        self.digests: Digests = {
+            host: {
+                **plain,
+                **{
+                    name: self._keyed(host, chosen.own(host)[name])
+                    for name in chosen.secret_names(host)
+                },
+            }
+            for host, plain in chosen.digests.items()
+        }
+
+    def _mac(self, text: str) -> str:
+        return hmac.new(self._key or b"", text.encode(), "sha256").hexdigest()[:32]
+
+    def _keyed(self, host: str, raw: object) -> str:
+        """Of the value as written and the variables that it uses: templating could generate a new password."""
+        own = self._chosen.own(host)
+        parts = [
+            raw,
+            {
+                name: own[name]
+                for name in disclosure.references(self._chosen, host, raw)
+                if name in own
+            },
+        ]
+        try:
+            bounded(parts)
+            text = json.dumps(parts, sort_keys=True, default=str)
+        except (AnsibleError, OutsideError, TypeError):
+            return _UNKNOWN
+        return self._prefix + self._mac(text) if self._key else _UNKNOWN
+
+    def _secrets(self, before: Digests) -> Iterator[tuple[str, str, bool | None]]:
+        """Each secret with a host, and whether it has changed there; None if that is not known."""
+        for host, now in self.digests.items():
+            was = before.get(host, {})
+            for name in {**was, **now} if host in before else ():
+                old, new = was.get(name, ""), now.get(name, "")
+                keyed = [each for each in (old, new) if each.startswith(_KEYED)]
+                # Chosen compares those that had a plain digest.
+                if not keyed or (old and old not in keyed):
+                    continue
+                default = self._chosen.default(name)
+                if not old:
+                    differs = show(self.values(host).raw(name), _LONGEST) != show(default, _LONGEST)
+                    yield (
+                        name,
+                        host,
+                        None if differs and host in self.recorded.untracked else differs,
+                    )
+                elif all(each.startswith(self._prefix) for each in keyed):
+                    yield name, host, old != (new or self._keyed(host, default))
+                else:
+                    yield name, host, None if new in keyed else True
+
+    def changed(self, before: Digests) -> dict[str, list[str]]:
+        """The variables that have changed, each with its hosts."""
+        plain = {
+            host: {name: each for name, each in was.items() if not each.startswith(_KEYED)}
+            for host, was in before.items()
+        }
+        found = self._chosen.changed(plain)
+        for name, host, differs in self._secrets(before):
+            if differs and host not in found.setdefault(name, []):
+                found[name].append(host)
+        return found
+
+    def uncompared(self) -> list[str]:
+        """The secrets that were recorded with another key, or not at all."""
+        return sorted(
+            {name for name, _host, differs in self._secrets(self.recorded.hosts) if differs is None}
+        )
+
+    def describe(self, name: str, hosts: Sequence[str]) -> Iterator[str]:
+        """Old value, new value and source of a changed variable: one line for the hosts that share them."""
+        lines: dict[str, list[str]] = {}
+        for host in hosts:
+            lines.setdefault(self._change(name, host), []).append(host)
+        for line, alike in lines.items():
+            where = "" if len(alike) == len(self.digests) else f" on {some(alike)}"
+            yield f"{name}{where}: {line}"
+
+    def _change(self, name: str, host: str) -> str:
+        digest = self.recorded.hosts[host].get(name, "")
+        source = self._chosen.source(host, name)
+        if source:
+            origin = f"set in {source.label}"
+        else:
+            was = self.recorded.sources.get(name, {}).get(digest)
+            origin = f"no longer set{f', was in {was}' if was else ''}"
+        new = disclosure.value(self._chosen, host, name)
+        if new is None or digest.startswith(_KEYED):
+            return f"changed (value hidden; {origin})"
+        if digest:
+            old = self.old_value(name, host) or "(not recorded)"
+        else:
+            old = _as_default(disclosure.value(self._chosen, host, name, default=True))
+        return f"{old} -> {new if source else _as_default(new)} ({origin})"
+
+    def old_value(self, name: str, host: str) -> str | None:
+        """The recorded value as JSON. Version 1 stored none, but a digest is enough to recognize true."""
+        digest = self.recorded.hosts[host].get(name, "")
+        return self.recorded.values.get(name, {}).get(
+            digest, "true" if digest == self._chosen.digest(True) else None
+        )
+
+    def text(self, hosts: Digests, installed: bool) -> str:
+        """settings.json for these digests. installed is whether all of Kubespray has just run."""
+        values: dict[str, dict[str, str]] = {}
+        sources: dict[str, dict[str, str]] = {}
+        examples = {
+            (name, digest): host
+            for host in sorted(hosts, reverse=True)
+            for name, digest in hosts[host].items()
+        }
+        for (name, digest), host in examples.items():
+            value, label = (
+                table.get(name, {}).get(digest)
+                for table in (self.recorded.values, self.recorded.sources)
+            )
+            if self.digests[host].get(name) == digest:
+                source = self._chosen.source(host, name)
+                label = source.label if source else None
+                value = (
+                    None
+                    if digest.startswith(_KEYED)
+                    else disclosure.value(self._chosen, host, name)
+                )
+            for table, entry in ((values, value), (sources, label)):
+                if entry is not None:
+                    table.setdefault(name, {})[digest] = entry
+        untracked = [] if installed else [host for host in self.recorded.untracked if host in hosts]
+        return STATE.dumps(Recorded(hosts, values, sources, untracked)._asdict())
+
+
+def _as_default(value: str | None) -> str:
+    return "default" if value in (None, "null") else f"default {value}"

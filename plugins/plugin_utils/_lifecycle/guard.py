@@ -1,0 +1,139 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""Refuse changes on which stored data or access depends, until they are confirmed by name."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from typing import Any
+
+from .._checks.deployed.shape import fits
+from .._kubespray import collection
+from .._kubespray.settings.history import History
+from .._kubespray.settings.variables import KubesprayVariables
+from .._text.outside import printable
+from . import api_risks
+from .api_risks import LOCKED_OUT, Risk
+from .model import Plan, Refusal
+from .options import CONFIRM
+
+_NOT_MOVED = "Kubespray does not move the existing data."
+# Any change of these strands data, if the variable beside it has that value.
+_STORAGE: dict[str, tuple[str, object] | None] = {
+    "calico_datastore": ("kube_network_plugin", "calico"),
+    "cilium_identity_allocation_mode": ("kube_network_plugin", "cilium"),
+    "containerd_snapshotter": ("container_manager", "containerd"),
+    "crio_root": ("container_manager", "crio"),
+    "docker_daemon_graph": ("container_manager", "docker"),
+    "etcd_events_data_dir": ("etcd_events_cluster_setup", True),
+    "etcd_cert_dir": None,
+    "etcd_config_dir": None,
+    "kube_cert_dir": None,
+}
+# Setting one of these for the first time, or adding to its list, takes nothing away.
+_ACCESS = (
+    "apiserver_loadbalancer_domain_name", "loadbalancer_apiserver", "kube_vip_address",
+    "supplementary_addresses_in_ssl_keys", "kube_apiserver_authentication_config_jwt",
+    "kube_apiserver_authorization_config_authorizers", "kube_webhook_token_auth_url", "kube_webhook_authorization_url",
+)  # fmt: skip
+
+
+def of_task(
+    task: Any,
+    loader: Any,
+    control_plane: Sequence[str],
+    states: Mapping[str, Any],
+    history: History | None,
+) -> list[Risk]:
+    """The risks under the installed Kubespray. states are results of kubeadm_state. Raises KubesprayError."""
+    answers = {
+        host: states[host] for host in control_plane if isinstance(states.get(host), Mapping)
+    }
+    live = {
+        host: each["api_server"]
+        for host, each in answers.items()
+        if fits(each.get("api_server"), api_risks.SHAPE)
+    }
+    # A record can outlive its cluster, for example if the hosts were reinstalled.
+    fresh = not live and all(answers.get(host, {}).get("ran") is False for host in control_plane)
+    risks = [*recorded(history, bool(live))] if history and not fresh else []
+    if live and (root := collection.find()):
+        variables = KubesprayVariables(
+            root, task.get_variable_manager(), loader, task.get_play().vars
+        )
+        for host, server in live.items():
+            risks += api_risks.find(server, variables.of_host(host))
+    return [*dict.fromkeys(risks)]
+
+
+def recorded(history: History, api_server_seen: bool) -> Iterator[Risk]:
+    """The risks that only settings.json shows. It also stands in for API servers that could not be read."""
+    for name, hosts in history.changed(history.recorded.hosts).items():
+        if name in _STORAGE:
+            when, consequence = _STORAGE[name], _NOT_MOVED
+            hosts = [
+                host for host in hosts if not when or history.values(host).get(when[0]) == when[1]
+            ]
+        elif name in _ACCESS:
+            hosts, consequence = (
+                [host for host in hosts if not _only_adds(history, name, host)],
+                LOCKED_OUT,
+            )
+        elif name in api_risks.SWITCHES.values() and not api_server_seen:
+            hosts = [host for host in hosts if api_risks.is_off(history.values(host), name)]
+            consequence = api_risks.UNREADABLE if name == "kube_encrypt_secret_data" else LOCKED_OUT
+        else:
+            continue
+        if hosts:
+            yield Risk(name, next(history.describe(name, hosts)).partition(": ")[2], consequence)
+
+
+def _only_adds(history: History, name: str, host: str) -> bool:
+    if name not in history.recorded.hosts[host]:
+        return True
+    try:
+        old = json.loads(history.old_value(name, host) or "")
+    except ValueError:
+        return False
+    new = history.values(host).get(name)
+    return not old or (
+        isinstance(old, list) and isinstance(new, list) and all(each in new for each in old)
+    )
+
+
+def refusals(risks: Sequence[Risk], confirmed: Collection[str]) -> list[Refusal]:
+    """One for each risk that is not confirmed."""
+    names = ",".join(dict.fromkeys(risk.variable for risk in risks))
+    fix = (
+        "Set it as the cluster has it; a missing -e @FILE is a common cause. To make the change anyway, add: "
+        f"-e {CONFIRM}={names}"
+    )
+    return [(_sentence(risk), fix) for risk in risks if risk.variable not in confirmed]
+
+
+def confirmations(risks: Sequence[Risk], confirmed: Collection[str]) -> list[str]:
+    """A line for each risk that is confirmed."""
+    return [
+        f"\nCONFIRMED: {printable(_sentence(risk))}" for risk in risks if risk.variable in confirmed
+    ]
+
+
+def _sentence(risk: Risk) -> str:
+    return f"{risk.variable}: {risk.change}. {risk.consequence}"
+
+
+def restrict(plan: Plan, refused: Sequence[Refusal]) -> Plan:
+    """Drop the steps if k8n.cluster.kubespray would refuse one of them halfway through."""
+    guarded = any(
+        not step.is_ours and (step.control_plane or step.playbook in ("cluster", "upgrade_cluster"))
+        for step in plan.steps
+    )
+    return plan._replace(
+        steps=() if refused and guarded else plan.steps, refused=(*plan.refused, *refused)
+    )

@@ -1,0 +1,66 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""The variables with which a user confirms, accepts or requests a change."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any, NamedTuple
+
+from ansible.module_utils.parsing.convert_bool import boolean
+
+from .._ansible.refused import RefusedError
+from .._text.outside import is_word, show
+
+CONFIRM, REPAIR, ACCEPT_BUDGETS = "k8n_confirm", "k8n_repair", "k8n_accept_budgets"
+
+
+class Options(NamedTuple):
+    """confirmed are Kubespray variables; budgets are NAMESPACE/NAME."""
+
+    confirmed: tuple[str, ...] = ()
+    repair: bool = False
+    budgets: tuple[str, ...] = ()
+
+    def arguments(self) -> str:
+        """The same, to append to a command."""
+        given = {
+            CONFIRM: ",".join(self.confirmed),
+            REPAIR: "true" if self.repair else "",
+            ACCEPT_BUDGETS: ",".join(self.budgets),
+        }
+        return "".join(f" -e {name}={value}" for name, value in given.items() if value)
+
+
+def read(extra: Mapping[str, Any], variables: Mapping[str, Any]) -> Options:
+    """Only extra variables confirm or repair: in group_vars they would apply to every run. Raises RefusedError."""
+    try:
+        repair = boolean(extra.get(REPAIR, False))
+    except TypeError as exc:
+        raise RefusedError(
+            "", f"{REPAIR} is {show(extra[REPAIR])}; expected true or false."
+        ) from exc
+    return Options(
+        _names(extra, CONFIRM, "VARIABLE"),
+        repair,
+        _names(variables, ACCEPT_BUDGETS, "NAMESPACE/NAME"),
+    )
+
+
+def _names(variables: Mapping[str, Any], variable: str, form: str) -> tuple[str, ...]:
+    value = variables.get(variable) or []
+    names = value.replace(",", " ").split() if isinstance(value, str) else value
+    if not isinstance(names, (list, tuple)) or not all(
+        isinstance(name, str) and is_word(name) and name.count("/") == form.count("/")
+        for name in names
+    ):
+        raise RefusedError(
+            "",
+            f"{variable} is {show(value)}; expected a list of names: -e {variable}={form},{form}",
+        )
+    return tuple(map(str, names))

@@ -1,0 +1,48 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""The step that has Kubespray overwrite drift."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+
+from .._checks.deployed.drift import KUBEADM_PHASES, NEW, Difference
+from .._text.words import some
+from .model import REPAIR, WHOLE_RUN, Step
+
+# Kubespray writes these whole. It does not delete files, and does not remove names from certificates.
+_REWRITTEN = {
+    "kubelet-config.yaml", "kubelet.env", "config.toml", "haproxy.yml", "nginx-proxy.yml", "programs", *KUBEADM_PHASES,
+}  # fmt: skip
+# In the sysctl file it sets only its own keys.
+_SYSCTLS = (
+    "net.ipv4.ip_forward", "net.ipv4.ip_local_reserved_ports", "net.ipv6.conf.all.forwarding",
+    "net.bridge.bridge-nf-call-", "kernel.keys.root_max", "kernel.panic", "vm.overcommit_memory", "vm.panic_on_oom",
+)  # fmt: skip
+
+
+def _is_repairable(difference: Difference) -> bool:
+    if difference.change == NEW:
+        return bool(difference.name) and difference.file in _REWRITTEN - {"programs"}
+    return difference.file in _REWRITTEN or difference.name.startswith(_SYSCTLS)
+
+
+def step(drifted: Mapping[str, Sequence[Difference]]) -> Step | None:
+    """None if Kubespray can repair nothing, or would fail."""
+    found = [(host, each) for host, differences in drifted.items() for each in differences]
+    repaired = [(host, each) for host, each in found if _is_repairable(each)]
+    if not repaired or any(each.is_lost_component for _host, each in found):
+        return None
+    effects = [WHOLE_RUN, "Manual edits are overwritten, and the services that read them restart."]
+    variables = {}
+    if any(each.file in KUBEADM_PHASES for _host, each in repaired):
+        variables["upgrade_cluster_setup"] = True
+        effects.append("The control plane restarts on all its hosts at once: expect API downtime.")
+    if others := [f"{host}: {each}" for host, each in found if not _is_repairable(each)]:
+        effects.append(f"May remain, and is then recorded as deployed: {some(others)}.")
+    return Step(REPAIR, tuple(dict(repaired)), "cluster", variables, {}, tuple(effects))

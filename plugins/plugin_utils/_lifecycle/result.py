@@ -1,0 +1,35 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""The result of plan for a CI job, in .k8n/plan-result.json."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Any
+
+from .._files.state.store import DIRECTORY, StateFile
+from .health import Health
+from .model import Plan
+
+STATE = StateFile(DIRECTORY / "plan-result.json", 1, dict, "Delete it and plan again: rm {path}")
+
+
+def of(plan: Plan, health: Health, settings: Sequence[str]) -> dict[str, Any]:
+    """The outcome is the first that applies."""
+    outcomes = {
+        "refused": plan.refused,
+        "changes": plan.steps,
+        "unhealthy": health.blocking,
+        "drifted": health.drift,
+    }
+    return {
+        "outcome": next((name for name, found in outcomes.items() if found), "no_changes"),
+        "steps": [step.title for step in plan.steps],
+        "refused": [what for what, _fix in plan.refused],
+        "settings": [*settings],
+    }

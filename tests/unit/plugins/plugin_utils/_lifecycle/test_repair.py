@@ -1,0 +1,83 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Drift is repaired on request, if Kubespray can do it; and the outcome of a plan."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed.drift import (
+    Difference,
+    problem,
+)
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import (
+    changes,
+    health,
+    model,
+    repair,
+    result,
+    text,
+)
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.commands import commands
+from recorded_cluster import HEAD, HOSTS, NEW, cluster, planned, record, with_worker
+
+KUBELET = Difference("/etc/kubernetes/kubelet-config.yaml", "maxPods", "is 9 instead of 110")
+SCHEDULER = "/etc/kubernetes/manifests/kube-scheduler.yaml"
+FOREIGN = Difference("/etc/sysctl.d/99-sysctl.conf", "vm.swappiness", "is new")
+
+
+def requested(drifted):
+    return changes.NOTHING._replace(repair=repair.step(drifted))
+
+
+def test_a_repair_is_a_snapshot_and_a_deploy_and_resumes():
+    saved = planned(cluster(), changed=requested({host: [KUBELET] for host in HOSTS}))
+    assert commands(saved.steps[0], [], Path()) == [
+        ["k8n.cluster.snapshot"],
+        ["k8n.cluster.deploy"],
+    ]
+    rest = planned(cluster(), changed=requested({HEAD: [KUBELET]}))
+    assert rest.left_of(model.read(saved.text())) == rest
+
+
+def test_an_edited_manifest_needs_kubeadm_and_a_missing_one_a_manual_command():
+    edited = repair.step({HEAD: [Difference(SCHEDULER, "--v", "is new")]})
+    assert edited.variables == {"upgrade_cluster_setup": True}
+    gone = [KUBELET, Difference(SCHEDULER, "", "is gone")]
+    assert repair.step({HEAD: gone}) is None
+    assert problem(gone)["fix"].endswith(
+        "kubeadm init phase control-plane scheduler --config /etc/kubernetes/kubeadm-config.yaml"
+    )
+
+
+def test_what_kubespray_does_not_manage_is_not_promised():
+    assert repair.step({HEAD: [FOREIGN]}) is None
+    assert "vm.swappiness" in repair.step({HEAD: [KUBELET, FOREIGN]}).effects[-1]
+
+
+def test_only_the_drifted_node_may_be_not_ready():
+    live = cluster([*HOSTS, NEW], with_worker("False"))
+    assert planned(live, known=record(NEW), changed=requested({NEW: [KUBELET]})).steps
+    assert not planned(live, known=record(NEW), changed=requested({HEAD: [KUBELET]})).steps
+
+
+def test_a_repair_waits_for_other_steps():
+    changed = requested({HEAD: [KUBELET]})
+    made = planned(cluster([*HOSTS, NEW]), changed=changed)
+    assert [step.what for step in made.steps] == [model.ADD]
+    assert "Once nothing else is planned" in next(text.offer(made, changed.repair))
+
+
+def test_outcomes():
+    empty, adding = planned(cluster()), planned(cluster([*HOSTS, NEW]))
+    found = [(HEAD, problem([KUBELET]))]
+    for outcome, plan, findings in (
+        ("no_changes", empty, health.Health(warnings=found)),
+        ("drifted", empty, health.Health(drift=found)),
+        ("unhealthy", empty, health.Health(found, found)),
+        ("changes", adding, health.Health(found)),
+        ("refused", adding._replace(refused=(("No.", "Fix."),)), health.HEALTHY),
+    ):
+        assert result.of(plan, findings, ())["outcome"] == outcome
