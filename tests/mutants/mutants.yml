@@ -413,6 +413,6 @@
   put: "if before is None and not installed:"
   tests: [plugins/plugin_utils/_lifecycle/test_changes.py]
 - file: plugins/plugin_utils/_lifecycle/changes.py
-  find: "for name, reach in left.items() if reach.upgrades}"
+  find: "for name, reach in left.items() if reach.upgrades and not upgrades}"
   put: "for name, reach in left.items() if not reach.upgrades}"
   tests: [plugins/plugin_utils/_lifecycle/test_changes.py]
