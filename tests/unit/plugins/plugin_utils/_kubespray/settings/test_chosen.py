@@ -14,6 +14,7 @@ from typing import Any
 import pytest
 import yaml
 from ansible.inventory.manager import InventoryManager
+from ansible.parsing import vault as ansible_vault
 from ansible.parsing.dataloader import DataLoader
 from ansible.parsing.vault import VaultLib, VaultSecret
 from ansible.vars.manager import VariableManager
@@ -238,7 +239,11 @@ def test_a_change_shows_both_values_and_its_source(given):
         lambda secret: "registries: !vault |\n  " + encrypted(secret).replace("\n", "\n  "),
     ],
 )
-def test_a_secret_shows_as_changed_and_is_not_stored(given, content):
+def test_a_secret_shows_as_changed_and_is_not_stored(given, content, monkeypatch):
+    # From ansible-core 2.19 on, the command line sets up this context.
+    if context := getattr(ansible_vault, "VaultSecretsContext", None):
+        monkeypatch.setattr(context, "_current", context([("default", VaultSecret(PASSWORD))]))
+
     def chosen(secret):
         return given(
             {"group_vars/all.yml": content(secret)},
