@@ -18,7 +18,11 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed impor
     gather,
     summary,
 )
-from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.workload import records, verdict
+from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.workload import (
+    evaluation,
+    records,
+    verdict,
+)
 from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import ControllerAction
 
 
@@ -62,8 +66,9 @@ class ActionModule(ControllerAction):
         workload = (
             None if arguments["workload"] is None else records.read(cluster, arguments["workload"])
         )
+        tested = None if workload is None else evaluation.evaluate(cluster, workload)
         hosts, whole = check.judge(
-            cluster, lost, workload, lambda place: own.get(place, wishes.levels)
+            cluster, lost, tested, lambda place: own.get(place, wishes.levels)
         )
         return {
             "hosts": {

@@ -53,7 +53,9 @@ def evaluate(
             for problem in levels.apply(result, host_checks.get(place, checks)).problems
         ]
 
-    hosts, whole = check.judge(cluster, lost)
+    hosts, whole = check.judge(
+        cluster, lost, levels_at=lambda place: host_checks.get(place, checks)
+    )
     found = located({**hosts, CLUSTER: whole})
     return Health(
         [each for each in found if each[1]["severity"] == levels.BLOCK],

@@ -178,7 +178,7 @@ def chosen(name: str) -> tuple[str, dict[str, Any]]:
 
 @pytest.mark.parametrize(
     ("playbook", "judges", "merged"),
-    [("verify", "judge", {"probes", "states"}), ("audit", "decide", {"commands"})],
+    [("verify", "judge", {"probes", "states", "workload"}), ("audit", "decide", {"commands"})],
 )
 def test_a_batch_leaves_what_merge_judges_as_a_single_run_does(
     playbook: str, judges: str, merged: set[str]

@@ -9,14 +9,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Mapping
 
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import Problem
 
 from .. import isolation
-from ..model import Check, Finding, Judged, by_place
-from ..workload import layers, startup, traffic
-from ..workload.records import Workload
+from ..model import Judged, by_place
 from . import (
     boot,
     causes,
@@ -40,12 +38,12 @@ from .model import CLUSTER, Cluster
 def judge(
     cluster: Cluster,
     lost: Mapping[str, Problem],
-    workload: Workload | None = None,
+    workload: Mapping[str, Judged] | None = None,
     levels_at: causes.LevelsAt = lambda _place: {},
 ) -> tuple[dict[str, Judged], Judged]:
     """What is to be said of each host, and of the cluster.
 
-    lost is why a host could not be looked at, where that is a problem. Without workload, its checks are left out.
+    lost is why a host could not be looked at, where that is a problem. workload has the results of that test.
     """
     hosts = {host: Judged() for host in cluster.hosts}
     places = {**hosts, CLUSTER: Judged()}
@@ -74,35 +72,9 @@ def judge(
             for failure in cluster.part(host, "failures") or ():
                 if failure["part"] == part:
                     said[host] = isolation.not_collected(each.HOST_CHECKS, failure["reason"])
-        _add(places, checks, said)
-    if workload is not None:
-        checks = {
-            **dict.fromkeys(workload.nodes, startup.HOST_CHECKS + layers.CHECKS),
-            CLUSTER: startup.CLUSTER_CHECKS,
-        }
-        _add(places, checks, by_place(_workload(cluster, workload)))
+        for place, own in checks.items():
+            places[place].add(own, said.get(place, ()))
+    for place, judged in (workload or {}).items():
+        places[place].join(judged)
     causes.explain(places, levels_at)
     return hosts, places[CLUSTER]
-
-
-def _workload(cluster: Cluster, workload: Workload) -> Iterator[tuple[str, Finding]]:
-    checks = {**dict.fromkeys(workload.nodes, startup.HOST_CHECKS), CLUSTER: startup.CLUSTER_CHECKS}
-    yield from isolation.isolated_by_place(checks, startup.evaluate, cluster, workload)
-    for check in layers.CHECKS:
-        yield from isolation.isolated_by_place(
-            dict.fromkeys(workload.nodes, check.id), traffic.evaluate, workload, check.id
-        )
-
-
-def _add(
-    places: Mapping[str, Judged],
-    checks: Mapping[str, Sequence[Check]],
-    said: Mapping[str, Sequence[Finding]],
-) -> None:
-    for place, judged in places.items():
-        findings = said.get(place, ())
-        # Several layers can report the same network policy.
-        judged.add(
-            checks.get(place, ()),
-            [each for number, each in enumerate(findings) if each not in findings[:number]],
-        )

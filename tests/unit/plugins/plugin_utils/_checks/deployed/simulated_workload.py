@@ -13,6 +13,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed impor
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed.model import CLUSTER
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.model import Host
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.workload import (
+    evaluation,
     plan,
     records,
     steps,
@@ -91,7 +92,12 @@ class Simulation:
     def verify(self, results=None, levels=None):
         """Evaluate the records; returns the problems by place and check."""
         self.workload = records.read(self.cluster, results or self.records())
-        hosts, whole = check.judge(self.cluster, {}, self.workload, lambda _place: levels or {})
+        hosts, whole = check.judge(
+            self.cluster,
+            {},
+            evaluation.evaluate(self.cluster, self.workload),
+            lambda _place: levels or {},
+        )
         self.places = {**hosts, CLUSTER: whole}
         self.verdict = verdict.summary(self.workload, self.places.values())
         problems = [
