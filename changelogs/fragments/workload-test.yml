@@ -13,3 +13,4 @@ bugfixes:
   - verify - fails if nodes, system pods or etcd could not be read, and evaluates lists in full.
   - verify - a finding that is switched off or lowered to a warning no longer suppresses its blocking consequences.
   - verify - names the failing container of a system pod, and prints the command for that container's log.
+  - preflight - ``between_failed`` and ``controller_unknown`` now block, because the checks that did not run can.

@@ -70,7 +70,7 @@ results:
 """
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.k8n.cluster.plugins.module_utils._commands import run
+from ansible_collections.k8n.cluster.plugins.module_utils._commands import run_read_only
 
 
 def main() -> None:
@@ -95,7 +95,9 @@ def main() -> None:
     results = []
     for given in module.params["requests"]:
         request = {key: value for key, value in given.items() if value is not None}
-        results.append({"request": request, "result": run(request, module.params["timeout"])})
+        results.append(
+            {"request": request, "result": run_read_only(request, module.params["timeout"])}
+        )
     module.exit_json(changed=False, results=results)
 
 

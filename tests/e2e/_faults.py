@@ -147,12 +147,7 @@ class Broken:
         blocks = any(each.severity == "block" for each in found)
         assert ran.code == (2 if blocks else 0), ran.output[-5000:]
         if KEEP and name:
-            traffic = probes(ran.output, "Send traffic from the test pods")
-            kept = {
-                host: {**each, "workload": traffic[host]}
-                for host, each in probes(ran.output).items()
-            }
-            text = json.dumps(kept, indent=1)
+            text = json.dumps(probes(ran.output), indent=1)
             Path(KEEP, f"{name}.json").write_text(text, encoding="utf-8")
             roles = {"control_plane": self.control_plane, "worker": self.workers[0]}
             about = {"roles": roles, "groups": self.cluster.groups()}
@@ -272,9 +267,9 @@ def _with_path(command: str) -> str:
     return f"export PATH=$PATH:/usr/local/bin; {command}"
 
 
-def probes(output: str, task: str = "Ask the host") -> dict[str, Any]:
-    """What a task returned of each host, in what `ansible-playbook -v` printed."""
-    asked = output.partition(f"TASK [{task}]")[2].partition("\nTASK [")[0]
+def probes(output: str) -> dict[str, Any]:
+    """What cluster_probe returned of each host, in what `ansible-playbook -v` printed."""
+    asked = output.partition("TASK [Ask the host]")[2].partition("\nTASK [")[0]
     return {host: json.loads(text) for host, text in _PROBED.findall(asked)}
 
 

@@ -19,6 +19,13 @@ pytestmark = pytest.mark.first_day
 # Faults that neither hide each other nor hinder another's cure are made at once, which saves half an hour of verify.
 # Each is still found by its own check at its own place. Those of one line take turns on the two workers.
 TOGETHER = (
+    "forwarding_dropped kubelet_port_dropped disabled_at_boot cloud_taint_left",
+    "large_vxlan_dropped node_ports_dropped aggregated_api_gone replicaset_controller_unbound",
+    "kube_proxy_frozen cni_binary_removed",
+    "api_dropped_for_pods no_free_pod_slot",
+    "vxlan_dropped",
+    "scheduler_removed",
+    "admission_denies_pods",
     # Nothing stops with these.
     "certificate_past certificate_soon node_cordoned clock_ahead registry_gone policy_before_dns "
     "budget_allows_nothing image_not_there",

@@ -185,7 +185,7 @@ def test_what_the_playbook_itself_says(cluster: Path) -> None:
     report = json.loads((cluster / "reports" / "preflight.json").read_text())
     found = {each["check"]: each for each in report["findings"]}
     assert {(check, each["severity"]) for check, each in found.items()} >= {
-        ("controller_unknown", "warn"),
+        ("controller_unknown", "block"),
         ("etcd_members", "block"),
     }
     assert (

@@ -113,4 +113,4 @@ def _versions(bin_dir: str, timeout: float) -> Iterator[tuple[str, str]]:
     for name in _PROGRAMS:
         path = f"{bin_dir}/{name}"
         if os.access(path, os.X_OK):
-            yield name, said_by(path, timeout)[:_MAX_TEXT]
+            yield name, said_by(path, timeout, retry=True)[:_MAX_TEXT]

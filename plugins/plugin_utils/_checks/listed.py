@@ -105,7 +105,7 @@ OF_CONTROLLER = (
     *_checks(
         Stage.CONTROLLER,
         CONTROLLER,
-        ("controller_unknown", _WARN, "the check of the control node ran"),
+        ("controller_unknown", _BLOCK, "the check of the control node ran"),
         ("kubespray_missing", _WARN, "Kubespray is installed"),
         ("kubespray_unreadable", _BLOCK, "Kubespray's files say what it asks for"),
         ("ansible_core_version", _BLOCK, "Kubespray runs on this ansible-core"),
@@ -159,6 +159,6 @@ OF_QUORUM = _checks(
 CHECKS = (
     *OF_ACCESS,
     *OF_CONTROLLER,
-    *_checks(Stage.LAST, BETWEEN, ("between_failed", _WARN, "the checks between the hosts ran")),
+    *_checks(Stage.LAST, BETWEEN, ("between_failed", _BLOCK, "the checks between the hosts ran")),
     *OF_QUORUM,
 )

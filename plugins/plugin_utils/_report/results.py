@@ -12,7 +12,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import Problem, block, warn
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Problem, block
 
 from .._checks.levels import BLOCK, WARN
 from .._checks.model import Judged, Skipped, Unknown
@@ -34,7 +34,7 @@ def of_controller(result: object) -> Judged:
     """What controller_check said."""
     return _judged_or(
         result,
-        warn(
+        block(
             "controller_unknown",
             f"The check of the control node did not run: {_said(result)}",
             "Fix what its failed task says above.",
@@ -68,7 +68,7 @@ def of_between(result: object) -> Iterator[tuple[str | None, Judged]]:
             if judged is not None:
                 yield None if name is None else str(name), judged
     elif not (isinstance(result, Mapping) and result.get("skipped")):
-        problem = warn(
+        problem = block(
             "between_failed",
             f"A check between the hosts did not run: {_said(result)}",
             "Fix what its failed task says above, or run it again with -vvv.",

@@ -14,7 +14,7 @@ from collections.abc import Mapping
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import Problem
 
 from .. import isolation
-from ..model import Judged, by_place
+from ..model import Finding, Judged, by_place
 from . import (
     boot,
     causes,
@@ -69,12 +69,23 @@ def judge(
         checks = {**dict.fromkeys(about, each.HOST_CHECKS), CLUSTER: each.CLUSTER_CHECKS}
         said = by_place(isolation.isolated_by_place(checks, evaluate, cluster))
         for host in about:
-            for failure in cluster.part(host, "failures") or ():
-                if failure["part"] == part:
-                    said[host] = isolation.not_collected(each.HOST_CHECKS, failure["reason"])
+            said[host] = _failure(cluster, host, part, each.HOST_CHECKS) or said.get(host, [])
         for place, own in checks.items():
             places[place].add(own, said.get(place, ()))
+    # host_drift evaluates this part, and passes over a host without it.
+    for host, judged in hosts.items():
+        judged.add((), _failure(cluster, host, "settings", "host_changed"))
     for place, judged in (workload or {}).items():
         places[place].join(judged)
     causes.explain(places, levels_at)
     return hosts, places[CLUSTER]
+
+
+def _failure(
+    cluster: Cluster, host: str, part: str | None, checks: isolation.Checks
+) -> list[Finding]:
+    """What becomes of these checks if the collector of their part crashed or timed out."""
+    for failure in cluster.part(host, "failures") or ():
+        if failure["part"] == part:
+            return isolation.not_collected(checks, failure["reason"])
+    return []

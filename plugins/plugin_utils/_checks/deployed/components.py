@@ -18,6 +18,7 @@ from ..._text.outside import word
 from ..isolation import isolated
 from ..model import Finding, Stage, Unknown
 from . import view
+from .drift import KUBEADM_PHASES
 from .model import CLUSTER, Cluster, deployed
 
 HOST_CHECKS = (
@@ -33,7 +34,6 @@ HOST_CHECKS = (
 CLUSTER_CHECKS = (deployed("api_service_unavailable", "every APIService is available", "warn"),)
 CHECKS = (*HOST_CHECKS, *CLUSTER_CHECKS)
 _READY, _MISSING, _HEALTHY, _API_SERVICE = (check.id for check in CHECKS)
-_PHASES = {"kube-scheduler": "scheduler", "kube-controller-manager": "controller-manager"}
 
 
 def evaluate(cluster: Cluster) -> Iterator[tuple[str, Finding]]:
@@ -76,7 +76,7 @@ def _components(cluster: Cluster, host: str, part: Mapping[str, Any]) -> Iterato
     for each in part["components"]:
         name = word(each["name"])
         if not each["manifest"]:
-            phase = f"kubeadm init phase control-plane {_PHASES.get(name, 'NAME')}"
+            phase = f"kubeadm init phase {KUBEADM_PHASES.get(name + '.yaml', 'NAME')}"
             yield block(
                 _MISSING,
                 f"{name} is missing on this control plane host: {directory}/manifests/{name}.yaml does not exist.",

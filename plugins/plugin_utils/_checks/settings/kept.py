@@ -26,6 +26,7 @@ from ..._kubespray.settings import recorded
 from ..._text.outside import word
 from ..deployed import drift
 from ..deployed.model import CLUSTER, PLAN, hosts_of
+from ..isolation import isolated_by_place
 from ..model import HOST, INVENTORY, Check, Finding, Judged, Stage, Unknown, by_place
 from ..reasons import NO_SETTINGS
 from . import ahead, live
@@ -108,7 +109,8 @@ def check(
     unreadable = dict(_unreadable(folder)) if folder else {}
     record = STATE.read(folder) if folder and FILE not in unreadable else None
     wanted = wanted_by(groups, addresses, found)
-    said = by_place(judge(wanted, record, states, planned))
+    checks = {**dict.fromkeys(states, (_RUNS,)), CLUSTER: CLUSTER_CHECKS}
+    said = by_place(isolated_by_place(checks, judge, wanted, record, states, planned))
     if FILE in unreadable:
         said.setdefault(CLUSTER, []).append(Unknown(_MOVED, f"{FILE} cannot be read."))
     hosts = {host: Judged() for host, state in states.items() if live.control_plane(state)}

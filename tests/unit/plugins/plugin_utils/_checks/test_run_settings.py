@@ -16,6 +16,7 @@ DEFAULTS = {
     "fetch_kubeconfig": False,
     "probe_timeout": 180,
     "verify_wait_seconds": None,
+    "verify_workload": True,
 }
 
 

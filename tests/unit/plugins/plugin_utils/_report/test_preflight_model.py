@@ -83,7 +83,7 @@ def test_what_lies_between_goes_to_its_hosts_and_the_rest_to_the_cluster() -> No
 @pytest.mark.parametrize(("result", "failed"), [({"skipped": True}, False), ({"msg": "no"}, True)])
 def test_a_check_between_hosts_that_did_not_run(result: dict[str, Any], failed: bool) -> None:
     report = model.build({"a": probed()}, {}, between=[result])
-    wanted = warn(
+    wanted = block(
         "between_failed",
         "A check between the hosts did not run: no",
         "Fix what its failed task says above, or run it again with -vvv.",
@@ -144,7 +144,7 @@ def test_a_check_of_the_controller_or_the_inventory_that_did_not_run() -> None:
             "The etcd members are none.",
             "Put an odd number of hosts of the inventory into the group etcd.",
         ),
-        warn(
+        block(
             "controller_unknown",
             "The check of the control node did not run: it returned nothing",
             "Fix what its failed task says above.",

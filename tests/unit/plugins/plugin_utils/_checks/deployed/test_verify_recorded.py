@@ -2,10 +2,11 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What the hosts of a real cluster said when it was whole, and with each fault of tests/e2e/faults.
+"""What the hosts of a real cluster said when it was whole, and with faults of tests/e2e/faults.
 
 Run as a script with a folder that `K8N_KEEP_PROBES=folder make e2e` has filled, this writes recorded.json anew.
 One value in it is assumed until then: in_flannel of a node is recorded only with the fault registered_anew_same_range.
+The parts control_plane, not_enabled, pause_image and failures come from another healthy cluster, for every fault.
 """
 
 from __future__ import annotations
@@ -33,11 +34,12 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed.model
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.model import Host, Judged
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.registry import THRESHOLDS
+from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.workload import layers, startup
 from ansible_collections.k8n.cluster.tests.e2e import _fixes
 
 RECORDED = Path(__file__).resolve().parent / "recorded.json"
 ROOT = Path(next(iter(ansible_collections.k8n.cluster.__path__)))
-FAULTS = sorted((ROOT / "tests" / "e2e" / "faults").glob("*.sh"))
+SCRIPTS = sorted((ROOT / "tests" / "e2e" / "faults").glob("*.sh"))
 HEADER = re.compile(r"^# (\w+): (.+)$", re.MULTILINE)
 # Seconds from the start of a run to the first host, and from the last one to the judges.
 AROUND = 5
@@ -46,6 +48,9 @@ AROUND = 5
 @cache
 def recorded() -> Any:
     return json.loads(RECORDED.read_text(encoding="utf-8"))
+
+
+FAULTS = [path for path in SCRIPTS if path.stem in recorded()["faults"]]
 
 
 def judged(probes: dict[str, Any]) -> dict[str, Judged]:
@@ -110,7 +115,8 @@ def together() -> list[list[str]]:
     """The faults that tests/e2e makes at once, in turns on the two workers."""
     source = (ROOT / "tests" / "e2e" / "test_broken.py").read_text(encoding="utf-8")
     (lines,) = re.findall(r"^TOGETHER = (\(.+?^\))", source, re.MULTILINE | re.DOTALL)
-    return [line.split() for line in ast.literal_eval(lines)]
+    groups = [line.split() for line in ast.literal_eval(lines)]
+    return [names for names in groups if set(names) <= recorded()["faults"].keys()]
 
 
 def in_turns(names: list[str]) -> list[dict[str, Judged]]:
@@ -192,13 +198,15 @@ def write(folder: Path) -> None:
     def kept(name: str) -> Any:
         return json.loads((folder / f"{name}.json").read_text(encoding="utf-8"))
 
+    of_workload = {each.id for each in (*layers.CHECKS, *startup.CHECKS)}
     whole = parts(kept("whole"))
     faults = {
         path.stem: {
             host: {name: part for name, part in probe.items() if part != whole[host][name]}
             for host, probe in parts(kept(path.stem)).items()
         }
-        for path in FAULTS
+        for path in SCRIPTS
+        if dict(HEADER.findall(path.read_text(encoding="utf-8")))["finds"] not in of_workload
     }
     content = {**kept("about"), "whole": whole, "faults": faults}
     text = json.dumps(content, indent=1, sort_keys=True) + "\n"

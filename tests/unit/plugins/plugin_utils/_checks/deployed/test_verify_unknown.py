@@ -98,6 +98,25 @@ def test_a_component_that_does_not_work_blocks(change, expected):
     assert blocking(cluster) == {("n1", expected)}
 
 
+def test_faults_that_do_not_stop_the_cluster_yet_are_warnings():
+    cluster = whole()
+    cluster.found["n1"]["control_plane"]["api_services"] = [
+        {"name": "v1.example.org", "why": "no Service"}
+    ]
+    cluster.found["n1"]["kubernetes"]["nodes"][1]["taints"] = [
+        "node.cloudprovider.kubernetes.io/uninitialized:NoSchedule"
+    ]
+    cluster.found["n2"]["failures"] = [{"part": "settings", "reason": f"{failures.TIMEOUT}details"}]
+    cluster.found["n3"]["not_enabled"] = [{"unit": "etcd.service", "state": "disabled"}]
+
+    assert {key: each["severity"] for key, each in problems(cluster).items()} == {
+        (CLUSTER, "api_service_unavailable"): "warn",
+        ("n2", "node_uninitialized"): "warn",
+        ("n2", "check_timed_out"): "warn",
+        ("n3", "service_not_enabled"): "warn",
+    }
+
+
 def test_many_crashing_pods_do_not_hide_the_scheduler():
     names = [*(f"filebeat-{number}" for number in range(500)), "kube-scheduler-n1"]
     cluster = with_pods(
