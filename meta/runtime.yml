@@ -8,3 +8,13 @@ action_groups:
     - node_probe
     - ssh_latency
     - sudo_check
+plugin_routing:
+  lookup:
+    cluster_run:
+      deprecation:
+        removal_version: 1.0.0
+        warning_text: Use the module k8n.cluster.cluster_site.
+    cluster_steps:
+      deprecation:
+        removal_version: 1.0.0
+        warning_text: Use the module k8n.cluster.cluster_apply.

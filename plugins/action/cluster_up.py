@@ -6,7 +6,6 @@
 
 from __future__ import annotations
 
-import sys
 from pathlib import Path
 from typing import Any, ClassVar
 
@@ -27,6 +26,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action imp
     ControllerAction,
     bulleted,
 )
+from ansible_collections.k8n.cluster.plugins.plugin_utils._execution.parent import Parent, is_imported
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import collection
 from ansible_collections.k8n.cluster.plugins.plugin_utils._progress.command import masked
 
@@ -51,7 +51,9 @@ class ActionModule(ControllerAction):
     def _decided(self, arguments: dict[str, Any]) -> dict[str, Any]:
         options = context.CLIARGS
         mistakes = user_variables.unknown({}, load_extra_vars(self._loader))
-        mistakes += up.mistakes(whose_cluster.inventories(), options.get("subset"))
+        # An importing playbook may need an inventory for its own plays.
+        inventories = [] if is_imported(up.PLAYBOOK) else whose_cluster.inventories()
+        mistakes += up.mistakes(inventories, options.get("subset"))
         path = Path("/nonexistent")
         given = arguments["nodes"] or []
         try:
@@ -71,11 +73,11 @@ class ActionModule(ControllerAction):
         if needed is None:
             needed = self._install(path)
         command = up.command(
-            sys.argv,
-            options["args"],
+            Parent(self._loader).argv(up.PLAYBOOK, without=("inventory",)),
+            (),
             path,
             become=bool(options.get("become")),
-            extra=load_extra_vars(self._loader),
+            extra={**self._task.get_play().vars, **load_extra_vars(self._loader)},
         )
         return {
             "path": str(path),

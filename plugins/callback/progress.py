@@ -177,6 +177,8 @@ class CallbackModule(CallbackBase):
 
     def v2_playbook_on_task_start(self, task: Any, is_conditional: bool) -> None:
         self._run.task_started(task)
+        if self._run.state.waits_for_input:
+            self._screen.pause()
         self._write("v2_playbook_on_task_start", task, is_conditional, echo=self._verbose())
 
     def v2_playbook_on_handler_task_start(self, task: Any) -> None:

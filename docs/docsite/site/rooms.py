@@ -36,6 +36,7 @@ ROOMS = {
     "`etcd`, `settings`, `deployed`; `audit` what becomes of Kubespray's assertions: waivers and the decision",
     "_lifecycle": "a live cluster against its inventory: what differs, the steps that bring them together, their runs; "
     "the way to another Kubespray",
+    "_execution": "child runs of Ansible: what they inherit, their terminal and signals; `lock` the cluster lock",
     "_report": "preflight's report: model, terminal, HTML, JUnit, files",
 }
 # The loose files, which rooms do not import: what actions derive from.

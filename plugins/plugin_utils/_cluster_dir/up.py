@@ -8,7 +8,7 @@
 """From a list of addresses to a cluster in one command: which directory, which Kubespray, and the run in it.
 
 Ansible reads its configuration, its inventory and the group_vars beside it when it starts, and never again. So what has
-made a directory cannot work with it; another run does, which takes the place of the first one.
+made a directory cannot work with it; a child run does.
 """
 
 from __future__ import annotations

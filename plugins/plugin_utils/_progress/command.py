@@ -31,8 +31,12 @@ _NAME = re.compile(r"[\w.-]+")
 _NESTED = re.compile(r"=|:(?!//)")
 
 
-# Of a run that has taken the place of another one: the command of that one, which a person has typed.
+# In the child run of up: the command of its parent, which a person has typed.
 TYPED = "K8N_TYPED_COMMAND"
+# Set in the child runs of apply, which prints how to resume itself.
+STEP = "K8N_APPLY_STEP"
+# The prefix of the temporary directory that holds the generated playbook of a child run.
+GENERATED = "k8n-child-"
 
 
 def typed(argv: Sequence[str], environment: MutableMapping[str, str]) -> tuple[list[str], bool]:

@@ -17,16 +17,20 @@ from typing import Any
 
 from .._text.lines import short
 from . import line, quiet, resume, summary, timings
+from .command import GENERATED, STEP
 from .count import Count, chosen, tasks_of
 from .included import INCLUDED
 from .report import Report, has_rescue, once
 from .state import State
 
+# Their child runs show their own progress, and a failure comes with its own advice.
+_PARENTS = ("k8n.cluster.cluster_apply", "k8n.cluster.cluster_site")
+
 # They wait for a person, or for a time: the line would come between.
 _PAUSE = frozenset(
     (
         "pause", "ansible.builtin.pause", "ansible.legacy.pause",
-        "k8n.cluster.cluster_up", "k8n.cluster.cluster_inputs", "k8n.cluster.host_keys",
+        "k8n.cluster.cluster_up", "k8n.cluster.cluster_inputs", "k8n.cluster.host_keys", *_PARENTS,
     )
 )  # fmt: skip
 
@@ -82,6 +86,9 @@ class Run:
         self._report = report
         self._say_play = say_play
         self._name = os.path.abspath(playbook._file_name)
+        if Path(self._name).parent.name.startswith(GENERATED):
+            self._name = Path(self._name).name
+        self._advises = STEP not in os.environ
         self._plays = playbook.get_plays()
         self.count = Count([(play._uuid, self._tasks(play)) for play in self._plays])
         self.state = State()
@@ -207,6 +214,8 @@ class Run:
 
     def _lost(self, where: dict[str, str], host: str, task: Any) -> None:
         where.setdefault(host, f"{task.get_name().strip()}{once(task)}")
+        if task.action in _PARENTS:
+            self._advises = False
         if not self._first_failed:
             self._first_failed = task.get_name().strip()
             self.state.first_failed_at = self.count.done
@@ -227,7 +236,7 @@ class Run:
             state.failed = {host: state.failed.get(host, "?") for host in sorted(failed)}
         wrong = sorted(state.failed.keys() | state.unreachable.keys())
         self._well = stats is not None and not wrong
-        resume_lines = [] if self._well else self._resume(wrong)
+        resume_lines = [] if self._well or not self._advises else self._resume(wrong)
         lines = summary.closing(
             state,
             self.count,

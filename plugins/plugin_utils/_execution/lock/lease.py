@@ -1,0 +1,135 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""The cluster lock on one host: a lease file per run, written with a shell and no privileges.
+
+A run writes its own file, then lists all of them, and holds the host only if it sees no other valid lease. Of two
+runs, the later writer always sees the other. No run needs to delete a file of another SSH user.
+"""
+
+from __future__ import annotations
+
+import random
+import re
+import shlex
+import time
+from collections.abc import Callable, Collection
+from typing import NamedTuple
+
+from ..._text.outside import printable
+
+RENEW_SECONDS = 10
+EXPIRY_SECONDS = 120
+ALL = "all"
+
+_WRITE = """\
+if new=$(mktemp .k8n-lock.XXXXXXXX); then
+  printf '%s\\n' {content} >"$new" && chmod 644 "$new" && mv -fT "$new" k8n-lock.{id} && echo k8n-written
+  rm -f "$new"
+fi
+"""
+_LIST = """\
+for file in k8n-lock.????????????; do
+  [ -f "$file" ] && modified=$(stat -c %Y "$file") || continue
+  printf '%s %s %s\\n' "$file" "$(($(date +%s) - modified))" "$(head -c 400 "$file" | head -n 1)"
+done
+"""
+_LINE = re.compile(r"^k8n-lock\.([0-9a-f]{12}) (-?\d{1,12}) (\d{1,12}) ([^\r\n]*)", re.MULTILINE)
+
+
+class Lease(NamedTuple):
+    """age is in seconds since the last renewal, by the host's clock."""
+
+    id: str
+    holder: str
+    renewals: int = 0
+    age: int = 0
+
+
+class HostError(Exception):
+    """The host is unreachable, or the lease cannot be written there."""
+
+
+class HeldError(Exception):
+    """A live run holds the host."""
+
+    def __init__(self, lease: Lease) -> None:
+        super().__init__(lease.holder)
+        self.lease = lease
+
+
+class Host:
+    """execute runs a shell command there and returns its output. All methods raise its HostError."""
+
+    def __init__(self, execute: Callable[[str], str], directory: str) -> None:
+        self._execute, self._directory = execute, directory
+
+    def _run(self, script: str) -> str:
+        # On one line: the login shell may be csh.
+        line = re.sub(r"\b(then|do);", r"\1", script.replace("\n", "; "))
+        return self._execute(f"cd {shlex.quote(self._directory)} || exit; echo; {line} true")
+
+    def leases(self) -> list[Lease]:
+        """All of them, including expired ones."""
+        return _parse(self._run(_LIST))
+
+    def write(self, own: Lease) -> list[Lease]:
+        """Create or renew a lease, then list all."""
+        content = shlex.quote(f"{own.renewals} {printable(own.holder)}")
+        output = self._run(_WRITE.format(content=content, id=own.id) + _LIST)
+        found = _parse(output)
+        if "k8n-written" not in output or own.id not in {each.id for each in found}:
+            raise HostError(f"cannot write to {self._directory}; it is full or not writable")
+        return found
+
+    def remove(self, *leases: Lease) -> None:
+        """Those of other SSH users may remain."""
+        self._run("".join(f"rm -f k8n-lock.{each.id}\n" for each in leases))
+
+
+def _parse(output: str) -> list[Lease]:
+    return [
+        Lease(name, printable(holder, 400), int(renewals), int(age))
+        for name, age, renewals, holder in _LINE.findall(output)
+    ]
+
+
+def acquire(
+    host: Host, own: Lease, broken: Collection[str], waiting: Callable[[Lease], None]
+) -> None:
+    """Take the host, ignoring the leases named in broken. Raises HeldError and HostError.
+
+    Only a renewal proves that a holder is alive, so this waits until its lease is renewed, released or expired.
+    """
+    first_seen: dict[str, tuple[int, float]] = {}
+    deadline = time.monotonic() + 2 * EXPIRY_SECONDS
+
+    def blocks(lease: Lease) -> bool:
+        if lease.id == own.id or {lease.id, ALL} & {*broken} or lease.age > EXPIRY_SECONDS:
+            return False
+        if lease.id not in first_seen:
+            first_seen[lease.id] = (lease.renewals, time.monotonic())
+            waiting(lease)
+        renewals, since = first_seen[lease.id]
+        # The age alone would not do if the host's clock was set back.
+        return lease.renewals != renewals or time.monotonic() - since <= EXPIRY_SECONDS
+
+    while True:
+        others = list(filter(blocks, host.leases()))
+        if not others:
+            found = host.write(own)
+            others = list(filter(blocks, found))
+            if not others:
+                if stale := [each for each in found if each.id != own.id]:
+                    host.remove(*stale)
+                return
+            host.remove(own)
+        for each in others:
+            if each.renewals != first_seen[each.id][0] or time.monotonic() > deadline:
+                raise HeldError(each)
+        # Random, so that two runs that have both withdrawn do not collide again.
+        time.sleep(random.SystemRandom().uniform(0.5, 2))

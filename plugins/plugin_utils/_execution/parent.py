@@ -1,0 +1,106 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""What a child run inherits from this one: options, environment, passwords and the variables of the import."""
+
+from __future__ import annotations
+
+import os
+import sys
+import tempfile
+from collections.abc import Collection, Mapping, Sequence
+from pathlib import Path
+from typing import Any
+
+from ansible import constants as C
+from ansible import context
+from ansible.utils.vars import load_extra_vars
+
+from .._progress.command import GENERATED, only_once
+from . import child, options, passwords, processes, streams, variables
+from .supervisor import Command
+
+
+def is_imported(playbook: str) -> bool:
+    """Whether the command line names something other than this playbook of the collection."""
+    path = Path(__file__).resolve().parents[3] / "playbooks" / f"{playbook.rpartition('.')[2]}.yml"
+    return not any(
+        each.removesuffix(".yml") == playbook or Path(each).resolve() == path
+        for each in context.CLIARGS["args"]
+    )
+
+
+class Parent:
+    """This run. task is None in a lookup, which has neither the passwords nor an import."""
+
+    def __init__(self, loader: Any, task: Any = None) -> None:
+        self._loader, self._task = loader, task
+        self.variables = variables.of_import(task) if task else {}
+        self.extra_vars = load_extra_vars(loader)
+
+    def argv(self, playbook: str, without: Collection[str]) -> list[str]:
+        """This run's command without its playbooks and the named options. playbook is the one that starts the child."""
+        # Importing ansible.cli checks the standard streams, and exits if they are not those of a command.
+        from ansible.cli.playbook import PlaybookCLI  # noqa: PLC0415
+
+        cli = PlaybookCLI(sys.argv)
+        cli.init_parser()
+        dropped = {*without, "start_at_task"}
+        if self._task:
+            dropped.update(passwords.OPTIONS)
+            # Tags that select an import select all of it.
+            if set(context.CLIARGS["tags"]) & {*self._task.tags, "tagged", "untagged"} - {"always"}:
+                dropped.add("tags")
+            if is_imported(playbook):
+                dropped.add("skip_tags")
+        found = options.split(sys.argv[1:], cli.parser._option_string_actions)
+        # python -m ansible takes the name of the command first.
+        first = ["playbook"] if Path(sys.argv[0]).name == "__main__.py" else []
+        kept = [word for each in found if each.name not in dropped for word in each.words]
+        return [sys.argv[0], *first, *kept]
+
+    def run(self, argv: Sequence[str], playbook: str, environment: Mapping[str, str]) -> int:
+        """Run a command of which playbook is one word. Returns its exit status; raises child.StoppedError."""
+        with tempfile.TemporaryDirectory(prefix=GENERATED, dir=processes.run_directory()) as name:
+            directory = Path(name)
+            secrets = (
+                passwords.handed_over(self._loader, directory)
+                if self._task
+                else Command((), {}, {})
+            )
+            words, pipes = [*argv, *secrets.argv], dict(secrets.pipes)
+            if self.variables:
+                path = directory / f"{Path(playbook).name.removesuffix('.yml').split('.')[-1]}.yml"
+                manager = self._task.get_variable_manager()
+                pipes[path] = variables.playbook(playbook, self.variables, manager)
+                words[words.index(playbook)] = str(path)
+            for index, word in enumerate(argv):
+                # This run has consumed the pipe of -e @<(...).
+                if word.startswith("@") and word in only_once(argv):
+                    path = directory / f"extra-vars-{index}"
+                    pipes[path], words[index] = variables.dump(self.extra_vars), f"@{path}"
+            merged = {**_environment(), **environment, **secrets.environment}
+            return child.run(Command(words, merged, pipes))
+
+
+def _environment() -> dict[str, str]:
+    found = {**os.environ, "PYTHONUNBUFFERED": "1"}
+    if streams.in_runner():
+        # ansible-runner would take the child's recap for that of the job.
+        del found["ANSIBLE_STDOUT_CALLBACK"]
+        if original := found.get("ORIGINAL_STDOUT_CALLBACK"):
+            found["ANSIBLE_STDOUT_CALLBACK"] = original
+    # Ansible also searches beside the playbook, and the child runs a different one.
+    playbooks = [Path(each).absolute() for each in context.CLIARGS["args"] if Path(each).is_file()]
+    for name, variable, configured in (
+        ("collections", "ANSIBLE_COLLECTIONS_PATH", C.COLLECTIONS_PATHS),
+        ("filter_plugins", "ANSIBLE_FILTER_PLUGINS", C.DEFAULT_FILTER_PLUGIN_PATH),
+        ("lookup_plugins", "ANSIBLE_LOOKUP_PLUGINS", C.DEFAULT_LOOKUP_PLUGIN_PATH),
+    ):
+        if adjacent := [str(path) for each in playbooks if (path := each.parent / name).is_dir()]:
+            found[variable] = os.pathsep.join([*adjacent, *configured])
+    return found

@@ -1,0 +1,64 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""Pass this run's passwords to a child run, as password files that are named pipes."""
+
+from __future__ import annotations
+
+import multiprocessing
+from pathlib import Path
+from typing import Any
+
+from ansible import constants as C
+from ansible import context
+
+from .supervisor import Command
+
+_PROMPTS = ("ask_pass", "become_ask_pass", "ask_vault_pass")
+# The options that handed_over() replaces.
+OPTIONS = (
+    *_PROMPTS,
+    "connection_password_file",
+    "become_password_file",
+    "vault_ids",
+    "vault_password_files",
+)
+
+
+def handed_over(loader: Any, directory: Path) -> Command:
+    """What to add to the child's command. Works only in a task."""
+    # In the action's own copy, the variables of its host have replaced the passwords that were typed.
+    worker: Any = multiprocessing.current_process()
+    typed = {"connection": worker._play_context.password, "become": worker._play_context.become_pass}
+    # ansible.cfg can ask for a prompt, too.
+    environment = {
+        f"ANSIBLE_{name.upper()}": "false" for name in _PROMPTS if context.CLIARGS.get(name)
+    }
+    argv, pipes, identities = [], {}, []
+    for kind, password in typed.items():
+        if password:
+            path = directory / kind
+            pipes[path] = password if isinstance(password, bytes) else password.encode()
+            source = path if password == password.strip() else _script(path)
+            argv.append(f"--{kind}-password-file={source}")
+    for number, (label, secret) in enumerate(loader._vault.secrets or ()):
+        path = directory / f"vault-{number}"
+        pipes[path] = secret.bytes
+        identities.append(f"{label}@{path}")
+    if C.DEFAULT_VAULT_IDENTITY_LIST:
+        environment["ANSIBLE_VAULT_IDENTITY_LIST"] = ",".join(identities)
+    else:
+        argv += [f"--vault-id={each}" for each in identities]
+    return Command(argv, environment, pipes)
+
+
+def _script(pipe: Path) -> Path:
+    """Ansible strips spaces from a password file, but not from the output of a script."""
+    path = pipe.with_suffix(".sh")
+    path.write_text('#!/bin/sh\nexec cat "${0%.sh}"\n', encoding="utf-8")
+    path.chmod(0o700)
+    return path

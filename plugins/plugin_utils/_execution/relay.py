@@ -1,0 +1,75 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""A pseudo-terminal between a child run and the user, for prompts such as Kubespray's upgrade_node_confirm.
+
+The child has its own session, so it cannot use the user's terminal as its controlling terminal.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import fcntl
+import os
+import select
+import termios
+
+from . import streams
+from .processes import POLL_SECONDS
+
+_LOCAL_MODES = 3
+# Not ISIG: Ctrl-C always reaches the parent run.
+_MIRRORED = termios.ECHO | termios.ICANON
+_CHUNK = 65536
+
+
+class Relay:
+    """Copies input, output, the window size and the input mode."""
+
+    def __init__(self, keyboard: int, screen: int) -> None:
+        self._keyboard, self._screen = keyboard, screen
+        self._master, self.terminal = os.openpty()
+        self._mode = _MIRRORED
+        self._connected = True
+        self._resize()
+
+    def pump(self, foreground: bool) -> bool:
+        """Wait briefly and copy what is ready. Returns whether the child wrote anything."""
+        listening = foreground and self._connected
+        sources = [self._master, self._keyboard] if listening else [self._master]
+        ready = select.select(sources, [], [], POLL_SECONDS)[0]
+        output = b""
+        try:
+            output = os.read(self._master, _CHUNK) if self._master in ready else b""
+            if listening:
+                self._resize()
+                # Before the prompt appears, so that a password is never echoed.
+                self._set_mode(termios.tcgetattr(self._master)[_LOCAL_MODES] & _MIRRORED)
+            streams.write(self._screen, output.replace(b"\r\n", b"\n"))
+            if self._keyboard in ready:
+                streams.write(self._master, os.read(self._keyboard, _CHUNK))
+        except (OSError, termios.error):
+            self._connected = False
+        return bool(output)
+
+    def close(self) -> None:
+        """Print the remaining output and restore the user's terminal."""
+        while self.pump(foreground=False):
+            pass
+        with contextlib.suppress(termios.error):
+            self._set_mode(_MIRRORED)
+
+    def _resize(self) -> None:
+        size = fcntl.ioctl(self._keyboard, termios.TIOCGWINSZ, bytes(8))
+        fcntl.ioctl(self._master, termios.TIOCSWINSZ, size)
+
+    def _set_mode(self, mode: int) -> None:
+        if mode != self._mode:
+            attributes = termios.tcgetattr(self._keyboard)
+            attributes[_LOCAL_MODES] = attributes[_LOCAL_MODES] & ~_MIRRORED | mode
+            termios.tcsetattr(self._keyboard, termios.TCSANOW, attributes)
+            self._mode = mode

@@ -1,0 +1,102 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""The child runs of apply and up. Both return the values of a task result, or raise RefusedError."""
+
+from __future__ import annotations
+
+import json
+import sys
+from collections.abc import Sequence
+from pathlib import Path
+from typing import Any
+
+from ansible import constants as C
+from ansible import context
+
+from .._ansible.refused import RefusedError
+from .._cluster_dir import up
+from .._files.state.store import DIRECTORY, StateError
+from .._lifecycle import model, run
+from .._progress.command import STEP, TYPED
+from . import streams
+from .child import StoppedError
+from .lock import holder
+from .parent import Parent
+
+_INTERRUPTED = "Interrupted. To resume, run the same command again."
+
+
+def steps(parent: Parent, path: Path, check_mode: bool = False) -> dict[str, Any]:
+    """Run the plan that is saved at path."""
+    directory = path.parent.parent
+    try:
+        plan = model.STATE.loads(path.read_bytes(), directory)
+    except StateError as exc:
+        raise RefusedError("", str(exc)) from exc
+    except OSError as exc:
+        raise RefusedError(
+            "", f"Cannot read the plan {path}: {exc.strerror}. Run k8n.cluster.plan."
+        ) from exc
+    result = {"changed": bool(plan.steps), "steps": [step.title for step in plan.steps]}
+    if check_mode or not plan.steps:
+        return {**result, "rc": 0}
+    # A run with --limit needs the facts that the previous one cached.
+    program, *options = parent.argv("k8n.cluster.apply", without=("flush_cache",))
+    command = [*up.program(program), *options, *([] if context.CLIARGS.get("become") else ["-b"])]
+    environment = {STEP: "1", **holder.shared(), **_fact_cache(directory)}
+    messages = []
+
+    def call(arguments: Sequence[str]) -> int:
+        return parent.run([*command, *arguments], arguments[0], environment)
+
+    def say(text: str) -> None:
+        messages.append(text.strip())
+        streams.say(text)
+
+    try:
+        code = run.run(plan, list(context.CLIARGS["inventory"]), directory, call, say)
+    except StoppedError as exc:
+        raise RefusedError("", _INTERRUPTED, **result) from exc
+    if code:
+        raise RefusedError("", messages[-1], **result, rc=code)
+    return {**result, "rc": 0}
+
+
+def _fact_cache(directory: Path) -> dict[str, str]:
+    """Kubespray needs the facts of hosts outside a limit. They include root's environment, so keep them private."""
+    if C.CACHE_PLUGIN not in ("memory", "ansible.builtin.memory"):
+        return {}
+    facts = directory / DIRECTORY / "facts"
+    facts.mkdir(mode=0o700, exist_ok=True)
+    (facts / ".gitignore").write_text("*\n", encoding="utf-8")
+    return {"ANSIBLE_CACHE_PLUGIN": "jsonfile", "ANSIBLE_CACHE_PLUGIN_CONNECTION": str(facts)}
+
+
+def site(parent: Parent, directory: Path, check_mode: bool = False) -> dict[str, Any]:
+    """Run site.yml of a cluster directory, with its configuration and inventory."""
+    result = {"changed": not check_mode, "path": str(directory)}
+    if check_mode:
+        return {**result, "rc": 0}
+    command = up.command(
+        parent.argv(up.PLAYBOOK, without=("inventory",)),
+        (),
+        directory,
+        become=bool(context.CLIARGS.get("become")),
+        extra={**parent.variables, **parent.extra_vars},
+    )
+    playbook = str(directory / up.SITE)
+    try:
+        code = parent.run(
+            command.argv, playbook, {**command.environment, TYPED: json.dumps(sys.argv)}
+        )
+    except StoppedError as exc:
+        raise RefusedError("", _INTERRUPTED, **result) from exc
+    if code:
+        message = f"{playbook} exited with status {code}. Fix the error above, then run the same command again."
+        raise RefusedError("", message, **result, rc=code)
+    return {**result, "rc": 0}

@@ -1,0 +1,55 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""The standard streams of the main process, for use in a task.
+
+From ansible-core 2.19 on a worker has none, and Display does not flush a pipe. Strategies import an action plugin in
+the main process before they fork its worker, so the streams are duplicated on import.
+"""
+
+from __future__ import annotations
+
+import multiprocessing
+import os
+
+from ansible.utils.display import Display
+
+from .._text.outside import printable_lines
+
+
+def _duplicate() -> tuple[int, ...]:
+    try:
+        return () if multiprocessing.parent_process() else tuple(map(os.dup, range(3)))
+    except OSError:
+        return ()
+
+
+STANDARD = _duplicate()
+
+
+def in_runner() -> bool:
+    """Whether ansible-runner reads this run's output as events."""
+    return os.environ.get("ANSIBLE_STDOUT_CALLBACK") == "awx_display"
+
+
+def is_direct() -> bool:
+    """Whether output goes to the streams. Otherwise it goes through Display, line by line."""
+    return bool(STANDARD) and not in_runner()
+
+
+def write(descriptor: int, data: bytes) -> None:
+    """Write all of it."""
+    while data:
+        data = data[os.write(descriptor, data) :]
+
+
+def say(text: str) -> None:
+    """Print a message at once, in order with the output of child runs."""
+    if is_direct():
+        write(STANDARD[1], f"{printable_lines(text)}\n".encode())
+    else:
+        Display().display(printable_lines(text))

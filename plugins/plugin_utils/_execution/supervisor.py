@@ -1,0 +1,120 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""The process between a task and its child run. It stops the child if the task or its run ends, even by SIGKILL."""
+
+from __future__ import annotations
+
+import contextlib
+import fcntl
+import os
+import select
+import signal
+import subprocess
+import termios
+import threading
+import time
+from collections.abc import Mapping, Sequence
+from pathlib import Path
+from typing import NamedTuple
+
+from . import processes, streams
+from .relay import Relay
+
+GROUP = "children"
+# Each with the seconds to wait. From ansible-core 2.19 on only a signal that the child catches reaches its workers.
+_ESCALATION = ((signal.SIGINT, 3), (signal.SIGTERM, 3))
+_NOT_FOUND, _SIGNALLED = 127, 128
+
+
+class Command(NamedTuple):
+    """pipes are files that the command reads once. They are named pipes, so their content is never on disk."""
+
+    argv: Sequence[str]
+    environment: Mapping[str, str]
+    pipes: Mapping[Path, bytes]
+
+
+def supervise(command: Command, main: int, lifeline: int, output: int) -> int:
+    """Run the command while the process main lives and the pipe lifeline is open. Returns its exit status.
+
+    output is the pipe for what goes through Display.
+    """
+    stdin, relay = subprocess.DEVNULL, None
+    stdout, stderr = streams.STANDARD[1:] if streams.is_direct() else (output, output)
+    if streams.STANDARD and os.isatty(keyboard := streams.STANDARD[0]):
+        relay = Relay(keyboard, next(filter(os.isatty, (stdout, stderr, keyboard))))
+        stdin = relay.terminal
+        stdout, stderr = (stdin if os.isatty(each) else each for each in (stdout, stderr))
+    try:
+        for path in command.pipes:
+            os.mkfifo(path, 0o600)
+        # pylint: disable-next=subprocess-popen-preexec-fn  # This process has no threads yet.
+        child = subprocess.Popen(
+            command.argv,
+            env=command.environment,
+            stdin=stdin,
+            stdout=stdout,
+            stderr=stderr,
+            start_new_session=True,
+            preexec_fn=_take_terminal if relay else None,  # noqa: PLW1509
+        )
+    except OSError as exc:
+        streams.write(output, f"Cannot run {command.argv[0]}: {exc}\n".encode())
+        return _NOT_FOUND
+    try:
+        for pipe in command.pipes.items():
+            threading.Thread(target=_serve, args=pipe, daemon=True).start()
+        _watch(child, relay, main, lifeline)
+    finally:
+        if child.poll() != 0:
+            _stop(child, relay)
+        if relay:
+            relay.close()
+    code = child.wait()
+    return code if code >= 0 else _SIGNALLED - code
+
+
+def _take_terminal() -> None:
+    fcntl.ioctl(0, termios.TIOCSCTTY, 0)
+
+
+def _serve(path: Path, content: bytes) -> None:
+    with contextlib.suppress(OSError), open(os.open(path, os.O_WRONLY), "wb") as pipe:
+        # Ansible opens a file again to quote it in an error. That must fail, not block.
+        path.unlink()
+        pipe.write(content)
+
+
+def _watch(child: subprocess.Popen[bytes], relay: Relay | None, main: int, lifeline: int) -> None:
+    suspended = False
+    while child.poll() is None and processes.is_alive(main):
+        if select.select([lifeline], [], [], 0 if relay else processes.POLL_SECONDS)[0]:
+            return
+        if suspended != processes.is_suspended(main):
+            suspended = not suspended
+            _signal(child, signal.SIGSTOP if suspended else signal.SIGCONT)
+        if relay:
+            relay.pump(processes.is_foreground(main))
+
+
+def _stop(child: subprocess.Popen[bytes], relay: Relay | None) -> None:
+    for number, seconds in _ESCALATION:
+        _signal(child, number)
+        _signal(child, signal.SIGCONT)
+        deadline = time.monotonic() + seconds
+        while child.poll() is None and time.monotonic() < deadline:
+            if relay:
+                relay.pump(foreground=False)
+            else:
+                time.sleep(processes.POLL_SECONDS)
+    _signal(child, signal.SIGKILL)
+
+
+def _signal(child: subprocess.Popen[bytes], number: int) -> None:
+    with contextlib.suppress(OSError):
+        os.killpg(child.pid, number)
