@@ -26,18 +26,18 @@ RENEW_SECONDS = 10
 EXPIRY_SECONDS = 120
 ALL = "all"
 
-_WRITE = """\
-if new=$(mktemp .k8n-lock.XXXXXXXX); then
-  printf '%s\\n' {content} >"$new" && chmod 644 "$new" && mv -fT "$new" k8n-lock.{id} && echo k8n-written
-  rm -f "$new"
-fi
-"""
-_LIST = """\
-for file in k8n-lock.????????????; do
-  [ -f "$file" ] && modified=$(stat -c %Y "$file") || continue
-  printf '%s %s %s\\n' "$file" "$(($(date +%s) - modified))" "$(head -c 400 "$file" | head -n 1)"
-done
-"""
+# Without line breaks: the login shell may be csh.
+_WRITE = (
+    "if new=$(mktemp .k8n-lock.XXXXXXXX); then "
+    r"""printf '%s\n' {content} >"$new" && chmod 644 "$new" && mv -fT "$new" k8n-lock.{id} && echo k8n-written; """
+    'rm -f "$new"; fi; '
+)
+_LIST = (
+    "for file in k8n-lock.????????????; do "
+    '[ -h "$file" ] && continue; [ -f "$file" ] && modified=$(stat -c %Y "$file") || continue; '
+    r"""printf '%s %s %s\n' "$file" "$(($(date +%s) - modified))" "$(head -c 400 "$file" | head -n 1)"; """
+    "done; "
+)
 _LINE = re.compile(r"^k8n-lock\.([0-9a-f]{12}) (-?\d{1,12}) (\d{1,12}) ([^\r\n]*)", re.MULTILINE)
 
 
@@ -69,9 +69,7 @@ class Host:
         self._execute, self._directory = execute, directory
 
     def _run(self, script: str) -> str:
-        # On one line: the login shell may be csh.
-        line = re.sub(r"\b(then|do);", r"\1", script.replace("\n", "; "))
-        return self._execute(f"cd {shlex.quote(self._directory)} || exit; echo; {line} true")
+        return self._execute(f"cd {shlex.quote(self._directory)} || exit; echo; {script}true")
 
     def leases(self) -> list[Lease]:
         """All of them, including expired ones."""
@@ -88,7 +86,7 @@ class Host:
 
     def remove(self, *leases: Lease) -> None:
         """Those of other SSH users may remain."""
-        self._run("".join(f"rm -f k8n-lock.{each.id}\n" for each in leases))
+        self._run("".join(f"rm -f k8n-lock.{each.id}; " for each in leases))
 
 
 def _parse(output: str) -> list[Lease]:

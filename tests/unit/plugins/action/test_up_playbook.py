@@ -2,14 +2,16 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The playbook up: a directory is made, and the run in it takes the place of the first one."""
+"""The playbook up: a directory is made, and a child run deploys from it."""
 
 from __future__ import annotations
 
 import re
 import subprocess
+import sys
 from pathlib import Path
 
+import pytest
 from ansible_collections.k8n.cluster.tests.unit import apart
 
 KUBESPRAY = {
@@ -145,3 +147,35 @@ def test_a_host_that_the_users_own_inventory_has_not_ends_it(tmp_path: Path) -> 
     even = ("-e", '{"k8n_waivers": ["even_etcd"], "k8n_etcd": 2}')
     done = up(tmp_path, *given, "-e", "init_overwrite=cluster.k8n.yml", *even)
     assert "node-10-1-1-3: node-10-1-1-3 /usr/local/bin True True 2\n" in done.stdout
+
+
+WRAPPER = """\
+- {hosts: balancer, gather_facts: false, tasks: [{debug: {msg: "<on>"}}]}
+- import_playbook: k8n.cluster.up
+  vars: {k8n_nodes: 10.1.1.2, k8n_known_hosts: keys, k8n_fetch_kubeconfig: false, note: "{{ inventory_hostname }}"}
+- hosts: balancer
+  gather_facts: false
+  tasks:
+    - debug: {msg: "<off {{ hostvars.localhost.k8n_up_result.rc }}>"}
+    - fail: {msg: smoke test}
+"""
+SITE = """\
+- hosts: all
+  gather_facts: false
+  tasks: [{debug: {msg: "<site {{ note }} {{ k8n_fetch_kubeconfig }} {{ bin_dir }} {{ piped }}>"}}]
+"""
+
+
+@pytest.mark.slow
+def test_an_import_deploys_in_its_place_with_its_variables(tmp_path: Path) -> None:
+    kubespray_inside(tmp_path / "cluster")
+    (tmp_path / "home").mkdir()
+    (tmp_path / "keys").write_text(f"10.1.1.2 ssh-ed25519 {KEY}\n")
+    (tmp_path / "cluster" / "site.yml").write_text(SITE)
+    (tmp_path / "wrapper.yml").write_text(WRAPPER)
+    command = '"$0" -m ansible playbook -i balancer, wrapper.yml -e @<(echo piped: once)'
+    done = apart.run(tmp_path, ["bash", "-c", command, sys.executable])
+    assert done.returncode == 2
+    assert re.findall(r"<((?:on|site|off)[^{>]*)>", done.stdout) == [
+        "on", "site node-10-1-1-2 False /usr/local/bin once", "off 0"
+    ], done.stdout  # fmt: skip

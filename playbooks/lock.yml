@@ -1,0 +1,29 @@
+---
+# SPDX-FileCopyrightText: 2026 k8n contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+- name: Reach the hosts
+  ansible.builtin.import_playbook: k8n.cluster.reach
+
+# With localhost, so that a refusal leaves no host for later plays.
+- name: Lock the cluster
+  hosts: all:localhost
+  gather_facts: false
+  become: false
+  any_errors_fatal: true
+  strategy: linear
+  vars:
+    _k8n_lock_required: true
+  tasks:
+    # Delegated, to include hosts outside --limit. Sorted, so that competing runs meet on the first host.
+    - name: Claim the control plane and etcd hosts
+      k8n.cluster.cluster_lock:
+        state: claimed
+      loop: "{{ groups['kube_control_plane'] | default([]) | union(groups['etcd'] | default([])) | sort }}"
+      delegate_to: "{{ item }}"
+      run_once: true
+
+    - name: Stop if another run holds the lock
+      k8n.cluster.cluster_lock:
+        state: locked
+        required: "{{ _k8n_lock_required }}"
+      run_once: true

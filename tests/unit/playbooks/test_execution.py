@@ -1,0 +1,307 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""apply and the lock with the real ansible-playbook and local hosts. The plan and the step's playbooks are stubs."""
+
+from __future__ import annotations
+
+import contextlib
+import fcntl
+import json
+import os
+import re
+import select
+import shutil
+import signal
+import subprocess
+import sys
+import termios
+import time
+from pathlib import Path
+
+import pytest
+from ansible.parsing.vault import VaultLib, VaultSecret
+from ansible_collections.k8n.cluster.plugins.plugin_utils._execution.processes import is_alive
+from ansible_collections.k8n.cluster.tests.unit import apart
+
+pytestmark = pytest.mark.slow
+
+SECONDS = 300
+COMMAND = (sys.executable, "-m", "ansible", "playbook", "-i", "hosts")
+STEP = {
+    "what": "renew", "hosts": ["a"], "playbook": "renew", "variables": {}, "addresses": {}, "effects": [],
+    "control_plane": False, "loses": [], "through": "", "members": [], "heads": [], "settings": [], "tags": "",
+    "verifies": False,
+}  # fmt: skip
+# The ssh of the host "dead" is a stub that connects nowhere.
+HOSTS = """\
+[kube_control_plane]
+a zone=east ansible_become_password=only-for-a
+b zone=west
+[etcd]
+dead ansible_connection=ssh ansible_ssh_executable={root}/ssh
+[all:vars]
+ansible_connection=local
+ansible_become=false
+k8n_lock_dir={root}/locks/{{{{ inventory_hostname }}}}
+log={root}/log
+"""
+PLAN = """\
+- hosts: all:localhost
+  gather_facts: false
+  tasks:
+    - set_fact: {__k8n_plan: {go: true, path: "{{ hostvars.a.inventory_dir }}/.k8n/plan.json"}}
+      run_once: true
+"""
+RENEW = """\
+- import_playbook: k8n.cluster.lock
+- {hosts: b, gather_facts: false, tasks: TASKS}
+- import_playbook: k8n.cluster.unlock
+"""
+WRAPPER = """\
+- hosts: b
+  gather_facts: false
+  tags: [cluster]
+  tasks:
+    - raw: echo on >> {{ log }}; printf '{%s 6*7 }}' '{'
+      register: ticket
+- import_playbook: k8n.cluster.apply
+  tags: [cluster]
+  vars:
+    note: "{{ zone }} {{ ticket.stdout }}"
+- hosts: b
+  gather_facts: false
+  tags: [cluster]
+  tasks:
+    - raw: echo off {{ k8n_apply_result.changed }} {{ k8n_apply_result.steps | length }} $(ls {{ k8n_lock_dir }}) >> {{ log }}
+    - fail: {msg: smoke test}
+"""
+LOGS = {"raw": "echo 'step {{ note | default() }}' $(ls {{ k8n_lock_dir }} | wc -l) >> {{ log }}"}
+WAITS = {
+    "name": "Long task",
+    "raw": "echo $$ >> {{ log }}.pid; until [ -e {{ log }}.go ]; do sleep 0.2; done",
+}
+
+
+def until(condition):
+    deadline = time.monotonic() + SECONDS
+    while not condition():
+        assert time.monotonic() < deadline
+        time.sleep(0.1)
+
+
+class Site:
+    def __init__(self, root):
+        self.root, self.directory, self.started = root, root / "prod", []
+        collection = root / "collections/ansible_collections/k8n/cluster"
+        self.playbooks = shutil.copytree(apart.CHECKOUT / "playbooks", collection / "playbooks")
+        for name in ("plugins", "meta"):
+            (collection / name).symlink_to(apart.CHECKOUT / name)
+        for name in ("prod/.k8n", "locks/a", "locks/b", "home"):
+            (root / name).mkdir(parents=True)
+        self.script("ssh", "exit 255")
+        (self.playbooks / "plan.yml").write_text(PLAN)
+        (self.directory / "hosts").write_text(HOSTS.format(root=root))
+        (self.directory / "wrapper.yml").write_text(WRAPPER)
+
+    def script(self, name, text):
+        (self.root / name).write_text(f"#!/bin/sh\n{text}\n")
+        (self.root / name).chmod(0o700)
+        return str(self.root / name)
+
+    def plan(self, *tasks, steps=1):
+        (self.playbooks / "renew.yml").write_text(RENEW.replace("TASKS", json.dumps(tasks)))
+        plan = {"version": 1, "steps": [STEP] * steps, "refused": [], "etcd": "", "digest": ""}
+        (self.directory / ".k8n/plan.json").write_text(json.dumps(plan))
+
+    def start(self, *arguments, cwd=None, terminal=None, **environment):
+        def prepare():
+            signal.signal(signal.SIGINT, signal.SIG_DFL)
+            if terminal:
+                fcntl.ioctl(0, termios.TIOCSCTTY, 0)
+
+        output = self.root / f"output-{len(self.started)}"
+        with output.open("w") as file:
+            process = subprocess.Popen(  # pylint: disable=subprocess-popen-preexec-fn
+                [*COMMAND, *arguments], cwd=cwd or self.directory, env=apart.environment(self.root, **environment),
+                stdin=terminal or subprocess.DEVNULL, stdout=terminal or file, stderr=subprocess.STDOUT,
+                start_new_session=True, preexec_fn=prepare,  # noqa: PLW1509
+            )  # fmt: skip
+        process.output = output.read_text
+        self.started.append(process)
+        return process
+
+    def run(self, *arguments, code, **options):
+        process = self.start(*arguments, **options)
+        assert process.wait(SECONDS) == code, process.output()
+        return process.output()
+
+    def log(self, suffix=""):
+        path = self.root / f"log{suffix}"
+        return path.read_text().splitlines() if path.exists() else []
+
+    def locks(self):
+        return sorted(self.root.glob("locks/*/k8n-lock.*"))
+
+    def proceed(self):
+        (self.root / "log.go").touch()
+
+
+@pytest.fixture
+def site(tmp_path):
+    made = Site(tmp_path)
+    yield made
+    made.proceed()
+    for process in made.started:
+        process.kill()
+        process.wait()
+
+
+def test_steps_run_at_the_import_with_its_variables_and_under_its_lock(site):
+    site.plan(LOGS)
+    assert "smoke test" in site.run("wrapper.yml", "--tags", "cluster", code=2)
+    assert site.log() == ["on", "step west {{ 6*7 }} 1", "off True 1"]
+
+
+def test_a_failed_step_stops_the_playbook_and_releases_the_lock(site):
+    site.plan({"fail": {}}, steps=2)
+    output = site.run("wrapper.yml", code=2, ANSIBLE_STDOUT_CALLBACK="k8n.cluster.progress")
+    assert "STOPPED in step 1 of 2" in output
+    assert "STEP 2" not in output
+    assert "TO GO ON" not in output
+    assert site.log() == ["on"]
+    until(lambda: not site.locks())
+
+
+@pytest.mark.parametrize(
+    ("send", "name"),
+    [(os.killpg, "SIGINT"), (os.kill, "SIGTERM"), (os.kill, "SIGKILL"), (os.killpg, "SIGKILL")],
+)
+def test_a_signal_stops_the_step_and_starts_nothing(site, send, name):
+    site.plan(WAITS, LOGS, steps=2)
+    process = site.start("k8n.cluster.apply")
+    until(lambda: site.log(".pid") or process.poll() is not None)
+    assert "TASK [Long task]" in process.output()
+
+    send(process.pid, getattr(signal, name))
+
+    assert process.wait(SECONDS) != 0
+    until(lambda: not site.locks() and not is_alive(int(site.log(".pid")[0])))
+    until(lambda: not processes_in(site.directory))
+    assert "STEP 2" not in process.output()
+    assert site.log() == []
+
+
+def processes_in(directory):
+    found = []
+    for path in Path("/proc").glob("[0-9]*/cwd"):
+        with contextlib.suppress(OSError):
+            if path.readlink() == directory:
+                found.append((path.parent / "cmdline").read_bytes() + (path.parent / "environ").read_bytes())
+    return found
+
+
+def test_of_two_directories_one_gets_the_lock(site):
+    site.plan(WAITS)
+    copy = shutil.copytree(site.directory, site.root / "copy")
+    both = [site.start("k8n.cluster.apply", cwd=each) for each in (site.directory, copy)]
+    until(lambda: any(each.poll() is not None for each in both))
+    loser, winner = sorted(both, key=lambda each: each.poll() is None)
+
+    assert loser.returncode == 2
+    holder = rf"locked by \S+@\S+ since [\d: -]+ UTC \(k8n.cluster.apply, pid {winner.pid}\)"
+    assert re.search(holder, loser.output())
+    assert "STEP 1" not in loser.output()
+    assert "found on a." in site.run("k8n.cluster.lock", "--limit", "b", code=2)
+    site.run("k8n.cluster.lock", "--check", code=0)
+    site.run("k8n.cluster.lock", "-e", re.findall(r"k8n_break_lock=\w+", loser.output())[0], code=0)
+
+    site.proceed()
+    assert winner.wait(SECONDS) == 0, winner.output()
+    until(lambda: not site.locks())
+
+
+def test_no_step_runs_if_no_host_can_be_locked(site):
+    site.plan(LOGS)
+    shutil.rmtree(site.root / "locks")
+    assert "Cannot lock the cluster" in site.run("k8n.cluster.apply", code=2)
+    assert site.log() == []
+
+
+def test_passwords_are_asked_once_and_a_step_can_prompt(site):
+    # A stub of sudo that logs the password.
+    sudo = site.script(
+        "sudo",
+        'while [ "$1" != -p ]; do shift; done; printf %s "$2" >&2; IFS= read -r password; '
+        f'echo "[$password]" >> {site.root}/log; shift 4; exec "$@"',
+    )
+    become = {"ansible_become": True, "ansible_become_exe": sudo, "ansible_become_user": "nobody"}
+    site.plan(
+        {"pause": {"prompt": "Ready"}, "register": "ready"},
+        {"raw": "echo {{ ready.user_input }} {{ token }} {{ ansible_password }} >> {{ log }}", "vars": become},
+    )
+    token = VaultLib().encrypt("decrypted", VaultSecret(b"hush-vault")).decode()
+    (site.directory / "wrapper.yml").write_text(
+        f"- import_playbook: k8n.cluster.apply\n  vars:\n    token: !vault {json.dumps(token)}\n"
+    )
+    master, terminal = os.openpty()
+    process = site.start(
+        "-bkKJ", "wrapper.yml", terminal=terminal, ANSIBLE_STDOUT_CALLBACK="k8n.cluster.progress", TERM="xterm", CI=""
+    )  # fmt: skip
+    screen = bytearray()
+
+    def shows(text):
+        ended = process.poll() is not None
+        while select.select([master], [], [], 0)[0]:
+            screen.extend(os.read(master, 65536))
+        assert text in screen or not ended, screen.decode()
+        return text in screen
+
+    for prompt, answer in ((b"SSH", b"hush-ssh"), (b"BECOME", b"hush-sudo "), (b"Vault", b"hush-vault")):
+        until(lambda prompt=prompt: shows(prompt + b" password"))
+        os.write(master, answer + b"\r")
+    until(lambda: shows(b"Ready:") and not termios.tcgetattr(master)[3] & termios.ICANON)
+    files = [each.read_bytes() for each in (site.root / "home").rglob("*") if each.is_file()]
+    assert not any(b"hush-" in each for each in (*processes_in(site.directory), *files))
+    # pause discards what is typed before it listens.
+    until(lambda: os.write(master, b"yes\r") and (shows(b"yes") or site.log()))
+    until(lambda: shows(b"DONE: 1 of 1") and process.poll() is not None)
+
+    assert process.returncode == 0
+    assert site.log() == ["[hush-sudo ]", "yes decrypted hush-ssh"]
+    assert b"hush-" not in screen
+    assert b"\x1b[K" in screen.partition(b"STEP 1")[2].partition(b"Ready:")[0], "no live line"
+    assert termios.tcgetattr(master)[3] & termios.ECHO
+    os.close(master)
+    os.close(terminal)
+
+
+def test_ansible_runner_gets_live_output_and_one_recap(site):
+    runner = pytest.importorskip("ansible_runner")
+    site.plan(WAITS)
+    events = []
+
+    def receive(event):
+        events.append(event["event"])
+        if "TASK [Long task]" in event.get("stdout", ""):
+            site.proceed()
+        return True
+
+    path = f"{Path(sys.executable).parent}{os.pathsep}{os.environ['PATH']}"
+    done = runner.run(
+        private_data_dir=str(site.directory), playbook="k8n.cluster.apply", inventory=str(site.directory / "hosts"),
+        envvars=apart.environment(site.root, PATH=path), event_handler=receive, timeout=SECONDS,
+        suppress_env_files=True, cancel_callback=lambda: False,
+    )  # fmt: skip
+    assert done.rc == 0
+    assert site.log(".pid")
+    assert events.count("playbook_on_stats") == 1
+
+
+def test_the_deprecated_lookup_runs_the_steps_once(site):
+    site.plan(LOGS)
+    hosts = f"{{{{ lookup('k8n.cluster.cluster_steps', '{site.directory}/.k8n/plan.json') }}}}"
+    (site.directory / "old.yml").write_text(json.dumps([{"hosts": hosts, "gather_facts": False}]))
+    assert "DEPRECATION" in site.run("old.yml", code=0)
+    assert site.log() == ["step  1"]
