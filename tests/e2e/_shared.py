@@ -21,6 +21,7 @@ IN_TURN = (
     "test_renew_and_reset.py",
     "test_three_hosts.py",
     "test_workload.py",
+    "test_imported.py",
     "test_broken.py",
     # Leaves the fourth host in the place of the third.
     "test_members.py",

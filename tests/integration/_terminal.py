@@ -39,6 +39,7 @@ def at_terminal(
     answers: Sequence[tuple[str, str]] = (),
     env: Mapping[str, str] | None = None,
     columns: int = 90,
+    seconds: float = SECONDS,
 ) -> Ended:
     """Run a command on a terminal; each of answers is typed once its text is on the screen.
 
@@ -60,7 +61,7 @@ def at_terminal(
     bottoms: list[str] = []
     again = ""
     heard = time.monotonic()
-    until = heard + SECONDS
+    until = heard + seconds
     while time.monotonic() < until:
         if select.select([terminal], [], [], 0.5)[0]:
             try:
