@@ -64,7 +64,7 @@ WRAPPER = """\
   gather_facts: false
   tags: [cluster]
   tasks:
-    - raw: echo on >> {{ log }}; printf '{%s 6*7 }}' '{'
+    - raw: echo on >> {{ log }}; printf '(( 6*7 ))' | tr '()' '{}'
       register: ticket
 - import_playbook: k8n.cluster.apply
   tags: [cluster]
