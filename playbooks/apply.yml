@@ -1,20 +1,40 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
+- name: Check the command line before any host is contacted
+  ansible.builtin.import_playbook: k8n.cluster.check_kubespray
+
+# Before the plan, which another run would invalidate. If no host is reachable, the plan explains why.
+- name: Lock the cluster if it is reachable
+  ansible.builtin.import_playbook: k8n.cluster.lock
+  vars:
+    _k8n_lock_required: false
+
 # Always from where things are now: what is left of a plan that was interrupted is a plan of its own.
 - name: What is left to be done, and whether that is still what was planned
   ansible.builtin.import_playbook: k8n.cluster.plan
   vars:
     k8n_apply: true
 
-# Its hosts are evaluated when it starts. The steps follow as soon as this run has ended: each has hosts and variables
-# of its own.
+- name: Require the lock
+  ansible.builtin.import_playbook: k8n.cluster.lock
+
+# The hosts of the plan's play: all get the result, and after a failure none is left for later plays.
 - name: The steps
-  hosts: >-
-    {{ lookup('k8n.cluster.cluster_steps',
-              (hostvars['localhost'].__k8n_plan | default({})).path
-              if (hostvars['localhost'].__k8n_plan | default({})).go | default(false) else '') }}
-  connection: local
+  hosts: all:localhost
   gather_facts: false
   become: false
-  tasks: []
+  any_errors_fatal: true
+  strategy: linear
+  vars:
+    # If the plan was skipped. A fact of a host would override default().
+    __k8n_plan: {}
+  tasks:
+    - name: Run the steps
+      k8n.cluster.cluster_apply:
+        path: "{{ __k8n_plan.path if __k8n_plan.go | default(false) else '' }}"
+      run_once: true
+      register: k8n_apply_result
+
+- name: Unlock the cluster
+  ansible.builtin.import_playbook: k8n.cluster.unlock

@@ -7,8 +7,19 @@
   ansible.builtin.import_playbook: >-
     {{ 'k8n.cluster.audit' if ignore_assert_errors is defined else 'k8n.cluster.check_kubespray' }}
 
+# Before preflight, which binds ports that another run may need. If no host is reachable, preflight explains why.
+- name: Lock the cluster if it is reachable
+  ansible.builtin.import_playbook: k8n.cluster.lock
+  tags: [always]
+  vars:
+    _k8n_lock_required: false
+
 - name: Check the hosts; what prepare will fix does not block
   ansible.builtin.import_playbook: k8n.cluster.preflight_before_prepare
+
+- name: Require the lock
+  ansible.builtin.import_playbook: k8n.cluster.lock
+  tags: [always]
 
 - name: Prepare the hosts
   ansible.builtin.import_playbook: k8n.cluster.prepare
@@ -24,3 +35,7 @@
   ansible.builtin.import_playbook: k8n.cluster.verify
   vars:
     k8n_verify_after_deploy: true
+
+- name: Unlock the cluster
+  ansible.builtin.import_playbook: k8n.cluster.unlock
+  tags: [always]

@@ -3,8 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # A step of apply, which gives k8n_restore: the hosts of all members, those of which one becomes the new etcd (sources),
 # the control plane (heads), and a snapshot where no member has data.
-- name: Reach the hosts
-  ansible.builtin.import_playbook: k8n.cluster.reach
+- name: Reach the hosts and lock the cluster
+  ansible.builtin.import_playbook: k8n.cluster.lock
 
 - name: Start a new etcd from what is left
   hosts: "{{ (k8n_restore | default({})).members | default('localhost') }}"
@@ -79,3 +79,6 @@
         state: followed
         bin_dir: "{{ bin_dir | default(omit) }}"
         kube_config_dir: "{{ kube_config_dir | default(omit) }}"
+
+- name: Unlock the cluster
+  ansible.builtin.import_playbook: k8n.cluster.unlock

@@ -20,11 +20,11 @@
         ansible_ssh_common_args: "{{ lookup('k8n.cluster.kubespray_ssh_args') }}"
       when: ansible_ssh_common_args is undefined
 
-    # snapshot fetches keys there, and renew has a certificate signed.
-    - name: Send it there for control plane hosts that a limit leaves out, too
+    # snapshot fetches keys there, renew has a certificate signed, and the lock is kept there.
+    - name: Send it there for control plane and etcd hosts that a limit leaves out, too
       ansible.builtin.set_fact:
         ansible_ssh_common_args: "{{ lookup('k8n.cluster.kubespray_ssh_args') }}"
-      loop: "{{ groups['kube_control_plane'] | default([]) }}"
+      loop: "{{ groups['kube_control_plane'] | default([]) | union(groups['etcd'] | default([])) }}"
       delegate_to: "{{ item }}"
       delegate_facts: true
       run_once: true

@@ -13,8 +13,8 @@
     - name: Check that there is something to renew
       ansible.builtin.import_tasks: tasks/inventory.yml
 
-- name: Reach the hosts
-  ansible.builtin.import_playbook: k8n.cluster.reach
+- name: Reach the hosts and lock the cluster
+  ansible.builtin.import_playbook: k8n.cluster.lock
 
 # First: such a kubelet does not start, and so starts no API server. Kubernetes' "Troubleshooting kubeadm" has this way.
 - name: Let kubelets in again whose certificates have ended
@@ -82,3 +82,6 @@
   tasks:
     - name: Renew them
       ansible.builtin.import_tasks: tasks/renew.yml
+
+- name: Unlock the cluster
+  ansible.builtin.import_playbook: k8n.cluster.unlock

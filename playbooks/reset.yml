@@ -24,6 +24,10 @@
       any_errors_fatal: true
       register: __k8n_reset
 
+- name: Lock the cluster
+  ansible.builtin.import_playbook: k8n.cluster.lock
+  tags: [always]
+
 # It has one host, so that a snapshot that fails ends the run.
 - name: A snapshot of etcd, if it is wanted
   ansible.builtin.import_playbook: k8n.cluster.snapshot
@@ -66,3 +70,7 @@
       when:
         - __k8n_reset.confirmed | default(false)
         - ansible_play_hosts_all | difference(ansible_play_hosts) | length == 0
+
+- name: Unlock the cluster
+  ansible.builtin.import_playbook: k8n.cluster.unlock
+  tags: [always]

@@ -52,10 +52,11 @@
         init_ara: "{{ k8n_ara | default(false) }}"
         init_goes_on: true
 
-# Its hosts are evaluated when it starts. Then the directory is there, and the run in it takes the place of this one as
-# soon as this one has ended: Ansible does not read another ansible.cfg, inventory or group_vars once it has started.
+# A child run: Ansible reads ansible.cfg, the inventory and group_vars only when it starts. The child inherits the vars of
+# this play, so it has none of its own.
 - name: From the hosts to a cluster
-  hosts: "{{ lookup('k8n.cluster.cluster_run', (hostvars['localhost'].__k8n_up | default({})).path | default('')) }}"
+  hosts: localhost
+  strategy: linear
   connection: local
   gather_facts: false
   become: false
@@ -66,3 +67,8 @@
         msg: >-
           {{ 'Without check mode it would go on with:' if ansible_check_mode else 'It goes on with:' }}
           {{ __k8n_up.command }}
+
+    - name: Run site.yml of the cluster directory
+      k8n.cluster.cluster_site:
+        path: "{{ __k8n_up.path }}"
+      register: k8n_up_result

@@ -26,7 +26,10 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action imp
     ControllerAction,
     bulleted,
 )
-from ansible_collections.k8n.cluster.plugins.plugin_utils._execution.parent import Parent, is_imported
+from ansible_collections.k8n.cluster.plugins.plugin_utils._execution.parent import (
+    Parent,
+    is_imported,
+)
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import collection
 from ansible_collections.k8n.cluster.plugins.plugin_utils._progress.command import masked
 

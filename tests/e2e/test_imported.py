@@ -65,7 +65,9 @@ def password_sudo(cluster):
 
 
 def locks(cluster):
-    return "".join(cluster.said(host, "find /tmp -maxdepth 1 -name '*k8n-lock.*'") for host in cluster.hosts)
+    return "".join(
+        cluster.said(host, "find /tmp -maxdepth 1 -name '*k8n-lock.*'") for host in cluster.hosts
+    )
 
 
 def test_steps_run_at_the_import_and_a_second_apply_is_refused(cluster):
@@ -82,7 +84,10 @@ def test_steps_run_at_the_import_and_a_second_apply_is_refused(cluster):
         others.append((first.pid, cluster.run("env", config, *APPLY, cwd=copy)))
 
     ran = cluster.run(
-        "ansible-playbook", str(wrapper), "-b", watch=Watch("/kubernetes_sigs/kubespray/", meanwhile)
+        "ansible-playbook",
+        str(wrapper),
+        "-b",
+        watch=Watch("/kubernetes_sigs/kubespray/", meanwhile),
     )
 
     assert ran.code == 2
@@ -115,5 +120,7 @@ def test_the_sudo_password_is_asked_once(cluster):
     assert ran.code == 0, screen[-5000:]
     assert screen.count("BECOME password") == 1
     assert "DONE: 1 of 1 steps" in screen
-    assert {cluster.said(host, f"echo {PASSWORD} | sudo -S {MAX_PODS}") for host in cluster.hosts} == {"maxPods: 110"}
+    assert {
+        cluster.said(host, f"echo {PASSWORD} | sudo -S {MAX_PODS}") for host in cluster.hosts
+    } == {"maxPods: 110"}
     assert not locks(cluster)

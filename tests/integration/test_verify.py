@@ -457,4 +457,7 @@ def test_deploy_refuses_localhost_among_the_hosts_before_any_host(cluster: Path)
 
 def test_verify_is_the_last_part_of_deploy() -> None:
     parts = yaml.safe_load((ROOT / "playbooks" / "deploy.yml").read_text())
-    assert parts[-1]["ansible.builtin.import_playbook"] == "k8n.cluster.verify"
+    assert [each["ansible.builtin.import_playbook"] for each in parts[-2:]] == [
+        "k8n.cluster.verify",
+        "k8n.cluster.unlock",
+    ]

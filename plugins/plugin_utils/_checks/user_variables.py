@@ -29,6 +29,7 @@ KNOWN = frozenset(
         "k8n_snapshots_kept", "k8n_thresholds", "k8n_trust_host_keys", "k8n_upgrade_from", "k8n_user",
         "k8n_verify_after_deploy", "k8n_verify_after_step", "k8n_verify_wait_seconds", "k8n_waivers", "k8n_zone",
         "k8n_verify_workload", "k8n_zones",
+        "k8n_apply_result", "k8n_break_lock", "k8n_lock_dir", "k8n_up_result",
     }
 )  # fmt: skip
 # Those of them whose text may have commas in place of blanks.

@@ -20,7 +20,7 @@ from ansible import constants as C
 from ansible import context
 from ansible.utils.vars import load_extra_vars
 
-from .._progress.command import GENERATED, only_once
+from .._progress.command import GENERATED
 from . import child, options, passwords, processes, streams, variables
 from .supervisor import Command
 
@@ -78,11 +78,6 @@ class Parent:
                 manager = self._task.get_variable_manager()
                 pipes[path] = variables.playbook(playbook, self.variables, manager)
                 words[words.index(playbook)] = str(path)
-            for index, word in enumerate(argv):
-                # This run has consumed the pipe of -e @<(...).
-                if word.startswith("@") and word in only_once(argv):
-                    path = directory / f"extra-vars-{index}"
-                    pipes[path], words[index] = variables.dump(self.extra_vars), f"@{path}"
             merged = {**_environment(), **environment, **secrets.environment}
             return child.run(Command(words, merged, pipes))
 

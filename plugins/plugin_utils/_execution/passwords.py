@@ -33,7 +33,10 @@ def handed_over(loader: Any, directory: Path) -> Command:
     """What to add to the child's command. Works only in a task."""
     # In the action's own copy, the variables of its host have replaced the passwords that were typed.
     worker: Any = multiprocessing.current_process()
-    typed = {"connection": worker._play_context.password, "become": worker._play_context.become_pass}
+    typed = {
+        "connection": worker._play_context.password,
+        "become": worker._play_context.become_pass,
+    }
     # ansible.cfg can ask for a prompt, too.
     environment = {
         f"ANSIBLE_{name.upper()}": "false" for name in _PROMPTS if context.CLIARGS.get(name)

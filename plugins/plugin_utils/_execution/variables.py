@@ -49,7 +49,7 @@ def playbook(name: str, given: Mapping[str, Any], manager: Any) -> bytes:
         play = {"name": "Variables of the importing playbook", "hosts": "all:localhost"}
         keywords = {"gather_facts": False, "strategy": "linear", "tags": ["always"]}
         plays.insert(0, {**play, **keywords, "tasks": tasks})
-    return dump(plays)
+    return _dump(plays)
 
 
 def _referenced(given: Mapping[str, Any], manager: Any) -> dict[str, dict[str, Any]]:
@@ -84,7 +84,7 @@ def _is_trusted(text: str) -> bool:
     return not hasattr(text, "__UNSAFE__")
 
 
-def dump(value: object) -> bytes:
+def _dump(value: object) -> bytes:
     """YAML in which vault values stay encrypted and text from a host does not become a template."""
     return str(yaml.serialize(_node(value))).encode()
 

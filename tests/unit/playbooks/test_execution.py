@@ -34,14 +34,15 @@ STEP = {
     "control_plane": False, "loses": [], "through": "", "members": [], "heads": [], "settings": [], "tags": "",
     "verifies": False,
 }  # fmt: skip
-# The ssh of the host "dead" is a stub that connects nowhere.
+# ssh is a stub that connects nowhere: it fails for the host "dead", and runs the commands of "a" locally.
 HOSTS = """\
 [kube_control_plane]
-a zone=east ansible_become_password=only-for-a
+a zone=east ansible_become_password=only-for-a ansible_connection=ssh ansible_password=""
 b zone=west
 [etcd]
-dead ansible_connection=ssh ansible_ssh_executable={root}/ssh
+dead ansible_connection=ssh
 [all:vars]
+ansible_ssh_executable={root}/ssh
 ansible_connection=local
 ansible_become=false
 k8n_lock_dir={root}/locks/{{{{ inventory_hostname }}}}
@@ -100,7 +101,8 @@ class Site:
             (collection / name).symlink_to(apart.CHECKOUT / name)
         for name in ("prod/.k8n", "locks/a", "locks/b", "home"):
             (root / name).mkdir(parents=True)
-        self.script("ssh", "exit 255")
+        self.script("ssh", 'shift $(($# - 2)); [ "$1" = a ] || exit 255; exec sh -c "$2"')
+        (self.playbooks / "check_kubespray.yml").write_text("- {hosts: all, gather_facts: false}")
         (self.playbooks / "plan.yml").write_text(PLAN)
         (self.directory / "hosts").write_text(HOSTS.format(root=root))
         (self.directory / "wrapper.yml").write_text(WRAPPER)
@@ -198,7 +200,9 @@ def processes_in(directory):
     for path in Path("/proc").glob("[0-9]*/cwd"):
         with contextlib.suppress(OSError):
             if path.readlink() == directory:
-                found.append((path.parent / "cmdline").read_bytes() + (path.parent / "environ").read_bytes())
+                found.append(
+                    (path.parent / "cmdline").read_bytes() + (path.parent / "environ").read_bytes()
+                )
     return found
 
 
@@ -239,7 +243,10 @@ def test_passwords_are_asked_once_and_a_step_can_prompt(site):
     become = {"ansible_become": True, "ansible_become_exe": sudo, "ansible_become_user": "nobody"}
     site.plan(
         {"pause": {"prompt": "Ready"}, "register": "ready"},
-        {"raw": "echo {{ ready.user_input }} {{ token }} {{ ansible_password }} >> {{ log }}", "vars": become},
+        {
+            "raw": "echo {{ ready.user_input }} {{ token }} {{ ansible_password }} >> {{ log }}",
+            "vars": become,
+        },
     )
     token = VaultLib().encrypt("decrypted", VaultSecret(b"hush-vault")).decode()
     (site.directory / "wrapper.yml").write_text(
@@ -258,7 +265,11 @@ def test_passwords_are_asked_once_and_a_step_can_prompt(site):
         assert text in screen or not ended, screen.decode()
         return text in screen
 
-    for prompt, answer in ((b"SSH", b"hush-ssh"), (b"BECOME", b"hush-sudo "), (b"Vault", b"hush-vault")):
+    for prompt, answer in (
+        (b"SSH", b"hush-ssh"),
+        (b"BECOME", b"hush-sudo "),
+        (b"Vault", b"hush-vault"),
+    ):
         until(lambda prompt=prompt: shows(prompt + b" password"))
         os.write(master, answer + b"\r")
     until(lambda: shows(b"Ready:") and not termios.tcgetattr(master)[3] & termios.ICANON)

@@ -48,13 +48,23 @@ def test_deploy_checks_before_and_after_prepare_strictly_and_verifies_in_the_end
         "{{ 'k8n.cluster.audit' if ignore_assert_errors is defined else 'k8n.cluster.check_kubespray' }}"
     )
     assert rest == [
+        "k8n.cluster.lock",
         "k8n.cluster.preflight_before_prepare",
+        "k8n.cluster.lock",
         "k8n.cluster.prepare",
         "k8n.cluster.preflight",
         "k8n.cluster.kubespray",
         "k8n.cluster.verify",
+        "k8n.cluster.unlock",
     ]
-    assert entries("deploy")[-1]["vars"] == {"k8n_verify_after_deploy": True}
+    assert entries("deploy")[-2]["vars"] == {"k8n_verify_after_deploy": True}
+
+
+@pytest.mark.parametrize("name", ["deploy", "apply", "reset", "renew", "etcd_restore"])
+def test_playbooks_that_change_the_cluster_require_the_lock_and_release_it(name: str) -> None:
+    found = zip(imports(name), entries(name), strict=True)
+    assert any(each == "k8n.cluster.lock" and "vars" not in entry for each, entry in found)
+    assert imports(name)[-1] == "k8n.cluster.unlock"
 
 
 def test_kubespray_runs_after_its_audit_and_with_what_that_has_decided() -> None:
@@ -234,20 +244,19 @@ def test_adopt_is_a_verify_that_does_not_believe_what_it_will_write() -> None:
 
 
 def test_apply_plans_and_runs_its_steps_only_where_that_said_so() -> None:
-    plan, steps = entries("apply")
+    _check, _lock, plan, _required, steps, _unlock = entries("apply")
     assert plan["ansible.builtin.import_playbook"] == "k8n.cluster.plan"
     assert plan["vars"] == {"k8n_apply": True}
     assert arguments("plan", "cluster_plan")["apply"] == "{{ k8n_apply | bool }}"
-    assert "lookup('k8n.cluster.cluster_steps'" in steps["hosts"]
-    assert ".go | default(false) else ''" in steps["hosts"]
-    assert steps["tasks"] == []
+    assert ".go | default(false) else ''" in arguments("apply", "cluster_apply")["path"]
+    assert steps["hosts"] == entries("plan")[-1]["hosts"]
     assert not [task for task in tasks("plan") if task.get("ignore_errors")]
 
 
 def test_the_control_plane_is_renewed_one_host_after_another_and_stops_at_the_first_that_fails() -> (
     None
 ):
-    _inventory, _reach, _locked_out, heads, others = entries("renew")
+    _inventory, _lock, _locked_out, heads, others, _unlock = entries("renew")
     assert (heads["hosts"], heads["serial"], heads["any_errors_fatal"]) == (
         "kube_control_plane", 1, True
     )  # fmt: skip
@@ -289,7 +298,7 @@ def test_a_member_leaves_by_another_one(
 
 def test_nothing_is_reset_unless_somebody_has_named_the_cluster() -> None:
     confirmed = "__k8n_reset.confirmed | default(false)"
-    _kubespray, ask, snapshot, audit, reset, forget = entries("reset")
+    _kubespray, ask, _lock, snapshot, audit, reset, forget, _unlock = entries("reset")
     # With --tags reset it would be passed over.
     assert ask["tags"] == ["always"]
     assert ask["tasks"][-1]["any_errors_fatal"] is True

@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import re
 import subprocess
-import sys
 from pathlib import Path
 
 import pytest
@@ -162,7 +161,7 @@ WRAPPER = """\
 SITE = """\
 - hosts: all
   gather_facts: false
-  tasks: [{debug: {msg: "<site {{ note }} {{ k8n_fetch_kubeconfig }} {{ bin_dir }} {{ piped }}>"}}]
+  tasks: [{debug: {msg: "<site {{ note }} {{ k8n_fetch_kubeconfig }} {{ bin_dir }}>"}}]
 """
 
 
@@ -173,9 +172,8 @@ def test_an_import_deploys_in_its_place_with_its_variables(tmp_path: Path) -> No
     (tmp_path / "keys").write_text(f"10.1.1.2 ssh-ed25519 {KEY}\n")
     (tmp_path / "cluster" / "site.yml").write_text(SITE)
     (tmp_path / "wrapper.yml").write_text(WRAPPER)
-    command = '"$0" -m ansible playbook -i balancer, wrapper.yml -e @<(echo piped: once)'
-    done = apart.run(tmp_path, ["bash", "-c", command, sys.executable])
+    done = apart.ansible(tmp_path, "playbook", "-i", "balancer,", "wrapper.yml")
     assert done.returncode == 2
     assert re.findall(r"<((?:on|site|off)[^{>]*)>", done.stdout) == [
-        "on", "site node-10-1-1-2 False /usr/local/bin once", "off 0"
+        "on", "site node-10-1-1-2 False /usr/local/bin", "off 0"
     ], done.stdout  # fmt: skip

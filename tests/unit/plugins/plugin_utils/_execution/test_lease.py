@@ -61,7 +61,10 @@ def test_a_run_that_writes_between_the_check_and_the_write_wins(host, tmp_path):
 
     with pytest.raises(lease.HeldError):
         lease.acquire(
-            lease.Host(overtaken, str(tmp_path)), OWN, ["c" * 12], lambda other: host.write(other._replace(renewals=1))
+            lease.Host(overtaken, str(tmp_path)),
+            OWN,
+            ["c" * 12],
+            lambda other: host.write(other._replace(renewals=1)),
         )
     assert holders(host) == [OTHER.holder]
 
