@@ -52,8 +52,8 @@
         init_ara: "{{ k8n_ara | default(false) }}"
         init_goes_on: true
 
-# A child run: Ansible reads ansible.cfg, the inventory and group_vars only when it starts. The child inherits the vars of
-# this play, so it has none of its own.
+# A child run: Ansible reads ansible.cfg, the inventory and group_vars only when it starts. The child inherits the vars
+# of this play, so it has none of its own.
 - name: From the hosts to a cluster
   hosts: localhost
   strategy: linear

@@ -13,7 +13,7 @@ author:
 description:
   - Runs each step as child runs of C(ansible-playbook) on the control node, and fails at the first that fails.
   - It neither validates the plan nor locks the cluster. The playbook C(k8n.cluster.apply) does both first.
-  - A child run inherits the options and passwords of this run and the C(vars) of the play, and its output is shown live.
+  - A child run inherits the options and passwords of this run and the C(vars) of the play, and its output is live.
     It stops if this run is interrupted or killed.
 extends_documentation_fragment:
   - k8n.cluster.attributes

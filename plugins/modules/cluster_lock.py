@@ -11,8 +11,8 @@ version_added: 0.2.0
 author:
   - The k8n maintainers (@k8n)
 description:
-  - Keeps a lease file on hosts, in C(/tmp) or the directory in their variable C(k8n_lock_dir). It needs neither sudo nor
-    Python there, and never reports a change.
+  - Keeps a lease file on hosts, in C(/tmp) or the directory in their variable C(k8n_lock_dir). It needs neither sudo
+    nor Python there, and never reports a change.
   - A process on the control node renews each lease, and removes it when the run ends for any reason.
   - Leases whose IDs are in the extra variable C(k8n_break_lock) are ignored. The steps of M(k8n.cluster.cluster_apply)
     share the lock of their parent run.

@@ -45,7 +45,7 @@ class Parent:
     def argv(self, playbook: str, without: Collection[str]) -> list[str]:
         """This run's command without its playbooks and the named options. playbook is the one that starts the child."""
         # Importing ansible.cli checks the standard streams, and exits if they are not those of a command.
-        from ansible.cli.playbook import PlaybookCLI  # noqa: PLC0415
+        from ansible.cli.playbook import PlaybookCLI
 
         cli = PlaybookCLI(sys.argv)
         cli.init_parser()

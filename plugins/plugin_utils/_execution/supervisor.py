@@ -61,7 +61,7 @@ def supervise(command: Command, main: int, lifeline: int, output: int) -> int:
             stdout=stdout,
             stderr=stderr,
             start_new_session=True,
-            preexec_fn=_take_terminal if relay else None,  # noqa: PLW1509
+            preexec_fn=_take_terminal if relay else None,
         )
     except OSError as exc:
         streams.write(output, f"Cannot run {command.argv[0]}: {exc}\n".encode())

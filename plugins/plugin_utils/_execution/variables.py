@@ -95,7 +95,7 @@ def _node(value: object) -> yaml.Node:
         return yaml.MappingNode("tag:yaml.org,2002:map", pairs)
     if isinstance(value, (list, tuple, set)):
         return yaml.SequenceNode("tag:yaml.org,2002:seq", list(map(_node, value)))
-    node: yaml.Node = yaml.compose(yaml.dump(value, Dumper=AnsibleDumper), yaml.SafeLoader)
-    if isinstance(value, str) and _TEMPLATE.search(node.value) and not _is_trusted(value):
-        node.tag = "!unsafe"
-    return node
+    scalar: Any = yaml.compose(yaml.dump(value, Dumper=AnsibleDumper), yaml.SafeLoader)
+    if isinstance(value, str) and _TEMPLATE.search(scalar.value) and not _is_trusted(value):
+        return yaml.ScalarNode("!unsafe", scalar.value)
+    return yaml.ScalarNode(scalar.tag, scalar.value, style=scalar.style)

@@ -48,6 +48,13 @@ ansible_become=false
 k8n_lock_dir={root}/locks/{{{{ inventory_hostname }}}}
 log={root}/log
 """
+# As in a cluster directory.
+CONFIG = """\
+[defaults]
+fact_caching = jsonfile
+fact_caching_connection = .k8n/facts
+callbacks_enabled = k8n.cluster.compiled_templates, k8n.cluster.cleaned_facts, k8n.cluster.grouped_forks
+"""
 PLAN = """\
 - hosts: all:localhost
   gather_facts: false
@@ -75,7 +82,8 @@ WRAPPER = """\
   gather_facts: false
   tags: [cluster]
   tasks:
-    - raw: echo off {{ k8n_apply_result.changed }} {{ k8n_apply_result.steps | length }} $(ls {{ k8n_lock_dir }}) >> {{ log }}
+    - raw: echo off {{ k8n_apply_result.changed }} {{ k8n_apply_result.steps | length }}
+        $(ls {{ k8n_lock_dir }}) >> {{ log }}
     - fail: {msg: smoke test}
 """
 LOGS = {"raw": "echo 'step {{ note | default() }}' $(ls {{ k8n_lock_dir }} | wc -l) >> {{ log }}"}
@@ -105,6 +113,7 @@ class Site:
         (self.playbooks / "check_kubespray.yml").write_text("- {hosts: all, gather_facts: false}")
         (self.playbooks / "plan.yml").write_text(PLAN)
         (self.directory / "hosts").write_text(HOSTS.format(root=root))
+        (self.directory / "ansible.cfg").write_text(CONFIG)
         (self.directory / "wrapper.yml").write_text(WRAPPER)
 
     def script(self, name, text):
@@ -128,7 +137,7 @@ class Site:
             process = subprocess.Popen(  # pylint: disable=subprocess-popen-preexec-fn
                 [*COMMAND, *arguments], cwd=cwd or self.directory, env=apart.environment(self.root, **environment),
                 stdin=terminal or subprocess.DEVNULL, stdout=terminal or file, stderr=subprocess.STDOUT,
-                start_new_session=True, preexec_fn=prepare,  # noqa: PLW1509
+                start_new_session=True, preexec_fn=prepare,
             )  # fmt: skip
         process.output = output.read_text
         self.started.append(process)
@@ -224,6 +233,16 @@ def test_of_two_directories_one_gets_the_lock(site):
     site.proceed()
     assert winner.wait(SECONDS) == 0, winner.output()
     until(lambda: not site.locks())
+
+
+@pytest.mark.parametrize(("host", "code"), [("a", 2), ("dead", 4)])
+def test_unlocking_keeps_the_exit_status_of_a_failed_host(site, host, code):
+    # Like reset, it deletes the fact cache.
+    tasks = [{"raw": f"rm -rf {site.directory}/.k8n/facts; test {{{{ inventory_hostname }}}} = b"}]
+    playbook = RENEW.replace("hosts: b", f"hosts: [b, {host}]").replace("TASKS", json.dumps(tasks))
+    (site.directory / "partly.yml").write_text(playbook)
+    assert re.search(r"Release the lock.*\nok:", site.run("partly.yml", code=code))
+    assert not site.locks()
 
 
 def test_no_step_runs_if_no_host_can_be_locked(site):
