@@ -90,7 +90,7 @@ def test_one_worker_is_tested_against_the_control_plane(cluster):
 
 
 def test_batches_are_merged(cluster):
-    given = "k8n_batch_playbook=k8n.cluster.verify k8n_batch_size=1"
+    given = "k8n_batch_playbook=k8n.cluster.verify k8n_batch_size=1 k8n_batches_dir=batches"
     well(cluster.run("ansible-playbook", "k8n.cluster.batches", "-e", given))
 
     assert PASSED in well(cluster.run("sh", "batches/run.sh", "-b"))
