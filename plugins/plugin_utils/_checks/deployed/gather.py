@@ -95,7 +95,7 @@ def _why_lost(result: object, address: str) -> Problem:
 def api_server(cluster: Cluster) -> dict[str, str] | None:
     """The first control plane host whose API server answers, and the address at which others reach it."""
     for host in cluster.control_plane:
-        if (cluster.part(host, "kubernetes") or {}).get("version"):
+        if host in cluster.api_versions:
             variables = cluster.hosts[host].variables
             keys = ("access_ip", "ip", "access_ip6", "ip6", "ansible_host")
             address = next((str(variables[key]) for key in keys if variables.get(key)), host)

@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import copy
+from dataclasses import replace
 from typing import Any
 
 import pytest
@@ -353,4 +354,4 @@ def test_the_address_of_an_api_server_of_ipv6(cluster):
 
     assert gather.api_server(cluster) == {"host": "n1", "address": "[fd00::1]"}
     cluster.found["n1"]["kubernetes"]["version"] = None
-    assert gather.api_server(cluster) is None
+    assert gather.api_server(replace(cluster)) is None

@@ -1,0 +1,44 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""The addresses by which hosts, nodes and etcd members are matched."""
+
+from __future__ import annotations
+
+import ipaddress
+from collections.abc import Iterable, Mapping
+from typing import Any
+from urllib.parse import urlsplit
+
+# The variables that hold a host's addresses.
+ADDRESSES = ("ip", "access_ip", "ip6", "access_ip6", "ansible_host")
+
+
+def addresses(variables: Mapping[str, Any]) -> set[str]:
+    """Those in a host's variables, as addresses() of a cluster returns them."""
+    return {normal(str(variables[key])) for key in ADDRESSES if variables.get(key)}
+
+
+def normal(address: str) -> str:
+    """An address in its one written form; anything else as it is, in small letters."""
+    try:
+        return str(ipaddress.ip_address(address))
+    except ValueError:
+        return address.lower()
+
+
+def hosts_of(urls: Iterable[str]) -> set[str]:
+    """The addresses in URLs."""
+    found = set()
+    for url in urls:
+        try:
+            host = urlsplit(url).hostname
+        except ValueError:
+            continue
+        if host:
+            found.add(normal(host))
+    return found

@@ -1,0 +1,45 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""The Node objects of a live cluster."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from typing import Any, NamedTuple
+
+
+class Pressure(NamedTuple):
+    """A pressure condition that is true."""
+
+    type: str
+    why: str
+
+
+class Node(NamedTuple):
+    """ready is the status of the Ready condition: "True", "False" or "Unknown". why is its reason."""
+
+    name: str
+    addresses: Sequence[str]
+    ready: str = ""
+    why: str = ""
+    roles: Sequence[str] = ()
+    taints: Sequence[str] = ()
+    version: str = ""
+    cordoned: bool = False
+    cordoned_since: str | None = None
+    pod_ranges: Sequence[str] = ()
+    in_flannel: bool = False
+    pressure: Sequence[Pressure] = ()
+
+
+def parse_node(data: Mapping[str, Any]) -> Node:
+    """One node in the result of cluster_probe."""
+    node = Node(**{key: data[key] for key in Node._fields if key in data})
+    return node._replace(
+        pressure=[Pressure(each["type"], each["why"]) for each in data.get("pressure", ())]
+    )
