@@ -14,7 +14,6 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._checks import levels
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.control_node import inventory
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed import (
     check,
-    etcd_view,
     gather,
     summary,
 )
@@ -78,7 +77,7 @@ class ActionModule(ControllerAction):
             },
             "cluster": whole.as_dict(),
             "api_server": gather.api_server(cluster),
-            "etcd_names": etcd_view.names(cluster),
+            "etcd_names": cluster.etcd_state.names,
             "nodes": summary.nodes(cluster),
             "workload": workload and verdict.summary(workload, [*hosts.values(), whole]),
         }

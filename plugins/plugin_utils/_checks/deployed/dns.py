@@ -58,7 +58,7 @@ def _is_made(cluster: Cluster, host: str) -> bool:
 
 
 def _down(cluster: Cluster) -> Iterator[tuple[str, Finding]]:
-    pods, deployments = view.first(cluster, "pods"), view.first(cluster, "dns_replicas")
+    pods, deployments = cluster.from_api("pods"), cluster.from_api("dns_replicas")
     if pods is None or deployments is None:
         yield (
             CLUSTER,

@@ -14,18 +14,16 @@ may let one fail. So the members are counted here.
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable, Iterator, Mapping
-from typing import Any
+from collections.abc import Iterable, Iterator
 
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import block, warn
 
 from ..._inventory import quorum
+from ..._live.etcd import EtcdState, Member
 from ..isolation import isolated
 from ..model import Check, Finding, Stage, Unknown
 from . import etcd_database
 from .etcd_database import NODES
-from .etcd_view import View, is_empty, standing
-from .etcd_view import view as view_of
 from .model import CLUSTER, PLAN, Cluster, deployed, hosts_of, listed
 
 HOST_CHECKS = (
@@ -68,7 +66,7 @@ _EMPTY = (
 
 def judge(cluster: Cluster) -> Iterator[tuple[str, Finding]]:
     """Each finding with its place, a host or the cluster."""
-    view = view_of(cluster)
+    view = cluster.etcd_state
     for host in cluster.etcd:
         for finding in isolated(HOST_CHECKS, _host, cluster, view, host):
             yield host, finding
@@ -76,7 +74,7 @@ def judge(cluster: Cluster) -> Iterator[tuple[str, Finding]]:
         yield CLUSTER, finding
 
 
-def _host(cluster: Cluster, view: View, host: str) -> Iterator[Finding]:
+def _host(cluster: Cluster, view: EtcdState, host: str) -> Iterator[Finding]:
     part = cluster.part(host, "etcd")
     if part is None:
         unseen = cluster.why_unseen(host)
@@ -90,7 +88,7 @@ def _host(cluster: Cluster, view: View, host: str) -> Iterator[Finding]:
         )
         yield from _unknown(HOST_CHECKS[1:], "no etcd is set up on the host.")
         return
-    elif host in view.status and view.status[host]["cluster"] != view.cluster:
+    elif host in view.status and view.status[host].cluster != view.cluster:
         yield _other_cluster(view, host)
         yield from _unknown(
             (HOST_CHECKS[0], HOST_CHECKS[2]),
@@ -107,22 +105,22 @@ def _unknown(checks: Iterable[Check], why: str) -> Iterator[Finding]:
     yield from (Unknown(check.id, why) for check in checks)
 
 
-def _other_cluster(view: View, host: str) -> Finding:
-    others = [name for name, status in view.status.items() if status["cluster"] == view.cluster]
+def _other_cluster(view: EtcdState, host: str) -> Finding:
+    others = [name for name, status in view.status.items() if status.cluster == view.cluster]
     return block(
         "etcd_clusters_differ",
-        f"Its etcd has the cluster id {view.status[host]['cluster']}, that of {listed(others)} is {view.cluster}: it "
+        f"Its etcd has the cluster id {view.status[host].cluster}, that of {listed(others)} is {view.cluster}: it "
         f"has made a cluster of its own instead of joining.",
         f"Remove this host's etcd data (by default /var/lib/etcd) after a backup, and let it join as {NODES} says.",
     )
 
 
-def _membership(cluster: Cluster, view: View, host: str) -> Iterator[Finding]:
+def _membership(cluster: Cluster, view: EtcdState, host: str) -> Iterator[Finding]:
     if view.members is None:
         why = cluster.unseen.get(host) or "no etcd host could list the members."
         yield Unknown("etcd_member_missing", why)
     member = view.of(host)
-    if view.members is None or (member is not None and member["started"]):
+    if view.members is None or (member is not None and member.started):
         yield from _health(cluster, view, host, member)
         return
     if member is None:
@@ -133,7 +131,7 @@ def _membership(cluster: Cluster, view: View, host: str) -> Iterator[Finding]:
         state = f"is one of etcd's members and has never started{_service(cluster, host)}"
     yield block(
         "etcd_member_missing",
-        f"The inventory wants an etcd member here, and this host {state}. {standing(view)}",
+        f"The inventory wants an etcd member here, and this host {state}. {view.standing}",
         f"Fix what 'journalctl -u etcd -n 50' says on this host, and start it, or add it as {NODES} says.",
     )
     yield Unknown("etcd_member_unhealthy", "the host has no etcd member to ask.")
@@ -145,23 +143,23 @@ def _service(cluster: Cluster, host: str) -> str:
     return f" (etcd.service is {service})" if service else ""
 
 
-def _shown(member: Mapping[str, Any]) -> str:
-    return f"{member['name'] or '(not started)'} ({'/'.join(sorted(hosts_of(member['urls'])))})"
+def _shown(member: Member) -> str:
+    return f"{member.name or '(not started)'} ({'/'.join(sorted(hosts_of(member.urls)))})"
 
 
 def _health(
-    cluster: Cluster, view: View, host: str, member: Mapping[str, Any] | None
+    cluster: Cluster, view: EtcdState, host: str, member: Member | None
 ) -> Iterator[Finding]:
     part = cluster.part(host, "etcd")
     if part is not None and part["status"] is None:
         yield block(
             "etcd_member_unhealthy",
             f"Its etcd member does not answer{_service(cluster, host)}: "
-            f"{part['errors'].get('status', 'it says nothing')}. {standing(view)}",
-            _EMPTY if is_empty(part) else _RESTART.get(part["service"], _FIX),
+            f"{part['errors'].get('status', 'it says nothing')}. {view.standing}",
+            _EMPTY if cluster.etcd_reports[host].empty else _RESTART.get(part["service"], _FIX),
         )
         return
-    addresses = cluster.addresses(host) | hosts_of(member["urls"] if member else ())
+    addresses = cluster.addresses(host) | hosts_of(member.urls if member else ())
     errors = [each for address in sorted(addresses) for each in view.errors.get(address, ())]
     if view.without_leader:
         # Without a leader no member is healthy, whatever its own state.
@@ -173,22 +171,22 @@ def _health(
         askers = [asker for asker, _error in errors]
         yield block(
             "etcd_member_unhealthy",
-            f"Its etcd member does not answer {listed(askers)}: {errors[0][1]}. {standing(view)}",
+            f"Its etcd member does not answer {listed(askers)}: {errors[0][1]}. {view.standing}",
             "Open the TCP ports 2379 and 2380 between the etcd hosts, and read 'journalctl -u etcd' on this one.",
         )
     elif part is None and not addresses & view.heard:
         yield Unknown(
             "etcd_member_unhealthy", cluster.unseen.get(host, "no other member could ask it.")
         )
-    elif member is not None and member["learner"]:
+    elif member is not None and member.learner:
         yield block(
             "etcd_member_unhealthy",
-            f"Its etcd member is a learner, which has no vote. {standing(view)}",
+            f"Its etcd member is a learner, which has no vote. {view.standing}",
             "Run 'etcdctl member promote' with its id once it has caught up.",
         )
 
 
-def _cluster(cluster: Cluster, view: View) -> Iterator[Finding]:
+def _cluster(cluster: Cluster, view: EtcdState) -> Iterator[Finding]:
     if view.members is None:
         yield Unknown("etcd_member_foreign", "no etcd host could list the members.")
     else:
@@ -216,9 +214,9 @@ def _cluster(cluster: Cluster, view: View) -> Iterator[Finding]:
             "not run Kubespray's recover_control_plane.yml: with etcd 3.6 it deletes the data that is left, and "
             "cannot restore it.",
         )
-    terms = Counter(status["term"] for status in view.status.values())
+    terms = Counter(status.term for status in view.status.values())
     if len(terms) > 1:
-        each = ", ".join(f"{host} {status['term']}" for host, status in view.status.items())
+        each = ", ".join(f"{host} {status.term}" for host, status in view.status.items())
         yield warn(
             "etcd_raft_terms_differ",
             f"The etcd members are in different raft terms ({each}): an election is going on, or one of them does not "

@@ -16,6 +16,7 @@ from typing import Any
 from ansible_collections.k8n.cluster.plugins.module_utils._cluster.kubelet import FLANNEL
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import block
 
+from ..._live.nodes import Node
 from ..._text.outside import word
 from ..isolation import isolated
 from ..model import Finding, Unknown
@@ -44,9 +45,9 @@ _BALANCER = (
 
 def judge(cluster: Cluster) -> Iterator[tuple[str, Finding]]:
     """Each finding with its host."""
-    node_of = view.nodes_of(cluster)
+    node_of = cluster.node_of
     # Flannel's file alone may be left from before another network plugin.
-    has_flannel = any(node["in_flannel"] for node in node_of.values())
+    has_flannel = any(node.in_flannel for node in node_of.values())
     for host in cluster.kubelets:
         part = cluster.part(host, "kubelet")
         if part is None:
@@ -62,7 +63,7 @@ def _host(
     cluster: Cluster,
     part: Mapping[str, Any],
     host: str,
-    node: Mapping[str, Any] | None,
+    node: Node | None,
     has_flannel: bool,
 ) -> Iterator[Finding]:
     stopped = [each for each in part["engine"] if each["state"] != "active"]
@@ -151,11 +152,11 @@ def _login(cluster: Cluster, part: Mapping[str, Any], host: str) -> Iterator[Fin
         )
 
 
-def _range(part: Mapping[str, Any], node: Mapping[str, Any] | None) -> Iterator[Finding]:
+def _range(part: Mapping[str, Any], node: Node | None) -> Iterator[Finding]:
     if node is None:
         yield Unknown(_RANGE, "the range of its node is not known.")
         return
-    wanted = [found for text in node["pod_ranges"] if (found := _network(text)) is not None]
+    wanted = [found for text in node.pod_ranges if (found := _network(text)) is not None]
     other = [each for each in part["ranges"] if _is_another(each["address"], wanted)]
     if other:
         # Else a new pod takes the old range from flannel's file before flannel itself has started again.
@@ -168,17 +169,17 @@ def _range(part: Mapping[str, Any], node: Mapping[str, Any] | None) -> Iterator[
         yield block(
             _RANGE,
             f"The pods of this host have addresses of another range ({other[0]['name']} says "
-            f"{other[0]['address']}) than its node, {listed(node['pod_ranges'])}: the node was registered again. Pods "
+            f"{other[0]['address']}) than its node, {listed(node.pod_ranges)}: the node was registered again. Pods "
             f"here cannot be reached, and new ones do not start.",
             f"On this host run as root '{'; '.join([*remove, 'crictl rmp -fa'])}': the pods are made again, with "
             f"addresses of the node's range.",
         )
 
 
-def _flannel(part: Mapping[str, Any], node: Mapping[str, Any] | None) -> Iterator[Finding]:
+def _flannel(part: Mapping[str, Any], node: Node | None) -> Iterator[Finding]:
     if node is None:
         yield Unknown(_IN_FLANNEL, "its node is not known.")
-    elif not node["in_flannel"] and any(each["name"] == FLANNEL for each in part["ranges"]):
+    elif not node.in_flannel and any(each["name"] == FLANNEL for each in part["ranges"]):
         yield block(
             _IN_FLANNEL,
             "Flannel has started on this host, but its node lacks what flannel writes into it then: the node was "

@@ -10,10 +10,10 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
-from typing import Any
 
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import block, warn
 
+from ..._live.nodes import Node
 from ..._text.outside import word
 from ..isolation import isolated, isolated_by_place
 from ..model import Finding, Unknown
@@ -63,49 +63,45 @@ _RUN_AGAIN = "Run k8n.cluster.deploy again, and look at the tasks of Kubespray's
 
 def judge(cluster: Cluster) -> Iterator[tuple[str, Finding]]:
     """Each finding with its place, a host or the cluster."""
-    nodes = view.first(cluster, "nodes")
+    nodes = cluster.nodes
     if nodes is None:
         why = control_plane.no_view(cluster)
         for host in cluster.kubelets:
             yield from ((host, Unknown(check.id, why)) for check in HOST_CHECKS)
         yield CLUSTER, Unknown("node_foreign", why)
         return
-    node_of = view.nodes_of(cluster)
+    node_of = cluster.node_of
     for host in cluster.kubelets:
         for finding in _host(cluster, host, node_of.get(host), nodes):
             yield host, finding
     yield from isolated_by_place({CLUSTER: CLUSTER_CHECKS}, _foreign, nodes, node_of)
 
 
-def _host(
-    cluster: Cluster, host: str, node: Mapping[str, Any] | None, nodes: list[Mapping[str, Any]]
-) -> Iterator[Finding]:
+def _host(cluster: Cluster, host: str, node: Node | None, nodes: list[Node]) -> Iterator[Finding]:
     if node is None:
         yield block(
             "node_missing",
             f"The inventory wants a node here, and it is none of the cluster's {len(nodes)}: "
-            f"{listed(each['name'] for each in nodes)}.",
+            f"{listed(each.name for each in nodes)}.",
             _REGISTER if (cluster.part(host, "kubelet") or {}).get("login") else _RUN_AGAIN,
         )
         yield from (Unknown(check.id, "the host is not a node.") for check in HOST_CHECKS[1:])
         return
-    if node["ready"] != "True":
-        why = f": {node['why']}" if node["why"] else ""
+    if node.ready != "True":
+        why = f": {node.why}" if node.why else ""
         yield block(
             "node_not_ready",
-            f"The node is not Ready (its state is {node['ready']}){why}",
+            f"The node is not Ready (its state is {node.ready}){why}",
             "Fix what 'journalctl -u kubelet -n 50' says on this host.",
         )
     yield from isolated("node_role_wrong", _role, cluster, host, node)
     yield from isolated("version_skew", _skew, cluster, node)
-    for each in node["pressure"]:
-        if each["type"] in _PRESSURE:
-            why = f": {each['why']}" if each["why"] else ""
-            yield block(
-                "node_pressure", f"The node has {each['type']}{why}", _PRESSURE[each["type"]]
-            )
+    for each in node.pressure:
+        if each.type in _PRESSURE:
+            why = f": {each.why}" if each.why else ""
+            yield block("node_pressure", f"The node has {each.type}{why}", _PRESSURE[each.type])
     yield from isolated(("node_cordoned", "node_tainted"), _closed, cluster, host, node)
-    if _UNINITIALIZED in node["taints"]:
+    if _UNINITIALIZED in node.taints:
         yield warn(
             "node_uninitialized",
             f"No cloud controller manager has initialized this node: it still has the taint {_UNINITIALIZED}, so "
@@ -115,10 +111,10 @@ def _host(
         )
 
 
-def _closed(cluster: Cluster, host: str, node: Mapping[str, Any]) -> Iterator[Finding]:
-    name = word(node["name"])
-    if node["cordoned"]:
-        since = f" since {node['cordoned_since']}" if node["cordoned_since"] else ""
+def _closed(cluster: Cluster, host: str, node: Node) -> Iterator[Finding]:
+    name = word(node.name)
+    if node.cordoned:
+        since = f" since {node.cordoned_since}" if node.cordoned_since else ""
         yield warn(
             "node_cordoned",
             f"The node is cordoned{since}: no new pod is placed on it. Somebody has done that, or an upgrade that "
@@ -128,7 +124,7 @@ def _closed(cluster: Cluster, host: str, node: Mapping[str, Any]) -> Iterator[Fi
     known = {*_OF_KUBESPRAY, *_wanted_taints(cluster.hosts[host].variables.get("node_taints"))}
     strange = [
         taint
-        for taint in node["taints"]
+        for taint in node.taints
         if taint.rpartition(":")[2] in _KEEPS_AWAY
         and not taint.startswith(_OF_ITSELF)
         and taint not in known
@@ -150,9 +146,9 @@ def _wanted_taints(variable: object) -> Iterator[str]:
         yield f"{key.partition('=')[0]}:{effect}"
 
 
-def _role(cluster: Cluster, host: str, node: Mapping[str, Any]) -> Iterator[Finding]:
-    wanted, has = cluster.hosts[host].is_control_plane, _ROLE in node["roles"]
-    worker, tainted = cluster.hosts[host].is_node, _TAINT in node["taints"]
+def _role(cluster: Cluster, host: str, node: Node) -> Iterator[Finding]:
+    wanted, has = cluster.hosts[host].is_control_plane, _ROLE in node.roles
+    worker, tainted = cluster.hosts[host].is_node, _TAINT in node.taints
     wished = _TAINT in _wanted_taints(cluster.hosts[host].variables.get("node_taints"))
     if wanted != has:
         yield block(
@@ -168,19 +164,19 @@ def _role(cluster: Cluster, host: str, node: Mapping[str, Any]) -> Iterator[Find
         yield warn(
             "node_role_wrong",
             f"By the inventory this host also runs pods (group kube_node), and its taint {_TAINT} keeps them away.",
-            f"Run 'kubectl taint nodes {word(node['name'])} {_TAINT}-', or take the host out of the group kube_node.",
+            f"Run 'kubectl taint nodes {word(node.name)} {_TAINT}-', or take the host out of the group kube_node.",
         )
     elif wanted and not worker and not tainted:
         yield warn(
             "node_role_wrong",
             f"By the inventory this host runs the control plane alone, and no taint {_TAINT} keeps other pods away.",
-            f"Run 'kubectl taint nodes {word(node['name'])} {_TAINT}', or write the host into the group kube_node.",
+            f"Run 'kubectl taint nodes {word(node.name)} {_TAINT}', or write the host into the group kube_node.",
         )
 
 
-def _skew(cluster: Cluster, node: Mapping[str, Any]) -> Iterator[Finding]:
+def _skew(cluster: Cluster, node: Node) -> Iterator[Finding]:
     servers = control_plane.versions(cluster)
-    kubelet = control_plane.minor(node["version"])
+    kubelet = control_plane.minor(node.version)
     if not servers or kubelet is None:
         yield Unknown("version_skew", "the versions of kubelet and API server are not both known.")
         return
@@ -188,31 +184,29 @@ def _skew(cluster: Cluster, node: Mapping[str, Any]) -> Iterator[Finding]:
     if kubelet > oldest or newest[1] - kubelet[1] > _OLDER_MINORS:
         yield block(
             "version_skew",
-            f"Its kubelet is {node['version']}, the oldest API server {oldest[0]}.{oldest[1]} and the newest "
+            f"Its kubelet is {node.version}, the oldest API server {oldest[0]}.{oldest[1]} and the newest "
             f"{newest[0]}.{newest[1]}: a kubelet may not be newer, and at most {_OLDER_MINORS} minor releases older.",
             "Run Kubespray's playbook upgrade_cluster, control plane first.",
         )
     elif kubelet < oldest:
         yield warn(
             "version_skew",
-            f"Its kubelet is {node['version']}, the oldest API server {oldest[0]}.{oldest[1]}: that works, but is no "
+            f"Its kubelet is {node.version}, the oldest API server {oldest[0]}.{oldest[1]}: that works, but is no "
             f"state to stay in.",
             _TO_ITS_END,
         )
-    elif node["version"] not in (whole := control_plane.releases(cluster)):
+    elif node.version not in (whole := control_plane.releases(cluster)):
         yield warn(
             "version_skew",
-            f"Its kubelet is {node['version']}, and the control plane {listed(whole)}: an upgrade has left this host "
+            f"Its kubelet is {node.version}, and the control plane {listed(whole)}: an upgrade has left this host "
             f"out, or somebody has changed it by hand.",
             _TO_ITS_END,
         )
 
 
-def _foreign(
-    nodes: list[Mapping[str, Any]], node_of: Mapping[str, Mapping[str, Any]]
-) -> Iterator[tuple[str, Finding]]:
-    known = {node["name"] for node in node_of.values()}
-    strangers = [node["name"] for node in nodes if node["name"] not in known]
+def _foreign(nodes: list[Node], node_of: Mapping[str, Node]) -> Iterator[tuple[str, Finding]]:
+    known = {node.name for node in node_of.values()}
+    strangers = [node.name for node in nodes if node.name not in known]
     if strangers:
         yield (
             CLUSTER,

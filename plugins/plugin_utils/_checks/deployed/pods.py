@@ -46,7 +46,7 @@ _ESSENTIAL = (
 
 def judge(cluster: Cluster) -> Iterator[tuple[str, Finding]]:
     """Each finding with its place, a host or the cluster."""
-    host_of = view.hosts_of_nodes(cluster)
+    host_of = cluster.host_of
     of_pods = {**dict.fromkeys(cluster.kubelets, (_RUNS, _PULLED)), CLUSTER: (_PLACED,)}
     yield from isolated_by_place(of_pods, _pods, cluster, host_of)
     yield from isolated_by_place(
@@ -55,7 +55,7 @@ def judge(cluster: Cluster) -> Iterator[tuple[str, Finding]]:
 
 
 def _pods(cluster: Cluster, host_of: Mapping[str, str]) -> Iterator[tuple[str, Finding]]:
-    pods = view.first(cluster, "pods")
+    pods = cluster.from_api("pods")
     if pods is None:
         why = "no API server has listed the pods of kube-system."
         yield from (
@@ -121,7 +121,7 @@ def _not_pulled(there: list[Mapping[str, str]], more: str) -> Finding:
 
 
 def _daemonsets(cluster: Cluster, host_of: Mapping[str, str]) -> Iterator[tuple[str, Finding]]:
-    sets = view.first(cluster, "daemonsets")
+    sets = cluster.from_api("daemonsets")
     if sets is None:
         why = "no API server has listed the DaemonSets, nodes and pods of kube-system."
         yield from ((host, Unknown(_DAEMONSETS, why)) for host in cluster.kubelets)

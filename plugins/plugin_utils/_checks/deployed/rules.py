@@ -42,7 +42,7 @@ def judge(cluster: Cluster) -> Iterator[tuple[str, Finding]]:
         (_BUDGET, "budgets", _budgets),
         (_POLICY, "dns_policies", _policies),
     ):
-        found = view.first(cluster, what)
+        found = cluster.from_api(what)
         if found is None:
             yield CLUSTER, Unknown(check, "no API server has listed them.")
         else:

@@ -9,24 +9,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
-from dataclasses import dataclass
+from ..._live.shape import SETTINGS, Added, Maybe, fits
 
-
-@dataclass(frozen=True)
-class Maybe:
-    """The value has this shape or is None."""
-
-    shape: object
-
-
-class Added(Maybe):
-    """Like Maybe, and the key may be missing: stored batch results of release 0.1.0 lack it."""
-
-
-_MAX_ITEMS = 20000
-_MAX_NUMBER = 2**63
-_MAX_TEXT = 1000
+__all__ = ["DRAIN", "PROBE", "SETTINGS", "Added", "Maybe", "fits"]
 
 _TEXTS = [str]
 _STATUS = {
@@ -68,8 +53,6 @@ _WEBHOOKS = {
 DRAIN = {
     "pods": int, "single": _TEXTS, "lost": _TEXTS, "data": _TEXTS, "bound": _TEXTS, "forbidden": _TEXTS
 }  # fmt: skip
-# Judged apart, by drift.py.
-SETTINGS = [{"place": str, "name": str, "value": str}]
 # A list of one shape is a list of any number of it; a dictionary may have more keys.
 PROBE = {
     "etcd": Maybe(
@@ -133,25 +116,3 @@ PROBE = {
     "pause_image": Added(str),
     "failures": Added([{"part": str, "reason": str}]),
 }
-
-
-def fits(value: object, shape: object) -> bool:
-    """Whether a value has a shape."""
-    if isinstance(shape, Maybe):
-        return value is None or fits(value, shape.shape)
-    if isinstance(shape, dict):
-        return isinstance(value, Mapping) and all(
-            fits(value[key], each) if key in value else isinstance(each, Added)
-            for key, each in shape.items()
-        )
-    if isinstance(shape, list):
-        return (
-            isinstance(value, list)
-            and len(value) <= _MAX_ITEMS
-            and all(fits(each, shape[0]) for each in value)
-        )
-    if shape is int:
-        return isinstance(value, int) and not isinstance(value, bool) and 0 <= value < _MAX_NUMBER
-    if shape is str:
-        return isinstance(value, str) and len(value) <= _MAX_TEXT
-    return isinstance(value, bool)

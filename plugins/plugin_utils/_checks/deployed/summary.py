@@ -14,7 +14,6 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ..._text.lines import table
-from . import view
 from .model import Cluster
 
 _HEAD = ("NAME", "STATUS", "ROLES", "VERSION", "ADDRESS")
@@ -27,14 +26,14 @@ def nodes(cluster: Cluster) -> list[dict[str, Any]]:
     """Each node as it is shown; none where no API server has said."""
     return [
         {
-            "name": node["name"],
-            "status": _STATES.get(node["ready"], "Unknown")
-            + (",SchedulingDisabled" if node["cordoned"] else ""),
-            "roles": sorted(node["roles"]),
-            "version": node["version"],
-            "address": next(iter(node["addresses"]), ""),
+            "name": node.name,
+            "status": _STATES.get(node.ready, "Unknown")
+            + (",SchedulingDisabled" if node.cordoned else ""),
+            "roles": sorted(node.roles),
+            "version": node.version,
+            "address": next(iter(node.addresses), ""),
         }
-        for node in view.first(cluster, "nodes") or ()
+        for node in cluster.nodes or ()
     ]
 
 

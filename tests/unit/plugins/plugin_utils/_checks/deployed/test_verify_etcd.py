@@ -4,11 +4,12 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from typing import Any
 
 import pytest
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import block, warn
-from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed import etcd, etcd_view
+from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed import etcd
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed.model import (
     CLUSTER,
     Cluster,
@@ -187,7 +188,7 @@ def test_a_member_that_has_never_started_which_kubespray_does_not_ask(cluster):
         part["members"][2].update(urls=["https://10.0.0.3:2380"], started=False)
         part["health"].pop()
 
-    place, found = judged(cluster)[0]
+    place, found = judged(replace(cluster))[0]
 
     assert (place, found["id"]) == ("n3", "etcd_member_missing")
     assert found["message"] == (
@@ -196,7 +197,9 @@ def test_a_member_that_has_never_started_which_kubespray_does_not_ask(cluster):
     )
 
     lose(cluster, "n3")
-    found = [each for place, each in judged(cluster) if place == "n3" and isinstance(each, dict)]
+    found = [
+        each for place, each in judged(replace(cluster)) if place == "n3" and isinstance(each, dict)
+    ]
     assert [each["id"] for each in found] == ["etcd_member_missing"]
 
 
@@ -430,4 +433,4 @@ def test_a_name_in_etcd_is_a_name_or_not_known(cluster):
         part["etcd"]["members"][1]["name"] = "{{ lookup('pipe', 'evil') }}"
         part["etcd"]["members"][2]["name"] = ""
 
-    assert etcd_view.names(cluster) == {"n1": "etcd1"}
+    assert cluster.etcd_state.names == {"n1": "etcd1"}

@@ -32,6 +32,8 @@ def kubernetes(cluster: Cluster) -> Any:
 
 
 def judged(cluster: Cluster) -> list[tuple[str, Any]]:
+    # A copy, because tests edit the probe results and a Cluster parses them once.
+    cluster = replace(cluster)
     return [*nodes.judge(cluster), *pods.judge(cluster)]
 
 
