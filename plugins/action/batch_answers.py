@@ -18,7 +18,6 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action imp
     ControllerAction,
     say,
 )
-from ansible_collections.k8n.cluster.plugins.plugin_utils._files import private_file
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import quorum
 from ansible_collections.k8n.cluster.plugins.plugin_utils._report import answers
 from ansible_collections.k8n.cluster.plugins.plugin_utils._text.lines import counted
@@ -53,10 +52,7 @@ class ActionModule(ControllerAction):
             say("\nNothing is kept in check mode.\n")
             return {"path": None}
         text = answers.text(arguments["started"], datetime.now(timezone.utc), hosts)
-        try:
-            path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
-            private_file.write(path, text)
-        except OSError as exc:
-            raise RefusedError("", f"{path} cannot be written: {exc.strerror}.") from exc
+        # merge asks to repeat a batch whose file is damaged, so keep a copy of that file and continue.
+        answers.STATE.write(path.parent, text, adopt=True)
         say(f"\nWhat {counted(len(hosts))} answered is in {path}; k8n.cluster.merge judges it.\n")
         return {"path": str(path)}

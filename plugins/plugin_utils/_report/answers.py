@@ -19,12 +19,12 @@ from .._checks.levels import BLOCK, WARN
 from .._checks.model import HOST, Judged, Skipped, Unknown
 from .._checks.registry import REGISTRY
 from .._checks.settings import kept
+from .._files.state.store import StateFile
 from .._text.outside import OutsideError, read_bytes
 from .document import SCHEMA_VERSION
 from .model import PASSED, UNKNOWN
 
 REPORT, FILE = "preflight.json", "answers.json"
-_VERSION = 1
 # A hundred hosts leave a few MiB.
 _MOST_BYTES = 2**30
 _LONGEST = timedelta(days=1)
@@ -69,6 +69,19 @@ def _time(given: str) -> datetime:
     return datetime.strptime(given, _TIME).replace(tzinfo=timezone.utc)
 
 
+def _parse(data: Mapping[str, Any]) -> Batch:
+    hosts = {}
+    for host, said in data["hosts"].items():
+        # Release 0.1.0 had no workload test.
+        results = {name: dict(each) for name, each in {"workload": {}, **said["results"]}.items()}
+        hosts[host] = Said(str(said["address"]), results, str(said.get("gathered", "")))
+    started = _time(data["started"])
+    return Batch(started, _time(data["ended"]) - started, hosts)
+
+
+STATE = StateFile(Path(FILE), 1, _parse, "Run its batch again.", max_bytes=_MOST_BYTES)
+
+
 def text(started: str, ended: datetime, hosts: Mapping[str, Said]) -> str:
     """What is written of answers; started is empty where none of them depends on the time."""
     end = written(ended)
@@ -80,32 +93,25 @@ def text(started: str, ended: datetime, hosts: Mapping[str, Said]) -> str:
         }
         for host, each in hosts.items()
     }
-    data = {"version": _VERSION, "started": started or end, "ended": end, "hosts": said}
-    return json.dumps(data, indent=1) + "\n"
+    return STATE.dumps({"started": started or end, "ended": end, "hosts": said})
 
 
 def _own(result: Mapping[str, Any]) -> dict[str, Any]:
     return {name: value for name, value in result.items() if name not in _ANSIBLES}
 
 
-def read(path: Path, names: Collection[str], now: datetime) -> Batch | None:
-    """The answers by these names; None where there are none that this release can read."""
-    try:
-        data = json.loads(read_bytes(path, _MOST_BYTES))
-        if data["version"] != _VERSION:
-            return None
-        started, ended = _time(data["started"]), _time(data["ended"])
-        ago = round((now - ended).total_seconds())
-        hosts = {}
-        for host, said in data["hosts"].items():
-            # Release 0.1.0 had no workload test.
-            stored = {"workload": {}, **said["results"]}
-            results = {name: _as_now(dict(stored[name]), ago) for name in names}
-            hosts[host] = Said(str(said["address"]), results, str(said.get("gathered", "")))
-        # What it says may be longer ago than there are dates.
-        return Batch(started, min(ended - started, _LONGEST), hosts)
-    except _UNREADABLE:
+def read(directory: Path, names: Collection[str], now: datetime) -> Batch | None:
+    """The answers by these names. None if they are missing or damaged: the batch must run again. Raises StateError."""
+    batch = STATE.read(directory, adopt=True)
+    if batch is None or any({*names} - {*said.results} for said in batch.hosts.values()):
         return None
+    ago = round((now - batch.started - batch.took).total_seconds())
+    hosts = {
+        host: said._replace(results={name: _as_now(said.results[name], ago) for name in names})
+        for host, said in batch.hosts.items()
+    }
+    # What it says may be longer ago than there are dates.
+    return Batch(batch.started, min(batch.took, _LONGEST), hosts)
 
 
 def arrived(content: bytes, now: datetime) -> bytes:

@@ -17,6 +17,7 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from .._files import private_file
+from .._files.state.store import StateError, StateFile
 from .._text.words import MistakesError, some
 from . import answers
 
@@ -54,6 +55,20 @@ class Parts(NamedTuple):
     asked_since: str
     missing: list[str]
     old: list[str]
+
+
+def _parse(data: Mapping[str, Any]) -> tuple[str, list[tuple[list[str], list[str]]]]:
+    batches = [
+        ([*map(str, each["hosts"])], [*map(str, each["command"])]) for each in data["batches"]
+    ]
+    if not all(PROGRAM in command for _hosts, command in batches):
+        raise ValueError(f"a batch does not run {PROGRAM}")
+    return str(data["playbook"]), batches
+
+
+STATE = StateFile(
+    Path(PLAN), 1, _parse, "Delete it, then run k8n.cluster.batches again: rm {path}", oldest=0
+)
 
 
 def needs_facts(playbook: str) -> bool:
@@ -108,7 +123,7 @@ def write(
     environment: Mapping[str, str],
     before: Sequence[Sequence[str]] = (),
 ) -> None:
-    """Write the plan as JSON and as a script that runs in the directory that this is. Raises OSError.
+    """Write the plan as JSON and as a script that runs in the directory that this is. Raises OSError, StateError.
 
     before are the arguments of each run that comes before the batches.
     """
@@ -127,6 +142,8 @@ def write(
         merge = _ansible(inventories, MERGE, "-e", json.dumps({"k8n_batches_dir": str(folder)}))
         lines.append(_with_options(merge))
     folder.mkdir(mode=0o700, parents=True, exist_ok=True)
+    # Change no other file if the existing plan is unreadable.
+    STATE.read(folder)
     for number, hosts in enumerate(batches, 1):
         part = folder / str(number)
         part.mkdir(mode=0o700, exist_ok=True)
@@ -137,7 +154,7 @@ def write(
     ]
     commands = [[*assigned(environment), *run] for run in first]
     data = {"playbook": playbook, "first": commands, "batches": listed}
-    private_file.write(folder / PLAN, json.dumps(data, indent=1) + "\n")
+    STATE.write(folder, STATE.dumps(data))
     private_file.write(folder / SCRIPT, _HEAD + "\n".join(lines) + "\n", 0o700)
 
 
@@ -211,25 +228,27 @@ def _again(folder: Path) -> str:
 
 def plan_in(folder: Path) -> tuple[str, list[tuple[list[str], list[str]]]]:
     """The playbook, and of each batch its hosts and the words of its command. Raises MistakesError."""
-    path = folder / PLAN
     try:
-        plan = json.loads(path.read_text(encoding="utf-8"))
-        batches = [
-            ([*map(str, each["hosts"])], [*map(str, each["command"])]) for each in plan["batches"]
-        ]
-        if all(PROGRAM in command for _hosts, command in batches):
-            return str(plan["playbook"]), batches
-        raise ValueError(PROGRAM)
-    except (OSError, ValueError, KeyError, TypeError) as exc:
-        why = getattr(exc, "strerror", None) or "it is not a plan of batches"
-        raise MistakesError(f"{path} cannot be read: {why}. {_again(folder)}.") from exc
+        plan = STATE.read(folder)
+    except StateError as exc:
+        raise MistakesError(str(exc)) from exc
+    if plan is None:
+        raise MistakesError(
+            f"{folder / PLAN} cannot be read: No such file or directory. {_again(folder)}."
+        )
+    return plan
 
 
 def _batch(folder: Path, playbook: str, number: int, now: datetime) -> answers.Batch:
     """What a batch has left, without hosts where there is nothing."""
     path = report_of(folder, playbook, number)
     judged = playbook == PREFLIGHT
-    found = answers.of_report(path) if judged else answers.read(path, MERGED[playbook], now)
+    try:
+        found = (
+            answers.of_report(path) if judged else answers.read(path.parent, MERGED[playbook], now)
+        )
+    except StateError as exc:
+        raise MistakesError(str(exc)) from exc
     return found or answers.Batch(now, timedelta(), {})
 
 

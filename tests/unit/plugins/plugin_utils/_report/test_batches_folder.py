@@ -16,6 +16,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import Problem, block, warn
+from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state.store import StateError
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.commands import before_batches
 from ansible_collections.k8n.cluster.plugins.plugin_utils._report import (
     answers,
@@ -191,12 +192,40 @@ def test_a_host_that_has_left_the_inventory_is_left_out(folder: Path) -> None:
 
 
 @pytest.mark.parametrize(
-    ("text", "why"),
-    [(None, "No such file or directory"), ("{", "it is not a plan of batches"), ("[]", "it is not a plan of batches")],
-)  # fmt: skip
-def test_no_plan(tmp_path: Path, text: str | None, why: str) -> None:
-    if text is not None:
-        (tmp_path / "batches.json").write_text(text)
+    ("text", "cause"),
+    [
+        ("{", "truncated"),
+        ("[]", "not a JSON object"),
+        ("<<<<<<< HEAD", "merge conflict"),
+        ('{"version": 2}', "format version 2"),
+    ],
+)
+def test_an_unreadable_plan_is_reported_and_not_replaced(tmp_path, text, cause):
+    (tmp_path / "batches.json").write_text(text)
+    with pytest.raises(MistakesError, match=cause):
+        batches.read(tmp_path, HOSTS, NOW)
+    with pytest.raises(StateError, match=cause):
+        batches.write(tmp_path, [["a"]], batches.VERIFY, [], {})
+    assert {path.name: path.read_text() for path in tmp_path.iterdir()} == {"batches.json": text}
+
+
+def test_a_plan_without_a_version_loads(folder):
+    expected = batches.plan_in(folder)
+    data = json.loads((folder / "batches.json").read_text())
+    del data["version"]
+    (folder / "batches.json").write_text(json.dumps(data))
+    assert batches.plan_in(folder) == expected
+
+
+def test_newer_answers_stop_the_merge(verified):
+    asked(verified, 1, {"a": ASKED, "b": ASKED}, 30)
+    (verified / "2" / "answers.json").write_text('{"version": 2}')
+    with pytest.raises(MistakesError, match="format version 2"):
+        batches.read(verified, HOSTS, NOW)
+
+
+def test_no_plan(tmp_path: Path) -> None:
+    why = "No such file or directory"
     with pytest.raises(MistakesError) as raised:
         batches.read(tmp_path, HOSTS, NOW)
     assert str(raised.value) == (
@@ -264,6 +293,7 @@ def test_answers_are_those_of_one_run(verified: Path) -> None:
             "c": {**ASKED, "clock": "x"},
         },
         "states": {host: {"ran": True} for host in "abc"},
+        "workload": {host: {} for host in "abc"},
     }
     assert (found.started, found.asked_since) == ("2026-12-19T09:14:00Z", "2026-12-19T09:44:30Z")
     assert (found.playbook, found.left_out, found.missing, found.old) == (
