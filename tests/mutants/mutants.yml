@@ -26,22 +26,22 @@
   put: "elif kubelet and kubeadm:"
   tests: [plugins/plugin_utils/_checks/host/test_judge_system.py]
 - file: plugins/plugin_utils/_lifecycle/plan.py
-  find: "        if refused:\n            # After each step"
-  put: "        if False:\n            # After each step"
+  find: "    if refused:\n        # After each step"
+  put: "    if False:\n        # After each step"
   tests: [plugins/plugin_utils/_lifecycle/test_plan.py]
-- file: plugins/plugin_utils/_lifecycle/plan.py
-  find: "if step.what == REMOVE and (host"
-  put: "if step.what == FORGET and (host"
+- file: plugins/plugin_utils/_lifecycle/steps/remove.py
+  find: "if isinstance(step, cls)"
+  put: "if not isinstance(step, cls)"
   tests: [plugins/plugin_utils/_lifecycle/test_plan.py]
 - file: plugins/plugin_utils/_lifecycle/model.py
   find: "self.digest == saved.digest"
   put: "bool(self.digest)"
   tests: [plugins/plugin_utils/_lifecycle/test_plan.py]
 - file: plugins/plugin_utils/_lifecycle/plan.py
-  find: "if any(step.what != RENEW for step in steps):"
+  find: "if any(step.needs_valid_certificates for step in steps):"
   put: "if not steps:"
   tests: [plugins/plugin_utils/_lifecycle/test_renewals.py]
-- file: plugins/plugin_utils/_lifecycle/way_back.py
+- file: plugins/plugin_utils/_lifecycle/steps/restore.py
   find: "len(sources) >= majority"
   put: "len(sources) > majority"
   tests: [plugins/plugin_utils/_lifecycle/test_way_back.py]
@@ -383,11 +383,11 @@
   put: "after[1] > before[1] + 2"
   tests: [plugins/plugin_utils/_lifecycle/test_upgrade.py]
 - file: plugins/plugin_utils/_lifecycle/obstacles.py
-  find: 'elif node["cordoned"]:'
+  find: 'elif node.cordoned:'
   put: "elif False:"
   tests: [plugins/plugin_utils/_lifecycle/test_upgrade.py]
 - file: plugins/plugin_utils/_lifecycle/run.py
-  find: 'call(["k8n.cluster.uncordon"])'
+  find: 'call(cleanup)'
   put: "pass"
   tests: [plugins/plugin_utils/_lifecycle/test_upgrade.py]
 - file: plugins/plugin_utils/_report/answers.py
@@ -412,7 +412,7 @@
   find: "if before is not None and not installed:"
   put: "if before is None and not installed:"
   tests: [plugins/plugin_utils/_lifecycle/test_changes.py]
-- file: plugins/plugin_utils/_lifecycle/changes.py
-  find: "for name, reach in left.items() if reach.upgrades and not upgrades}"
-  put: "for name, reach in left.items() if not reach.upgrades}"
+- file: plugins/plugin_utils/_lifecycle/steps/settings.py
+  find: "for name, reach in left.items() if reach.upgrades and not upgrades"
+  put: "for name, reach in left.items() if not reach.upgrades"
   tests: [plugins/plugin_utils/_lifecycle/test_changes.py]

@@ -26,6 +26,7 @@ ROOMS = {
     "_text": "what a person reads: values from outside made fit to be shown, terminal lines, did-you-mean, no secrets",
     "_files": "files for their owner only, folders that nobody else writes to",
     "_inventory": "addresses to nodes: sources, names, zones, placement, groups, roles, etcd's quorum",
+    "_live": "the typed state of a live cluster, shared by the checks and the planner: nodes, API servers, etcd",
     "_ssh": "connection, channel, latency, become, interpreter, what a module returned, why a host is unreachable",
     "_ansible": "Ansible itself: a task's variables, registered results, templates, settings, two shortcuts",
     "_progress": "the callback's state, lines and known causes",
@@ -35,7 +36,7 @@ ROOMS = {
     "_checks": "what a check is, all of them, their levels; the judges in `host`, `between_hosts`, `control_node`, "
     "`etcd`, `settings`, `deployed`; `audit` what becomes of Kubespray's assertions: waivers and the decision",
     "_lifecycle": "a live cluster against its inventory: what differs, the steps that bring them together, their runs; "
-    "the way to another Kubespray",
+    "the way to another Kubespray; `steps` one file per step kind",
     "_execution": "child runs of Ansible: what they inherit, their terminal and signals; `lock` the cluster lock",
     "_report": "preflight's report: model, terminal, HTML, JUnit, files",
 }

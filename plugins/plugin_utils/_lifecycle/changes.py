@@ -5,39 +5,31 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Settings that are others than those that were deployed, by .k8n/settings.json, and the run that brings them there."""
+"""Settings that are others than those that were deployed, by .k8n/settings.json."""
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from typing import NamedTuple
 
-from .._checks.deployed.model import ADOPT, Cluster
+from .._checks.deployed.drift import Difference
+from .._checks.deployed.model import ADOPT
 from .._kubespray.reach import Reach, Roles
 from .._kubespray.settings.chosen import Digests
 from .._kubespray.settings.history import History
 from .._kubespray.settings.recorded import STATE
 from .._text.words import some
-from .model import SETTINGS, WHOLE_RUN, Refusal, Step
+from .messages import Refusal
 
 FILE = STATE.path
-_ENGINE, _NODE = "container-engine", "node"
-# What a run by tags needs besides: what Kubespray's own tasks find out of the hosts, and the files that roles install,
-# which may be gone from the hosts' /tmp. Only the container engine fetches its own.
-_FACTS, _FILES = "facts", "download"
-_EFFECTS = {
-    _ENGINE: "The container engine restarts where its own configuration changes; containers go on, except Docker's.",
-    _NODE: "The kubelet restarts where its configuration changes; pods go on.",
-}
-_ADDONS = "Pods of add-ons are replaced where their manifests change."
-_UPGRADE = "upgrade_cluster_setup"
+UPGRADE_SETUP = "upgrade_cluster_setup"
 
 
 class Changes(NamedTuple):
     """What brings each variable that has changed to the cluster, and the hosts that have another value.
 
     drifted are hosts that are no longer what was deployed. refused is what no run of Kubespray does. compared is
-    whether it is known what was set before. repair is the step for drift, if the user has requested it.
+    whether it is known what was set before. repair is the drift by host, if the user requested its repair.
     """
 
     reached: Mapping[str, Reach]
@@ -45,7 +37,7 @@ class Changes(NamedTuple):
     drifted: Sequence[str]
     refused: tuple[Refusal, ...]
     compared: bool = True
-    repair: Step | None = None
+    repair: Mapping[str, Sequence[Difference]] | None = None
 
 
 NOTHING = Changes({}, {}, (), ())
@@ -63,7 +55,7 @@ def to_record(chosen: History, before: Digests | None, installed: bool) -> Diges
         roles = Roles(chosen.root)
         for name, on in changed.items():
             if _off(name, on, chosen, roles) or (
-                roles.reach(name).upgrades and not chosen.values(on[0]).flag(_UPGRADE)
+                roles.reach(name).upgrades and not chosen.values(on[0]).flag(UPGRADE_SETUP)
             ):
                 for host in on:
                     hosts[host].pop(name, None)
@@ -101,26 +93,6 @@ def find(chosen: History, before: Digests, drifted: Sequence[str]) -> Changes:
     return Changes(reached, changed, drifted, tuple(refused))
 
 
-def combined(steps: Sequence[Step], changes: Changes, cluster: Cluster) -> list[Step]:
-    """These steps, and after them one for the settings that none of them brings.
-
-    A whole run brings what to_record() then writes down: all but what waits for an upgrade of the control plane.
-    """
-    made, left = [*steps], dict(changes.reached)
-    if changes.repair and not made:
-        made.append(changes.repair)
-    whole = next((number for number, step in enumerate(made) if step.is_whole_run), None)
-    if whole is not None:
-        upgrades = made[whole].variables.get(_UPGRADE)
-        left = {name: reach for name, reach in left.items() if reach.upgrades and not upgrades}
-        if come := [name for name in changes.reached if name not in left]:
-            made[whole] = made[whole]._replace(effects=(*made[whole].effects, come_too(come)))
-    if left:
-        hosts = {host: None for name in left for host in changes.hosts[name]}
-        made.append(_step(left, hosts, changes.drifted, cluster))
-    return made
-
-
 def come_too(names: Iterable[str]) -> str:
     """What a run that is for something else brings as well."""
     return f"Changed settings come in the same run: {some(names)}."
@@ -134,30 +106,3 @@ def _stays(name: str, addon: str, folders: Sequence[str], config: str) -> Refusa
         f"{name} is off, and what the add-on {addon} has made stays: Kubespray removes no add-on.",
         f"Apply what else is planned. Then delete {what} by hand, as far as nobody else needs it, and run {ADOPT}.",
     )
-
-
-def _step(
-    reached: Mapping[str, Reach], hosts: Collection[str], drifted: Sequence[str], cluster: Cluster
-) -> Step:
-    step = Step(SETTINGS, tuple(hosts), "cluster", {}, {}, settings=tuple(reached))
-    tags = [reach.tags for reach in reached.values()]
-    if None in tags:
-        if any(reach.upgrades for reach in reached.values()):
-            # Other than upgrade_cluster.yml, cluster.yml does not take one host after another.
-            at_once = " on all its hosts at once" if len(cluster.control_plane) > 1 else ""
-            restarts = (
-                f"The control plane restarts{at_once}, and there is no API for some seconds. Without {_UPGRADE} it "
-                "would not change."
-            )
-            return step._replace(variables={_UPGRADE: True}, effects=(WHOLE_RUN, restarts))
-        return step._replace(effects=(WHOLE_RUN,))
-    if drifted:
-        # What a part of it leaves as it is would be taken for Kubespray's.
-        why = f"A part of it would do, but {some(drifted)} is no longer what was deployed, as verify says."
-        return step._replace(effects=(WHOLE_RUN, why))
-    needed = frozenset(tag for each in tags for tag in each or ())
-    effects = [_EFFECTS[tag] for tag in (_ENGINE, _NODE) if tag in needed]
-    if needed - {_ENGINE, _NODE}:
-        effects.append(_ADDONS)
-    besides = {_FACTS} if needed <= {_ENGINE} else {_FACTS, _FILES}
-    return step._replace(tags=",".join(sorted(needed | besides)), effects=tuple(effects))

@@ -15,7 +15,7 @@ from typing import Any
 from .._checks.deployed.shape import DRAIN, fits
 from .._text.outside import word
 from .._text.words import some
-from .model import MORE_PODS, Refusal
+from .messages import MORE_PODS, Refusal
 from .options import ACCEPT_BUDGETS
 
 _SHAPE = {**DRAIN, "overlapping": [{"pod": str, "budgets": [str]}]}

@@ -20,7 +20,8 @@ from .._kubespray.settings.variables import KubesprayVariables
 from .._text.outside import printable
 from . import api_risks
 from .api_risks import LOCKED_OUT, Risk
-from .model import Plan, Refusal
+from .messages import Refusal
+from .model import Plan
 from .options import CONFIRM
 
 _NOT_MOVED = "Kubespray does not move the existing data."
@@ -131,8 +132,7 @@ def _sentence(risk: Risk) -> str:
 def restrict(plan: Plan, refused: Sequence[Refusal]) -> Plan:
     """Drop the steps if k8n.cluster.kubespray would refuse one of them halfway through."""
     guarded = any(
-        not step.is_ours and (step.control_plane or step.playbook in ("cluster", "upgrade_cluster"))
-        for step in plan.steps
+        not step.is_ours and (step.control_plane or step.configures_cluster) for step in plan.steps
     )
     return plan._replace(
         steps=() if refused and guarded else plan.steps, refused=(*plan.refused, *refused)

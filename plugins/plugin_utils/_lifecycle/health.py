@@ -16,8 +16,9 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import Probl
 
 from .._checks import levels
 from .._checks.deployed import check, drift
-from .._checks.deployed.model import CLUSTER, Cluster
+from .._checks.deployed.model import CLUSTER
 from .._checks.model import Judged
+from .._live.cluster import Cluster
 from .._text.outside import printable
 from .._text.words import some
 

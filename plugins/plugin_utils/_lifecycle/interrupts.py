@@ -12,10 +12,10 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from .._checks.deployed import view
-from .._checks.deployed.model import ADOPT, Cluster
+from .._checks.deployed.model import ADOPT
 from .._inventory import quorum
 from .._kubespray import versions
+from .._live.cluster import Cluster
 from .._text.lines import counted
 from .._text.words import some
 
@@ -65,8 +65,8 @@ def of_upgrade(
 
 def _begun(cluster: Cluster, kubernetes: str, count: int) -> Iterator[str]:
     """An upgrade that was interrupted, or was made by hand and not written down."""
-    nodes = view.nodes_of(cluster)
-    has_it = [host for host in nodes if nodes[host]["version"].removeprefix("v") == kubernetes]
+    nodes = cluster.node_of
+    has_it = [host for host in nodes if nodes[host].version.removeprefix("v") == kubernetes]
     if len(has_it) == count:
         yield f"All nodes run Kubernetes {kubernetes} already. If the upgrade is finished, run {ADOPT} instead."
     elif has_it:
@@ -76,7 +76,7 @@ def _begun(cluster: Cluster, kubernetes: str, count: int) -> Iterator[str]:
 def _etcd(cluster: Cluster, was: str, now: str) -> Iterator[str]:
     is_other = versions.minor(was) != versions.minor(now)
     if is_other:
-        yield f"etcd {now} cannot be undone: the way back is the snapshot."
+        yield f"etcd {now} cannot be undone: the snapshot restores only the data."
     if is_other or (was != now and not quorum.losses(len(cluster.etcd))):
         # Before another minor release Kubespray restarts the old one, to empty its store of version 2.
         twice = ", which it does twice" if is_other else ""

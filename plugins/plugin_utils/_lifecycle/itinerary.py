@@ -133,8 +133,9 @@ def _etcd(old: Release, new: Release) -> str:
     if versions.order(old.etcd) < versions.order(least):
         before += f" So set etcd_version: {least}, and run its upgrade_cluster again."
     return (
-        f"etcd {old.etcd} to {new.etcd} cannot be undone: the way back is the snapshot.{before if least else ''} etcd "
-        f"itself may ask for more: https://etcd.io/docs/v{now[0]}.{now[1]}/upgrades/upgrade_{now[0]}_{now[1]}/"
+        f"etcd {old.etcd} to {new.etcd} cannot be undone: the snapshot restores only the data."
+        f"{before if least else ''} etcd itself may ask for more: "
+        f"https://etcd.io/docs/v{now[0]}.{now[1]}/upgrades/upgrade_{now[0]}_{now[1]}/"
     )
 
 

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Who is to be a member of etcd, and the steps by which that comes about while a majority answers.
+"""Who is to be a member of etcd, and whether that can change while a majority answers.
 
 Who leaves goes first. Kubespray tells a host that joins of the members in the group etcd: where one is missing there,
 the new one never starts. And of an even number it restarts too many at once.
@@ -13,25 +13,20 @@ the new one never starts. And of an even number it restarts too many at once.
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from typing import NamedTuple
 
-from .._checks.deployed.etcd_view import in_pods, standing
-from .._checks.deployed.etcd_view import view as etcd_view
-from .._checks.deployed.model import ADOPT, Cluster, hosts_of, normal
-from .._checks.deployed.shape import SETTINGS, fits
+from .._checks.deployed.model import ADOPT
 from .._inventory.deployed import FILE, Deployed
-from .._inventory.quorum import losses, majority
+from .._inventory.quorum import majority
 from .._inventory.roles import CONTROL_PLANE, ETCD
-from .._text.lines import counted
+from .._live.addresses import hosts_of, normal
+from .._live.cluster import Cluster
 from .._text.outside import is_word, word
 from .._text.words import some
-from . import renewals
-from .model import JOIN, LEAVE, SETTLE, VERIFY, WHOLE_RUN, Refusal, Step
+from .messages import VERIFY, Refusal
 
 _KEEP = "Keep the members that there are."
-# As docs/operations/nodes.md of Kubespray advises for more than one.
-_RETRIES = {"etcd_retries": 10}
 
 
 class Change(NamedTuple):
@@ -53,7 +48,7 @@ def change(
     cluster: Cluster, record: Deployed | None, groups: Mapping[str, Sequence[str]]
 ) -> Change | None:
     """None where etcd has the members that the inventory wants, and all know them; or where it does not answer."""
-    etcd, wanted = etcd_view(cluster), tuple(groups.get(ETCD, ()))
+    etcd, wanted = cluster.etcd_state, tuple(groups.get(ETCD, ()))
     heads = tuple(groups.get(CONTROL_PLANE, ()))
     if etcd.members is None:
         # Only those in the group are asked.
@@ -61,9 +56,9 @@ def change(
         is_new = bool(were) and were.isdisjoint(wanted)
         return Change(wanted, heads, (), wanted, {}, ()) if is_new else None
     host_at = _host_at(cluster, record)
-    started = [host for host in wanted if (etcd.of(host) or {"started": False})["started"]]
+    started = [host for host in wanted if (found := etcd.of(host)) and found.started]
     # kubeadm reads no group etcd, whose hosts are written down.
-    written = record.etcd if record and not in_pods(cluster) else None
+    written = record.etcd if record and not cluster.etcd_state.in_pods else None
     known = tuple(started if written is None else (member.name for member in written))
     join = tuple(host for host in wanted if host not in started or host not in known)
     own = {etcd.member_of.get(host) for host in wanted}
@@ -71,7 +66,7 @@ def change(
     for member_id, member in etcd.members.items():
         if member_id in own:
             continue
-        where = hosts_of(member["urls"])
+        where = hosts_of(member.urls)
         name = next(filter(None, map(host_at.get, where)), None)
         # apply gives the id to Ansible as a variable: what is no word could be a template.
         if name and name not in wanted and is_word(member_id):
@@ -92,25 +87,20 @@ def _host_at(cluster: Cluster, record: Deployed | None) -> dict[str, str]:
 
 def _told(cluster: Cluster, host_at: Mapping[str, str], wanted: Sequence[str]) -> bool:
     """Whether no API server was started with other members, or in another order."""
-    for host in cluster.control_plane:
-        rows = cluster.part(host, "settings")
-        for row in rows if fits(rows, SETTINGS) else ():
-            # Three dots are where a value was cut off.
-            if row["name"] == "--etcd-servers" and "..." not in row["value"]:
-                addresses = [each for url in row["value"].split(",") for each in hosts_of([url])]
-                names = [host_at.get(address) for address in addresses]
-                if None not in names and names != [*wanted]:
-                    return False
+    for urls in cluster.etcd_servers:
+        names = [host_at.get(address) for url in urls for address in hosts_of([url])]
+        if None not in names and names != [*wanted]:
+            return False
     return True
 
 
 def unwell(cluster: Cluster, change: Change | None) -> Iterator[Refusal]:
     """A majority has to answer, and all who stay; not who leaves, nor who was interrupted while it joined."""
-    etcd = etcd_view(cluster)
+    etcd = cluster.etcd_state
     may = {*change.leave.values(), *map(etcd.member_of.get, change.join)} if change else set()
     silent = {*(etcd.members or ())} - {*etcd.answering} - may
     if etcd.members is None or silent or len(etcd.answering) < majority(len(etcd.members)):
-        yield f"Not every member of etcd is well. {standing(etcd)}", f"{VERIFY}."
+        yield f"Not every member of etcd is well. {etcd.standing}", f"{VERIFY}."
 
 
 def refused(cluster: Cluster, record: Deployed | None, change: Change) -> Iterator[Refusal]:
@@ -122,7 +112,7 @@ def refused(cluster: Cluster, record: Deployed | None, change: Change) -> Iterat
             f"the members as they are, run {ADOPT}, and then change them.",
         )
         return
-    if in_pods(cluster):
+    if cluster.etcd_state.in_pods:
         yield "The members of etcd are pods of kubeadm's, which no plan changes.", _KEEP
         return
     if change.strangers:
@@ -170,9 +160,9 @@ def _too_much(change: Change, was: Sequence[str]) -> Iterator[Refusal]:
 
 def _called_otherwise(cluster: Cluster, change: Change) -> Iterator[Refusal]:
     """ip_list keeps the names of members. With another inventory Kubespray counts them, and would rename some."""
-    etcd = etcd_view(cluster)
+    etcd = cluster.etcd_state
     counts = {host: f"etcd{number}" for number, host in enumerate(change.wanted, 1)}
-    names = {host: (etcd.of(host) or {"name": ""})["name"] for host in change.wanted}
+    names = {host: member.name if (member := etcd.of(host)) else "" for host in change.wanted}
     for host in change.wanted:
         given = str(cluster.hosts[host].variables.get("etcd_member_name") or counts[host])
         # To who joins, Kubespray calls the others by their numbers, whatever their names are.
@@ -190,54 +180,3 @@ def _called_otherwise(cluster: Cluster, change: Change) -> Iterator[Refusal]:
             f"{host} would be called {given} in etcd, which is {'another name' if names[host] else 'taken'}.",
             f"Set etcd_member_name: {name} for this host in the inventory.",
         )
-
-
-def steps(cluster: Cluster, change: Change, new: Collection[str]) -> Iterator[Step]:
-    """For a change that is not refused; new are hosts that are no nodes yet, which the same run of Kubespray adds."""
-    etcd = etcd_view(cluster)
-    count = len(etcd.members or ())
-    through = next((host for host in change.stay if host in change.heads), change.stay[0])
-    step = Step(
-        LEAVE, (), "etcd_leave", {}, {}, through=through, members=change.wanted, heads=change.heads
-    )
-    # The dead first: while they count, fewer of the others may fail.
-    for host in sorted(change.leave, key=lambda name: change.leave[name] in etcd.answering):
-        count -= 1
-        effects = [f"A snapshot of etcd comes first. {_then(count)}"]
-        there = host if host in cluster.hosts else ""
-        if there:
-            effects.append("Its data of etcd is deleted there; the host stays what it is besides.")
-        variables = {"member": change.leave[host], "host": there}
-        yield step._replace(hosts=(host,), variables=variables, effects=tuple(effects))
-    effects = [*_effects(cluster, change, count, new)]
-    step = step._replace(playbook="cluster", effects=tuple(effects))
-    if change.join:
-        yield step._replace(what=JOIN, hosts=change.join, variables=_RETRIES)
-    else:
-        yield step._replace(what=SETTLE, hosts=change.wanted)
-
-
-def _then(count: int) -> str:
-    may = losses(count) or "none"
-    return (
-        f"etcd then has {counted(count, 'member')}: {majority(count)} must answer, {may} may fail."
-    )
-
-
-def _effects(cluster: Cluster, change: Change, before: int, new: Collection[str]) -> Iterator[str]:
-    """before is how many members there are when who leaves has left."""
-    count = len(change.wanted)
-    yield f"{WHOLE_RUN} Then the API servers restart to know them, {renewals.api(cluster)}."
-    if change.join:
-        yield _then(count)
-    if change.join and before == 1:
-        yield "Until the second member has started, neither etcd nor the API answers, for some seconds."
-    if change.join and len(change.stay) == 2 and len(cluster.control_plane) > 1:
-        yield "Until then the API servers know only two members: there may be no API for some seconds as these restart."
-    if count % 2 == 0:
-        yield "Of an even number Kubespray restarts half at once: for some seconds neither etcd nor the API answers."
-    if others := [host for host in new if host not in change.join]:
-        yield f"New nodes join in the same run: {some(others)}."
-    etcd = etcd_view(cluster)
-    if again := [host for host in change.join if etcd.member_of.get(host) in etcd.answering]:
-        yield f"Member already, and not written down as finished: {some(again)}. If it is, run {ADOPT} instead."

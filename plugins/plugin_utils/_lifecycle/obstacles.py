@@ -15,18 +15,18 @@ from typing import Any, NamedTuple
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import Problem
 
 from .._checks.deployed import view
-from .._checks.deployed.etcd_view import in_pods
-from .._checks.deployed.etcd_view import view as etcd_view
-from .._checks.deployed.model import ADOPT, Cluster
+from .._checks.deployed.model import ADOPT
 from .._checks.deployed.shape import DRAIN, fits
 from .._checks.settings.kept import UPGRADE as BY_HAND
 from .._checks.settings.kept import controller
 from .._inventory.deployed import FILE, Deployed
 from .._kubespray import versions
+from .._live.cluster import Cluster
+from .._live.nodes import Node
 from .._text.outside import word
 from .._text.words import some
 from . import drains, members, renewals
-from .model import NO_NODES, VERIFY, Refusal, no_snapshot
+from .messages import NO_NODES, VERIFY, Refusal, no_snapshot
 
 _PATH = "ansible-playbook k8n.cluster.upgrade_path"
 # Half way there is no going back for it.
@@ -63,7 +63,7 @@ def of_cluster(
     """All at once; the arguments are those of upgrade.make()."""
     made = record.versions.get("kubespray", "")
     yield from _too_far(made, kubernetes_version(cluster, record), release)
-    if there := view.nodes_of(cluster):
+    if there := cluster.node_of:
         yield from _moves(cluster, record, groups, made)
         yield from _unwell(cluster, lost)
         yield from members.unwell(cluster, None)
@@ -74,14 +74,13 @@ def of_cluster(
     else:
         yield NO_NODES
     yield from renewals.ended(cluster, ())
-    if in_pods(cluster):
+    if cluster.etcd_state.in_pods:
         yield no_snapshot("Upgrade the cluster", f"run {BY_HAND}, and then {ADOPT}")
 
 
 def kubernetes_version(cluster: Cluster, record: Deployed) -> str:
     """The oldest Kubernetes of an API server, which is what an upgrade starts from."""
-    parts = (cluster.part(host, "kubernetes") or {} for host in cluster.control_plane)
-    found = {part["version"].removeprefix("v") for part in parts if part.get("version")}
+    found = {version.removeprefix("v") for version in cluster.api_versions.values()}
     return min(found, key=versions.order, default=record.versions.get("kubernetes", ""))
 
 
@@ -129,17 +128,17 @@ def _moves(
     cluster: Cluster, record: Deployed, groups: Mapping[str, Sequence[str]], made: str
 ) -> Iterator[Refusal]:
     """Hosts that come or go, for which one release has to be that of all others."""
-    there = view.nodes_of(cluster)
+    there = cluster.node_of
     known = {member.name for member in record.hosts} or {*cluster.hosts}
-    names = {node["name"] for node in there.values()}
+    names = {node.name for node in there.values()}
     joins = [host for host in cluster.kubelets if host not in there or host not in known]
     # A worker that is no node any more has left.
     holders = {member.name for member in (*record.control_plane, *record.etcd)}
     leaves = [name for name in holders if name not in cluster.hosts]
     leaves += [
-        node["name"]
-        for node in view.first(cluster, "nodes")
-        if node["name"] not in names and node["name"] not in leaves
+        node.name
+        for node in cluster.nodes or ()
+        if node.name not in names and node.name not in leaves
     ]
     what = [
         *([f"{some(joins)} would join the cluster"] if joins else []),
@@ -157,41 +156,34 @@ def _moves(
 
 def _unwell(cluster: Cluster, lost: Mapping[str, Problem]) -> Iterator[Refusal]:
     """After a run that has failed apply opens what was cordoned in it, so that no node may be cordoned before."""
-    for host, node in view.nodes_of(cluster).items():
+    for host, node in cluster.node_of.items():
         if host in lost:
             continue
-        if node["ready"] != "True":
+        if node.ready != "True":
             yield (
                 f"{host} is not Ready.",
                 f"{VERIFY}. If an interrupted upgrade has left it so, go on with that by hand: {BY_HAND}.",
             )
-        elif node["cordoned"]:
-            since = f" since {node['cordoned_since']}" if node["cordoned_since"] else ""
+        elif node.cordoned:
+            since = f" since {node.cordoned_since}" if node.cordoned_since else ""
             yield (
                 f"{host} is cordoned{since}, by somebody or by a killed upgrade. Kubespray would leave it so.",
-                f"{view.capital(view.on_admin(cluster, 'kubectl uncordon ' + word(node['name'])))}.",
+                f"{view.capital(view.on_admin(cluster, 'kubectl uncordon ' + word(node.name)))}.",
             )
     for host, problem in lost.items():
         yield f"{host}: {problem['message']}", problem["fix"]
 
 
-def etcd_versions(cluster: Cluster) -> dict[str, str]:
-    """The version that runs on each host."""
-    status = etcd_view(cluster).status
-    return {host: str(each["version"]) for host, each in status.items() if each.get("version")}
-
-
 def _etcd_untold(cluster: Cluster) -> Iterator[Refusal]:
     """A busy member may answer the others and not its own host. The steps would be those of an etcd without it."""
-    etcd, runs = etcd_view(cluster), etcd_versions(cluster)
+    etcd, runs = cluster.etcd_state, cluster.etcd_state.versions
     answering = [host for host, member in etcd.member_of.items() if member in etcd.answering]
     untold = {
         "its version": [host for host in answering if host not in runs],
         "the keys of its v2 store": [
             host
             for host, version in runs.items()
-            if versions.minor(version) < (3, 6)
-            and (cluster.part(host, "etcd") or {}).get("v2_keys", ()) is None
+            if versions.minor(version) < (3, 6) and cluster.etcd_reports[host].v2_keys is None
         ],
     }
     for what, hosts in untold.items():
@@ -205,7 +197,7 @@ def _etcd_untold(cluster: Cluster) -> Iterator[Refusal]:
 def _etcd_too_old(cluster: Cluster, release: Release, made: str) -> Iterator[Refusal]:
     """Kubespray says so itself, in the middle of the run."""
     old: dict[str, list[str]] = {}
-    for host, version in etcd_versions(cluster).items():
+    for host, version in cluster.etcd_state.versions.items():
         was = versions.minor(version)
         least = next((each for each in release.etcd_from if versions.minor(each) == was), "")
         if was < versions.minor(release.etcd) and versions.order(version) < versions.order(least):
@@ -220,8 +212,8 @@ def _etcd_too_old(cluster: Cluster, release: Release, made: str) -> Iterator[Ref
 def _v2_store(cluster: Cluster, release: Release) -> Iterator[Refusal]:
     """Kubespray clears the log of the old API, and leaves its keys."""
     for host in cluster.etcd if versions.minor(release.etcd) >= (3, 6) else ():
-        keys = (cluster.part(host, "etcd") or {}).get("v2_keys")
-        if keys and fits(keys, [str]):
+        report = cluster.etcd_reports.get(host)
+        if report and (keys := report.v2_keys):
             yield (
                 f"etcd {release.etcd} does not start with keys in the v2 store: {some(map(word, keys))}. Kubernetes "
                 "does not use them.",
@@ -230,12 +222,10 @@ def _v2_store(cluster: Cluster, release: Release) -> Iterator[Refusal]:
             return
 
 
-def _undrained(
-    there: Mapping[str, Mapping[str, Any]], forecast: Mapping[str, Any]
-) -> Iterator[Refusal]:
+def _undrained(there: Mapping[str, Node], forecast: Mapping[str, Any]) -> Iterator[Refusal]:
     unknown = []
     for host, node in there.items():
-        drain = forecast.get(node["name"])
+        drain = forecast.get(node.name)
         if not isinstance(drain, Mapping) or not fits(drain, DRAIN):
             unknown.append(host)
         elif obstacle := drains.obstacle(drain):

@@ -13,11 +13,10 @@ from collections.abc import Collection
 from pathlib import Path
 from typing import NamedTuple
 
-from .._checks.deployed.etcd_view import View, in_pods, is_empty, standing
-from .._checks.deployed.etcd_view import view as etcd_view
-from .._checks.deployed.model import Cluster
 from .._inventory import quorum
 from .._inventory.deployed import Deployed
+from .._live.cluster import Cluster
+from .._live.etcd import EtcdState
 from .._text.words import some
 
 _PLAYBOOK = "Kubespray's recover_control_plane.yml"
@@ -52,12 +51,12 @@ class Left(NamedTuple):
 
 def left(cluster: Cluster, record: Deployed | None) -> Left:
     """A host that is new is not lost: etcd knows its members, and the record all that was there."""
-    etcd = etcd_view(cluster)
-    alive = {host for host, status in etcd.status.items() if status["cluster"] == etcd.cluster}
+    etcd = cluster.etcd_state
+    alive = {host for host, status in etcd.status.items() if status.cluster == etcd.cluster}
     alive |= {host for host, member in etcd.member_of.items() if member in etcd.answering}
     # One that was removed from etcd, and has not joined again, is still to come back; one that was added, and has never
     # started, is to join by a plan.
-    known = {host for host in etcd.member_of if (etcd.of(host) or {"started": True})["started"]}
+    known = {host for host in etcd.member_of if (found := etcd.of(host)) is None or found.started}
     written = [each.name for each in record.etcd] if record else []
     known |= {host for host in written if not _has_left(cluster, etcd, host)}
     # Without a record, and with no member alive, there may never have been a cluster.
@@ -71,16 +70,16 @@ def left(cluster: Cluster, record: Deployed | None) -> Left:
     return Left(
         [host for host in cluster.etcd if host in alive],
         [host for host in cluster.etcd if host in known - alive],
-        [host for host in cluster.control_plane if host in were - {*cluster.found}],
+        [host for host in cluster.control_plane if host in were - cluster.probed],
         max(len(alive), len(etcd.answering)) >= quorum.majority(len(etcd.members or known)),
     )
 
 
-def _has_left(cluster: Cluster, etcd: View, host: str) -> bool:
+def _has_left(cluster: Cluster, etcd: EtcdState, host: str) -> bool:
     """Whether it was taken out of etcd, and etcd off the host: it joins by a plan, as a new one does."""
-    part = cluster.part(host, "etcd")
+    part = cluster.etcd_reports.get(host)
     is_member = etcd.members is None or host in etcd.member_of
-    return not is_member and part is not None and not part["configured"]
+    return not is_member and part is not None and not part.configured
 
 
 def deletes_data(healthy: int, unhealthy: int) -> bool:
@@ -101,30 +100,30 @@ def judge(
     found = left(cluster, record)
     if not found.lost:
         return None
-    etcd = etcd_view(cluster)
-    state = standing(etcd) if etcd.members else "No member answers."
+    etcd = cluster.etcd_state
+    state = etcd.standing if etcd.members else "No member answers."
     return Lost(
         f"Lost, or down: {some(found.lost)}. etcd: {state}",
         _FIRST,
         f"RECOVERY, only where a host or its data is lost for good: {some(found.lost)}",
         f"{_PLAYBOOK} does nothing for an etcd that is a pod of kubeadm's."
-        if in_pods(cluster)
+        if cluster.etcd_state.in_pods
         else _verdict(cluster, found, firsts),
         _way(cluster, found, snapshot),
     )
 
 
 def _way(cluster: Cluster, found: Left, snapshot: Path | None) -> str:
-    """How to say that something is lost for good, so that way_back.py or members.py has a step for it."""
-    parts = [part for host in cluster.etcd if (part := cluster.part(host, "etcd"))]
-    if in_pods(cluster) or not parts or found.lost_heads == cluster.control_plane:
+    """How to say that something is lost for good, so that the next plan has a step for it."""
+    parts = [part for host in cluster.etcd if (part := cluster.etcd_reports.get(host))]
+    if cluster.etcd_state.in_pods or not parts or found.lost_heads == cluster.control_plane:
         kept = [f"etcd's data on {some(found.members)}"] if found.members else []
         what = " and ".join([*kept, *([str(snapshot)] if snapshot else [])])
         return (
             "A plan has a way back only where etcd is a service, and one of its hosts and one of the control plane "
             f"are left. Before you try one by hand, save {what or 'what can still be read of their disks'}."
         )
-    if not snapshot and len(parts) == len(cluster.etcd) and all(map(is_empty, parts)):
+    if not snapshot and len(parts) == len(cluster.etcd) and all(each.empty for each in parts):
         return (
             "No member has data, and .k8n/snapshots has no snapshot. Put one there, or a copy of the folder member "
             "into the data folder of one member, and plan again."

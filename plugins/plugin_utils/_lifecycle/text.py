@@ -18,8 +18,10 @@ from .._text.lines import counted
 from .._text.outside import printable
 from .._text.words import some
 from . import changes, health
-from .model import JOIN, LEAVE, REJOIN, RESTORE, Plan, Refusal, Step
+from .messages import Refusal
+from .model import Plan
 from .options import REPAIR
+from .step import Step
 
 
 def lines(
@@ -47,9 +49,7 @@ def lines(
     for number, step in enumerate(plan.steps, 1):
         yield f"\n{number}. {step.title}"
         variables = f" -e '{json.dumps(step.variables)}'" if step.variables else ""
-        # Only deploy, which makes hosts part of the control plane, and an upgrade have no limit.
-        every = step.playbook in ("cluster", "upgrade_cluster")
-        limit = "" if every else f" --limit {','.join(step.hosts)}"
+        limit = "" if step.configures_cluster else f" --limit {','.join(step.hosts)}"
         tags = f" --tags {step.tags}" if step.tags else ""
         yield (
             f"   k8n.cluster.{step.playbook}"
@@ -62,7 +62,7 @@ def lines(
             yield f"   The last step of this kind took {minutes}:{seconds:02}."
     yield from review
     if plan.steps:
-        moves = any(step.what in (LEAVE, JOIN, RESTORE, REJOIN) for step in plan.steps)
+        moves = any(step.changes_etcd_members for step in plan.steps)
         yield f"\netcd: {plan.etcd}{'' if moves else ' No step changes its members.'}"
     if not compared:
         yield (

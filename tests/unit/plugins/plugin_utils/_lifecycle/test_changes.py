@@ -18,6 +18,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings.ch
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import (
     changes,
+    messages,
     model,
     text,
 )
@@ -127,7 +128,7 @@ def test_the_smallest_part_runs_on_all_hosts(root: Path, tmp_path: Path) -> None
 
 def test_what_others_read_takes_a_whole_run(root: Path, tmp_path: Path) -> None:
     (step,) = steps(set_to(root, mtu=1, max_pods=2), set_to(root))
-    assert (step.tags, step.variables, step.effects) == ("", {}, (model.WHOLE_RUN,))
+    assert (step.tags, step.variables, step.effects) == ("", {}, (messages.WHOLE_RUN,))
     ran = commands(step, ["a.yml"], tmp_path)
     assert ran == [["k8n.cluster.snapshot"], ["k8n.cluster.deploy"]]
 
@@ -145,7 +146,7 @@ def test_a_part_does_not_do_where_somebody_else_has_changed_a_host(root: Path) -
     (step,) = steps(set_to(root, max_pods=2), set_to(root), ["b"])
     assert step.tags == ""
     assert step.effects == (
-        model.WHOLE_RUN,
+        messages.WHOLE_RUN,
         "A part of it would do, but b is no longer what was deployed, as verify says.",
     )
 

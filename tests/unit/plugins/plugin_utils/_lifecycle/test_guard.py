@@ -14,7 +14,12 @@ import pytest
 import yaml
 from ansible_collections.k8n.cluster.plugins.module_utils._cluster import api_access
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.templates import trusted
-from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import api_risks, guard, model
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import (
+    api_risks,
+    guard,
+    kinds,
+    model,
+)
 from ansible_collections.k8n.cluster.tests.unit import apart, real_kubespray
 from ansible_collections.k8n.cluster.tests.unit.plugins.action import kubespray_tree
 from ansible_collections.k8n.cluster.tests.unit.plugins.plugin_utils._kubespray.settings.host_variables import (
@@ -122,7 +127,7 @@ def test_encryption_as_kubesprays_template_writes_it(tmp_path):
     ],
 )
 def test_only_steps_that_reconfigure_the_control_plane_are_dropped(what, playbook, stays):
-    plan = model.Plan((model.Step(what, (), playbook, {}, {}),), (), "", "")
+    plan = model.Plan((kinds.named(what)((), playbook, {}, {}),), (), "", "")
     assert guard.restrict(plan, []) == plan
     assert bool(guard.restrict(plan, [("No.", "Fix.")]).steps) is stays
 

@@ -123,7 +123,8 @@ No minor release can be left out, patch releases can: docs/operations/upgrades.m
 Set here, so that no release brings its own: etcd_version.
 
 1. v2.30.0 to v2.31.0
-   - etcd 3.5.26 to 3.6.10 cannot be undone: the way back is the snapshot. Every member must run 3.5.26 or newer \
+   - etcd 3.5.26 to 3.6.10 cannot be undone: the snapshot restores only the data. \
+Every member must run 3.5.26 or newer \
 before; v2.30.0 installs 3.5.26. etcd itself may ask for more: https://etcd.io/docs/v3.6/upgrades/upgrade_3_6/
    - On here, and no longer in Kubespray: ingress_enabled (group_vars/all.yml:2). What is installed stays, and \
 nothing upgrades it any longer.

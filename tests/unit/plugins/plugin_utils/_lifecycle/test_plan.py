@@ -143,7 +143,7 @@ def test_a_control_plane_host_leaves(tmp_path: Path) -> None:
     ]  # fmt: skip
     assert ran[1] == FACTS
     assert ran[3][1:] == ["--tags", "haproxy,nginx"]
-    groups = json.loads(run.leaving(step))["k8s_cluster"]["children"]
+    groups = json.loads(step.files()[Path(".k8n/leaving.yml")])["k8s_cluster"]["children"]
     assert [*groups] == ["kube_node", "kube_control_plane"]
     # Gone from the cluster, and not yet from what was written down.
     made = planned(cluster(), differences=[LEFT], known=known)
@@ -346,7 +346,7 @@ def test_a_saved_plan_fits_what_is_left_of_it_and_nothing_else() -> None:
         rest = saved._replace(steps=saved.steps[left:])
         assert rest.left_of(saved) == rest
     # Pods come and go.
-    later = tuple(step._replace(effects=("5 pods",)) for step in saved.steps)
+    later = tuple(replace(step, effects=("5 pods",)) for step in saved.steps)
     assert saved._replace(steps=later).left_of(saved) == saved._replace(steps=later)
     assert saved._replace(steps=saved.steps[:1]).left_of(saved) is None
     assert saved._replace(digest="other").left_of(saved) is None

@@ -16,11 +16,11 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import (
     changes,
     health,
     model,
-    repair,
     result,
     text,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.commands import commands
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.steps import repair
 from recorded_cluster import HEAD, HOSTS, NEW, cluster, planned, record, with_worker
 
 KUBELET = Difference("/etc/kubernetes/kubelet-config.yaml", "maxPods", "is 9 instead of 110")
@@ -29,7 +29,7 @@ FOREIGN = Difference("/etc/sysctl.d/99-sysctl.conf", "vm.swappiness", "is new")
 
 
 def requested(drifted):
-    return changes.NOTHING._replace(repair=repair.step(drifted))
+    return changes.NOTHING._replace(repair=drifted)
 
 
 def test_a_repair_is_a_snapshot_and_a_deploy_and_resumes():
@@ -66,8 +66,8 @@ def test_only_the_drifted_node_may_be_not_ready():
 def test_a_repair_waits_for_other_steps():
     changed = requested({HEAD: [KUBELET]})
     made = planned(cluster([*HOSTS, NEW]), changed=changed)
-    assert [step.what for step in made.steps] == [model.ADD]
-    assert "Once nothing else is planned" in next(text.offer(made, changed.repair))
+    assert [step.what for step in made.steps] == ["add"]
+    assert "Once nothing else is planned" in next(text.offer(made, repair.step(changed.repair)))
 
 
 def test_outcomes():

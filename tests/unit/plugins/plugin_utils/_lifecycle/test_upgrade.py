@@ -19,6 +19,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import depl
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.reach import Reach
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import (
     changes,
+    messages,
     model,
     obstacles,
     run,
@@ -41,7 +42,7 @@ from recorded_cluster import (
 RELEASE = obstacles.Release("2.32.0", "1.36.0", "3.7.1", ["3.5.26", "3.6.10"], [])
 CONTROLLER = "ansible-playbook k8n.cluster.controller -e k8n_dir=. -e kubespray_version=v2.31.0"
 BY_HAND = "ansible-playbook k8n.cluster.kubespray -b -e k8n_playbook=upgrade_cluster"
-# It deletes none: the one before the first attempt is the way back.
+# It deletes none: the one before the first attempt has the data from before the upgrade.
 SNAPSHOT = ["k8n.cluster.snapshot", "-e", '{"k8n_snapshots_kept": 0}']
 QUIET = {**DRAIN, "single": []}
 LOSING = {**QUIET, "lost": ["default/bare"], "data": ["default/cache-0"], "bound": ["default/db-0"]}
@@ -105,7 +106,7 @@ def test_an_upgrade_says_what_it_interrupts(tmp_path: Path) -> None:
         f"\n1. Upgrade etcd on {', '.join(HOSTS)}",
         "   Kubespray's upgrade_cluster.yml --tags download,etcd,facts -e "
         """'{"force_etcd_cert_refresh": false, "download_container": false}'""",
-        "   etcd 3.6.10 to 3.7.1. That cannot be undone: the way back is a snapshot, taken first.",
+        "   etcd 3.6.10 to 3.7.1. That cannot be undone: a snapshot, taken first, restores only the data.",
         "   Each member restarts without etcd's old API. Then each gets a run of its own, by --limit: the others keep "
         "the majority, and the API goes on.",
         "\n2. Upgrade the cluster",
@@ -259,7 +260,7 @@ def test_no_upgrade_begins_while_a_node_is_not_ready_or_cordoned() -> None:
     assert planned(cluster(found=head(ready="Unknown"))).refused == (
         (
             f"{LAST} is not Ready.",
-            f"{model.VERIFY}. If an interrupted upgrade has left it so, go on with that by hand: {BY_HAND}.",
+            f"{messages.VERIFY}. If an interrupted upgrade has left it so, go on with that by hand: {BY_HAND}.",
         ),
     )
     since = "2026-12-22T18:00:00Z"
@@ -321,7 +322,7 @@ def test_no_upgrade_begins_where_a_drain_would_fail_or_is_not_known() -> None:
             "Give their workloads more pods, or allow one disruption, then plan again. If an operator releases them "
             "during a drain, accept them: -e k8n_accept_budgets=default/web",
         ),
-        (f"What a drain of {last} would do is not known.", f"{model.VERIFY}."),
+        (f"What a drain of {last} would do is not known.", f"{messages.VERIFY}."),
     )
 
 

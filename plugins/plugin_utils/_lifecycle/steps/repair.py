@@ -5,15 +5,18 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The step that has Kubespray overwrite drift."""
+"""Have Kubespray overwrite drift, on request and only if no hosts or certificates change."""
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 
-from .._checks.deployed.drift import KUBEADM_PHASES, NEW, Difference
-from .._text.words import some
-from .model import REPAIR, WHOLE_RUN, Step
+from ..._checks.deployed.drift import KUBEADM_PHASES, NEW, Difference
+from ..._text.words import some
+from ..context import PlanContext, RunContext
+from ..messages import SETTINGS_KEPT, WHOLE_RUN
+from ..playbooks import Command
+from ..step import Step
 
 # Kubespray writes these whole. It does not delete files, and does not remove names from certificates.
 _REWRITTEN = {
@@ -24,6 +27,25 @@ _SYSCTLS = (
     "net.ipv4.ip_forward", "net.ipv4.ip_local_reserved_ports", "net.ipv6.conf.all.forwarding",
     "net.bridge.bridge-nf-call-", "kernel.keys.root_max", "kernel.panic", "vm.overcommit_memory", "vm.panic_on_oom",
 )  # fmt: skip
+
+
+class Repair(Step):
+    what = "repair"
+    heading = "Repair drift on {}"
+    resumes_by_host = True
+    # Drift may be why a node is not Ready.
+    needs_ready_hosts = False
+
+    @classmethod
+    def amend(cls, steps: list[Step], context: PlanContext) -> list[Step]:
+        requested = step(context.changed.repair or {})
+        return [requested] if requested and not steps else steps
+
+    def commands(self, context: RunContext) -> Iterator[Command]:
+        yield from self._deploy()
+
+    def advice(self) -> str:
+        return SETTINGS_KEPT
 
 
 def _is_repairable(difference: Difference) -> bool:
@@ -45,4 +67,4 @@ def step(drifted: Mapping[str, Sequence[Difference]]) -> Step | None:
         effects.append("The control plane restarts on all its hosts at once: expect API downtime.")
     if others := [f"{host}: {each}" for host, each in found if not _is_repairable(each)]:
         effects.append(f"May remain, and is then recorded as deployed: {some(others)}.")
-    return Step(REPAIR, tuple(dict(repaired)), "cluster", variables, {}, tuple(effects))
+    return Repair(tuple(dict(repaired)), "cluster", variables, {}, tuple(effects))

@@ -1,0 +1,70 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""The input of a step kind, for planning and for running."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from pathlib import Path
+from typing import Any, NamedTuple
+
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Problem
+
+from .._inventory.deployed import Deployed
+from .._live.cluster import Cluster
+from .changes import Changes
+from .members import Change
+from .obstacles import Release
+
+
+class PlanContext(NamedTuple):
+    """A cluster whose hosts and settings should match the inventory."""
+
+    cluster: Cluster
+    # Why a host could not be probed.
+    lost: Mapping[str, Problem]
+    record: Deployed | None
+    # The drain forecast, by node name.
+    forecast: Mapping[str, Any]
+    changed: Changes
+    # Hosts that have not finished joining.
+    new: Sequence[str]
+    etcd_change: Change | None
+    # Whether a precondition has already failed.
+    blocked: bool = False
+
+
+class UpgradeContext(NamedTuple):
+    """A cluster that meets the preconditions of an upgrade."""
+
+    cluster: Cluster
+    record: Deployed
+    forecast: Mapping[str, Any]
+    changed: Changes
+    release: Release
+
+
+class RecoveryContext(NamedTuple):
+    """An etcd whose remaining members have all reported whether they have data."""
+
+    cluster: Cluster
+    record: Deployed
+    # The recorded members that are still in the inventory.
+    hosts: Sequence[str]
+    # Members with no data or incomplete data.
+    empty: Sequence[str]
+    with_leader: Sequence[str]
+    snapshot: Path | None
+
+
+class RunContext(NamedTuple):
+    """folder is the inventory directory. checked: an earlier step ran preflight for the same etcd change."""
+
+    inventories: Sequence[str]
+    folder: Path
+    checked: bool

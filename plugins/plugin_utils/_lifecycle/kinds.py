@@ -1,0 +1,72 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""Every step kind, in the order in which steps run."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+
+from .._text.outside import show
+from .step import Step
+from .steps import (
+    add,
+    first,
+    forget,
+    join,
+    leave,
+    rejoin,
+    remove,
+    renew,
+    repair,
+    restore,
+    settings,
+    settle,
+    upgrade,
+    upgrade_etcd,
+)
+
+# etcd comes first, because other steps need its final members. Hosts join before others leave, so that evicted pods
+# have room. Settings come last, because an earlier full run applies most of them.
+KINDS: list[type[Step]] = [
+    restore.Restore,
+    rejoin.Rejoin,
+    upgrade_etcd.UpgradeEtcd,
+    upgrade.Upgrade,
+    first.First,
+    leave.Leave,
+    join.Join,
+    settle.Settle,
+    repair.Repair,
+    add.Add,
+    renew.Renew,
+    forget.Forget,
+    remove.Remove,
+    settings.Settings,
+]
+
+
+def named(what: object) -> type[Step]:
+    """The kind with this name in plan.json. Raises ValueError."""
+    for kind in KINDS:
+        if kind.what == what:
+            return kind
+    raise ValueError(f"it has a step of the unknown kind {show(what)}")
+
+
+def in_order(steps: Iterable[Step]) -> list[Step]:
+    """The order of KINDS, except that control plane steps come first after the additions.
+
+    Until the control plane matches the record, verify fails after any other step.
+    """
+    additions = KINDS.index(add.Add)
+
+    def position(step: Step) -> tuple[bool, int]:
+        index = KINDS.index(type(step))
+        return index > additions and not step.control_plane, index
+
+    return sorted(steps, key=position)

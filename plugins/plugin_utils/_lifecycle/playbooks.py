@@ -1,0 +1,38 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""Arguments of ansible-playbook that several step kinds share."""
+
+from __future__ import annotations
+
+import json
+
+Command = list[str]
+KUBESPRAY, SNAPSHOT = "k8n.cluster.kubespray", "k8n.cluster.snapshot"
+PREPARE, PREFLIGHT = "k8n.cluster.prepare", "k8n.cluster.preflight"
+VERIFY, ADOPT = CHECKS = ("k8n.cluster.verify", "k8n.cluster.adopt")
+# Kubespray's tags for what sends each node's kubelet to the API servers.
+BALANCERS = "haproxy,nginx"
+
+
+def extra_vars(**variables: object) -> list[str]:
+    return ["-e", json.dumps(variables)] if variables else []
+
+
+def limit(*hosts: str) -> list[str]:
+    return ["--limit", ",".join(hosts)] if any(hosts) else []
+
+
+# What starts, or moves to other hosts, has its time. Not as after deploy, which takes all that is on the hosts for
+# Kubespray's: it has not run on those that stay.
+AFTER_STEP = extra_vars(k8n_verify_after_step=True)
+AFTER_DEPLOY = extra_vars(k8n_verify_after_deploy=True)
+# For adopt: what is on the hosts is Kubespray's, and a setting that no run brings stays a difference.
+AFTER_FULL_RUN = {"k8n_verify_after_deploy": True, "k8n_verify_after_step": True}
+# Kubespray asks the facts of all hosts, whatever the limit: for a new worker, and for no_proxy behind a proxy. Not by
+# itself: it knows of no waivers. Without what it would install on the others.
+FACTS = [KUBESPRAY, *extra_vars(k8n_playbook="facts"), "--skip-tags", "bootstrap_os"]

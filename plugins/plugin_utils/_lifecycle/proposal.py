@@ -1,0 +1,249 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""Build a plan from the arguments of cluster_plan, the inventory and the stored state. Nothing is written."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from pathlib import Path
+from typing import Any, NamedTuple
+
+from ansible.utils.vars import load_extra_vars
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Problem, block
+
+from .._ansible.refused import RefusedError
+from .._ansible.settled import Settled
+from .._checks import levels
+from .._checks.deployed import drift, gather
+from .._checks.settings.wanted import Wanted, is_upgrade, wanted_by
+from .._inventory import deployed, roles
+from .._kubespray import collection
+from .._kubespray.settings import chosen, recorded
+from .._kubespray.settings.history import History
+from .._live.cluster import Cluster
+from .._text.words import some
+from . import (
+    changes,
+    drains,
+    guard,
+    health,
+    model,
+    obstacles,
+    options,
+    plan,
+    recovery,
+    releases,
+    upgrade,
+    way_back,
+)
+from .api_risks import Risk
+from .step import Step
+from .steps import repair
+
+
+class SettingsDiff(NamedTuple):
+    """The present settings against the deployed ones."""
+
+    digests: chosen.Digests
+    changed: changes.Changes
+    risks: Sequence[Risk] = ()
+    lines: Sequence[str] = ()
+    uncompared: Sequence[str] = ()
+
+
+class Proposal(NamedTuple):
+    """A new plan, and what the user needs to review it."""
+
+    plan: model.Plan
+    stored: model.Plan | None
+    folder: Path
+    record: deployed.Deployed | None
+    given: options.Options
+    settings: SettingsDiff
+    findings: health.Health
+    optional_step: Step | None
+    recovery_advice: Sequence[str]
+
+
+def propose(
+    task: Any,
+    loader: Any,
+    arguments: Mapping[str, Any],
+    task_vars: Mapping[str, Any],
+    limited: bool,
+) -> Proposal:
+    """limited is whether the run has --limit. Raises RefusedError and StateError."""
+    groups, hostvars = task_vars["groups"], task_vars["hostvars"]
+    wishes, host_checks = _check_levels(arguments)
+    cluster, lost = _whole_cluster(arguments, groups, hostvars, wishes, limited)
+    folder = Path(str(hostvars[next(iter(cluster.hosts))]["inventory_dir"]))
+    record = deployed.STATE.read(folder)
+    stored = model.STATE.read(folder)
+    wanted = wanted_by(groups, {}, arguments["settings"])
+    hosts = {
+        name: [sorted(host.groups), sorted(cluster.addresses(name))]
+        for name, host in cluster.hosts.items()
+    }
+    baseline = drift.finished(drift.STATE.read(folder) or {}, record)
+    drifted = drift.changed(baseline, arguments["probes"])
+    findings = health.evaluate(cluster, lost, drifted, wishes.levels, host_checks)
+    given = options.read(load_extra_vars(loader), Settled(hostvars[next(iter(cluster.hosts))]))
+    settings = _settings(
+        task, loader, folder, cluster, [*drifted], wanted.settings, arguments["states"]
+    )
+    upgrades = is_upgrade(record, wanted)
+    offered = None if upgrades else repair.step(drifted)
+    changed = settings.changed._replace(repair=drifted if given.repair else None)
+    found = (
+        _blocking(arguments["differences"]),
+        _drains(cluster, arguments["forecast"], hostvars, given.budgets, upgrades),
+        {**groups, roles.ETCD: roles.etcd_members(groups, hostvars)},
+        model.digest(
+            hosts, dict(wanted.settings), wanted.kubernetes, wanted.kubespray, settings.digests
+        ),
+        changed,
+    )
+    if record and upgrades:
+        release = _release(arguments["settings"], wanted, wishes)
+        made = upgrade.make(cluster, lost, record, *found, release)
+    else:
+        made = plan.make(cluster, lost, record, *found)
+    made = guard.restrict(made, guard.refusals(settings.risks, given.confirmed))
+    made, advice = _with_recovery(made, cluster, record, groups, folder)
+    optional = offered if findings.drift else None
+    return Proposal(made, stored, folder, record, given, settings, findings, optional, advice)
+
+
+def _check_levels(
+    arguments: Mapping[str, Any],
+) -> tuple[levels.Wishes, Mapping[str, Mapping[str, str]]]:
+    try:
+        wishes = levels.read(arguments["checks"], arguments["thresholds"])
+        host_checks = {
+            host: levels.read(checks, None).levels
+            for host, checks in arguments["host_checks"].items()
+        }
+    except levels.LevelsError as exc:
+        raise RefusedError(str(exc), "Invalid check levels or thresholds.") from exc
+    return wishes, host_checks
+
+
+def _whole_cluster(
+    arguments: Mapping[str, Any],
+    groups: Mapping[str, Sequence[str]],
+    hostvars: Mapping[str, Any],
+    wishes: levels.Wishes,
+    limited: bool,
+) -> tuple[Cluster, dict[str, Problem]]:
+    now = time.time()
+    cluster, lost = gather.gather(
+        groups,
+        hostvars,
+        arguments["probes"],
+        arguments["left_out"],
+        wishes.thresholds,
+        gather.started(arguments["started"], now),
+        now,
+    )
+    left_out = [host for host in cluster.hosts if host in arguments["left_out"]]
+    # No group of hosts has localhost, whose play is to have the steps follow.
+    if left_out or (arguments["apply"] and limited):
+        without = f", and {some(left_out)} was left out" if left_out else ""
+        raise RefusedError("", f"A plan is about the whole cluster{without}. Leave --limit out.")
+    return cluster, lost
+
+
+def _with_recovery(
+    made: model.Plan,
+    cluster: Cluster,
+    record: deployed.Deployed | None,
+    groups: Mapping[str, Sequence[str]],
+    folder: Path,
+) -> tuple[model.Plan, list[str]]:
+    """Lost hosts or data override any other plan. Also returns the advice to print."""
+    # Files of this form only: snapshot keeps what it has not finished under another name.
+    snapshots = sorted((folder / ".k8n" / "snapshots").glob("*Z.tar.gz"))
+    firsts = {name for each in ("etcd", "kube_control_plane") for name in groups.get(each, ())[:1]}
+    newest = snapshots[-1] if snapshots else None
+    gone = recovery.judge(cluster, record, firsts, newest)
+    back = way_back.planned(cluster, record, newest)
+    if isinstance(back, Step):
+        made = made._replace(steps=(back,), refused=())
+    elif back:
+        made = made._replace(steps=(), refused=(back,))
+    elif gone:
+        made = made._replace(steps=(), refused=((gone.lost, gone.first), *made.refused))
+    if not gone:
+        return made, []
+    return made, [gone.verdict] if back else [gone.title, gone.verdict, gone.way]
+
+
+def _settings(
+    task: Any,
+    loader: Any,
+    folder: Path,
+    cluster: Cluster,
+    drifted: Sequence[str],
+    others: Iterable[str],
+    states: Mapping[str, Any],
+) -> SettingsDiff:
+    before = recorded.STATE.read(folder)
+    try:
+        found = chosen.of_task(task, loader, [*cluster.hosts], others)
+        if found is None:
+            return SettingsDiff({}, changes.NOTHING)
+        history = History(found, before, recorded.KEY.read(folder))
+        risks = guard.of_task(task, loader, cluster.control_plane, states, history)
+        if before is None:
+            return SettingsDiff(found.digests, changes.NOTHING._replace(compared=False), risks)
+        changed = changes.find(history, before.hosts, drifted)
+        lines = [
+            line for name, hosts in changed.hosts.items() for line in history.describe(name, hosts)
+        ]
+        return SettingsDiff(found.digests, changed, risks, lines, history.uncompared())
+    except (collection.KubesprayError, OSError, ValueError) as exc:
+        raise RefusedError("", str(exc)) from exc
+
+
+def _drains(
+    cluster: Cluster,
+    forecast: Mapping[str, Any],
+    hostvars: Mapping[str, Any],
+    accepted: Sequence[str],
+    upgrades: bool,
+) -> dict[str, Any]:
+    """A node that has left the inventory has the variables of the group all, as localhost does."""
+    hosts = cluster.host_of if upgrades else {}
+    return {
+        node: drains.effective(
+            forecast.get(node), Settled(hostvars[hosts.get(node, "localhost")]), accepted, upgrades
+        )
+        for node in {*forecast, *hosts}
+    }
+
+
+def _release(
+    settings: Mapping[str, Any], wanted: Wanted, wishes: levels.Wishes
+) -> obstacles.Release:
+    """What the installed Kubespray brings, by what kubespray_settings returned."""
+    try:
+        etcd_from = releases.etcd_from(Path(settings["kubespray"]["path"]))
+    except (collection.KubesprayError, OSError) as exc:
+        raise RefusedError("", str(exc)) from exc
+    problems = upgrade.problems(settings["problems"], wishes.levels)
+    return obstacles.Release(wanted.kubespray, wanted.kubernetes, wanted.etcd, etcd_from, problems)
+
+
+def _blocking(found: Mapping[str, Any]) -> Iterator[Problem]:
+    """A plan has no table of hosts, which would say who "this host" is."""
+    places = {f"{host}: ": place for host, place in found.get("hosts", {}).items()}
+    for where, place in {**places, "": found.get("cluster", {})}.items():
+        for each in place.get("problems", ()):
+            if each["severity"] == "block":
+                yield block(each["id"], where + each["message"], each["fix"])

@@ -1,0 +1,116 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""Show a plan, compare it with the saved one, ask for approval and save it."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+from .._ansible import terminal
+from .._ansible.refused import RefusedError
+from .._checks.deployed.model import APPLY, PLAN
+from .._files.state import git
+from .._text.words import some
+from . import guard, model, reset, result, run, text
+from .proposal import Proposal
+
+
+@dataclass(frozen=True)
+class Review:
+    """arguments are those of cluster_plan, extra the extra variables. display asks the user, and say prints."""
+
+    arguments: Mapping[str, Any]
+    extra: Mapping[str, Any]
+    check_mode: bool
+    display: Any
+    say: Callable[[str], None]
+
+    def decide(self, proposal: Proposal) -> dict[str, Any]:
+        """The result of the task. Raises RefusedError and StateError."""
+        made, stored, folder = proposal.plan, proposal.stored, proposal.folder
+        settings, findings = proposal.settings, proposal.findings
+        path = folder / run.SAVED
+        go = self.arguments["apply"] and bool(made.steps)
+        # A saved plan without steps approves nothing.
+        saved = stored if go and stored and stored.steps else None
+        left = made if saved is None else made.left_of(saved)
+        if left is None:
+            stale = f"The plan in {path} no longer fits: the cluster, the inventory or the settings have changed since."
+            summary = result.of(
+                made._replace(steps=(), refused=((stale, ""),)), findings, settings.lines
+            )
+            self._report(folder, summary)
+            raise RefusedError(
+                "",
+                f"{stale} Nothing was done. Run {PLAN}, and look at what it says now.",
+                **summary,
+            )
+        made = left
+        self._show(made, proposal)
+        summary = result.of(made, findings, settings.lines)
+        self._report(folder, summary)
+        if made.refused and not made.steps:
+            raise RefusedError(
+                "", "Nothing was done; what is refused, and why, is said above.", **summary
+            )
+        if go and saved is None:
+            _ask(self.display)
+        if not self.check_mode:
+            wiped = [host for step in made.steps if step.resets_hosts for host in step.hosts]
+            if go and wiped:
+                self._ask_before_reset(
+                    wiped, reset.name_of(proposal.record, self.arguments["settings"])
+                )
+            model.STATE.write(folder, made.text())
+            if made.steps and not self.arguments["apply"]:
+                self.say(
+                    f"The plan is in {path}. To carry it out: {APPLY}{proposal.given.arguments()}\n"
+                )
+        return {
+            **summary,
+            "path": str(path),
+            "go": go and not self.check_mode,
+        }
+
+    def _ask_before_reset(self, hosts: Sequence[str], name: str) -> None:
+        """A line that was lost from the inventory must not wipe a host, also where a script runs plan and apply."""
+        self.say(f"RESET: {some(hosts)} of the cluster {name}.\n")
+        given = self.extra.get(reset.VARIABLE)
+        reset.named(name, given, self.display, "it" if len(hosts) == 1 else "them")
+
+    def _report(self, folder: Path, summary: Mapping[str, Any]) -> None:
+        if not self.check_mode:
+            git.protect(folder)
+            result.STATE.write(folder, result.STATE.dumps(summary))
+        self.say(f"RESULT: {summary['outcome']}\n")
+
+    def _show(self, made: model.Plan, proposal: Proposal) -> None:
+        settings = proposal.settings
+        review = [
+            *text.settings(settings.lines, settings.uncompared),
+            *guard.confirmations(settings.risks, proposal.given.confirmed),
+        ]
+        times = run.times(proposal.folder)
+        lines = text.lines(made, times, settings.changed.compared, proposal.findings, review)
+        self.say("\n".join(["", *lines, *text.offer(made, proposal.optional_step), ""]))
+        if proposal.recovery_advice:
+            self.say("\n".join(["", *proposal.recovery_advice, ""]))
+
+
+def _ask(display: Any) -> None:
+    """Without a saved plan somebody has to have seen this one."""
+    try:
+        agreed = terminal.agreed(display, "Carry this out?", default=False)
+    except terminal.StoppedError:
+        agreed = False
+    if not agreed:
+        said = "Nobody has agreed" if agreed is None else "Stopped"
+        raise RefusedError("", f"{said}. Nothing was done. Run k8n.cluster.plan first, then this.")

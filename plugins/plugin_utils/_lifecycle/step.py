@@ -1,0 +1,174 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""The interface of a step kind. The kinds are in steps/, and kinds.py has their order."""
+
+from __future__ import annotations
+
+from abc import ABC, abstractmethod
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from pathlib import Path
+from typing import Any, ClassVar
+
+from .._live.cluster import Cluster
+from . import playbooks
+from .context import PlanContext, RecoveryContext, RunContext, UpgradeContext
+from .messages import Refusal
+from .playbooks import AFTER_STEP, KUBESPRAY, SNAPSHOT, Command, extra_vars, limit
+
+
+@dataclass(frozen=True)
+class Step(ABC):
+    """One playbook for these hosts. The class methods plan steps; the fields are saved in plan.json.
+
+    addresses are those of hosts that are leaving. effects are sentences for a person, and no part of what makes two
+    steps the same: pods come and go. loses are those pods that do not come again, nor their data.
+
+    through is the host of a member that stays, which takes the snapshot. members and heads are the groups etcd and
+    kube_control_plane that it is for, in their order.
+    settings are the variables that a step is for, and tags those of the playbook that run, "" for all of it.
+    verifies is false where verify cannot pass after the step, since more is to be done first.
+    """
+
+    # The name of the kind in plan.json.
+    what: ClassVar[str]
+    # The title, with {} for the hosts.
+    heading: ClassVar[str]
+    # Whether an interrupted step continues with the remaining hosts.
+    resumes_by_host: ClassVar[bool] = False
+    changes_etcd_members: ClassVar[bool] = False
+    # The user must then confirm with the cluster name.
+    resets_hosts: ClassVar[bool] = False
+    needs_ready_hosts: ClassVar[bool] = True
+    needs_valid_certificates: ClassVar[bool] = True
+
+    hosts: tuple[str, ...]
+    playbook: str
+    variables: Mapping[str, Any] = field(default_factory=dict)
+    addresses: Mapping[str, str] = field(default_factory=dict)
+    effects: tuple[str, ...] = ()
+    control_plane: bool = False
+    loses: tuple[str, ...] = ()
+    through: str = ""
+    members: tuple[str, ...] = ()
+    heads: tuple[str, ...] = ()
+    settings: tuple[str, ...] = ()
+    tags: str = ""
+    verifies: bool = True
+
+    @classmethod
+    def plan_urgent(cls, cluster: Cluster) -> Step | None:
+        """A step that must run alone before anything else can be planned. The API may be down."""
+        return None
+
+    @classmethod
+    def preconditions(cls, context: PlanContext) -> Iterable[Refusal]:
+        """Refusals that stop the whole plan."""
+        return ()
+
+    @classmethod
+    def plan(cls, context: PlanContext) -> Iterable[Planned]:
+        """The steps of this kind, and refusals that do not stop other steps."""
+        return ()
+
+    @classmethod
+    def amend(cls, steps: list[Step], context: PlanContext) -> list[Step]:
+        """Change the ordered steps, for a kind that depends on what else is planned."""
+        return steps
+
+    @classmethod
+    def conflicts(cls, steps: Sequence[Step], context: PlanContext) -> Iterable[Refusal]:
+        """Refusals that stop the whole plan, checked only if it has steps."""
+        return ()
+
+    @classmethod
+    def plan_upgrade(cls, context: UpgradeContext) -> Iterable[Step]:
+        """The steps of this kind in an upgrade."""
+        return ()
+
+    @classmethod
+    def plan_recovery(cls, context: RecoveryContext) -> Planned | None:
+        """The step or refusal that replaces the plan after etcd lost data."""
+        return None
+
+    @abstractmethod
+    def commands(self, context: RunContext) -> Iterable[Command]:
+        """The arguments of ansible-playbook for each run."""
+
+    @abstractmethod
+    def advice(self) -> str:
+        """The state of the cluster after a failed run, and what to do."""
+
+    def files(self) -> Mapping[Path, str]:
+        """Files that the commands need, relative to the inventory directory."""
+        return {}
+
+    def cleanup(self, failed: Command) -> Iterable[Command]:
+        """What runs after a failed command."""
+        return ()
+
+    def finish(self, folder: Path) -> None:  # noqa: B027 - optional hook
+        """Update stored state after the last command. Raises StateError."""
+
+    @property
+    def title(self) -> str:
+        return self.heading.format(", ".join(self.hosts))
+
+    @property
+    def kind(self) -> str:
+        """The key of its duration in steps.json."""
+        return self.heading.format("...")
+
+    @property
+    def is_ours(self) -> bool:
+        """Whether its playbook is one of this collection, and not Kubespray's."""
+        return not self.configures_cluster and self.playbook not in ("scale", "remove_node")
+
+    @property
+    def configures_cluster(self) -> bool:
+        """Whether its playbook is one of Kubespray's for all hosts."""
+        return self.playbook in ("cluster", "upgrade_cluster")
+
+    @property
+    def is_whole_run(self) -> bool:
+        """Whether all of Kubespray's cluster.yml runs, on all hosts."""
+        return self.playbook == "cluster" and not self.tags
+
+    @property
+    def outdates_kubeconfig(self) -> bool:
+        """Whether a fetched admin.conf may have an old certificate or address afterwards."""
+        return self.control_plane or bool(self.members)
+
+    def left_of(self, saved: Step) -> Step | None:
+        """What remains of a saved step, or None if that step does not approve this one."""
+        if self.resumes_by_host and {*self.hosts} <= {*saved.hosts}:
+            saved = replace(saved, hosts=self.hosts, through=self.through)
+        same = replace(self, effects=(), loses=()) == replace(saved, effects=(), loses=())
+        return self if same and {*self.loses} <= {*saved.loses} else None
+
+    def _snapshot(self) -> Command:
+        return [SNAPSHOT, *limit(self.through)]
+
+    def _kubespray(self, *hosts: str) -> Command:
+        return [
+            KUBESPRAY,
+            *limit(*hosts),
+            *extra_vars(k8n_playbook=self.playbook, **self.variables),
+        ]
+
+    def _deploy(self) -> list[Command]:
+        return [self._snapshot(), ["k8n.cluster.deploy", *extra_vars(**self.variables)]]
+
+    def _own_playbook(self, *arguments: str) -> Iterator[Command]:
+        if self.through:
+            yield self._snapshot()
+        yield [f"k8n.cluster.{self.playbook}", *arguments]
+        yield [playbooks.VERIFY, *AFTER_STEP]
+
+
+Planned = Step | Refusal

@@ -1,0 +1,93 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""What the steps that change etcd's members share. Their preconditions are in members.py."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable, Iterator, Mapping
+from typing import Any
+
+from ..._checks.deployed.model import ADOPT
+from ..._inventory.quorum import losses, majority
+from ..._inventory.roles import CONTROL_PLANE, ETCD
+from ..._live.cluster import Cluster
+from ..._text.lines import counted
+from ..._text.words import some
+from .. import playbooks, renewals
+from ..context import RunContext
+from ..members import Change
+from ..messages import ETCD_RUNS, WHOLE_RUN
+from ..playbooks import AFTER_FULL_RUN, KUBESPRAY, PREFLIGHT, PREPARE, Command, extra_vars
+from ..step import Step
+
+
+class MembershipStep(Step):
+    @classmethod
+    def _for_change(
+        cls,
+        change: Change,
+        hosts: tuple[str, ...],
+        playbook: str,
+        variables: Mapping[str, Any],
+        effects: Iterable[str],
+    ) -> Step:
+        through = next((host for host in change.stay if host in change.heads), change.stay[0])
+        return cls(
+            hosts,
+            playbook,
+            variables,
+            effects=tuple(effects),
+            through=through,
+            members=change.wanted,
+            heads=change.heads,
+        )
+
+    def _prepare(self, context: RunContext) -> Iterator[Command]:
+        if not context.checked:
+            # Check new hosts before any member leaves. Preflight accepts only this change.
+            groups = {ETCD: [*self.members], CONTROL_PLANE: [*self.heads]}
+            yield [PREPARE]
+            yield [PREFLIGHT, *extra_vars(k8n_planned=groups)]
+        yield self._snapshot()
+
+    def _reconfigure(self) -> Iterator[Command]:
+        # Not by deploy: its verify wants the API servers to know the members.
+        yield [KUBESPRAY, *extra_vars(**self.variables)]
+        yield ["k8n.cluster.etcd_servers"]
+        # The record still has the previous members.
+        yield [playbooks.ADOPT, *extra_vars(**AFTER_FULL_RUN)]
+
+    def advice(self) -> str:
+        return ETCD_RUNS
+
+
+def quorum_after(count: int) -> str:
+    may = losses(count) or "none"
+    return (
+        f"etcd then has {counted(count, 'member')}: {majority(count)} must answer, {may} may fail."
+    )
+
+
+def reconfigure_effects(cluster: Cluster, change: Change, new: Collection[str]) -> Iterator[str]:
+    """The effects of the full run that follows the removal of members."""
+    before = len(cluster.etcd_state.members or ()) - len(change.leave)
+    count = len(change.wanted)
+    yield f"{WHOLE_RUN} Then the API servers restart to know them, {renewals.api(cluster)}."
+    if change.join:
+        yield quorum_after(count)
+    if change.join and before == 1:
+        yield "Until the second member has started, neither etcd nor the API answers, for some seconds."
+    if change.join and len(change.stay) == 2 and len(cluster.control_plane) > 1:
+        yield "Until then the API servers know only two members: there may be no API for some seconds as these restart."
+    if count % 2 == 0:
+        yield "Of an even number Kubespray restarts half at once: for some seconds neither etcd nor the API answers."
+    if others := [host for host in new if host not in change.join]:
+        yield f"New nodes join in the same run: {some(others)}."
+    etcd = cluster.etcd_state
+    if again := [host for host in change.join if etcd.member_of.get(host) in etcd.answering]:
+        yield f"Member already, and not written down as finished: {some(again)}. If it is, run {ADOPT} instead."

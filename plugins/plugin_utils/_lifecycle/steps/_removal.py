@@ -1,0 +1,139 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""Nodes that the inventory no longer has, and what the steps that remove them share."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator, Mapping
+from pathlib import Path
+from typing import Any, NamedTuple
+
+from ..._checks.deployed.model import ADOPT
+from ..._inventory.deployed import FILE
+from ..._live.addresses import hosts_of, normal
+from ..._live.nodes import Node
+from ..._text.outside import address, word
+from .. import playbooks
+from ..context import PlanContext, RunContext
+from ..messages import Refusal
+from ..playbooks import AFTER_STEP, BALANCERS, FACTS, KUBESPRAY, Command
+from ..step import Step
+from ._nodes import NodeStep
+
+# Hosts that the inventory no longer has, and Kubespray must know to remove them.
+LEAVING = Path(".k8n") / "leaving.yml"
+_BALANCERS = f"ansible-playbook k8n.cluster.kubespray -b --tags {BALANCERS}"
+
+
+class Candidate(NamedTuple):
+    """A node that may be removed, and its SSH address."""
+
+    node: Node
+    address: str
+
+    @property
+    def is_dead(self) -> bool:
+        return self.node.ready == "Unknown"
+
+
+class Removal(NodeStep):
+    """One node per step, so that its pods are rescheduled before the next node leaves."""
+
+    @classmethod
+    def _for_node(cls, candidate: Candidate, variables: Mapping[str, Any]) -> Step:
+        name = candidate.node.name
+        return cls(
+            (name,),
+            "remove_node",
+            {"node": name, "skip_confirmation": True, **variables},
+            {name: candidate.address},
+            control_plane="control-plane" in candidate.node.roles,
+        )
+
+    def files(self) -> Mapping[Path, str]:
+        return {LEAVING: _inventory(self)}
+
+    def commands(self, context: RunContext) -> Iterator[Command]:
+        if self.control_plane:
+            yield self._snapshot()
+        if self.resets_hosts:
+            yield FACTS
+        inventories = [*context.inventories, str(context.folder / LEAVING)]
+        yield [
+            *self._kubespray(*self.hosts),
+            *(part for each in inventories for part in ("-i", each)),
+        ]
+        # Otherwise a full run follows.
+        if self.control_plane and self.verifies:
+            yield [KUBESPRAY, "--tags", BALANCERS]
+        # The record still has a control plane host.
+        yield [playbooks.ADOPT if self.control_plane else playbooks.VERIFY, *AFTER_STEP]
+
+    def advice(self) -> str:
+        hosts = ", ".join(self.hosts)
+        return (
+            f"{hosts} may be cordoned, and some of its pods gone. To keep it, write it back into the inventory and run "
+            f"'kubectl uncordon {hosts}' on a control plane host. If it is gone for good, run k8n.cluster.plan first, "
+            "which then asks nothing of it. Else fix what the failed task says above."
+        )
+
+
+def candidates(context: PlanContext) -> Iterator[Candidate | Refusal]:
+    """Each node that has left the inventory, or why it cannot be removed."""
+    cluster, record, change = context.cluster, context.record, context.etcd_change
+    nodes = cluster.nodes or ()
+    known = {node.name for node in cluster.node_of.values()}
+    addresses = {member.name: member.address for member in record.hosts} if record else {}
+    reached = {**addresses, **(record.reached if record else {})}
+    member_at = {
+        address
+        for member in (cluster.etcd_state.members or {}).values()
+        for address in hosts_of(member.urls)
+    }
+    # By name, too: etcd may know a member by an address that neither the node nor the list has.
+    written = {member.name for member in (record.etcd if record else ())}
+    member_at |= {*cluster.etcd, *written}
+    # Before it is removed, it is no member any longer.
+    free = {*change.leave, *written} - {*change.wanted} if change else set()
+    for node in nodes:
+        name = node.name
+        if name in known:
+            continue
+        where = {name, *map(normal, node.addresses), normal(addresses.get(name, ""))}
+        if name not in free and member_at & where:
+            yield (
+                f"{name} is not removed: it is a member of etcd, and by the inventory stays one.",
+                "Write it back into the group kube_node, or take it out of the group etcd, too.",
+            )
+        elif name not in addresses:
+            yield (
+                f"{name} is not removed: it is a node of the cluster, and neither the inventory nor {FILE} knows it.",
+                f"Write it into the inventory, or run 'kubectl delete node {word(name)}' if it is gone for good.",
+            )
+        else:
+            yield Candidate(node, reached[name])
+    names = {node.name for node in nodes}
+    for member in record.control_plane if record and not change else ():
+        if member.name not in names and member.name not in cluster.hosts:
+            yield (
+                f"{member.name} has left the cluster, and {FILE} still has it.",
+                f"Have the balancers on the nodes forget it: {_BALANCERS}. Then run {ADOPT}.",
+            )
+
+
+def _inventory(step: Step) -> str:
+    """The inventory of the hosts that are removed, beside the other one: so they are the last of their groups."""
+    hosts: dict[str, dict[str, Any]] = {}
+    for name, where in step.addresses.items():
+        ip = address(where)
+        own = {} if ip is None else {"ip6": ip} if ":" in ip else {"ip": ip, "access_ip": ip}
+        hosts[name] = {"ansible_host": where, **own}
+    groups = ["kube_node", *(["kube_control_plane"] if step.control_plane else [])]
+    children = {group: {"hosts": hosts} for group in groups}
+    return json.dumps({"k8s_cluster": {"children": children}}, indent=1) + "\n"

@@ -1,0 +1,26 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""What the steps of an upgrade share."""
+
+from __future__ import annotations
+
+from ..messages import FIX_TASK
+from ..playbooks import Command, extra_vars
+from ..step import Step
+
+# By default each run makes etcd's certificates again, and restarts its members for that.
+VARIABLES = {"force_etcd_cert_refresh": False}
+
+
+class Upgrading(Step):
+    def _snapshot(self) -> Command:
+        # Keep all: each attempt takes one, and only the first has the data from before the upgrade.
+        return [*super()._snapshot(), *extra_vars(k8n_snapshots_kept=0)]
+
+    def advice(self) -> str:
+        return f"The cluster goes on, some of it upgraded and some not: run nothing else on it. {FIX_TASK}"

@@ -1,0 +1,102 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""Add workers or control plane hosts, all in one run."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from ..._checks.deployed.model import ADOPT
+from ..._text.words import some
+from .. import playbooks
+from ..context import PlanContext, RunContext
+from ..messages import CONTROL_PLANE_RUNS, DEPLOY, FIX_TASK, NODES_GUIDE, WHOLE_RUN, Refusal
+from ..playbooks import AFTER_STEP, FACTS, PREFLIGHT, PREPARE, Command, limit
+from ..step import Planned, Step
+from ._nodes import NodeStep
+
+
+class Add(NodeStep):
+    what = "add"
+    heading = "Add the {}"
+
+    @classmethod
+    def plan(cls, context: PlanContext) -> Iterator[Planned]:
+        # The run that changes etcd's members adds them too.
+        if context.etcd_change:
+            return
+        cluster, new = context.cluster, context.new
+        heads = tuple(host for host in new if host in cluster.control_plane)
+        workers = tuple(host for host in new if host not in heads)
+        there = cluster.node_of
+        again = [
+            f"Node already, and not written down as finished: {host}. If it is, run {ADOPT} instead."
+            for host in new
+            if host in there
+        ]
+        if heads:
+            effects = [WHOLE_RUN, "The balancers of the API on the nodes restart, too."]
+            if workers:
+                effects.append(f"New workers join in the same run: {some(workers)}.")
+            yield cls(heads, "cluster", {}, {}, (*effects, *again), control_plane=True)
+        elif workers:
+            quiet = "No pod is evicted, and nothing restarts on the other hosts."
+            yield cls(workers, "scale", {}, {}, (quiet, *again))
+
+    @classmethod
+    def conflicts(cls, steps: Sequence[Step], context: PlanContext) -> Iterator[Refusal]:
+        cluster, lost, record = context.cluster, context.lost, context.record
+        new, change = context.new, context.etcd_change
+        left = (
+            [member.name for member in record.control_plane if member.name not in cluster.hosts]
+            if record
+            else []
+        )
+        alive = {node.name for node in cluster.nodes or () if node.ready != "Unknown"}
+        if new and left and not change:
+            yield (
+                f"{some(new)} would join while {some(left)} leaves the control plane: one after the other.",
+                f"Take {some(new)} out of the inventory until {some(left)} has left, then plan again.",
+            )
+        # Kubespray waits until exactly as many nodes of the control plane are Ready as the inventory has.
+        if change and (stays := [name for name in left if name in alive]):
+            yield (
+                f"{some(stays)} would leave the control plane while the members of etcd change: "
+                "one after the other.",
+                f"Write {some(stays)} back into the inventory, everywhere but in etcd, and plan again. "
+                "Then take it out.",
+            )
+        for host in new:
+            if host in lost:
+                yield f"{host} is not added: {lost[host]['message']}", lost[host]["fix"]
+            elif change:
+                continue
+            elif host in cluster.etcd:
+                yield (
+                    f"{host} is not added: it is a member of etcd and no node, and scale.yml works on no member.",
+                    f"If the first installation was interrupted, run {DEPLOY} again. Else follow {NODES_GUIDE}.",
+                )
+            elif not {"kube_node", "kube_control_plane"} & cluster.hosts[host].groups:
+                yield (
+                    f"{host} is not added: it is not in the group kube_node, "
+                    "and Kubespray's scale.yml works on no other.",
+                    f"Put it there, or run {DEPLOY}, which works on all hosts.",
+                )
+
+    def commands(self, context: RunContext) -> Iterator[Command]:
+        if self.is_whole_run:
+            yield from self._deploy()
+        else:
+            yield from ([PREPARE, *limit(*self.hosts)], [PREFLIGHT], FACTS)
+            yield from (self._kubespray(*self.hosts), [playbooks.VERIFY, *AFTER_STEP])
+
+    def advice(self) -> str:
+        if self.control_plane:
+            return CONTROL_PLANE_RUNS
+        hosts = ", ".join(self.hosts)
+        return f"The cluster goes on as it was: only {hosts} and the facts of the others were touched. {FIX_TASK}"

@@ -1,0 +1,86 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""Replace the first control plane host by the next one, before it leaves."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from pathlib import Path
+
+from ..._inventory import deployed
+from ..._live.addresses import hosts_of, normal
+from ..._live.cluster import Cluster
+from ..._text.words import some
+from ..context import PlanContext, RunContext
+from ..messages import CONTROL_PLANE_RUNS, Refusal
+from ..playbooks import Command, limit
+from ..step import Planned, Step
+
+
+class First(Step):
+    what = "first"
+    heading = "Make {} the first control plane host"
+
+    @classmethod
+    def preconditions(cls, context: PlanContext) -> Iterator[Refusal]:
+        found = _handover(context.cluster, context.record)
+        return (each for each in found if not isinstance(each, Step))
+
+    @classmethod
+    def plan(cls, context: PlanContext) -> Iterator[Planned]:
+        found = _handover(context.cluster, context.record)
+        return (each for each in found if isinstance(each, Step))
+
+    def commands(self, context: RunContext) -> Iterator[Command]:
+        return self._own_playbook(*limit(*self.heads))
+
+    def advice(self) -> str:
+        return CONTROL_PLANE_RUNS
+
+    def finish(self, folder: Path) -> None:
+        """These hosts come first from now on, so that the one that was first leaves as any other does."""
+        if record := deployed.STATE.read(folder):
+            order = sorted(record.control_plane, key=lambda member: member.name not in self.heads)
+            deployed.STATE.write(folder, record._replace(control_plane=tuple(order)).text())
+
+
+def _handover(cluster: Cluster, record: deployed.Deployed | None) -> Iterator[Planned]:
+    """Nothing where it stays. deployed_check has seen to it that another one stays, and comes first."""
+    if record is None or record.control_plane[0].name in cluster.hosts:
+        return
+    old = record.control_plane[0]
+    heads = tuple(each.name for each in record.control_plane if each.name in cluster.control_plane)
+    bound = [host for host in cluster.kubelets if host not in heads and _asks(cluster, host, old)]
+    if not heads or cluster.etcd_state.in_pods:
+        why = "its member of etcd is a pod of kubeadm's" if heads else "it is the only one"
+        yield (
+            f"{old.name} stays the first control plane host: {why}.",
+            "Write it back into the inventory.",
+        )
+    elif bound:
+        yield (
+            f"{old.name} stays the first control plane host: the kubelets of {some(bound)} know no other API server.",
+            "Write it back, set loadbalancer_apiserver_localhost: true, and apply that first.",
+        )
+    else:
+        effects = (
+            f"A snapshot of etcd comes first. What leads to {old.address} then leads to hosts that stay: the "
+            "kubeconfigs of the control plane, and what new hosts join by.",
+            "Copies of admin.conf elsewhere keep the old address, but for artifacts/admin.conf.",
+        )
+        members = [*cluster.etcd_state.status]
+        through = min(members, key=lambda host: host not in heads, default="")
+        yield First(
+            heads[:1], "api_endpoint", {}, {}, effects,
+            control_plane=True, through=through, heads=heads, verifies=False,
+        )  # fmt: skip
+
+
+def _asks(cluster: Cluster, host: str, head: deployed.Member) -> bool:
+    server = cluster.kubelet_servers.get(host)
+    return server is not None and normal(head.address) in hosts_of([server])

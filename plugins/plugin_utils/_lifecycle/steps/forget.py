@@ -1,0 +1,57 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""Remove a dead node without contacting its host."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+
+from ..context import PlanContext
+from ..step import Planned, Step
+from ._removal import Candidate, Removal, candidates
+from .remove import Remove
+
+# For a host that is dead: nothing there can be asked or reset, and nobody says that its pods have ended, for which
+# Kubespray would wait for six minutes.
+_DEAD = {"reset_nodes": False, "allow_ungraceful_removal": True, "drain_timeout": "30s"}
+_EFFECT = (
+    "Nothing is heard of its kubelet: it is taken out of the cluster, and nothing is done on the host. Make "
+    "sure that it is off: what still runs there would write to the same volumes as the pods that replace it. "
+    "If it comes back, reset it before it joins again."
+)
+
+
+class Forget(Removal):
+    what = "forget"
+    heading = "Remove the dead {}"
+
+    @classmethod
+    def plan(cls, context: PlanContext) -> Iterator[Planned]:
+        for each in candidates(context):
+            if isinstance(each, Candidate) and each.is_dead:
+                yield replace(cls._for_node(each, _DEAD), effects=(_EFFECT,))
+
+    @classmethod
+    def amend(cls, steps: list[Step], context: PlanContext) -> list[Step]:
+        """Dead nodes go before the full run of an etcd change: its verify would wait for their pods."""
+        dead = [step for step in steps if isinstance(step, cls)]
+        for number, whole in enumerate(steps):
+            if whole.members and whole.is_whole_run:
+                return [
+                    *steps[:number],
+                    *(replace(step, through=whole.through, verifies=False) for step in dead),
+                    *(step for step in steps[number:] if step not in dead),
+                ]
+        return steps
+
+    def left_of(self, saved: Step) -> Step | None:
+        """A host that was reset but not yet deleted looks dead. Finish its removal, so that nothing keeps running."""
+        if isinstance(saved, Remove) and self.hosts == saved.hosts:
+            return saved
+        return super().left_of(saved)

@@ -1,0 +1,47 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""Remove one member from etcd."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ..context import PlanContext, RunContext
+from ..playbooks import Command, extra_vars
+from ..step import Planned
+from ._membership import MembershipStep, quorum_after
+
+
+class Leave(MembershipStep):
+    what = "leave"
+    heading = "Take {} out of etcd"
+    changes_etcd_members = True
+
+    @classmethod
+    def plan(cls, context: PlanContext) -> Iterator[Planned]:
+        cluster, change = context.cluster, context.etcd_change
+        if not change or context.blocked:
+            return
+        etcd = cluster.etcd_state
+        count = len(etcd.members or ())
+        # The dead first: while they count, fewer of the others may fail.
+        for host in sorted(change.leave, key=lambda name: change.leave[name] in etcd.answering):
+            count -= 1
+            effects = [f"A snapshot of etcd comes first. {quorum_after(count)}"]
+            there = host if host in cluster.hosts else ""
+            if there:
+                effects.append(
+                    "Its data of etcd is deleted there; the host stays what it is besides."
+                )
+            variables = {"member": change.leave[host], "host": there}
+            yield cls._for_change(change, (host,), "etcd_leave", variables, effects)
+
+    def commands(self, context: RunContext) -> Iterator[Command]:
+        yield from self._prepare(context)
+        leave = {**self.variables, "through": self.through}
+        yield ["k8n.cluster.etcd_leave", *extra_vars(k8n_leave=leave)]

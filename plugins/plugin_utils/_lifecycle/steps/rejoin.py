@@ -1,0 +1,56 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""Resynchronize members that lost their data, while etcd has a leader."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ..._text.outside import word
+from ..._text.words import some
+from ..context import RecoveryContext, RunContext
+from ..messages import DATA_KEPT, ETCD_RUNS, MOUNT
+from ..playbooks import Command, extra_vars
+from ..step import Planned, Step
+
+
+class Rejoin(Step):
+    what = "rejoin"
+    heading = "Give {} the data of etcd again"
+    changes_etcd_members = True
+    resumes_by_host = True
+
+    @classmethod
+    def plan_recovery(cls, context: RecoveryContext) -> Planned | None:
+        cluster, etcd, empty = context.cluster, context.cluster.etcd_state, context.empty
+        led = [host for host in context.with_leader if host not in empty]
+        if not (empty and led) or etcd.members is None:
+            return None
+        silent = {*etcd.members} - {*etcd.answering} - {*map(etcd.member_of.get, empty)}
+        if silent:
+            names = some(sorted(etcd.members[each].name for each in silent))
+            return (
+                f"{some(empty)} cannot get the data of etcd again: "
+                f"etcd lets nobody join while {names} does not answer.",
+                f"Bring that member back. If it is lost for good, "
+                f"run 'etcdctl.sh member remove {word(min(silent))}' on {led[0]}.",
+            )
+        effects = (
+            f"No data of etcd, or not all of it, is on {some(empty)}. {MOUNT}",
+            f"A snapshot of etcd comes first. Each such member leaves, and joins again under its name; "
+            f"it votes once it has the data of {some(led)}. The API goes on.",
+            DATA_KEPT,
+        )
+        through = min(led, key=lambda host: host not in cluster.control_plane)
+        return cls(tuple(empty), "etcd_rejoin", {}, {}, effects, through=through)
+
+    def commands(self, context: RunContext) -> Iterator[Command]:
+        return self._own_playbook(*extra_vars(k8n_rejoin={"members": self.hosts}))
+
+    def advice(self) -> str:
+        return ETCD_RUNS

@@ -1,0 +1,83 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""Drain a node, remove it and reset its host."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
+from typing import Any
+
+from ..._checks.deployed import view
+from ..._checks.deployed.model import ADOPT
+from ..._checks.deployed.shape import DRAIN
+from ..._live.addresses import normal
+from ..._live.cluster import Cluster
+from ..._live.shape import fits
+from ..._text.words import some
+from .. import drains
+from ..context import PlanContext
+from ..interrupts import LOSSES
+from ..messages import VERIFY, Refusal
+from ..step import Planned, Step
+from ._removal import Candidate, Removal, candidates
+
+
+class Remove(Removal):
+    what = "remove"
+    heading = "Remove the {}"
+    resets_hosts = True
+
+    @classmethod
+    def plan(cls, context: PlanContext) -> Iterator[Planned]:
+        for each in candidates(context):
+            if not isinstance(each, Candidate):
+                yield each
+            elif not each.is_dead:
+                yield _with_drain(cls._for_node(each, {}), context.forecast.get(each.node.name))
+
+    @classmethod
+    def conflicts(cls, steps: Sequence[Step], context: PlanContext) -> Iterator[Refusal]:
+        return _taken(context.cluster, (step for step in steps if isinstance(step, cls)))
+
+
+def _with_drain(step: Step, drain: object) -> Planned:
+    name = step.hosts[0]
+    if not isinstance(drain, Mapping) or not fits(drain, DRAIN):
+        return f"{name} is not removed: what a drain would do is not known.", f"{VERIFY}."
+    if obstacle := drains.obstacle(drain):
+        why, fix = obstacle
+        return f"{name} is not removed: {why} The drain would wait, and fail.", fix
+    return replace(step, effects=tuple(_evicted(drain)), loses=(*drain["lost"], *drain["bound"]))
+
+
+def _evicted(drain: Mapping[str, Any]) -> Iterator[str]:
+    count = drain["pods"]
+    evicted = "1 pod is" if count == 1 else f"{count} pods are"
+    yield (
+        f"{evicted} evicted, then the host is reset: all of Kubernetes goes from it, and all rules of iptables."
+    )
+    yield from drain.get("notes", ())
+    # The host does not come back.
+    bound = "not started anywhere else, since their volumes are on this host"
+    for key, text in {**LOSSES, "bound": bound}.items():
+        if drain[key]:
+            yield f"{view.capital(text)}: {some(drain[key])}."
+
+
+def _taken(cluster: Cluster, steps: Iterable[Step]) -> Iterator[Refusal]:
+    """Hosts that stay, or come, at the address of one that would be reset."""
+    hosts = {address: host for host in cluster.hosts for address in cluster.addresses(host)}
+    for step in steps:
+        for name, address in step.addresses.items():
+            if host := hosts.get(normal(address)):
+                yield (
+                    f"{name} is not removed: in the inventory {host} has its address, {address}, and would be reset.",
+                    f"A node keeps its name: if it is the same host, call it {name} again. If {host} is another one, "
+                    f"write {name} back with its own address, run {ADOPT}, and then take it out.",
+                )

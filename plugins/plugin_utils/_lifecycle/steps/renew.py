@@ -1,0 +1,102 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""Renew certificates: those of Kubernetes with kubeadm and the kubelet, those of etcd with Kubespray."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator
+from dataclasses import replace
+
+from ansible_collections.k8n.cluster.plugins.module_utils._cluster.certificates import (
+    CLIENT,
+    ETCD,
+    KUBEADM,
+    KUBELET,
+)
+
+from ..._checks.deployed.certificates import ending
+from ..._live.cluster import Cluster
+from ..._text.words import some
+from .. import renewals
+from ..context import PlanContext, RunContext
+from ..messages import FIX_TASK, WHOLE_RUN
+from ..playbooks import Command
+from ..step import Planned, Step
+
+# Kubespray's own switch; without it a run makes only those that are missing.
+_REFRESH = {"force_etcd_cert_refresh": True}
+
+
+class Renew(Step):
+    what = "renew"
+    heading = "Renew the certificates of {}"
+    resumes_by_host = True
+    needs_valid_certificates = False
+
+    @classmethod
+    def plan_urgent(cls, cluster: Cluster) -> Step | None:
+        """The step for a cluster that has stopped since certificates have ended.
+
+        Nodes are not Ready then, and nothing else can be planned before it.
+        """
+        ready = {node.ready for node in cluster.node_of.values()}
+        makers = (CLIENT,) if ready == {"True"} else (KUBEADM, CLIENT)
+        hosts = tuple(
+            host
+            for host in cluster.hosts
+            if any(each.ended and each.maker in makers for each in ending(cluster, host))
+        )
+        effect = (
+            "They have ended; nothing is lost. Kubelets that can no longer log in get a new certificate and restart. "
+            "Then the control plane restarts wherever its own are renewed, one host after another."
+        )
+        return cls(hosts, "renew", {}, {}, (effect,)) if hosts else None
+
+    @classmethod
+    def plan(cls, context: PlanContext) -> Iterator[Planned]:
+        cluster, new = context.cluster, context.new
+        by: dict[str, list[str]] = {}
+        for host in cluster.hosts:
+            for each in ending(cluster, host) if host not in new else ():
+                if host not in by.setdefault(each.maker, []):
+                    by[each.maker].append(host)
+        heads, kubelets = by.get(KUBEADM, []), by.get(KUBELET, [])
+        if hosts := tuple(host for host in cluster.hosts if host in {*heads, *kubelets}):
+            step = cls(hosts, "renew", {}, {}, tuple(_effects(cluster, heads, kubelets)))
+            if heads and not cluster.etcd_state.in_pods:
+                through = min(cluster.etcd, key=lambda host: host not in cluster.control_plane)
+                effects = ("A snapshot of etcd comes first.", *step.effects)
+                step = replace(step, through=through, effects=effects)
+            yield step
+        if ETCD in by:
+            yield cls(tuple(by[ETCD]), "cluster", _REFRESH, {}, (WHOLE_RUN,))
+
+    @property
+    def kind(self) -> str:
+        return self.heading.format("Kubernetes" if self.is_ours else "etcd")
+
+    @property
+    def title(self) -> str:
+        return f"{self.kind} on {', '.join(self.hosts)}"
+
+    @property
+    def outdates_kubeconfig(self) -> bool:
+        return True
+
+    def commands(self, context: RunContext) -> Iterator[Command]:
+        yield from self._own_playbook() if self.is_ours else self._deploy()
+
+    def advice(self) -> str:
+        return f"What is renewed stays so, and the rest goes on until it ends. {FIX_TASK}"
+
+
+def _effects(cluster: Cluster, heads: Collection[str], kubelets: Collection[str]) -> Iterator[str]:
+    if heads:
+        yield f"The control plane of {some(heads)} restarts, {renewals.api(cluster)}. Pods go on."
+    if kubelets:
+        yield f"The kubelet restarts on {some(kubelets)}. Its pods go on."

@@ -1,0 +1,85 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""Start a new etcd from the remaining data or a snapshot, after quorum is lost."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ..._inventory.deployed import Deployed
+from ..._inventory.quorum import majority
+from ..._live.cluster import Cluster
+from ..._text.words import some
+from ..context import RecoveryContext, RunContext
+from ..messages import DATA_KEPT, MOUNT
+from ..playbooks import Command, extra_vars
+from ..step import Planned, Step
+
+
+class Restore(Step):
+    what = "restore"
+    heading = "Restore etcd on {}"
+    changes_etcd_members = True
+
+    @classmethod
+    def plan_recovery(cls, context: RecoveryContext) -> Planned | None:
+        # An etcd with a leader works, whatever its files look like.
+        if context.with_leader:
+            return None
+        cluster, record, snapshot = context.cluster, context.record, context.snapshot
+        hosts, empty = context.hosts, context.empty
+        sources = [host for host in hosts if host not in empty]
+        if len(sources) >= majority(len(record.etcd)) or not (sources or snapshot):
+            return None
+        if others := [host for host in _may_have_data(cluster, record) if host not in hosts]:
+            return (
+                f"etcd is not restored: {some(others)} may have its data, too, and would go on with the old etcd.",
+                "Start etcd there, with the host in the group etcd. If it is lost for good, switch it off, "
+                "and take it out of the inventory.",
+            )
+        effects = [f"No data of etcd is on {some(empty)}. {MOUNT}"] if empty else []
+        if gone := [member.name for member in record.etcd if member.name not in hosts]:
+            effects.append(
+                f"Keep {some(gone)} off for good: the API servers would write to the old etcd there, too."
+            )
+        if sources:
+            which = (
+                sources[0] if len(sources) == 1 else f"{' or '.join(sources)}, whichever has more"
+            )
+            effects.append(
+                f"A new etcd starts from the data of {which}. The last writes are lost if they had not come there yet."
+            )
+        else:
+            effects.append(
+                f"A new etcd starts from {snapshot}. ALL THAT WAS WRITTEN SINCE IS LOST."
+            )
+        then = "The other members join it one after another, then the" if hosts[1:] else "Then the"
+        effects += [f"{then} control plane restarts.", DATA_KEPT]
+        variables = {"sources": sources or [hosts[0]], "snapshot": "" if sources else str(snapshot)}
+        heads = tuple(each.name for each in record.control_plane if each.name in cluster.probed)
+        return cls(tuple(hosts), "etcd_restore", variables, {}, tuple(effects), heads=heads)
+
+    def commands(self, context: RunContext) -> Iterator[Command]:
+        given = {**self.variables, "members": self.hosts, "heads": self.heads}
+        return self._own_playbook(*extra_vars(k8n_restore=given))
+
+    def advice(self) -> str:
+        return (
+            "No data was deleted. Fix what the failed task says above, and run k8n.cluster.plan, which says what is "
+            "left."
+        )
+
+
+def _may_have_data(cluster: Cluster, record: Deployed) -> Iterator[str]:
+    """Members that have left only the group etcd, and those in it: one may have joined and not be written down yet."""
+    written = {member.name for member in record.etcd}
+    for host in cluster.hosts:
+        part = cluster.etcd_reports.get(host)
+        has_none = part and (not part.configured or part.empty)
+        if (host in written or host in cluster.etcd) and not has_none:
+            yield host

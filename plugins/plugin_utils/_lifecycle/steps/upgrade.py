@@ -1,0 +1,78 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""Upgrade all hosts to the installed Kubespray. The preconditions of an upgrade are in obstacles.py."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ..._inventory.quorum import losses
+from ..._kubespray import versions
+from .. import changes, interrupts, obstacles, playbooks
+from ..context import RunContext, UpgradeContext
+from ..playbooks import AFTER_FULL_RUN, KUBESPRAY, Command, extra_vars
+from ..step import Step
+from ._upgrading import VARIABLES, Upgrading
+from .upgrade_etcd import UpgradeEtcd
+
+# Without etcd the controller manager ends, and its next one leads half a minute after etcd is back. Kubespray drains
+# at once: nobody would take the evicted pods out of their Services.
+_PAUSE = {"upgrade_node_pause_seconds": 60}
+
+
+class Upgrade(Upgrading):
+    what = "upgrade"
+    heading = "Upgrade the cluster"
+
+    @classmethod
+    def plan_upgrade(cls, context: UpgradeContext) -> Iterator[Step]:
+        cluster, record, forecast, changed, release = context
+        there = cluster.node_of
+        drains = {host: forecast[node.name] for host, node in there.items()}
+        versions_of = {
+            "Kubespray": (record.versions["kubespray"], release.kubespray),
+            "Kubernetes": (obstacles.kubernetes_version(cluster, record), release.kubernetes),
+            "etcd": (
+                min(cluster.etcd_state.versions.values(), key=versions.order, default=""),
+                release.etcd,
+            ),
+        }
+        if any(UpgradeEtcd.plan_upgrade(context)):
+            versions_of["etcd"] = (release.etcd, release.etcd)
+        effects = [*interrupts.of_upgrade(cluster, versions_of, drains)]
+        if changed.reached:
+            effects.append(changes.come_too(changed.reached))
+        effects += (each["message"] for each in release.problems)
+        loses = tuple(pod for drain in drains.values() for pod in drain["lost"])
+        # kubeadm sends each kube-proxy to the first control plane host, and Kubespray undoes that only on workers.
+        only_heads = len(there) == len(cluster.control_plane) > 1
+        if only_heads:
+            effects.append(
+                "In the end each kube-proxy restarts, to ask its own host and not the first one."
+            )
+        variables: dict[str, object] = {**VARIABLES}
+        if not losses(len(cluster.etcd)):
+            variables |= _PAUSE
+            effects.append("Each drain waits a minute: the controller manager restarts with etcd.")
+        yield cls((), "upgrade_cluster", variables, {}, tuple(effects), only_heads, loses)
+
+    @property
+    def outdates_kubeconfig(self) -> bool:
+        return True
+
+    def commands(self, context: RunContext) -> Iterator[Command]:
+        yield from (self._snapshot(), self._kubespray())
+        if self.control_plane:
+            yield [KUBESPRAY, "--tags", "facts,kube-proxy"]
+        # As Kubespray sets it for that run: the control plane has its new settings, too.
+        yield [playbooks.ADOPT, *extra_vars(**AFTER_FULL_RUN, upgrade_cluster_setup=True)]
+
+    def cleanup(self, failed: Command) -> Iterator[Command]:
+        # A later run of Kubespray uncordons only the nodes that it cordoned itself.
+        if failed[0] == KUBESPRAY:
+            yield ["k8n.cluster.uncordon"]

@@ -1,0 +1,51 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""Upgrade etcd to another minor release one member at a time. Kubespray would stop all at once."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ..._inventory.quorum import losses
+from ..._kubespray import versions
+from ..context import RunContext, UpgradeContext
+from ..playbooks import FACTS, Command, limit
+from ..step import Step
+from ._upgrading import VARIABLES, Upgrading
+
+
+class UpgradeEtcd(Upgrading):
+    what = "upgrade_etcd"
+    heading = "Upgrade etcd on {}"
+    resumes_by_host = True
+
+    @classmethod
+    def plan_upgrade(cls, context: UpgradeContext) -> Iterator[Step]:
+        cluster, wanted = context.cluster, context.release.etcd
+        runs = cluster.etcd_state.versions
+        old = tuple(host for host in runs if versions.minor(runs[host]) < versions.minor(wanted))
+        if old and losses(len(runs)):
+            effects = (
+                f"etcd {runs[old[0]]} to {wanted}. That cannot be undone: "
+                "a snapshot, taken first, restores only the data.",
+                "Each member restarts without etcd's old API. Then each gets a run of its own, by --limit: the others "
+                "keep the majority, and the API goes on.",
+            )
+            yield cls(
+                old,
+                "upgrade_cluster",
+                {**VARIABLES, "download_container": False},
+                {},
+                effects,
+                tags="download,etcd,facts",
+                verifies=False,
+            )
+
+    def commands(self, context: RunContext) -> Iterator[Command]:
+        yield from (self._snapshot(), FACTS, ["k8n.cluster.etcd_v2_off", *limit(*self.hosts)])
+        yield from ([*self._kubespray(host), "--tags", self.tags] for host in self.hosts)

@@ -1,0 +1,87 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""A step kind is one file and one line, and plans saved by a released version still load."""
+
+from __future__ import annotations
+
+import json
+from dataclasses import dataclass
+from pathlib import Path
+
+import pytest
+from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state.store import StateError
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import kinds, model, run, text
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.commands import commands
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.step import Step
+from recorded_cluster import HEAD, HOSTS, NEW, cluster, planned
+
+# Written by commit 80658399: each plan.json, with the title, steps.json key and commands of its steps.
+RELEASED = json.loads(Path(__file__).with_name("released_plans.json").read_text(encoding="utf-8"))
+
+
+@dataclass(frozen=True)
+class Reboot(Step):
+    what = "reboot"
+    heading = "Reboot {}"
+
+    zones: tuple[str, ...] = ()
+
+    @classmethod
+    def preconditions(cls, context):
+        if not context.new:
+            yield "No spare node.", "Add one."
+
+    @classmethod
+    def plan(cls, context):
+        yield cls((HEAD,), "reboot", effects=("Its pods restart.",), zones=("east",))
+
+    def commands(self, context):
+        yield ["k8n.cluster.reboot", "--limit", *self.hosts]
+
+    def advice(self):
+        return "Check the console."
+
+
+def test_a_new_kind_needs_only_its_class_and_a_line(monkeypatch, tmp_path):
+    monkeypatch.setattr(kinds, "KINDS", [*kinds.KINDS, Reboot])
+    refused = planned(cluster())
+    assert (refused.steps, refused.refused) == ((), (("No spare node.", "Add one."),))
+
+    made = planned(cluster([*HOSTS, NEW]))
+    assert f"2. Reboot {HEAD}\n   k8n.cluster.reboot\n   Its pods restart." in "\n".join(
+        text.lines(made, {})
+    )
+    model.STATE.write(tmp_path, made.text())
+    saved = model.STATE.read(tmp_path)
+    assert made.left_of(saved) == saved
+
+    command, output = ["k8n.cluster.reboot", "--limit", HEAD], []
+    assert run.run(saved, [], tmp_path, lambda each: int(each == command), output.append) == 1
+    assert "at k8n.cluster.reboot. Check the console." in output[-1]
+    assert run.run(saved, [], tmp_path, lambda each: 0, output.append) == 0
+    assert [*run.times(tmp_path)] == ["Add the worker", "Reboot ..."]
+
+
+def test_each_file_is_one_listed_kind():
+    files = Path(kinds.__file__).with_name("steps").glob("[a-z]*.py")
+    assert sorted(path.stem for path in files) == sorted(kind.what for kind in kinds.KINDS)
+
+
+@pytest.mark.parametrize("case", RELEASED, ids=lambda case: case["steps"][0][1])
+def test_a_released_plan_loads_and_runs_the_same_commands(case):
+    saved = model.read(case["file"])
+    assert json.loads(saved.text()) == json.loads(case["file"])
+    assert [
+        [step.title, step.kind, commands(step, ["hosts.ini"], Path("prod"))] for step in saved.steps
+    ] == case["steps"]
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "cause"),
+    [('"what": "', '"what": "x', "unknown kind"), ('"tags"', '"other"', "'tags' is missing")],
+)
+def test_an_invalid_step_is_refused(old, new, cause):
+    with pytest.raises(StateError, match=cause):
+        model.read(RELEASED[0]["file"].replace(old, new))
