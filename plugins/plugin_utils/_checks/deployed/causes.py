@@ -109,6 +109,8 @@ _CAUSES = (
     ("node_not_tested", (*_NODE_DOWN, "node_pressure", "image_registry_silent"), _HERE),
     ("pod_not_started", (*_NODE_DOWN, *_NETWORK_DOWN, "node_pressure"), _HERE),
     ("kubelet_unreachable", _NODE_DOWN, _HERE),
+    # The kubelet authorizes each request by creating a SubjectAccessReview.
+    ("kubelet_unreachable", ("webhook_silent",), _ANYWHERE),
     ("pod_network_broken", _NETWORK_DOWN, _HERE),
     *((check, ("pod_network_broken",), _ANYWHERE) for check in (*_ON_POD_NETWORK, "cluster_dns_silent")),
     *((check, _NETWORK_DOWN, _HERE) for check in _ON_POD_NETWORK),
