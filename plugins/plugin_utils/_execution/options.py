@@ -32,7 +32,7 @@ def split(arguments: Sequence[str], actions: Mapping[str, Action]) -> Iterator[O
             if action.nargs == 0:
                 yield Option(action.dest, (flag,))
                 continue
-            value = next(words) if attached is None else attached
+            value = next(words, "") if attached is None else attached
             yield Option(
                 action.dest, (f"{flag}={value}",) if value.startswith("-") else (flag, value)
             )

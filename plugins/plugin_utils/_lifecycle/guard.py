@@ -92,7 +92,9 @@ def recorded(history: History, api_server_seen: bool) -> Iterator[Risk]:
         else:
             continue
         if hosts:
-            yield Risk(name, next(history.describe(name, hosts)).partition(": ")[2], consequence)
+            yield Risk(
+                name, next(history.describe(name, hosts), "").partition(": ")[2], consequence
+            )
 
 
 def _only_adds(history: History, name: str, host: str) -> bool:

@@ -16,6 +16,7 @@ from collections.abc import Callable, Collection, Iterator, Mapping
 
 from ..isolation import level
 from ..model import Judged, Unknown
+from .model import CLUSTER
 
 # The user's k8n_checks at a place.
 LevelsAt = Callable[[str], Mapping[str, str]]
@@ -167,7 +168,8 @@ def _causes(
             continue
         for cause in causes:
             at: Collection[str] = found.get(cause, {})
-            if where == _HERE:
+            # A finding about all tested nodes, such as the only two, can have its cause on any of them.
+            if where == _HERE and place != CLUSTER:
                 at = [place] if place in at else []
             elif where == _EVERYWHERE and any(cause in judged.passed for judged in places.values()):
                 at = []

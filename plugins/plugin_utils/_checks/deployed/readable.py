@@ -60,7 +60,7 @@ def _unread(
         # These hosts are outside --limit, or have a blocking finding of their own.
         yield CLUSTER, Unknown(check, "no host that could read it has responded in this run.")
     elif unread := [key for key in needed if all(part[key] is None for part in parts.values())]:
-        host, part = next(iter(parts.items()))
+        (host, part), *_others = parts.items()
         message = (
             f"Could not read {', '.join(needed[key] for key in unread)}, so the state of the cluster is unknown. "
             f"On {host}: {part['errors'].get(unread[0], 'it is not installed')}."

@@ -72,7 +72,7 @@ def evaluate(cluster: Cluster, workload: Workload) -> Iterator[tuple[str, Findin
         yield from ((host, finding) for finding in _node(outcome))
     for state, (component, what) in _COMPONENTS.items():
         if reasons := by_state.get(state):
-            message = f"{what.format(listed(reasons))}: {next(iter(reasons.values()))}."
+            message = f"{what.format(listed(reasons))}: {min(reasons.values())}."
             yield CLUSTER, _not_created(cluster, component, message)
     if workload.fault:
         message = f"A workload controller does not work; {workload.fault}."
@@ -80,7 +80,7 @@ def evaluate(cluster: Cluster, workload: Workload) -> Iterator[tuple[str, Findin
     rejections = [*list(by_state.get(states.REJECTED, {}).values())[:1], *workload.notes[:1]]
     yield from ((CLUSTER, not_tested(reason)) for reason in rejections)
     if by_state.keys() == {states.DISABLED}:
-        outcome = next(iter(workload.nodes.values()))
+        outcome = min(workload.nodes.values())
         yield from ((CLUSTER, without_pod(check.id, outcome)) for check in CLUSTER_CHECKS)
     elif not by_state.keys() & {states.RUNNING, states.NOT_STARTED, *_COMPONENTS}:
         unknown = (_CREATED,) if rejections else (_CREATED, _TESTED)

@@ -198,6 +198,14 @@ def test_batches_of_one_worker_test_both_directions_and_merge():
     }
 
 
+def test_a_cause_on_one_of_two_nodes_explains_the_failure_between_them():
+    test = Simulation(cluster_of(3), cut_off("n2"))
+    test.cluster.found["n3"]["kubelet"]["service"] = "inactive"
+    test.cluster.found["n2"]["kubelet"]["ranges"][0]["address"] = "10.233.99.1/24"
+
+    assert [*test.verify()] == [("n2", "pod_range_differs"), ("n3", "kubelet_not_running")]
+
+
 def test_a_lost_listener_is_not_a_network_fault():
     test = Simulation(cluster_of(3), failing("pod loss mtu", target="n2"))
     test.results["n2", "probe"] = {"error": "the test pod was stopped"}
