@@ -416,7 +416,7 @@ def bench(session: nox.Session) -> None:
     many = "kubespray/bench.py many many-far --rounds 1"
     for command in (
         "ip_list.py", "audit.py", "progress.py", "preflight.py", "batches.py", "control_node/bench.py",
-        f"{many} --only bde", f"{many} --only bd --release v2.32.0",
+        "verify.py", f"{many} --only bde", f"{many} --only bd --release v2.32.0",
     ):  # fmt: skip
         session.run(
             str(ROOT / ".venv/bin/python"), *f"tests/bench/{command}".split(),

@@ -126,6 +126,8 @@ def answers() -> dict[str, object]:
         **dict.fromkeys(
             ("validatingwebhookconfigurations", "mutatingwebhookconfigurations"), nothing
         ),
+        "apiservices": nothing,
+        "readyz": "ok",
         "deployments": {"metadata": {}, "items": [dns]},
         "version": {"gitVersion": "v1.35.4"},
         "nodes": {"items": [node(name) for name in HOSTS]},
@@ -160,6 +162,9 @@ def members(state: Path, tmp_path_factory: pytest.TempPathFactory) -> Members:
     control_plane = {
         "etc/kubernetes/admin.conf": ADMIN_CONF,
         "usr/local/bin/kubectl": KUBECTL,
+        # Without a health endpoint.
+        "etc/kubernetes/manifests/kube-scheduler.yaml": "    - --secure-port=0\n",
+        "etc/kubernetes/manifests/kube-controller-manager.yaml": "    - --secure-port=0\n",
         **{f"opt/answers/{name}": json.dumps(answer) for name, answer in answers().items()},
     }
     for host in HOSTS:
@@ -190,6 +195,7 @@ def cluster(state: Path, tmp_path: Path) -> Path:
     (tmp_path / "ansible.cfg").write_text(CONFIG)
     (tmp_path / "group_vars" / "all").mkdir(parents=True)
     shutil.copy(state / "vars.yml", tmp_path / "group_vars" / "all")
+    (tmp_path / "group_vars" / "all" / "no_pods.yml").write_text("k8n_verify_workload: false\n")
     tmp_path.chmod(0o700)
     return tmp_path
 
@@ -268,13 +274,16 @@ def test_a_whole_cluster_is_not_worth_a_word(whole: Members, cluster: Path) -> N
     assert "\nVERIFY: 3 of 3 hosts with nothing wrong.\n" in ran.output
     # No kubelet has joined here, no engine has an image, and nothing was written down of what was deployed.
     assert said(cluster, "unknown") == dict.fromkeys(HOSTS, NO_KUBELET | NO_KUBESPRAY)
-    assert {place: [*checks] for place, checks in said(cluster, "skipped").items()} == {
-        host: ["image_registry_silent", "host_changed"] for host in HOSTS
-    }
-    # Every other check was made: the control plane's two only on ver1.
+    off = "k8n_verify_workload is false."
+    assert f"\nTraffic was not tested: {off}\n" in ran.output
+    assert {
+        place: [name for name, why in checks.items() if why != off]
+        for place, checks in said(cluster, "skipped").items()
+    } == {"(cluster)": [], **{host: ["image_registry_silent", "host_changed"] for host in HOSTS}}
+    # Every other check was made: the control plane's five only on ver1.
     passed = {place: len(checks) for place, checks in said(cluster, "passed").items()}
-    of_a_host = 24 - len(NO_KUBESPRAY)
-    assert passed == {"(cluster)": 14, "ver1": of_a_host + 2, "ver2": of_a_host, "ver3": of_a_host}
+    of_a_host = 26 - len(NO_KUBESPRAY)
+    assert passed == {"(cluster)": 18, "ver1": of_a_host + 5, "ver2": of_a_host, "ver3": of_a_host}
     assert SECRET not in ran.output
     assert not (cluster / "artifacts").exists()
     # kubectl kept nothing, and nothing of ours is left.
