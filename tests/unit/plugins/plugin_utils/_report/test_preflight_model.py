@@ -140,14 +140,14 @@ def test_a_check_of_the_controller_or_the_inventory_that_did_not_run() -> None:
     report = model.build({}, {}, failed, {})
     assert [row.problem for row in report.rows] == [
         block(
-            "etcd_members",
-            "The etcd members are none.",
-            "Put an odd number of hosts of the inventory into the group etcd.",
-        ),
-        block(
             "controller_unknown",
             "The check of the control node did not run: it returned nothing",
             "Fix what its failed task says above.",
+        ),
+        block(
+            "etcd_members",
+            "The etcd members are none.",
+            "Put an odd number of hosts of the inventory into the group etcd.",
         ),
     ]
 
