@@ -55,7 +55,7 @@ def at_terminal(
         os.chdir(cwd)
         os.execvpe(argv[0], list(argv), _environment(env))
     fcntl.ioctl(terminal, termios.TIOCSWINSZ, struct.pack("HHHH", 24, columns, 0, 0))
-    screen = pyte.HistoryScreen(columns, 24, history=1000)
+    screen = pyte.HistoryScreen(columns, 24, history=20000)
     stream = pyte.ByteStream(screen)
     waiting = list(answers)
     bottoms: list[str] = []
