@@ -370,7 +370,8 @@ def test_hosts_that_were_lost_one_after_another_are_no_success(cluster: Path) ->
     assert {place: [*checks] for place, checks in said(cluster, "block").items()} == {
         host: ["probe_failed"] for host in HOSTS
     }
-    assert said(cluster, "passed") == {}
+    # The only check that needs no host.
+    assert said(cluster, "passed") == {"(cluster)": {"state_unreadable": ""}}
     assert "3 problems to fix; the table above says where and how." in ran.output
 
 
