@@ -5,31 +5,166 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What a check finds: the one shape in which every module returns it."""
+"""What a check finds: the one shape in which every module returns it.
+
+The commands of a fix are data, never part of a sentence:
+
+    block(
+        "unit_stopped",
+        f"{unit} is not running.",
+        "Correct the error in its log, then start it.",
+        commands=[
+            on_host(["journalctl", "-u", unit, "-n", "50"]),
+            on_host(["systemctl", "start", unit]),
+            on_control_node("ansible-playbook k8n.cluster.verify -b", purpose="To check the result"),
+        ],
+    )
+
+The fix is printed as follows, and a command is never wrapped:
+
+    Correct the error in its log, then start it.
+    Run on this host as root:
+      journalctl -u etcd -n 50
+      systemctl start etcd
+    To check the result, run on the control node:
+      ansible-playbook k8n.cluster.verify -b
+
+A list is shell-quoted. A string is taken as shell text, so its variable parts need shlex.quote(). Quoting does not
+make a value from a host trustworthy: validate it first, for example with word() of plugin_utils/_text/outside.py.
+
+If a fix travels as one string, as in a refusal of a plan or a table of causes, use Fix(text, commands).
+"""
 
 from __future__ import annotations
 
-from typing import TypedDict
+import shlex
+from itertools import groupby
+from typing import Any, Iterable, Iterator, Mapping, Sequence, TypedDict
+
+# The host that has the finding.
+THIS_HOST = "this host"
+CONTROL_NODE = "the control node"
+CONTROL_PLANE = "a control plane node"
 
 
-class Problem(TypedDict):
-    """One finding.
+class Command(TypedDict):
+    """One line for a POSIX shell.
 
-    id is snake_case and stable; severity is "block" where Kubespray would fail, else "warn";
-    message says what was found and what was wanted; fix is one sentence that fixes it.
+    where is THIS_HOST, CONTROL_NODE, CONTROL_PLANE or an inventory host name. user is empty for the user who runs
+    Ansible. purpose is empty, or opens the heading: "To read the log", "If the node is gone", "Then".
     """
 
+    line: str
+    where: str
+    user: str
+    purpose: str
+
+
+def on_host(
+    line: str | Sequence[str], host: str = THIS_HOST, *, user: str = "root", purpose: str = ""
+) -> Command:
+    """A command for the host that has the finding, or for the named one."""
+    return {
+        "line": _printable(line if isinstance(line, str) else shlex.join(line)),
+        "where": _printable(host),
+        "user": _printable(user),
+        "purpose": _printable(purpose),
+    }
+
+
+def on_control_plane(line: str | Sequence[str], *, purpose: str = "") -> Command:
+    """A command for root on any control plane node, where Kubespray sets up kubectl."""
+    return on_host(line, CONTROL_PLANE, purpose=purpose)
+
+
+def on_control_node(line: str | Sequence[str], *, user: str = "", purpose: str = "") -> Command:
+    """A command for the machine that runs Ansible."""
+    return on_host(line, CONTROL_NODE, user=user, purpose=purpose)
+
+
+def _printable(text: str) -> str:
+    return "".join(each if each.isprintable() else "?" for each in text)
+
+
+def sections(commands: Iterable[Command]) -> Iterator[tuple[str, list[str]]]:
+    """Each heading with the command lines below it."""
+    for heading, group in groupby(commands, _heading):
+        yield heading, [each["line"] for each in group]
+
+
+def _heading(command: Command) -> str:
+    purpose, user = command["purpose"], command["user"]
+    verb = f"{purpose}{',' if ' ' in purpose else ''} run" if purpose else "Run"
+    return f"{verb} on {command['where']}{f' as {user}' if user else ''}:"
+
+
+class Fix(str):
+    """The complete text of a fix, which still knows its sentences (text) and its commands.
+
+    Formatting it into another string loses them: use Fix(f"{fix.text} More.", fix.commands).
+    """
+
+    text: str
+    commands: tuple[Command, ...]
+
+    def __new__(cls, text: str, commands: Iterable[Command] = ()) -> Fix:  # noqa: PYI034
+        """If text is a Fix, the commands are added to its own."""
+        if isinstance(text, Fix):
+            text, commands = text.text, (*text.commands, *commands)
+        commands = tuple(commands)
+        listed = "".join(
+            "\n  ".join([f"\n{heading}", *lines]) for heading, lines in sections(commands)
+        )
+        fix = super().__new__(cls, text + listed)
+        fix.text, fix.commands = text, commands
+        return fix
+
+
+class _Required(TypedDict):
     id: str
     severity: str
     message: str
     fix: str
 
 
-def block(problem_id: str, message: str, fix: str) -> Problem:
+class Problem(_Required, total=False):
+    """One finding.
+
+    id is snake_case and stable; severity is "block" where Kubespray would fail, else "warn";
+    message says what was found and what was wanted; fix is the complete fix, including its commands.
+    commands has them again as data, and is absent if there are none.
+    """
+
+    commands: list[Command]
+
+
+def fix_of(problem: Mapping[str, Any]) -> Fix:
+    """The fix of a problem. Commands count only if the text ends with them, so both always agree."""
+    whole = problem["fix"]
+    try:
+        commands = [
+            on_host(each["line"], each["where"], user=each["user"], purpose=each["purpose"])
+            for each in problem.get("commands", ())
+        ]
+    except (AttributeError, KeyError, TypeError):
+        return Fix(whole)
+    listed = Fix("", commands)
+    return Fix(whole[: -len(listed)], commands) if listed and whole.endswith(listed) else Fix(whole)
+
+
+def problem_of(problem_id: str, severity: str, message: str, fix: str) -> Problem:
+    """A problem of either severity, as plain data. fix may be a Fix."""
+    problem: Problem = {"id": problem_id, "severity": severity, "message": message, "fix": str(fix)}
+    if isinstance(fix, Fix) and fix.commands:
+        problem["commands"] = list(fix.commands)
+    return problem
+
+
+def block(problem_id: str, message: str, fix: str, commands: Iterable[Command] = ()) -> Problem:
     """A problem that would make Kubespray fail on this host."""
-    return {"id": problem_id, "severity": "block", "message": message, "fix": fix}
+    return problem_of(problem_id, "block", message, Fix(fix, commands))
 
 
-def warn(problem_id: str, message: str, fix: str) -> Problem:
+def warn(problem_id: str, message: str, fix: str, commands: Iterable[Command] = ()) -> Problem:
     """A problem that Kubespray survives."""
-    return {"id": problem_id, "severity": "warn", "message": message, "fix": fix}
+    return problem_of(problem_id, "warn", message, Fix(fix, commands))
