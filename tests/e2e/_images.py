@@ -22,6 +22,7 @@ from _programs import BuildError, Built, Say
 HERE = Path(__file__).resolve().parent / "images"
 RELEASE = "trixie"
 HAPROXY = ("haproxy", "-W", "-db", "-f", "/usr/local/etc/haproxy/haproxy.cfg")
+NGINX = ("nginx", "-g", "load_module /usr/lib/nginx/modules/ngx_stream_module.so; daemon off;")
 
 
 @dataclass(frozen=True)
@@ -58,6 +59,12 @@ CONTENTS = {
     "flannel": Content("flannel", "flanneld", "/opt/bin/flanneld", ("/opt/bin/flanneld",)),
     "flannel-cni-plugin": Content("flannel-cni", "flannel", "/flannel"),
     "haproxy": Content(entrypoint=HAPROXY),
+    "nginx": Content(entrypoint=NGINX),
+    "etcd": Content("etcd", "etcd", "/usr/local/bin/etcd"),
+    **{
+        name: Content(name, name, f"/{name}", (f"/{name}",))
+        for name in ("kube-router", "metrics-server")
+    },
     "registry": Content("registry", "registry", "/bin/registry", ("/bin/registry",), bare=True),
     # What the tests' own pods run.
     "e2e-tools": Content(),

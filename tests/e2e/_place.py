@@ -81,10 +81,11 @@ def cache() -> Path:
     return Path(home) / "k8n-cluster" / "e2e"
 
 
-def make(say: Say, environment: Mapping[str, str] | None = None) -> Place:
+def make(say: Say, environment: Mapping[str, str] | None = None, settings: str = "") -> Place:
     """Make what the cache does not have; raises BuildError or EvaluationError with what to do.
 
     environment: that in which ansible-playbook finds another Kubespray than the installed one.
+    settings: further group_vars, as text, whose images are needed too.
     """
     if missing := _programs.missing_toolchain():
         raise _programs.BuildError(missing)
@@ -92,14 +93,20 @@ def make(say: Say, environment: Mapping[str, str] | None = None) -> Place:
     folder.mkdir(parents=True, exist_ok=True)
     with (folder / "lock").open("w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
-        return _make(folder, say, environment)
+        return _make(folder, say, environment, settings)
 
 
-def _make(folder: Path, say: Say, environment: Mapping[str, str] | None) -> Place:
+def _make(folder: Path, say: Say, environment: Mapping[str, str] | None, settings: str) -> Place:
     names = [recipe.version for recipe in _programs.recipes() if recipe.version]
     names += [packing.version for packing in _files.PACKINGS.values()]
     wanted = _wanted.wanted([*_settings().values(), ADDON], names, environment)
-    built = _programs.build(wanted.versions, folder, say)
+    further = (
+        _wanted.wanted([*_settings().values(), settings], [], environment).images
+        if settings
+        else ()
+    )
+    optional = [repository.rsplit("/", 1)[-1] for repository, _tag in further]
+    built = _programs.build(wanted.versions, folder, say, optional)
     programs = sorted(str(path) for each in built.values() for path in each.programs.values())
     digest = hashlib.sha256("\0".join(programs).encode()).hexdigest()[:12]
     base = str(_default("files_repo"))
@@ -107,7 +114,7 @@ def _make(folder: Path, say: Say, environment: Mapping[str, str] | None) -> Plac
     packed = _files.pack(wanted, built, base, files)
     storage = folder / "registry"
     port = REGISTRY_PORT
-    images = [*wanted.images, *_kubeadms(built, wanted.versions["kube_version"]), TOOLS]
+    images = [*wanted.images, *further, *_kubeadms(built, wanted.versions["kube_version"]), TOOLS]
     with _servers.registry(built["registry"].programs["registry"], storage, "127.0.0.1", port):
         _images.push(images, built, f"127.0.0.1:{port}", folder / "images.json", say)
     return Place(built, files, storage, {**packed, **_machine.variables()})

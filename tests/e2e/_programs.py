@@ -14,9 +14,9 @@ import shutil
 import subprocess
 import tempfile
 import time
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Collection, Mapping
 from concurrent.futures import ThreadPoolExecutor
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any
 
@@ -49,6 +49,8 @@ class Recipe:
     ldflags: str = ""
     stamp: Mapping[str, str] | None = None
     names: Mapping[str, str] | None = None
+    # The repr is part of the cache key, and this field does not affect the binaries.
+    optional: bool = field(default=False, repr=False)
 
     @property
     def name(self) -> str:
@@ -87,12 +89,14 @@ def missing_toolchain() -> str | None:
     return None
 
 
-def build(wanted: Mapping[str, Any], cache: Path, say: Say) -> dict[str, Built]:
+def build(
+    wanted: Mapping[str, Any], cache: Path, say: Say, optional: Collection[str] = ()
+) -> dict[str, Built]:
     """Build whatever the cache does not have, and return all of it by the folder's name.
 
-    wanted: the values of Kubespray's version variables. Raises BuildError.
+    wanted: the values of Kubespray's version variables. optional: the optional recipes to include. Raises BuildError.
     """
-    todo = recipes()
+    todo = [recipe for recipe in recipes() if not recipe.optional or recipe.name in optional]
 
     def one(recipe: Recipe) -> Built:
         return _built(recipe, wanted, cache, say)

@@ -8,8 +8,6 @@ containerd_registries_mirrors:
     mirrors: [{host: "http://{{ registry_host }}", capabilities: [pull, resolve], skip_verify: true}]
 kube_network_plugin: flannel
 kube_proxy_mode: iptables
-# Debian's nginx, of which its image would be made, has no stream module.
-loadbalancer_apiserver_type: haproxy
 # nerdctl cannot be built here.
 image_command_tool: crictl
 # Their images cannot be built here.

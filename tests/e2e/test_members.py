@@ -99,6 +99,6 @@ def test_the_first_control_plane_host_leaves_while_the_api_answers(cluster: LabC
     assert no_api == []
     assert ready(cluster) == {FIRST, SECOND, FOURTH}
     for host in (FIRST, SECOND):
-        balanced = cluster.said(host, "sudo cat /etc/haproxy/haproxy.cfg")
+        balanced = cluster.said(host, "sudo cat /etc/nginx/nginx.conf")
         assert [address for address in THREE if address in balanced] == THREE[3:]
     assert "PLAN: nothing to do." in well(cluster.run(*PLAN))
