@@ -53,12 +53,26 @@ def place(kubespray: Path, say: _programs.Say) -> _place.Place:
 
 
 @pytest.fixture(scope="session")
+def stack() -> Iterator[ExitStack]:
+    """Closing it removes the shared cluster."""
+    with ExitStack() as opened:
+        yield opened
+
+
+@pytest.fixture(scope="module")
+def no_cluster(stack: ExitStack) -> None:
+    """For a file that boots its own hosts: the machine has room for one cluster."""
+    stack.close()
+
+
+@pytest.fixture(scope="session")
 def closed(
+    stack: ExitStack,
     kubespray: Path,
     say: _programs.Say,
     tmp_path_factory: pytest.TempPathFactory,
     request: pytest.FixtureRequest,
-) -> Iterator[Callable[..., LabCluster]]:
+) -> Callable[..., LabCluster]:
     """A function that boots hosts with the closed place in reach and makes their cluster's directory.
 
     One cluster is there at a time. Whoever asks for the same again gets it as it was left, unless a test has failed
@@ -66,24 +80,26 @@ def closed(
     """
     there: LabCluster | None = None
     failed = 0
-    with ExitStack() as stack:
 
-        def make(
-            name: str, addresses: list[str], release: str = "", **inventory: object
-        ) -> LabCluster:
-            nonlocal there, failed
-            if there and there.name == name and request.session.testsfailed == failed:
-                return there
-            there, failed = None, request.session.testsfailed
-            stack.close()
-            made = LabCluster(tmp_path_factory.mktemp("e"), name, addresses)
-            if not release:
-                place = request.getfixturevalue("place")
-                there = _closed.cluster(stack, place, kubespray, made, inventory)
-            elif why := _closed.lacks(release):
-                pytest.skip(why)
-            else:
-                there = _closed.cluster_of(release, stack, say, kubespray, made, inventory)
+    def forget() -> None:
+        nonlocal there
+        there = None
+
+    def make(name: str, addresses: list[str], release: str = "", **inventory: object) -> LabCluster:
+        nonlocal there, failed
+        if there and there.name == name and request.session.testsfailed == failed:
             return there
+        failed = request.session.testsfailed
+        stack.close()
+        stack.callback(forget)
+        made = LabCluster(tmp_path_factory.mktemp("e"), name, addresses)
+        if not release:
+            place = request.getfixturevalue("place")
+            there = _closed.cluster(stack, place, kubespray, made, inventory)
+        elif why := _closed.lacks(release):
+            pytest.skip(why)
+        else:
+            there = _closed.cluster_of(release, stack, say, kubespray, made, inventory)
+        return there
 
-        yield make
+    return make

@@ -1,0 +1,102 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Adopt and change a cluster that plain Kubespray installed, with the settings of plain_kubespray.yml."""
+
+from __future__ import annotations
+
+from contextlib import ExitStack
+
+import _place
+import pytest
+from _cluster import HERE, well
+from _kubernetes import assert_ready, assert_web, items, kubectl, ready, settles
+from _plain import PASSWORD, PlainCluster, operator_home
+from _release import missing
+from _upgrade import version_of
+
+ADDRESSES = ["10.107.66.11", "10.107.66.12", "10.107.66.13"]
+SECRET = "/registry/secrets/default/kept"
+
+
+@pytest.fixture(scope="module")
+def cluster(no_cluster, kubespray, say):
+    release = f"v{version_of(kubespray)}"
+    if reason := missing(release):
+        pytest.skip(reason)
+    settings = (HERE / "plain_kubespray.yml").read_text()
+    place = _place.make(say, settings=settings)
+    with ExitStack() as stack:
+        made = PlainCluster(stack.enter_context(operator_home()), "e2e-plain", ADDRESSES)
+        say(f"the logs are in {made.folder}")
+        made.up()
+        stack.callback(made.lab, "down")
+        stack.enter_context(place.serve(made.gateway))
+        made.image = place.tools(made.gateway)
+        made.set_up(release, {**place.group_vars(made.gateway), "zz-plain.yml": settings})
+        made.listed(ADDRESSES[:2])
+        yield made
+
+
+def ours(cluster, name, *options):
+    return well(cluster.playbook(f"k8n.cluster.{name}", *options))
+
+
+def test_kubespray_installs_it(cluster):
+    assert "k8s_cluster" not in (cluster.inventory / "inventory.ini").read_text()
+    well(cluster.playbook("cluster.yml"))
+    assert_ready(cluster)
+
+
+def test_it_differs_from_the_other_clusters(cluster):
+    pods = " ".join(pod["metadata"]["name"] for pod in items(cluster, "pods -n kube-system"))
+    for name in ("etcd-node1", "nginx-proxy-node2", "kube-router-"):
+        assert name in pods
+    assert cluster.said("node2", "curl -s http://127.0.0.1:10249/proxyMode") == "nftables"
+    assert cluster.on_host("node2", "su server -c 'sudo -n true'").returncode
+    assert settles(lambda: "node2" in kubectl(cluster, "top nodes"))
+    kubectl(cluster, "create secret generic kept --from-literal=key=value")
+    cluster.said("node1", f"/usr/local/bin/etcdctl.sh get {SECRET} | grep -qa k8s:enc:secretbox")
+
+
+def test_it_is_adopted(cluster):
+    ours(cluster, "adopt")
+    assert [host["name"] for host in cluster.recorded()["hosts"]] == ["node1", "node2"]
+    assert "RESULT: no_changes" in ours(cluster, "plan")
+
+
+def test_verify_passes_until_pod_traffic_is_dropped(cluster):
+    assert "VERIFY: 2 of 2 hosts" in ours(cluster, "verify")
+    rule = "FORWARD -t mangle -j DROP"
+    cluster.said("node2", f"iptables -I {rule}")
+    try:
+        broken = cluster.playbook("k8n.cluster.verify")
+    finally:
+        cluster.said("node2", f"iptables -D {rule}")
+    assert broken.code == 2
+    assert "pod_network" in broken.output
+    assert_ready(cluster)
+
+
+def test_a_worker_is_added(cluster):
+    cluster.listed(ADDRESSES)
+    assert "1. Add the worker node3" in ours(cluster, "plan")
+    assert "DONE: 1 of 1 steps" in ours(cluster, "apply")
+    assert ready(cluster) == {"node1", "node2", "node3"}
+    assert_web(cluster)
+
+
+def test_a_setting_is_changed(cluster):
+    (cluster.inventory / "group_vars/k8s_cluster/pods.yml").write_text("kubelet_max_pods: 99\n")
+    assert "kubelet_max_pods" in ours(cluster, "plan")
+    assert "DONE: 1 of 1 steps" in ours(cluster, "apply")
+    assert {node["status"]["capacity"]["pods"] for node in items(cluster, "nodes")} == {"99"}
+    assert kubectl(cluster, "get secret kept -o jsonpath={.data.key} | base64 -d") == "value"
+    assert "RESULT: no_changes" in ours(cluster, "plan")
+
+
+def test_no_file_holds_the_sudo_password(cluster):
+    files = [path for path in cluster.folder.rglob("*") if path.is_file()]
+    assert cluster.inventory / ".k8n/settings.json" in files
+    assert not [path for path in files if PASSWORD.encode() in path.read_bytes()]
