@@ -107,7 +107,7 @@ class Fix(str):
     text: str
     commands: tuple[Command, ...]
 
-    def __new__(cls, text: str, commands: Iterable[Command] = ()) -> Fix:  # noqa: PYI034
+    def __new__(cls, text: str, commands: Iterable[Command] = ()) -> Fix:
         """If text is a Fix, the commands are added to its own."""
         if isinstance(text, Fix):
             text, commands = text.text, (*text.commands, *commands)

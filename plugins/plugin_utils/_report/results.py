@@ -109,7 +109,7 @@ def _said(result: object, otherwise: str = "it returned nothing") -> str:
 def _is_problem(value: object) -> bool:
     return (
         isinstance(value, Mapping)
-        and all(isinstance(value.get(key), str) for key in Problem.__annotations__)
+        and all(isinstance(value.get(key), str) for key in ("id", "severity", "message", "fix"))
         and value["severity"] in (BLOCK, WARN)
     )
 
