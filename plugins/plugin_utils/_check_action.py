@@ -27,7 +27,8 @@ from ansible_collections.k8n.cluster.plugins.module_utils._sudo_check import jud
 
 from ._ansible import without_facts
 from ._checks.host import measured
-from ._checks.outcome import outcome
+from ._checks.outcome import outcome, pasteable
+from ._controller_action import say
 from ._ssh import latency as _latency
 from ._ssh.become import Secret, knows_wrapped_prompt, sudo_way
 from ._ssh.connection import ShellError, measure, through_channel, timeouts_of
@@ -110,6 +111,8 @@ class CheckAction(ActionBase):
             text = "What came from the host is not what this module measures there."
             return {"failed": True, "msg": text}
         result.update(outcome(self.host_name(variables), values, problems, options["fail"]))
+        if options["fail"] and (fixes := pasteable(self.host_name(variables), problems)):
+            say(fixes)
         return result
 
     def run_module(

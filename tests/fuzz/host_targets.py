@@ -18,6 +18,7 @@ import yaml
 from ansible_collections.k8n.cluster.plugins.module_utils._host import collect
 from ansible_collections.k8n.cluster.plugins.module_utils._hostname import HostnameCheck
 from ansible_collections.k8n.cluster.plugins.module_utils._hostname import judge as judge_names
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import fix_of
 from ansible_collections.k8n.cluster.plugins.module_utils._sudo_check import Control
 from ansible_collections.k8n.cluster.plugins.module_utils._sudo_check import judge as judge_sudo
 from ansible_collections.k8n.cluster.plugins.modules import (
@@ -141,7 +142,7 @@ def _verify(given: Any) -> None:
     hosts, whole = check.judge(cluster, lost)
     for judged in (*hosts.values(), whole):
         for problem in judged.problems:
-            assert set(problem) == {"id", "severity", "message", "fix"}
+            assert set(problem) - {"commands"} == {"id", "severity", "message", "fix"}
             assert problem["id"] != "check_crashed", problem
     gather.api_server(cluster)
 
@@ -153,7 +154,7 @@ def _live(given: Any) -> None:
             for problem in place["problems"]:
                 assert problem["id"] != "check_crashed", problem
                 shown(problem["message"])
-                shown(problem["fix"])
+                shown(fix_of(problem).text)
 
 
 def _report(given: Any) -> None:

@@ -11,6 +11,7 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Any
 
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import fix_of
 from hypothesis import strategies as st
 
 # Control characters but for tab and line break, and what turns the direction of a text.
@@ -39,8 +40,8 @@ def shown(text: object, longest: int = 100_000) -> None:
 def all_shown(judged: Any) -> None:
     """The same for what a check has said."""
     for problem in judged.problems:
-        assert set(problem) == {"id", "severity", "message", "fix"}
+        assert set(problem) - {"commands"} == {"id", "severity", "message", "fix"}
         shown(problem["message"])
-        shown(problem["fix"])
+        shown(fix_of(problem).text)
     for _check, reason in [*judged.unknown, *judged.skipped]:
         shown(reason)

@@ -12,17 +12,28 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import Problem
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Problem, fix_of
+
+from .._text.fixes import for_host, joined, printable_fix
 
 
 def joined_fix(problems: Iterable[Problem]) -> str:
     """All fixes as one text, each of them once, in the order of the problems."""
-    return " ".join(dict.fromkeys(problem["fix"] for problem in problems))
+    return joined(dict.fromkeys(problem["fix"] for problem in problems))
 
 
 def summary(problems: Iterable[Problem]) -> str:
     """One text for a person: every message with its fix."""
-    return " ".join(f"{problem['message']} Fix: {problem['fix']}" for problem in problems)
+    return joined(f"{problem['message']} Fix: {problem['fix']}" for problem in problems)
+
+
+def pasteable(host: str, problems: Iterable[Problem]) -> str:
+    """The fixes that have commands, for printing: Ansible wraps warnings and escapes the message of a failed task."""
+    return "\n".join(
+        f"{host}: fix for {problem['id']}: {printable_fix(for_host(fix_of(problem), host))}"
+        for problem in problems
+        if "commands" in problem
+    )
 
 
 def outcome(
@@ -44,7 +55,8 @@ def outcome(
         return result
     warnings = [
         # Ansible prints equal warnings once, and none with the name of its host.
-        f"{host}: {summary([problem])}"
+        f"{host}: {problem['message']} Fix: {fix_of(problem).text}"
+        + (" The commands are printed above." if "commands" in problem else "")
         for problem in problems
         if problem["severity"] != "block"
     ]

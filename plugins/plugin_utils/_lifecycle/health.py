@@ -12,13 +12,14 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import NamedTuple
 
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import Problem
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Problem, fix_of
 
 from .._checks import levels
 from .._checks.deployed import check, drift
 from .._checks.deployed.model import CLUSTER
 from .._checks.model import Judged
 from .._live.cluster import Cluster
+from .._text.fixes import fix_lines, for_host
 from .._text.outside import printable
 from .._text.words import some
 
@@ -69,9 +70,12 @@ def lines(label: str, findings: Iterable[Located]) -> Iterator[str]:
     """Each distinct finding once, with its hosts and its fix."""
     places: dict[tuple[str, str, str], list[str]] = {}
     for place, problem in findings:
-        places.setdefault((problem["id"], problem["message"], problem["fix"]), []).append(place)
+        places.setdefault((problem["id"], problem["message"], fix_of(problem)), []).append(place)
     for (name, message, fix), hosts in [*places.items()][:_MAX_SHOWN]:
         where = "" if hosts == [CLUSTER] else f" on {some(hosts)}"
-        yield f"\n{label}: {name}{where}: {printable(message)}\n   {printable(fix)}"
+        named = for_host(fix, hosts[0] if len(hosts) == 1 else "each of these hosts")
+        yield "\n".join(
+            [f"\n{label}: {name}{where}: {printable(message)}", *fix_lines(named, "   ")]
+        )
     if len(places) > _MAX_SHOWN:
         yield f"\n{label}: {len(places) - _MAX_SHOWN} more. To list all: ansible-playbook k8n.cluster.verify -b"

@@ -12,7 +12,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
 
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import Problem
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Problem, fix_of
 
 from .._checks.deployed import view
 from .._checks.deployed.model import ADOPT
@@ -23,6 +23,7 @@ from .._inventory.deployed import FILE, Deployed
 from .._kubespray import versions
 from .._live.cluster import Cluster
 from .._live.nodes import Node
+from .._text.fixes import for_host
 from .._text.outside import word
 from .._text.words import some
 from . import drains, members, renewals
@@ -171,7 +172,7 @@ def _unwell(cluster: Cluster, lost: Mapping[str, Problem]) -> Iterator[Refusal]:
                 f"{view.capital(view.on_admin(cluster, 'kubectl uncordon ' + word(node.name)))}.",
             )
     for host, problem in lost.items():
-        yield f"{host}: {problem['message']}", problem["fix"]
+        yield f"{host}: {problem['message']}", for_host(fix_of(problem), host)
 
 
 def _etcd_untold(cluster: Cluster) -> Iterator[Refusal]:

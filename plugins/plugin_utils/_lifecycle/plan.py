@@ -16,12 +16,13 @@ import json
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import Problem
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, Problem, fix_of
 
 from .._checks.deployed.model import ADOPT
 from .._checks.settings.kept import LEFT
 from .._inventory.deployed import Deployed
 from .._live.cluster import Cluster
+from .._text.fixes import for_host
 from . import changes, kinds, members, renewals
 from .commands import takes_snapshot
 from .context import PlanContext
@@ -48,7 +49,7 @@ def make(
     their order. changed is what changes.py has found.
     """
     etcd = cluster.etcd_state.standing
-    refused = [(each["message"], each["fix"]) for each in differences if each["id"] != LEFT]
+    refused = [(each["message"], fix_of(each)) for each in differences if each["id"] != LEFT]
     urgent = (kind.plan_urgent(cluster) for kind in kinds.KINDS)
     if not refused and (step := next(filter(None, urgent), None)):
         return Plan((step,), (), etcd, made_from)
@@ -118,4 +119,5 @@ def _unwell(
             yield f"{host} is not Ready.", f"{VERIFY}. {_GONE}"
     for host, problem in lost.items():
         if host not in new:
-            yield f"{host}: {problem['message']}", f"{problem['fix']} {_GONE}"
+            fix = for_host(fix_of(problem), host)
+            yield f"{host}: {problem['message']}", Fix(f"{fix.text} {_GONE}", fix.commands)

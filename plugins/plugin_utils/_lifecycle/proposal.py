@@ -15,7 +15,7 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from ansible.utils.vars import load_extra_vars
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import Problem, block
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Problem, block, fix_of
 
 from .._ansible.refused import RefusedError
 from .._ansible.settled import Settled
@@ -246,4 +246,4 @@ def _blocking(found: Mapping[str, Any]) -> Iterator[Problem]:
     for where, place in {**places, "": found.get("cluster", {})}.items():
         for each in place.get("problems", ()):
             if each["severity"] == "block":
-                yield block(each["id"], where + each["message"], each["fix"])
+                yield block(each["id"], where + each["message"], fix_of(each))

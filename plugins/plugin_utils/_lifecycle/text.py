@@ -14,6 +14,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from .._checks.deployed.model import ADOPT, PLAN
 from .._kubespray.settings.recorded import KEY
+from .._text.fixes import fix_lines
 from .._text.lines import counted
 from .._text.outside import printable
 from .._text.words import some
@@ -103,4 +104,4 @@ def offer(plan: Plan, repair: Step | None) -> Iterator[str]:
 def refusals(refused: Iterable[Refusal]) -> Iterator[str]:
     """Each with its fix."""
     for what, fix in refused:
-        yield f"\nREFUSED: {printable(what)}\n   {printable(fix)}"
+        yield "\n".join([f"\nREFUSED: {printable(what)}", *fix_lines(fix, "   ")])

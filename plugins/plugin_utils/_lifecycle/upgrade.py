@@ -15,7 +15,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import Problem
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Problem, fix_of
 
 from .._checks import levels
 from .._checks.model import Judged
@@ -45,7 +45,7 @@ def make(
     forecast is what drain_forecast said of every node.
     """
     refused = [
-        (each["message"], each["fix"])
+        (each["message"], fix_of(each))
         for each in (*differences, *(one for one in release.problems if one["severity"] == "block"))
         # Hosts that leave are said below.
         if each["id"] not in (*BY_UPGRADE, LEFT)

@@ -15,6 +15,8 @@ from datetime import datetime, timedelta, timezone
 from pathlib import Path
 from typing import Any, NamedTuple
 
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import fix_of, problem_of
+
 from .._checks.levels import BLOCK, WARN
 from .._checks.model import HOST, Judged, Skipped, Unknown
 from .._checks.registry import REGISTRY
@@ -156,10 +158,7 @@ def _probe(host: Mapping[str, Any]) -> dict[str, Any]:
         for each in said.get("problems", ()):
             # One that prepare would have fixed blocks here, as in any preflight after it.
             severity = WARN if each["severity"] == WARN else BLOCK
-            message, fix = each["message"], each["fix"]
-            judged.problems.append(
-                {"id": name, "severity": severity, "message": message, "fix": fix}
-            )
+            judged.problems.append(problem_of(name, severity, each["message"], fix_of(each)))
         if said["status"] == PASSED:
             judged.passed.append(name)
         elif said["status"] == UNKNOWN:

@@ -12,16 +12,31 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix
+
 from .._checks.levels import SWITCHED_OFF
 from .._checks.registry import REGISTRY
 from .findings import findings
-from .model import BLOCK, OFF, ORDER, PASSED, PREPARE, SKIPPED, UNKNOWN, WARN, Place, Report, clean
+from .model import (
+    BLOCK,
+    OFF,
+    ORDER,
+    PASSED,
+    PREPARE,
+    SKIPPED,
+    UNKNOWN,
+    WARN,
+    Place,
+    Report,
+    clean,
+    clean_fix,
+)
 
 SCHEMA_VERSION = 1
 
 
 def document(report: Report) -> dict[str, Any]:
-    """Everything, of types that JSON has, and without a character that is not printable."""
+    """Everything, of types that JSON has, and printable except for the line breaks around commands."""
     run = report.run
     found, fixes = findings(report)
     places = {place.name: _checks(place) for place in report.places}
@@ -62,7 +77,8 @@ def document(report: Report) -> dict[str, Any]:
             for each in found
         ],
         "fixes": [
-            {"number": fix.number, "text": fix.text, "hosts": _plain(fix.hosts)} for fix in fixes
+            {"number": fix.number, **_fix("text", fix.text), "hosts": _plain(fix.hosts)}
+            for fix in fixes
         ],
         "hosts": [
             {
@@ -98,6 +114,10 @@ def document(report: Report) -> dict[str, Any]:
     }
 
 
+def _fix(key: str, fix: Fix) -> dict[str, Any]:
+    return {key: str(fix), "commands": _plain(fix.commands)} if fix.commands else {key: str(fix)}
+
+
 def _about(name: str) -> dict[str, Any]:
     check = REGISTRY.get(name)
     return {
@@ -120,7 +140,7 @@ def _checks(place: Place) -> dict[str, dict[str, Any]]:
         this = {
             "severity": row.severity,
             "message": clean(row.problem["message"]),
-            "fix": clean(row.problem["fix"]),
+            **_fix("fix", clean_fix(row.problem)),
         }
         check = checks.get(clean(row.problem["id"]), {})
         if "problems" in check:

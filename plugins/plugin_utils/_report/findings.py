@@ -10,13 +10,15 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix as FixText
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import Problem
 
 from .._checks.registry import stage
-from .model import ORDER, PREPARE, Report, Row, clean
+from .._text.fixes import for_host
+from .model import ORDER, PREPARE, Report, Row, clean, clean_fix
 
 # Findings that differ in their numbers only are one from this many on: one line of each is then no help any more.
 _MANY = 4
@@ -44,7 +46,7 @@ class Fix:
     """What to do, and on which hosts."""
 
     number: int
-    text: str
+    text: FixText
     hosts: tuple[str, ...]
 
 
@@ -55,7 +57,7 @@ _Key = tuple[str, str, str, str]
 def findings(report: Report) -> tuple[list[Finding], list[Fix]]:
     """All findings, worst first, and their fixes in the order to apply them."""
     groups = _same(report)
-    fixes = _fixes(groups)
+    fixes = _fixes(groups, {place.name: place.known.address for place in report.hosts})
     return [
         Finding(
             severity,
@@ -124,7 +126,7 @@ def _without(text: str, host: str, address: str) -> str:
     return text
 
 
-def _fixes(groups: dict[_Key, list[Row]]) -> dict[str, Fix]:
+def _fixes(groups: dict[_Key, list[Row]], addresses: Mapping[str, str]) -> dict[str, Fix]:
     """The fixes by their text as it is in the keys, in the order to apply them."""
     places: dict[str, tuple[int, int]] = {}
     rows: dict[str, list[Row]] = {}
@@ -137,9 +139,24 @@ def _fixes(groups: dict[_Key, list[Row]]) -> dict[str, Fix]:
     fixes = {}
     for number, fix in enumerate(sorted(places, key=places.__getitem__), 1):
         hosts = _hosts(rows[fix])
-        text = clean(rows[fix][0].problem["fix"]) if len(hosts) == 1 else fix
-        fixes[fix] = Fix(number, text, hosts)
+        fixes[fix] = Fix(number, _shared(rows[fix], addresses), hosts)
     return fixes
+
+
+def _shared(rows: Sequence[Row], addresses: Mapping[str, str]) -> FixText:
+    """One fix for all rows. Commands get no placeholders: if they differ, they are listed host by host."""
+    own = {row.host: clean_fix(row.problem) for row in rows}
+    (host, first), *others = own.items()
+    if not others:
+        return for_host(first, host)
+    text = first.text
+    if any(fix.text != text for fix in own.values()):
+        text = _without(text, clean(host), addresses.get(host, ""))
+    if all(fix.commands == first.commands for fix in own.values()):
+        return for_host(FixText(text, first.commands), "each of these hosts")
+    return FixText(
+        text, (each for name, fix in own.items() for each in for_host(fix, name).commands)
+    )
 
 
 def compact(names: Sequence[str], most: int) -> str:

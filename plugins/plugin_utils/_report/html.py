@@ -18,6 +18,7 @@ from pathlib import Path
 from typing import Any
 
 import jinja2
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import fix_of, sections
 
 from .._checks.registry import stage
 from .findings import compact
@@ -44,6 +45,8 @@ def page(document: Mapping[str, Any]) -> str:
     )
     environment.filters["hosts"] = lambda names: compact(names, _PARTS)
     environment.filters["heat"] = _heat
+    environment.filters["fix"] = lambda each: fix_of({**each, "fix": each["text"]})
+    environment.filters["sections"] = sections
     script = (_PAGE / "page.js").read_text(encoding="utf-8")
     places = [*document["others"], *document["hosts"]]
     index = {place["name"]: number for number, place in enumerate(places)}

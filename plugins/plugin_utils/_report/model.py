@@ -13,7 +13,7 @@ from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import Problem
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, Problem, fix_of
 
 from .._checks import levels as _levels
 from .._checks.model import Judged
@@ -220,6 +220,12 @@ def _measured(result: object) -> dict[str, Any]:
     if not isinstance(result, Mapping):
         return {}
     return {key: result[key] for key in _MEASURED if result.get(key) is not None}
+
+
+def clean_fix(problem: Problem) -> Fix:
+    """The fix of a problem, with line breaks only around its commands."""
+    fix = fix_of(problem)
+    return Fix(clean(fix.text), fix.commands)
 
 
 def clean(text: str) -> str:

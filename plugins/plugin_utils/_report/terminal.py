@@ -16,6 +16,7 @@ from dataclasses import replace
 from itertools import islice
 
 from .._checks.levels import SWITCHED_OFF
+from .._text.fixes import command_lines
 from .._text.lines import counted
 from .._text.words import some
 from .findings import Finding, Fix, compact, findings
@@ -36,7 +37,7 @@ Told = Collection["tuple[str, str]"]
 
 
 def table(report: Report, width: int, before: Told | None = None) -> str:
-    """The report in lines of at most width characters; widths below 60 are taken as 60.
+    """The report in lines of at most width characters, except for commands; widths below 60 are taken as 60.
 
     before are the problems that an earlier report of the same run has told: those that do not block are not told again,
     and those that are gone are.
@@ -130,11 +131,15 @@ def _fix_list(fixes: list[Fix], width: int) -> Iterator[str]:
     digits = len(str(len(fixes)))
     indent = " " * (digits + 2)
     for fix in fixes[:_MOST_ROWS]:
-        lines = _wrap(fix.text, width - len(indent))
+        lines = _wrap(fix.text.text, width - len(indent))
         yield f"{fix.number:>{digits}}. {lines[0] if lines else ''}".rstrip()
         yield from (indent + line for line in lines[1:])
         where = f"on {compact(fix.hosts, _PARTS_IN_A_LINE)}"
         yield from (indent + line for line in _wrap(where, width - len(indent)))
+        commands = fix.text.commands
+        yield from command_lines(commands[:_MOST_ROWS], indent, width)
+        if len(commands) > _MOST_ROWS:
+            yield f"{indent}... and {len(commands) - _MOST_ROWS} more commands in the full report."
     if len(fixes) > _MOST_ROWS:
         yield f"... and {len(fixes) - _MOST_ROWS} more fixes."
 

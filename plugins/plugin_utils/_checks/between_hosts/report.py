@@ -16,6 +16,7 @@ from typing import Any
 
 from ansible_collections.k8n.cluster.plugins.module_utils._host.failures import CRASH
 
+from ..._text.fixes import joined
 from ..._text.outside import show
 from ..isolation import crashed, isolated, isolated_by_place
 from ..model import Check, Finding, Judged, Unknown, by_place
@@ -113,7 +114,7 @@ def thresholds(given: Mapping[str, Any]) -> tuple[dict[str, float], list[str]]:
 
 def blocking(found: Mapping[str, Any]) -> str:
     """What blocks, for a person, from the values of report(); empty if nothing does."""
-    return " ".join(
+    return joined(
         f"{name}: {problem['message']} Fix: {problem['fix']}"
         for name, judged in found["hosts"].items()
         for problem in judged["problems"]

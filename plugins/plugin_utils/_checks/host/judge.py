@@ -15,7 +15,9 @@ from collections.abc import Set as AbstractSet
 from typing import Any, Protocol
 
 from ansible_collections.k8n.cluster.plugins.module_utils._host import failures
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import fix_of, problem_of
 
+from ..._text.fixes import printable_fix
 from ..._text.outside import printable
 from .. import declared
 from ..isolation import crashed, isolated, timed_out
@@ -133,5 +135,5 @@ def _shown(finding: Finding) -> Finding:
     """The same, fit to be shown whatever the host put into it."""
     if isinstance(finding, (Unknown, Skipped)):
         return finding._replace(reason=printable(finding.reason))
-    message, fix = printable(finding["message"]), printable(finding["fix"])
-    return {"id": finding["id"], "severity": finding["severity"], "message": message, "fix": fix}
+    message, fix = printable(finding["message"]), printable_fix(fix_of(finding))
+    return problem_of(finding["id"], finding["severity"], message, fix)

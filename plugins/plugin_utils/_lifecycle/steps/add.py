@@ -11,7 +11,10 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import fix_of
+
 from ..._checks.deployed.model import ADOPT
+from ..._text.fixes import for_host
 from ..._text.words import some
 from .. import playbooks
 from ..context import PlanContext, RunContext
@@ -73,7 +76,10 @@ class Add(NodeStep):
             )
         for host in new:
             if host in lost:
-                yield f"{host} is not added: {lost[host]['message']}", lost[host]["fix"]
+                yield (
+                    f"{host} is not added: {lost[host]['message']}",
+                    for_host(fix_of(lost[host]), host),
+                )
             elif change:
                 continue
             elif host in cluster.etcd:

@@ -139,6 +139,7 @@
       const link = cells[3].querySelector("a");
       const fix = link ? document.querySelector(`${link.hash} p`).textContent : "The role prepare fixes it.";
       body.append(found, element("p", fix, { class: "fix" }));
+      if (link) document.querySelectorAll(`${link.hash} .commands`).forEach((each) => body.append(each.cloneNode(true)));
     });
     $("detail").showModal();
   };
