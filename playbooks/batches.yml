@@ -1,6 +1,9 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
+- name: Create Kubespray's groups
+  ansible.builtin.import_playbook: k8n.cluster.dynamic_groups
+
 # It contacts no host. On localhost, since a fact of another host would decide where it writes.
 - name: The inventory in batches
   hosts: localhost

@@ -1,6 +1,9 @@
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
+- name: Create Kubespray's groups
+  ansible.builtin.import_playbook: k8n.cluster.dynamic_groups
+
 # Where there is internet; no host of the inventory is contacted.
 - name: A bundle for a place without internet
   hosts: localhost

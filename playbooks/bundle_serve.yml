@@ -1,6 +1,9 @@
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
+- name: Create Kubespray's groups
+  ansible.builtin.import_playbook: k8n.cluster.dynamic_groups
+
 # In the closed place, on the machine that has the bundle.
 - name: Serve a bundle
   hosts: localhost

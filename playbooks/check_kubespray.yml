@@ -1,6 +1,9 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
+- name: Create Kubespray's groups
+  ansible.builtin.import_playbook: k8n.cluster.dynamic_groups
+
 # On one host only, without contacting it: also with --limit, and also where the inventory holds no cluster. Not on
 # localhost beside a cluster: it would run there on, after all hosts of the cluster have failed.
 - name: Kubespray and this command line

@@ -1,6 +1,9 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
+- name: Create Kubespray's groups
+  ansible.builtin.import_playbook: k8n.cluster.dynamic_groups
+
 # Without this an inventory that could not be read ends with "no hosts matched" and success.
 - name: The inventory
   hosts: all:localhost

@@ -1,6 +1,9 @@
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
+- name: Create Kubespray's groups
+  ansible.builtin.import_playbook: k8n.cluster.dynamic_groups
+
 # Without this hosts in groups with an outdated name are passed over, with success.
 - name: The inventory
   hosts: all:localhost

@@ -1,6 +1,9 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
+- name: Create Kubespray's groups
+  ansible.builtin.import_playbook: k8n.cluster.dynamic_groups
+
 # Where the inventory has a host bastion, the defaults of Kubespray's roles send ssh through it. Ours run before them.
 # What the user has set is stronger, as it is there. A play, and none of any host where there is no bastion: a task
 # that is skipped costs each host a process.

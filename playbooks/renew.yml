@@ -3,6 +3,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Not Kubespray's k8s-certs-renew.sh: it ends without a word where everything lasts beyond its next turn.
 
+- name: Create Kubespray's groups
+  ansible.builtin.import_playbook: k8n.cluster.dynamic_groups
+
 # Without this hosts in groups with an outdated name are passed over, with success.
 - name: The inventory
   hosts: all:localhost

@@ -17,6 +17,15 @@ NODE_GROUPS = ("k8s_cluster", "kube_control_plane", "kube_node")
 # All whose hosts it works on.
 CLUSTER_GROUPS = (*NODE_GROUPS, "etcd", "calico_rr")
 
+# Kubespray's role dynamic_groups fills each of these groups with the hosts of the listed ones.
+DYNAMIC = {
+    "kube_control_plane": ("kube-master",),
+    "kube_node": ("kube-node",),
+    "calico_rr": ("calico-rr",),
+    "no_floating": ("no-floating",),
+    "k8s_cluster": ("kube_node", "kube_control_plane", "calico_rr"),
+}
+
 
 def hosts(groups: Mapping[str, Iterable[str]], names: Iterable[str] = CLUSTER_GROUPS) -> list[str]:
     """The hosts of groups of an inventory, each once, in the order of the groups."""
@@ -27,3 +36,17 @@ def with_made(groups: Iterable[str]) -> frozenset[str]:
     """A host's groups, with the one that Kubespray makes of the other two where an inventory has none."""
     known = frozenset(groups)
     return known | {NODE_GROUPS[0]} if known & set(NODE_GROUPS) else known
+
+
+def missing(groups: Mapping[str, Iterable[str]]) -> dict[str, list[str]]:
+    """The groups that Kubespray will add each host to, in inventory order.
+
+    It makes one pass, so an old name alone does not lead into k8s_cluster. Such a host is left for the inventory check.
+    """
+    nodes = set(hosts(groups, ("k8s_cluster", *DYNAMIC["k8s_cluster"])))
+    found: dict[str, list[str]] = {}
+    for group, sources in DYNAMIC.items():
+        for host in set(hosts(groups, sources)).difference(groups.get(group, ())):
+            if host in nodes or group not in CLUSTER_GROUPS:
+                found.setdefault(host, []).append(group)
+    return {host: found[host] for host in groups.get("all", ()) if host in found}

@@ -42,6 +42,21 @@ def tasks(name: str) -> Iterator[dict[str, Any]]:
             yield from task.get("block", [task])
 
 
+@pytest.mark.parametrize(
+    "name",
+    sorted(
+        {path.stem for path in PLAYBOOKS.glob("*.yml")}
+        # These read no variable of a node.
+        - {"controller", "dynamic_groups", "init", "unlock", "up"}
+    ),
+)
+def test_kubesprays_groups_are_created_before_any_variable_is_read(name):
+    while name != "dynamic_groups":
+        first = re.search(r"k8n\.cluster\.(\w+)", imports(name)[0])
+        assert first, f"{name}.yml must import k8n.cluster.dynamic_groups first."
+        name = first[1]
+
+
 def test_deploy_checks_before_and_after_prepare_strictly_and_verifies_in_the_end() -> None:
     first, *rest = imports("deploy")
     assert first == (
@@ -84,7 +99,7 @@ def test_only_the_preflight_before_prepare_lets_anything_pass() -> None:
     lenient = [name for name in both if any(entry.get("vars") for entry in entries(name))]
     assert lenient == ["preflight_before_prepare"]
     for name in both:
-        _inventory, reach, play = entries(name)
+        _groups, _inventory, reach, play = entries(name)
         assert reach["ansible.builtin.import_playbook"] == "k8n.cluster.reach"
         assert play["hosts"] == f"{{{{ k8n_hosts | default('{CLUSTER}') }}}}"
         parts = [task.get("ansible.builtin.import_tasks") for task in play["tasks"]]
@@ -93,7 +108,7 @@ def test_only_the_preflight_before_prepare_lets_anything_pass() -> None:
 
 @pytest.mark.parametrize("name", ["preflight", "preflight_before_prepare", "prepare", "renew"])
 def test_hosts_that_would_be_passed_over_end_what_works_on_all(name: str) -> None:
-    inventory = entries(name)[0]
+    inventory = entries(name)[1]
     assert (inventory["hosts"], inventory["any_errors_fatal"]) == ("all:localhost", True)
     check = inventory["tasks"][0]
     assert check.get("ansible.builtin.import_tasks", "tasks/inventory.yml") == "tasks/inventory.yml"
@@ -256,7 +271,7 @@ def test_apply_plans_and_runs_its_steps_only_where_that_said_so() -> None:
 def test_the_control_plane_is_renewed_one_host_after_another_and_stops_at_the_first_that_fails() -> (
     None
 ):
-    _inventory, _lock, _locked_out, heads, others, _unlock = entries("renew")
+    _groups, _inventory, _lock, _locked_out, heads, others, _unlock = entries("renew")
     assert (heads["hosts"], heads["serial"], heads["any_errors_fatal"]) == (
         "kube_control_plane", 1, True
     )  # fmt: skip

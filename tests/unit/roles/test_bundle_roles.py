@@ -60,6 +60,6 @@ def test_without_kubespray_nobody_knows_what_belongs_into_a_bundle(tmp_path: Pat
 
 def test_the_variables_are_those_of_all_hosts() -> None:
     """Hosts that only have etcd are not in k8s_cluster, and download, too."""
-    (play,) = yaml.safe_load((apart.CHECKOUT / "playbooks/bundle_serve.yml").read_text())
+    play = yaml.safe_load((apart.CHECKOUT / "playbooks/bundle_serve.yml").read_text())[-1]
     path = play["tasks"][-1]["vars"]["bundle_serve_group_vars"]
     assert path == "{{ __k8n_inventory.directory }}/group_vars/all/offline_place.yml"

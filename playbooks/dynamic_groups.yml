@@ -1,0 +1,19 @@
+---
+# SPDX-FileCopyrightText: 2026 k8n contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Kubespray creates k8s_cluster at run time, and group_vars/k8s_cluster applies only from then on. Its group_by would miss
+# hosts outside --limit, whose variables we read too. If no group is missing, this play has no hosts and runs no task.
+- name: Create the groups that Kubespray creates
+  hosts: "{{ 'all:localhost' if query('k8n.cluster.kubespray_groups') else 'all:!all' }}"
+  gather_facts: false
+  become: false
+  any_errors_fatal: true
+  strategy: linear
+  tags: [always]
+  tasks:
+    - name: Add the hosts to their groups
+      ansible.builtin.add_host:
+        name: "{{ item.host }}"
+        groups: "{{ item.groups }}"
+      loop: "{{ query('k8n.cluster.kubespray_groups') }}"
+      changed_when: false
