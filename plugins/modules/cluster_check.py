@@ -116,9 +116,14 @@ hosts:
       problems:
         - id: etcd_member_unhealthy
           severity: block
-          message: "Its etcd member does not answer (etcd.service is failed): Failed to get the status of endpoint
+          message: "Its etcd member does not answer (etcd.service is inactive): Failed to get the status of endpoint
             https://127.0.0.1:2379 (context deadline exceeded). 2 of 3 members answer, 2 must: no other may fail."
-          fix: Fix what 'journalctl -u etcd -n 50' says on this host, then run 'systemctl restart etcd' there.
+          fix: |-
+            Start etcd.
+            Run on this host as root:
+              systemctl start etcd
+          commands:
+            - {line: systemctl start etcd, where: this host, user: root, purpose: ""}
       passed: [etcd_member_missing, sysctl_not_loaded]
       unknown:
         - id: etcd_alarm

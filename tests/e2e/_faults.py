@@ -20,6 +20,7 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from functools import cached_property
+from itertools import groupby
 from pathlib import Path
 from typing import Any, NamedTuple
 
@@ -233,19 +234,21 @@ class Broken:
 
     def _follow(self, place: str, fix: str) -> None:
         if into_a_file := written(fix):
-            admin, command, path, then = into_a_file
+            admin, command, save, then = into_a_file
             text = self._root(admin, _with_path(command))
-            self._root(
-                place, f"umask 077; cat > {path} << 'END_OF_FILE'\n{text}\nEND_OF_FILE\n{then}"
-            )
+            self._root(place, f"{save} << 'END_OF_FILE'\n{text}\nEND_OF_FILE\n{then}")
             return
         told = commands(fix)
         assert told, f"no command in: {fix}"
-        for host, command in told:
+        hosts = {"this host": place, "a control plane node": self.control_plane}
+        for host, group in groupby(told, key=lambda each: each[0]):
+            lines = [line for _host, line in group]
             if host == "the control node":
-                well(self.cluster.run(*shlex.split(command)))
+                for line in lines:
+                    well(self.cluster.run(*shlex.split(line)))
             else:
-                self._root(place if " host" in host else host, _with_path(command))
+                # Pasted into one shell.
+                self._root(hosts.get(host, host), _with_path("\n".join(lines)))
 
     def _settled(self, cured: Collection[tuple[str, str]]) -> list[Problem]:
         """What verify finds once it finds nothing, or something new to cure, or has found something for too long."""

@@ -7,20 +7,42 @@
 from __future__ import annotations
 
 import re
+from typing import NamedTuple
 
-_COMMAND = re.compile(r"[Oo]n (the control node|this host|[\w.-]+) run(?: as root)? '([^']+)'")
-# A command whose output belongs into a file, and what follows it.
-_WRITTEN = re.compile(
-    r"On ([\w.-]+) run as root '([^']+)', write what it prints \([^)]*\) to (\S+) on this host, and run '([^']+)' here"
+_SECTION = re.compile(
+    r"^( *)(?:Run|(\S.*?),? run) on (.+?)(?: as (\S+))?:((?:\n\1  .+)+)", re.MULTILINE
 )
 
 
+class Printed(NamedTuple):
+    """A command and its heading, as a user reads them."""
+
+    line: str
+    where: str
+    user: str
+    purpose: str
+
+
+def printed(text: str) -> list[Printed]:
+    """Every command in a printed fix, report or plan."""
+    return [
+        Printed(line.strip(), where, user, purpose)
+        for _indent, purpose, where, user, lines in _SECTION.findall(text)
+        for line in lines.strip().splitlines()
+    ]
+
+
 def written(fix: str) -> tuple[str, ...] | None:
-    """Host and command, the file on this host for what that prints, and the command that follows here."""
-    found = _WRITTEN.search(fix)
-    return found.groups() if found else None
+    """Host and command, the command on this host into which its output is pasted, and the command that follows."""
+    if "To save that output" not in fix:
+        return None
+    make, save, then = printed(fix)
+    return make.where, make.line, save.line, then.line
 
 
 def commands(fix: str) -> list[tuple[str, str]]:
-    """Host and command of all that it says to run; what only tells more cures nothing."""
-    return [] if fix.startswith("Fix what ") else _COMMAND.findall(fix)
+    """Host and command of what can be run without a decision; nothing if the fix starts with a diagnosis."""
+    found = printed(fix)
+    if not found or found[0].purpose not in ("", "Otherwise"):
+        return []
+    return [(each.where, each.line) for each in found if each.purpose in ("", "Otherwise", "Then")]

@@ -55,7 +55,7 @@ def found(cluster: LabCluster) -> str:
 def test_one_member_has_lost_its_disk(cluster: LabCluster) -> None:
     with all_keys_kept(cluster, FIRST):
         lose_disks(cluster, FIRST)
-        assert "It has no data. If its disk is only not mounted" in found(cluster)
+        assert "The member has no data. If its disk is not mounted" in found(cluster)
         assert f"\n1. Give {FIRST} the data of etcd again\n" in well(cluster.run(*PLAN))
         with outages(cluster, SECOND, api(STACKED[:3])) as away:
             assert DONE in well(cluster.run(*APPLY))
@@ -66,7 +66,7 @@ def test_one_member_has_lost_its_disk(cluster: LabCluster) -> None:
 def test_two_members_have_lost_their_disks(cluster: LabCluster) -> None:
     with all_keys_kept(cluster, SECOND):
         lose_disks(cluster, FIRST, THIRD)
-        assert "It has no data." in found(cluster)
+        assert "The member has no data." in found(cluster)
         planned = well(cluster.run(*PLAN))
         assert f"\n1. Restore etcd on {', '.join(ALL)}\n" in planned
         assert f"A new etcd starts from the data of {SECOND}." in planned
@@ -114,7 +114,7 @@ def test_the_certificates_have_ended_while_it_was_off(cluster: LabCluster) -> No
         for host in ALL:
             cluster.lab("on", host)
         assert settles(lambda: all(cluster.said(host, "systemctl is-active etcd") for host in ALL))
-        assert "Certificates have ended: " in found(cluster)
+        assert "Certificates have expired: " in found(cluster)
         planned = well(cluster.run(*PLAN))
         assert f"\n1. Renew the certificates of Kubernetes on {', '.join(ALL)}\n" in planned
         assert DONE in well(cluster.run(*APPLY))

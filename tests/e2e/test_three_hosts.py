@@ -88,7 +88,7 @@ def test_verify_names_what_somebody_has_changed_on_a_host(cluster: LabCluster, f
     config = "/etc/kubernetes/kubelet-config.yaml"
     cluster.said("node-10-107-1-12", f"sudo sed -i 's/^maxPods: .*/maxPods: 250/' {config}")
     found = " ".join(cluster.run(*VERIFY).output.split())
-    changed = "host_changed: This host is no longer what was deployed:"
+    changed = "host_changed: This host has drifted from its deployed state:"
     assert f"{changed} {config}: maxPods is 250 instead of 110." in found
 
 

@@ -87,7 +87,7 @@ while True:
 # What is unknown of each host, where no kubelet has joined.
 NO_KUBELET = dict.fromkeys(
     ("kubelet_without_api_server", "kubelet_refused"),
-    "there is no kubelet.conf on this host, with which a kubelet logs in.",
+    "there is no kubelet.conf on this host.",
 )
 # These tests run with Kubespray and without it.
 NO_KUBESPRAY = (
@@ -254,7 +254,7 @@ def test_a_member_that_never_started_passes_kubesprays_own_test_and_is_named(
         "ver3": ["etcd_member_missing"]
     }
     assert re.fullmatch(
-        r"The inventory wants an etcd member here, and this host is one of etcd's members and has never started "
+        r"This host is in the group etcd, but it is a registered member that has never started "
         r"\(etcd\.service is (activating|failed)\)\. 2 of 3 members answer, 2 must: no other may fail\.",
         found["ver3"]["etcd_member_missing"],
     )
@@ -327,13 +327,13 @@ def test_two_members_lost_and_a_kernel_setting_that_was_only_written(
         "ver3": ["etcd_member_unhealthy"],
     }
     assert found["(cluster)"]["etcd_no_leader"] == (
-        "ver1 knows no leader of etcd: 1 of 3 members answer, 2 must agree on one. Nothing can be written."
+        "ver1 reports no etcd leader: 1 of 3 members respond, and quorum is 2. etcd accepts no writes."
     )
     assert found["ver2"]["etcd_member_unhealthy"].startswith(
         "Its etcd member does not answer (etcd.service is inactive): "
     )
     assert found["ver1"]["sysctl_not_loaded"] == (
-        "Kernel settings in /etc/sysctl.d/99-sysctl.conf are not in force: net.ipv4.ip_forward is 0 instead of 1."
+        "Kernel settings in /etc/sysctl.d/99-sysctl.conf are not applied: net.ipv4.ip_forward is 0 instead of 1."
     )
 
 

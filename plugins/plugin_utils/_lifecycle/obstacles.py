@@ -12,7 +12,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
 
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import Problem, fix_of
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, Problem, fix_of
 
 from .._checks.deployed import view
 from .._checks.deployed.model import ADOPT
@@ -169,7 +169,10 @@ def _unwell(cluster: Cluster, lost: Mapping[str, Problem]) -> Iterator[Refusal]:
             since = f" since {node.cordoned_since}" if node.cordoned_since else ""
             yield (
                 f"{host} is cordoned{since}, by somebody or by a killed upgrade. Kubespray would leave it so.",
-                f"{view.capital(view.on_admin(cluster, 'kubectl uncordon ' + word(node.name)))}.",
+                Fix(
+                    "Uncordon the node.",
+                    [view.on_admin(cluster, f"kubectl uncordon {word(node.name)}")],
+                ),
             )
     for host, problem in lost.items():
         yield f"{host}: {problem['message']}", for_host(fix_of(problem), host)

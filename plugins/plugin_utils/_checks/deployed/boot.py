@@ -11,7 +11,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import warn
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, on_host, warn
 
 from ..._text.outside import word
 from ..model import Finding, Unknown
@@ -41,5 +41,5 @@ def evaluate(cluster: Cluster) -> Iterator[tuple[str, Finding]]:
                 if any(each["state"] == "masked" for each in units)
                 else ""
             )
-            fix = f"On this host run as root '{unmask}systemctl enable {names}'."
+            fix = Fix("Enable the services.", [on_host(f"{unmask}systemctl enable {names}")])
             yield host, warn(_ID, f"Not every service will start after a reboot: {found}.", fix)

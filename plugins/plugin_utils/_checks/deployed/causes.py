@@ -152,7 +152,7 @@ def explain(places: Mapping[str, Judged], levels_at: LevelsAt = lambda _place: {
             if cause is not None:
                 judged.problems.remove(problem)
                 judged.unknown.append(
-                    Unknown(problem["id"], f"{cause} comes first, which may be why.")
+                    Unknown(problem["id"], f"{cause} may be the cause; fix that first.")
                 )
 
 

@@ -25,13 +25,22 @@ from ansible_collections.k8n.cluster.plugins.module_utils._cluster.certificates 
     ROTATED,
     maker,
 )
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import block, warn
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
+    Fix,
+    block,
+    on_control_plane,
+    on_host,
+    warn,
+)
 
+from ..commands import DIAGNOSE, playbook, restart
 from ..model import Finding, Unknown
 from .model import Cluster, deployed, listed
 
 HOST_CHECKS = (
-    deployed("certificate_expires", "no certificate on the host ends soon", "warn", escalates=True),
+    deployed(
+        "certificate_expires", "no certificate on the host expires soon", "warn", escalates=True
+    ),
 )
 CLUSTER_CHECKS = ()
 CHECKS = HOST_CHECKS
@@ -39,26 +48,47 @@ THRESHOLDS = {"certificate_days": 30.0}
 
 _DAY_SECONDS = 86400
 _ID = HOST_CHECKS[0].id
-_RENEW = "On the control node run 'ansible-playbook k8n.cluster.renew -b'"
+_RENEW = [playbook("renew")]
 _FIXES = {
-    CLIENT: f"{_RENEW}: a kubelet that can no longer log in cannot renew it by itself.",
-    KUBEADM: f"{_RENEW}: it renews them on one control plane host after another, and restarts what reads them only at "
-    "its start. Then copy /etc/kubernetes/admin.conf again to wherever else you use it.",
+    CLIENT: Fix(
+        "Renew the kubelet's client certificate: the kubelet cannot rotate an expired one.", _RENEW
+    ),
+    KUBEADM: Fix(
+        "Renew the certificates. This restarts control plane components, one host at a time. Afterwards, replace "
+        "your copies of /etc/kubernetes/admin.conf.",
+        _RENEW,
+    ),
     # Self-signed for a year. The kubelet makes it where it is missing, and no part of Kubernetes verifies it.
-    KUBELET: f"{_RENEW}: the kubelet makes a new one when it starts.",
+    KUBELET: Fix("Renew the kubelet's serving certificate. This restarts the kubelet.", _RENEW),
     # The kubelet's, which renews them long before their end.
-    ROTATED: "The kubelet should have renewed it: fix what 'journalctl -u kubelet | grep -i certificate' says on this "
-    "host, approve what waits in 'kubectl get csr', and run 'systemctl restart kubelet'.",
-    LOGIN: "Have the kubelet log in with the one that it renews by itself. On this host run as root 'sed -i "
-    '"s,client-certificate-data:.*,client-certificate: /var/lib/kubelet/pki/kubelet-client-current.pem,; '
-    's,client-key-data:.*,client-key: /var/lib/kubelet/pki/kubelet-client-current.pem," /etc/kubernetes/kubelet.conf '
-    "&& systemctl restart kubelet'.",
+    ROTATED: Fix(
+        "The kubelet should have rotated this certificate. Correct the error in its log, approve its pending "
+        "certificate signing requests, and restart it.",
+        [
+            on_host("journalctl -u kubelet | grep -i certificate", purpose=DIAGNOSE),
+            on_control_plane("kubectl get csr", purpose="To list the requests"),
+            restart("kubelet", "Then"),
+        ],
+    ),
+    LOGIN: Fix(
+        "Point kubelet.conf at the client certificate that the kubelet rotates automatically.",
+        [
+            on_host(
+                "sed -i 's,client-certificate-data:.*,client-certificate: "
+                "/var/lib/kubelet/pki/kubelet-client-current.pem,; s,client-key-data:.*,client-key: "
+                "/var/lib/kubelet/pki/kubelet-client-current.pem,' /etc/kubernetes/kubelet.conf"
+            ),
+            restart("kubelet"),
+        ],
+    ),
     # Neither kubeadm nor Kubespray renews an authority: all that it has signed must follow.
-    AUTHORITY: "Replace the authority as https://kubernetes.io/docs/tasks/tls/manual-rotation-of-ca-certificates says: "
-    "'kubeadm certs renew' leaves it as it is.",
-    ETCD: "Run k8n.cluster.deploy again: Kubespray makes new certificates for etcd in each run, unless "
-    "force_etcd_cert_refresh is false.",
-    OTHER: "Neither Kubespray nor Kubernetes has made it: renew it with what has.",
+    AUTHORITY: "Rotate the CA manually, because kubeadm does not renew it. See "
+    "https://kubernetes.io/docs/tasks/tls/manual-rotation-of-ca-certificates for the steps.",
+    ETCD: Fix(
+        "Deploy again: Kubespray issues new etcd certificates in every run, unless force_etcd_cert_refresh is false.",
+        [playbook("deploy")],
+    ),
+    OTHER: "Neither Kubespray nor Kubernetes issued this certificate. Renew it with the tool that did.",
 }
 
 
@@ -89,7 +119,7 @@ def ending(cluster: Cluster, host: str) -> list[Ending]:
             ended = each["not_after"] < cluster.now
             by = CLIENT if ended and each["path"].endswith(CLIENT) else maker(each["path"])
             found.setdefault((by, ended), []).append(_end(each))
-    when = {True: "have ended", False: f"end within {days:g} days"}
+    when = {True: "have expired", False: f"expire within {days:g} days"}
     return [
         Ending(by, ended, f"Certificates {when[ended]}: {listed(ends)}.")
         for (by, ended), ends in found.items()
@@ -109,7 +139,7 @@ def judge(cluster: Cluster) -> Iterator[tuple[str, Finding]]:
             for each in found:
                 yield host, (block if each.blocks else warn)(_ID, each.message, each.fix)
             if part["unreadable"] and not found:
-                why = f"these hold no certificate that can be read: {listed(part['unreadable'])}."
+                why = f"these files contain no readable certificate: {listed(part['unreadable'])}."
                 yield host, Unknown(_ID, why)
 
 

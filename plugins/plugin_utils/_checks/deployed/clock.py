@@ -12,12 +12,12 @@ from __future__ import annotations
 from collections.abc import Iterator
 from statistics import median
 
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import block
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import block, on_host
 
 from ..model import Finding, Stage, Unknown
 from .model import Cluster, deployed
 
-HOST_CHECKS = (deployed("clock_off", "its clock is that of the others", "block", Stage.NETWORK),)
+HOST_CHECKS = (deployed("clock_off", "the clock matches the other hosts", "block", Stage.NETWORK),)
 CLUSTER_CHECKS = ()
 CHECKS = HOST_CHECKS
 
@@ -50,11 +50,16 @@ def judge(cluster: Cluster) -> Iterator[tuple[str, Finding]]:
                 host,
                 block(
                     _ID,
-                    f"Its clock is about {_shown(abs(off))} {'ahead of' if off > 0 else 'behind'} the other hosts "
-                    f"and the control node: certificates and tokens may not be valid yet, or no longer.",
-                    "Set it right and keep it so: on this host run 'systemctl restart chronyd chrony ntpd ntpsec "
-                    "systemd-timesyncd', which restarts what is there of these, and see that it reaches a time "
-                    "server; 'date -u' then shows the time of the other hosts.",
+                    f"The clock is about {_shown(abs(off))} {'ahead of' if off > 0 else 'behind'} the other hosts and "
+                    "the control node: certificates and tokens may be rejected as not yet valid or as expired.",
+                    "Make sure that this host can reach a time server, and restart its time service.",
+                    [
+                        on_host(
+                            "for unit in chronyd chrony ntpd ntpsec systemd-timesyncd; do systemctl restart $unit "
+                            "2>/dev/null && break; done"
+                        ),
+                        on_host("date -u", purpose="To check the time"),
+                    ],
                 ),
             )
 

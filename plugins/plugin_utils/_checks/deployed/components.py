@@ -12,9 +12,10 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import block, warn
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import block, on_host, warn
 
 from ..._text.outside import word
+from ..commands import container_log, journal
 from ..isolation import isolated
 from ..model import Finding, Stage, Unknown
 from . import view
@@ -53,17 +54,14 @@ def evaluate(cluster: Cluster) -> Iterator[tuple[str, Finding]]:
     yield from ((CLUSTER, each) for each in isolated(_API_SERVICE, _api_services, cluster))
 
 
-def _logs(container: str) -> str:
-    return f"'crictl logs --tail 50 $(crictl ps -a -q --name {word(container)} | head -1)'"
-
-
 def _readiness(part: Mapping[str, Any]) -> Iterator[Finding]:
     if part["readyz"] != "ok":
         yield block(
             _READY,
             f"The API server on this host is not ready (/readyz): {part['readyz']}.",
-            f"Fix what {_logs('kube-apiserver')} shows on this host. If the etcd check failed, check the connection "
-            "from this host to TCP port 2379 of the etcd members.",
+            "Correct the error in the API server log. If the etcd check failed, check the connection from this host "
+            "to TCP port 2379 of the etcd members.",
+            [container_log("kube-apiserver")],
         )
 
 
@@ -80,7 +78,8 @@ def _components(cluster: Cluster, host: str, part: Mapping[str, Any]) -> Iterato
             yield block(
                 _MISSING,
                 f"{name} is missing on this control plane host: {directory}/manifests/{name}.yaml does not exist.",
-                f"On this host run as root '{phase} --config {directory}/kubeadm-config.yaml'.",
+                "Recreate the manifest with kubeadm.",
+                [on_host(f"{phase} --config {directory}/kubeadm-config.yaml")],
             )
             yield Unknown(_HEALTHY, f"{name} is missing.")
         elif each["error"]:
@@ -88,8 +87,9 @@ def _components(cluster: Cluster, host: str, part: Mapping[str, Any]) -> Iterato
             yield block(
                 _HEALTHY,
                 f"{name} on this host is not healthy: {each['error']}.{log}",
-                f"Fix what {_logs(name)} shows on this host. If there is no such container, check "
-                f"{directory}/manifests/{name}.yaml and 'journalctl -u kubelet -n 50'.",
+                "Correct the error in the container log. If there is no such container, check "
+                f"{directory}/manifests/{name}.yaml and the kubelet log.",
+                [container_log(name), journal("kubelet")],
             )
 
 
@@ -106,5 +106,6 @@ def _api_services(cluster: Cluster) -> Iterator[Finding]:
             _API_SERVICE,
             f"The APIService {each['name']} is not available: {each['why']}. Its API does not work, and deleted "
             "namespaces stay in Terminating.",
-            f"Restore the workload behind it. If that was removed on purpose, {view.on_admin(cluster, delete)}.",
+            "Restore the workload behind the APIService, unless it was removed on purpose.",
+            [view.on_admin(cluster, delete, "Otherwise")],
         )

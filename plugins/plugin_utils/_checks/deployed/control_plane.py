@@ -14,6 +14,7 @@ from collections.abc import Iterator
 
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import block
 
+from ..commands import container_log, journal, playbook
 from ..isolation import isolated
 from ..model import Finding, Stage, Unknown
 from .model import CLUSTER, Cluster, deployed, listed
@@ -25,7 +26,7 @@ HOST_CHECKS = (
         "block",
         Stage.CONTROL_PLANE,
     ),
-    deployed("api_server_silent", "its API server answers", "block", Stage.CONTROL_PLANE),
+    deployed("api_server_silent", "its API server responds", "block", Stage.CONTROL_PLANE),
 )
 CLUSTER_CHECKS = (
     deployed(
@@ -46,15 +47,16 @@ def judge(cluster: Cluster) -> Iterator[tuple[str, Finding]]:
             yield host, finding
     minors = versions(cluster)
     if not minors:
-        yield CLUSTER, Unknown("api_servers_differ", "no API server has told its version.")
+        yield CLUSTER, Unknown("api_servers_differ", "no API server reported its version.")
     elif max(minors.values())[1] - min(minors.values())[1] > 1:
         each = ", ".join(f"{host} {major}.{minor}" for host, (major, minor) in minors.items())
         yield (
             CLUSTER,
             block(
                 "api_servers_differ",
-                f"The API servers are of releases more than one minor apart: {each}.",
-                "Run Kubespray's playbook upgrade_cluster until all of the control plane has the same release.",
+                f"The API servers are more than one minor version apart: {each}.",
+                "Finish the upgrade with Kubespray's playbook upgrade_cluster, so that all control plane nodes run "
+                "the same version.",
             ),
         )
 
@@ -67,9 +69,10 @@ def _host(cluster: Cluster, host: str) -> Iterator[Finding]:
     elif part["missing"]:
         yield block(
             "control_plane_missing",
-            f"The inventory wants a control plane host here, and Kubernetes is not installed on it: there is no "
+            "This host is in the group kube_control_plane, but Kubernetes is not installed on it: there is no "
             f"{' and no '.join(part['missing'])}.",
-            "Run k8n.cluster.deploy again, and look at Kubespray's play 'Install the control plane' for this host.",
+            "Deploy again, and check the output of Kubespray's play 'Install the control plane' for this host.",
+            [playbook("deploy")],
         )
         yield Unknown(
             "api_server_silent", "Kubernetes is not installed on this control plane host."
@@ -77,11 +80,12 @@ def _host(cluster: Cluster, host: str) -> Iterator[Finding]:
     elif part["version"] is None:
         yield block(
             "api_server_silent",
-            f"The API server of this host does not answer its own administrator: {part['errors'].get('version')}."
-            + (f" It said last: {part['last_words']}" if part["last_words"] else ""),
-            "Fix what 'crictl logs $(crictl ps -a -q --name kube-apiserver | head -1)' and 'journalctl -u kubelet -n "
-            "50' say on this host; its settings are in /etc/kubernetes/manifests/kube-apiserver.yaml, and the kubelet "
-            "restarts it within five minutes after a change there.",
+            "The API server on this host does not respond to local requests with admin.conf: "
+            f"{part['errors'].get('version')}."
+            + (f" Last log message: {part['last_words']}" if part["last_words"] else ""),
+            "Correct the error in the API server log or the kubelet log. The kubelet restarts the API server within "
+            "five minutes of a change to /etc/kubernetes/manifests/kube-apiserver.yaml.",
+            [container_log("kube-apiserver"), journal("kubelet")],
         )
 
 

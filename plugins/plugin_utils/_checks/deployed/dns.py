@@ -12,15 +12,21 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import block, warn
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
+    Fix,
+    block,
+    on_control_plane,
+    warn,
+)
 
 from ..._text.outside import word
+from ..commands import DIAGNOSE, playbook
 from ..isolation import isolated, isolated_by_place
 from ..model import Finding, Skipped, Unknown
 from . import view
 from .model import CLUSTER, Cluster, deployed
 
-HOST_CHECKS = (deployed("cluster_dns_silent", "the cluster's DNS answers on the host", "block"),)
+HOST_CHECKS = (deployed("cluster_dns_silent", "cluster DNS responds on the host", "block"),)
 CLUSTER_CHECKS = (deployed("cluster_dns_down", "the cluster's DNS has a pod", "block"),)
 CHECKS = (*HOST_CHECKS, *CLUSTER_CHECKS)
 
@@ -45,7 +51,7 @@ def judge(cluster: Cluster) -> Iterator[tuple[str, Finding]]:
                 host,
                 Unknown(
                     _ID,
-                    "no kubelet is set up on this host, which would tell the name servers of pods.",
+                    "this host has no kubelet configuration from which to read the cluster DNS address.",
                 ),
             )
         else:
@@ -69,10 +75,10 @@ def _down(cluster: Cluster) -> Iterator[tuple[str, Finding]]:
     if parts and not any(part["answers"] for part in parts):
         yield (
             CLUSTER,
-            Skipped(_DOWN, "the kubelets give pods no name server of the cluster (dns_mode)."),
+            Skipped(_DOWN, "the kubelets are configured without cluster DNS (dns_mode)."),
         )
     elif not all(_is_made(cluster, host) for host in cluster.control_plane):
-        yield CLUSTER, Skipped(_DOWN, "with this dns_mode Kubespray makes no CoreDNS.")
+        yield CLUSTER, Skipped(_DOWN, "with this dns_mode Kubespray does not install CoreDNS.")
     elif deployments and not any(each["replicas"] for each in deployments):
         name = word(deployments[0]["name"])
         scale = f"kubectl -n kube-system scale deployment {name} --replicas={_REPLICAS}"
@@ -80,8 +86,9 @@ def _down(cluster: Cluster) -> Iterator[tuple[str, Finding]]:
             CLUSTER,
             block(
                 _DOWN,
-                f"The Deployment {deployments[0]['name']} of kube-system is scaled to 0: no pod can look up any name.",
-                f"{view.capital(view.on_admin(cluster, scale))}.",
+                f"The Deployment {deployments[0]['name']} of kube-system is scaled to 0: pods cannot resolve names.",
+                "Scale CoreDNS up.",
+                [view.on_admin(cluster, scale)],
             ),
         )
     elif not pods["dns"]["count"]:
@@ -89,23 +96,28 @@ def _down(cluster: Cluster) -> Iterator[tuple[str, Finding]]:
             CLUSTER,
             block(
                 _DOWN,
-                "There is no pod of CoreDNS in kube-system"
-                + ("" if deployments else ", nor a Deployment of it")
-                + ": no pod can look up any name.",
-                "Run k8n.cluster.deploy again: Kubespray makes what is missing of it."
+                "There is no CoreDNS pod in kube-system"
+                + ("" if deployments else ", and no CoreDNS Deployment")
+                + ": pods cannot resolve names.",
+                Fix("Deploy again: Kubespray recreates CoreDNS.", [playbook("deploy")])
                 if not deployments
-                else "Fix what its events say: "
-                + view.on_admin(
-                    cluster, "kubectl -n kube-system describe replicasets -l k8s-app=kube-dns"
-                )
-                + ".",
+                else Fix(
+                    "Correct the error in the events of the CoreDNS ReplicaSet.",
+                    [
+                        view.on_admin(
+                            cluster,
+                            "kubectl -n kube-system describe replicasets -l k8s-app=kube-dns",
+                            DIAGNOSE,
+                        )
+                    ],
+                ),
             ),
         )
 
 
 def _answers(part: Mapping[str, Any], is_made: bool) -> Iterator[Finding]:
     if not part["answers"]:
-        yield Skipped(_ID, "the kubelet gives pods no name server of the cluster (dns_mode).")
+        yield Skipped(_ID, "the kubelet is configured without cluster DNS (dns_mode).")
         return
     silent = [answer for answer in part["answers"] if answer["error"] is not None]
     if silent:
@@ -114,10 +126,12 @@ def _answers(part: Mapping[str, Any], is_made: bool) -> Iterator[Finding]:
         make = block if is_made and len(silent) == len(part["answers"]) else warn
         yield make(
             _ID,
-            f"Pods on this host are given name servers that do not know {part['name']}: {each}.",
-            "Look at the pods coredns and nodelocaldns ('kubectl -n kube-system get pods -o wide') and at kube-proxy "
-            "and the pod network on this host."
+            f"The DNS servers for pods on this host cannot resolve {part['name']}: {each}.",
+            Fix(
+                "Check the coredns and nodelocaldns pods, then kube-proxy and the pod network on this host.",
+                [on_control_plane("kubectl -n kube-system get pods -o wide", purpose=DIAGNOSE)],
+            )
             if is_made
-            else "Install the cluster's name server, which Kubespray leaves to you with this dns_mode, at the address "
-            "in manual_dns_server.",
+            else "Install a cluster DNS server at the address in manual_dns_server: Kubespray installs none with "
+            "this dns_mode.",
         )

@@ -13,25 +13,23 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import NamedTuple
 
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import Problem, warn
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Problem, on_host, warn
 
 from ..._files.state.store import RESTORE_OR_ADOPT, StateFile, tables
 from ..._inventory.deployed import Deployed
 from ..._text.outside import printable, word
+from ..commands import playbook
 from ..model import Finding, Skipped
-from .model import ADOPT, deployed, listed
+from .model import deployed, listed
 from .shape import SETTINGS, fits
 
-HOST_CHECKS = (
-    deployed("host_changed", "its programs and settings are those that were deployed", "warn"),
-)
+HOST_CHECKS = (deployed("host_changed", "its binaries and settings have not drifted", "warn"),)
 CHECKS = HOST_CHECKS
 FILE = Path(".k8n") / "hosts.json"
 
 _ID = HOST_CHECKS[0].id
-_DEPLOY = "ansible-playbook k8n.cluster.deploy -b"
 # Otherwise Kubespray's cluster.yml leaves the pods of a control plane that is there as they are.
-_PODS = f"""{_DEPLOY} -e '{{"upgrade_cluster_setup": true}}'"""
+_PODS = ("-e", '{"upgrade_cluster_setup": true}')
 
 # The phase of kubeadm init that writes each manifest.
 KUBEADM_PHASES = {
@@ -96,7 +94,7 @@ def said(probes: Mapping[str, object]) -> dict[str, Settings]:
 def judge(before: Settings | None, now: Settings) -> Iterator[Finding]:
     """What is to be said of one host; before is None where nothing was written down of it."""
     if before is None:
-        yield Skipped(_ID, "nothing is written down yet of what was deployed on it.")
+        yield Skipped(_ID, "no deployed state is recorded for this host yet.")
     elif differ := list(_differences(before, now)):
         yield problem(differ)
 
@@ -104,7 +102,7 @@ def judge(before: Settings | None, now: Settings) -> Iterator[Finding]:
 def problem(differences: Sequence[Difference]) -> Problem:
     """The finding for a drifted host."""
     pods = any("/manifests/" in each.place for each in differences)
-    message = f"This host is no longer what was deployed: {listed(map(str, differences))}."
+    message = f"This host has drifted from its deployed state: {listed(map(str, differences))}."
     if lost := [each for each in differences if each.is_lost_component]:
         config = word(f"{lost[0].place.rpartition('/manifests/')[0]}/kubeadm-config.yaml")
         commands = (
@@ -113,13 +111,17 @@ def problem(differences: Sequence[Difference]) -> Problem:
         return warn(
             _ID,
             message,
-            f"Kubespray does not restore a missing manifest. Run as root on this host: {' && '.join(commands)}",
+            "Recreate the missing manifest with kubeadm: Kubespray does not restore it.",
+            map(on_host, commands),
         )
     return warn(
         _ID,
         message,
-        f"To have Kubespray write its own again: {_PODS if pods else _DEPLOY}. To keep what there is, set it in "
-        f"group_vars, too, or the next deploy takes it back; then run {ADOPT}.",
+        "Revert the change or keep it. To keep it, first set it in group_vars, or the next deploy reverts it.",
+        [
+            playbook("deploy", *(_PODS if pods else ()), purpose="To revert it"),
+            playbook("adopt", purpose="To keep it"),
+        ],
     )
 
 

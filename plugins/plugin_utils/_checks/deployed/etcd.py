@@ -16,32 +16,39 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterable, Iterator
 
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import block, warn
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, block, on_host, warn
 
 from ..._inventory import quorum
 from ..._live.etcd import EtcdState, Member
+from ..._text.outside import word
+from ..commands import container_log, journal, playbook, restart
 from ..isolation import isolated
 from ..model import Check, Finding, Stage, Unknown
 from . import etcd_database
 from .etcd_database import NODES
-from .model import CLUSTER, PLAN, Cluster, deployed, hosts_of, listed
+from .model import CLUSTER, Cluster, deployed, hosts_of, listed
 
 HOST_CHECKS = (
-    deployed("etcd_member_missing", "the host is a member of etcd", "block", Stage.ETCD),
-    deployed("etcd_clusters_differ", "its etcd is that of the others", "block", Stage.ETCD),
+    deployed("etcd_member_missing", "the host is an etcd member", "block", Stage.ETCD),
+    deployed(
+        "etcd_clusters_differ",
+        "its etcd member has the same cluster ID as the others",
+        "block",
+        Stage.ETCD,
+    ),
     deployed(
         "etcd_member_unhealthy",
-        "its etcd member answers itself and the others",
+        "its etcd member responds locally and to its peers",
         "block",
         Stage.ETCD,
     ),
     deployed("etcd_alarm", "its etcd member has raised no alarm", "block", Stage.ETCD),
-    deployed("etcd_database_large", "etcd's database is far from its limit", "warn", Stage.ETCD),
+    deployed(
+        "etcd_database_large", "the etcd database is well below its quota", "warn", Stage.ETCD
+    ),
 )
 CLUSTER_CHECKS = (
-    deployed(
-        "etcd_member_foreign", "etcd has no member beside the inventory's", "block", Stage.ETCD
-    ),
+    deployed("etcd_member_foreign", "every etcd member is in the inventory", "block", Stage.ETCD),
     deployed("etcd_no_leader", "etcd has a leader", "block", Stage.ETCD),
     deployed(
         "etcd_raft_terms_differ", "all etcd members are in the same raft term", "warn", Stage.ETCD
@@ -52,15 +59,22 @@ THRESHOLDS = {"etcd_database_percent": 80.0}
 
 # By the state of etcd.service; without one, etcd is a pod of kubeadm's.
 _RESTART = {
-    "inactive": "On this host run 'systemctl start etcd'.",
-    "masked": "On this host run 'systemctl unmask etcd && systemctl start etcd'.",
-    None: "Fix what 'crictl logs $(crictl ps -a -q --name etcd | head -1)' says on this host; its settings are in "
-    "/etc/kubernetes/manifests/etcd.yaml.",
+    "inactive": Fix("Start etcd.", [on_host("systemctl start etcd")]),
+    "masked": Fix(
+        "Unmask and start etcd.", [on_host("systemctl unmask etcd && systemctl start etcd")]
+    ),
+    None: Fix(
+        "Correct the error in the etcd log. The configuration is in /etc/kubernetes/manifests/etcd.yaml.",
+        [container_log("etcd")],
+    ),
 }
-_FIX = "Fix what 'journalctl -u etcd -n 50' says on this host, then run 'systemctl restart etcd' there."
-_EMPTY = (
-    "It has no data. If its disk is only not mounted, mount it and run 'systemctl restart etcd' on this host. If the "
-    f"data is lost, run '{PLAN}' on the control node, which says how it comes back."
+_FIX = Fix(
+    "Correct the error in the etcd log, then restart etcd.",
+    [journal("etcd"), restart("etcd", "Then")],
+)
+_EMPTY = Fix(
+    "The member has no data. If its disk is not mounted, mount it. If the data is lost, plan shows how to recover.",
+    [restart("etcd", "After mounting the disk"), playbook("plan", purpose="If the data is lost")],
 )
 
 
@@ -82,9 +96,10 @@ def _host(cluster: Cluster, view: EtcdState, host: str) -> Iterator[Finding]:
     elif not part["configured"]:
         yield block(
             "etcd_member_missing",
-            "The inventory wants an etcd member here, and none is set up: there is no /etc/etcd.env with etcdctl's "
+            "This host is in the group etcd, but etcd is not installed: there is no /etc/etcd.env with etcdctl's "
             "certificate in it.",
-            "Run k8n.cluster.deploy again, for all hosts, and look at Kubespray's tasks of the role etcd for this one.",
+            "Deploy again on all hosts, and check the output of Kubespray's role etcd for this host.",
+            [playbook("deploy")],
         )
         yield from _unknown(HOST_CHECKS[1:], "no etcd is set up on the host.")
         return
@@ -92,7 +107,7 @@ def _host(cluster: Cluster, view: EtcdState, host: str) -> Iterator[Finding]:
         yield _other_cluster(view, host)
         yield from _unknown(
             (HOST_CHECKS[0], HOST_CHECKS[2]),
-            "its etcd belongs to another cluster than that of the other hosts.",
+            "its etcd belongs to a different cluster than the other hosts.",
         )
         yield from isolated(HOST_CHECKS[3:], etcd_database.judge, cluster, host, part)
         return
@@ -110,8 +125,9 @@ def _other_cluster(view: EtcdState, host: str) -> Finding:
     return block(
         "etcd_clusters_differ",
         f"Its etcd has the cluster id {view.status[host].cluster}, that of {listed(others)} is {view.cluster}: it "
-        f"has made a cluster of its own instead of joining.",
-        f"Remove this host's etcd data (by default /var/lib/etcd) after a backup, and let it join as {NODES} says.",
+        "started a separate cluster instead of joining.",
+        "Back up and remove this host's etcd data (by default /var/lib/etcd), then add the member as described in "
+        f"{NODES}.",
     )
 
 
@@ -128,11 +144,12 @@ def _membership(cluster: Cluster, view: EtcdState, host: str) -> Iterator[Findin
             f"is not among etcd's members, which are {listed(map(_shown, view.members.values()))}"
         )
     else:
-        state = f"is one of etcd's members and has never started{_service(cluster, host)}"
+        state = f"is a registered member that has never started{_service(cluster, host)}"
     yield block(
         "etcd_member_missing",
-        f"The inventory wants an etcd member here, and this host {state}. {view.standing}",
-        f"Fix what 'journalctl -u etcd -n 50' says on this host, and start it, or add it as {NODES} says.",
+        f"This host is in the group etcd, but it {state}. {view.standing}",
+        f"Correct the error in the etcd log and start etcd, or add the member as described in {NODES}.",
+        [journal("etcd")],
     )
     yield Unknown("etcd_member_unhealthy", "the host has no etcd member to ask.")
 
@@ -155,7 +172,7 @@ def _health(
         yield block(
             "etcd_member_unhealthy",
             f"Its etcd member does not answer{_service(cluster, host)}: "
-            f"{part['errors'].get('status', 'it says nothing')}. {view.standing}",
+            f"{part['errors'].get('status', 'no error message')}. {view.standing}",
             _EMPTY if cluster.etcd_reports[host].empty else _RESTART.get(part["service"], _FIX),
         )
         return
@@ -172,7 +189,8 @@ def _health(
         yield block(
             "etcd_member_unhealthy",
             f"Its etcd member does not answer {listed(askers)}: {errors[0][1]}. {view.standing}",
-            "Open the TCP ports 2379 and 2380 between the etcd hosts, and read 'journalctl -u etcd' on this one.",
+            "Open TCP ports 2379 and 2380 between the etcd hosts. If they are open, check the etcd log.",
+            [journal("etcd")],
         )
     elif part is None and not addresses & view.heard:
         yield Unknown(
@@ -182,7 +200,14 @@ def _health(
         yield block(
             "etcd_member_unhealthy",
             f"Its etcd member is a learner, which has no vote. {view.standing}",
-            "Run 'etcdctl member promote' with its id once it has caught up.",
+            "Promote it to a voting member.",
+            [
+                on_host(
+                    f"etcdctl.sh member promote {word(view.member_of[host])}",
+                    "another etcd host",
+                    purpose="Once it has caught up",
+                )
+            ],
         )
 
 
@@ -197,9 +222,18 @@ def _cluster(cluster: Cluster, view: EtcdState) -> Iterator[Finding]:
         if strangers:
             yield block(
                 "etcd_member_foreign",
-                f"etcd has members that are not etcd hosts of the inventory: {listed(strangers)}. Each of them counts "
-                f"for the majority, which is {quorum.majority(len(view.members))} of {len(view.members)}.",
-                "Write the host back into the group etcd, or run 'etcdctl member remove' with the member's id.",
+                f"etcd has members that are not etcd hosts of the inventory: {listed(strangers)}. They count towards "
+                f"quorum, which is {quorum.majority(len(view.members))} of {len(view.members)}.",
+                "Add the host to the group etcd again, or remove its member from etcd.",
+                [
+                    on_host(
+                        f"etcdctl.sh member remove {word(each)}",
+                        "a healthy etcd host",
+                        purpose="To remove it",
+                    )
+                    for each in view.members
+                    if each not in own
+                ],
             )
     if not view.status:
         yield Unknown("etcd_no_leader", "no etcd member has answered.")
@@ -207,25 +241,25 @@ def _cluster(cluster: Cluster, view: EtcdState) -> Iterator[Finding]:
         count = len(view.members or cluster.etcd)
         yield block(
             "etcd_no_leader",
-            f"{listed(view.without_leader)} {'knows' if len(view.without_leader) == 1 else 'know'} no leader of etcd: "
-            f"{len(view.status)} of {count} members answer, {quorum.majority(count)} must agree on one. Nothing can "
-            f"be written.",
-            f"Bring back the members that do not answer. If they are lost for good, '{PLAN}' says the way back. Do "
-            "not run Kubespray's recover_control_plane.yml: with etcd 3.6 it deletes the data that is left, and "
-            "cannot restore it.",
+            f"{listed(view.without_leader)} {'reports' if len(view.without_leader) == 1 else 'report'} no etcd "
+            f"leader: {len(view.status)} of {count} members respond, and quorum is {quorum.majority(count)}. etcd "
+            "accepts no writes.",
+            "Bring back the members that are not responding. If they are permanently lost, plan shows how to "
+            "recover. Do not run Kubespray's recover_control_plane.yml: with etcd 3.6 it deletes the remaining data "
+            "and cannot restore it.",
+            [playbook("plan", purpose="If they are permanently lost")],
         )
     terms = Counter(status.term for status in view.status.values())
     if len(terms) > 1:
         each = ", ".join(f"{host} {status.term}" for host, status in view.status.items())
         yield warn(
             "etcd_raft_terms_differ",
-            f"The etcd members are in different raft terms ({each}): an election is going on, or one of them does not "
-            f"hear the leader.",
-            "Run k8n.cluster.verify again; if they still differ, look at the network and the clocks between the "
-            "members.",
+            f"The etcd members are in different raft terms ({each}): a leader election is in progress, or a member "
+            "cannot reach the leader.",
+            "If the terms still differ in the next verify run, check the network and the clocks between the members.",
         )
     elif len(view.status) < len(cluster.etcd):
         yield Unknown(
             "etcd_raft_terms_differ",
-            f"{len(view.status)} of {len(cluster.etcd)} etcd hosts have told their term.",
+            f"{len(view.status)} of {len(cluster.etcd)} etcd hosts reported their raft term.",
         )

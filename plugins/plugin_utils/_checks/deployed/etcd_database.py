@@ -13,8 +13,9 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import block, warn
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, block, on_host, warn
 
+from ..commands import journal
 from ..model import Finding, Unknown
 from .model import Cluster
 
@@ -28,21 +29,35 @@ _ALARM = re.compile(r"memberID:(?P<member>\d{1,20}) alarm:(?P<kind>[A-Z]+)")
 _REVISION = (
     'etcdctl.sh endpoint status -w json | grep -oE "revision.:[0-9]+" | head -1 | cut -d: -f2'
 )
+_DISARM = "etcdctl.sh alarm disarm"
 _OTHER_ALARM = (
     "",
-    "Fix what 'journalctl -u etcd -n 50' says on this host, then run 'etcdctl.sh alarm disarm' there.",
+    Fix(
+        "Correct the error in the etcd log, then disarm the alarm.",
+        [journal("etcd"), on_host(_DISARM, purpose="Then")],
+    ),
 )
 # What an alarm says, and what ends it.
 _ALARMS = {
     "NOSPACE": (
-        "its database has reached its limit, and etcd refuses every write",
-        f"On this host run as root 'etcdctl.sh compact $({_REVISION}); etcdctl.sh defrag --cluster; etcdctl.sh alarm "
-        f"disarm'. If the alarm comes back, raise etcd_quota_backend_bytes and run k8n.cluster.deploy.",
+        "its database has reached its quota, and etcd refuses every write",
+        Fix(
+            "Compact and defragment the database, then disarm the alarm. If it returns, raise "
+            "etcd_quota_backend_bytes and deploy again.",
+            [
+                on_host(f"etcdctl.sh compact $({_REVISION})"),
+                on_host("etcdctl.sh defrag --cluster"),
+                on_host(_DISARM),
+            ],
+        ),
     ),
     "CORRUPT": (
-        "its database is not that of the other members",
-        f"Take the member out with 'etcdctl.sh member remove' and its id, move its data away (by default "
-        f"/var/lib/etcd), let it join again as {NODES} says, then run 'etcdctl.sh alarm disarm'.",
+        "its database is inconsistent with the other members",
+        Fix(
+            "Remove the member from etcd, move its data away (by default /var/lib/etcd) and add it again, as "
+            f"described in {NODES}. Then disarm the alarm.",
+            [on_host(_DISARM, purpose="After it has rejoined")],
+        ),
     ),
 }
 
@@ -60,9 +75,11 @@ def judge(cluster: Cluster, host: str, part: Mapping[str, Any]) -> Iterator[Find
     if percent > limit:
         yield warn(
             "etcd_database_large",
-            f"etcd's database has {_mib(status['size_bytes'])} MiB, {percent:.0f} % of the {_mib(quota)} MiB at which "
-            f"it refuses writes; wanted are at most {limit:g} %. {_mib(status['used_bytes'])} MiB of it are in use.",
-            "Run 'etcdctl defrag' member by member, and raise etcd_quota_backend_bytes if that frees little.",
+            f"The etcd database is {_mib(status['size_bytes'])} MiB, {percent:.0f} % of the {_mib(quota)} MiB at "
+            f"which it refuses writes; the warning threshold is {limit:g} %. {_mib(status['used_bytes'])} MiB of it "
+            "are in use.",
+            "Defragment one member at a time. If that frees little space, raise etcd_quota_backend_bytes.",
+            [on_host("etcdctl.sh defrag")],
         )
 
 

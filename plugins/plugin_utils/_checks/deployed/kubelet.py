@@ -14,32 +14,39 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ansible_collections.k8n.cluster.plugins.module_utils._cluster.kubelet import FLANNEL
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import block
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, block, on_host
 
 from ..._live.nodes import Node
 from ..._text.outside import word
+from ..commands import DIAGNOSE, journal, restart
 from ..isolation import isolated
 from ..model import Finding, Unknown
 from . import view
 from .model import Cluster, deployed, listed
 
 HOST_CHECKS = (
-    deployed("container_engine_not_running", "its container engine runs", "block"),
+    deployed("container_engine_not_running", "its container runtime is running", "block"),
     deployed("kubelet_not_running", "its kubelet runs", "block"),
     deployed("kubelet_without_api_server", "its kubelet reaches an API server", "block"),
-    deployed("kubelet_refused", "the API server knows its kubelet", "block"),
-    deployed("pod_range_differs", "its pods have addresses of the node's range", "block"),
+    deployed("kubelet_refused", "the API server accepts its kubelet's credentials", "block"),
+    deployed("pod_range_differs", "its pods have addresses from the node's pod CIDR", "block"),
     deployed(
-        "node_not_in_flannel", "with flannel, the other nodes know the way to its pods", "block"
+        "node_not_in_flannel", "with flannel, the other nodes have a route to its pods", "block"
     ),
 )
 CLUSTER_CHECKS = ()
 CHECKS = HOST_CHECKS
 
 _ENGINE, _KUBELET, _REACHES, _KNOWN, _RANGE, _IN_FLANNEL = (check.id for check in HOST_CHECKS)
-_BALANCER = (
-    "Fix what 'crictl ps -a --name \"nginx-proxy|haproxy|kube-vip|kube-apiserver\"' and 'journalctl -u kubelet -n 50' "
-    "show on this host, and open the way from it to the control plane's TCP port 6443."
+_BALANCER = Fix(
+    "Check the local API proxy or load balancer and the kubelet log, and allow traffic from this host to TCP port "
+    "6443 of the control plane.",
+    [
+        on_host(
+            "crictl ps -a --name 'nginx-proxy|haproxy|kube-vip|kube-apiserver'", purpose=DIAGNOSE
+        ),
+        journal("kubelet"),
+    ],
 )
 
 
@@ -72,11 +79,11 @@ def _host(
         yield block(
             _ENGINE,
             f"No container can be started or stopped here: {listed(map(_state, stopped))}.",
-            f"On this host run 'systemctl start {' '.join(units)}', and fix what 'journalctl -u {units[0]} -n 50' says "
-            f"if it does not stay.",
+            "Start the container runtime. If it stops again, check its log.",
+            [on_host(["systemctl", "start", *units]), journal(units[0])],
         )
     elif not part["engine"]:
-        yield Unknown(_ENGINE, "no service of a container engine is known on this host.")
+        yield Unknown(_ENGINE, "no container runtime service was found on this host.")
     yield from isolated(_KUBELET, _kubelet, part)
     yield from isolated((_REACHES, _KNOWN), _login, cluster, part, host)
     yield from isolated(_RANGE, _range, part, node)
@@ -95,43 +102,45 @@ def _kubelet(part: Mapping[str, Any]) -> Iterator[Finding]:
     elif state == "masked":
         yield block(
             _KUBELET,
-            "kubelet.service is masked: nothing may start it, and the node's pods are left to themselves.",
-            "On this host run 'systemctl unmask kubelet && systemctl start kubelet'.",
+            "kubelet.service is masked: it cannot start, so the pods on this node are not managed.",
+            "Unmask and start the kubelet.",
+            [on_host("systemctl unmask kubelet && systemctl start kubelet")],
         )
     elif state in ("inactive", "deactivating"):
         yield block(
             _KUBELET,
-            f"kubelet.service is {state}: somebody has stopped it, and the node's pods are left to themselves.",
-            "On this host run 'systemctl start kubelet'.",
+            f"kubelet.service is {state}: it was stopped, so the pods on this node are not managed.",
+            "Start the kubelet.",
+            [on_host("systemctl start kubelet")],
         )
     elif state != "active":
         said = f" Its last error: {part['said']}" if part["said"] else ""
         yield block(
             _KUBELET,
             f"kubelet.service does not stay up (it is {state}).{said}",
-            "Fix what 'journalctl -u kubelet -n 50' says on this host (its settings are in "
-            "/etc/kubernetes/kubelet-config.yaml and /etc/kubernetes/kubelet.env), then run 'systemctl restart "
-            "kubelet' there.",
+            "Correct the error in the kubelet log, then restart the kubelet. Its configuration is in "
+            "/etc/kubernetes/kubelet-config.yaml and /etc/kubernetes/kubelet.env.",
+            [journal("kubelet"), restart("kubelet", "Then")],
         )
     elif health is not None:
         yield block(
             _KUBELET,
-            f"kubelet.service is active, but it does not say that it is well (/healthz): {health}.",
-            "On this host run 'systemctl restart kubelet', and fix what 'journalctl -u kubelet -n 50' says if that "
-            "does not help.",
+            f"kubelet.service is active, but its health check fails (/healthz): {health}.",
+            "Restart the kubelet. If it stays unhealthy, check its log.",
+            [restart("kubelet"), journal("kubelet")],
         )
 
 
 def _login(cluster: Cluster, part: Mapping[str, Any], host: str) -> Iterator[Finding]:
     login = part["login"]
     if login is None:
-        why = "there is no kubelet.conf on this host, with which a kubelet logs in."
+        why = "there is no kubelet.conf on this host."
         yield Unknown(_REACHES, why)
         yield Unknown(_KNOWN, why)
     elif login["status"] is None:
         yield block(
             _REACHES,
-            f"With its kubelet.conf the kubelet does not reach an API server at {login['server']}: {login['error']}.",
+            f"The kubelet cannot reach the API server at {login['server']}: {login['error']}.",
             _BALANCER,
         )
         yield Unknown(_KNOWN, "the kubelet reaches no API server.")
@@ -145,16 +154,23 @@ def _login(cluster: Cluster, part: Mapping[str, Any], host: str) -> Iterator[Fin
         )
         yield block(
             _KNOWN,
-            f"The API server at {login['server']} does not know who comes with the kubelet.conf of this host (HTTP "
-            f"{login['status']}): its token or certificate is wrong, has ended or was revoked.",
-            f"{view.capital(view.on_admin(cluster, make))}, write what it prints (it holds a key) to "
-            f"/etc/kubernetes/kubelet.conf on this host, and run 'systemctl restart kubelet' here.",
+            f"The API server at {login['server']} rejected the credentials in this host's kubelet.conf (HTTP "
+            f"{login['status']}): the token or certificate is invalid, expired or revoked.",
+            "Generate a new kubelet.conf and copy it to this host. Keep it secret: it contains a private key.",
+            [
+                view.on_admin(cluster, make),
+                on_host(
+                    "(umask 077; cat > /etc/kubernetes/kubelet.conf)",
+                    purpose="To save that output (paste it, then press Ctrl-D)",
+                ),
+                restart("kubelet", "Then"),
+            ],
         )
 
 
 def _range(part: Mapping[str, Any], node: Node | None) -> Iterator[Finding]:
     if node is None:
-        yield Unknown(_RANGE, "the range of its node is not known.")
+        yield Unknown(_RANGE, "the node's pod CIDR is unknown.")
         return
     wanted = [found for text in node.pod_ranges if (found := _network(text)) is not None]
     other = [each for each in part["ranges"] if _is_another(each["address"], wanted)]
@@ -168,11 +184,12 @@ def _range(part: Mapping[str, Any], node: Node | None) -> Iterator[Finding]:
         )
         yield block(
             _RANGE,
-            f"The pods of this host have addresses of another range ({other[0]['name']} says "
-            f"{other[0]['address']}) than its node, {listed(node.pod_ranges)}: the node was registered again. Pods "
-            f"here cannot be reached, and new ones do not start.",
-            f"On this host run as root '{'; '.join([*remove, 'crictl rmp -fa'])}': the pods are made again, with "
-            f"addresses of the node's range.",
+            f"Pods on this host use addresses ({other[0]['name']} has {other[0]['address']}) outside the node's pod "
+            f"CIDR, {listed(node.pod_ranges)}: the node was registered again. Pods here cannot be reached, and new "
+            "ones do not start.",
+            "Remove the old network state and all pods on this host. The pods are recreated with addresses from the "
+            "node's pod CIDR.",
+            map(on_host, [*remove, "crictl rmp -fa"]),
         )
 
 
@@ -182,10 +199,10 @@ def _flannel(part: Mapping[str, Any], node: Node | None) -> Iterator[Finding]:
     elif not node.in_flannel and any(each["name"] == FLANNEL for each in part["ranges"]):
         yield block(
             _IN_FLANNEL,
-            "Flannel has started on this host, but its node lacks what flannel writes into it then: the node was "
-            "registered again. The other nodes have no route to the pods here.",
-            "On this host run as root 'crictl pods -q --label app=flannel | xargs -r crictl rmp -f': flannel starts "
-            "again, and writes it.",
+            "Flannel has started on this host, but its node lacks the flannel annotations: the node was registered "
+            "again. The other nodes have no route to the pods here.",
+            "Restart flannel, so that it annotates the node again.",
+            [on_host("crictl pods -q --label app=flannel | xargs -r crictl rmp -f")],
         )
 
 

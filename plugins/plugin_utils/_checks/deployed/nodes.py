@@ -11,10 +11,17 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import block, warn
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
+    Fix,
+    block,
+    on_control_plane,
+    on_host,
+    warn,
+)
 
 from ..._live.nodes import Node
 from ..._text.outside import word
+from ..commands import DIAGNOSE, journal, playbook, restart
 from ..isolation import isolated, isolated_by_place
 from ..model import Finding, Unknown
 from . import control_plane, view
@@ -23,16 +30,14 @@ from .model import CLUSTER, Cluster, deployed, listed
 HOST_CHECKS = (
     deployed("node_missing", "the host is a node of the cluster", "block"),
     deployed("node_not_ready", "the node is Ready", "block"),
-    deployed("node_role_wrong", "the node has the role that the inventory says", "block"),
-    deployed("version_skew", "its kubelet fits the API servers", "block"),
-    deployed("node_pressure", "the node has room and its network", "block"),
+    deployed("node_role_wrong", "the node's role matches the inventory", "block"),
+    deployed("version_skew", "its kubelet version is compatible with the API servers", "block"),
+    deployed("node_pressure", "the node reports no resource pressure or network failure", "block"),
     deployed("node_cordoned", "the node is not cordoned", "warn"),
-    deployed("node_tainted", "no taint keeps pods away that the inventory does not know", "warn"),
+    deployed("node_tainted", "the node has no unexpected taints", "warn"),
     deployed("node_uninitialized", "the cloud provider has initialized the node", "warn"),
 )
-CLUSTER_CHECKS = (
-    deployed("node_foreign", "the cluster has no node beside the inventory's", "warn"),
-)
+CLUSTER_CHECKS = (deployed("node_foreign", "every node is in the inventory", "warn"),)
 CHECKS = (*HOST_CHECKS, *CLUSTER_CHECKS)
 
 _ROLE = "control-plane"
@@ -47,18 +52,37 @@ _UNINITIALIZED = "node.cloudprovider.kubernetes.io/uninitialized:NoSchedule"
 _KEEPS_AWAY = ("NoSchedule", "NoExecute")
 # Conditions of a node that are well when they are False, and what helps.
 _PRESSURE = {
-    "DiskPressure": "Free space below /var/lib/kubelet, /var/log and the container engine's directory ('df -h' and "
-    "'crictl rmi --prune' on this host), or set a lower kubelet_eviction_hard; the kubelet sees it within minutes.",
-    "MemoryPressure": "Stop what takes the memory ('ps aux --sort=-rss | head' on this host), or give the host more.",
-    "PIDPressure": "Stop what has so many processes ('systemd-cgls' on this host), or raise kernel.pid_max.",
-    "NetworkUnavailable": "Fix what the network plugin's pod on this node says ('crictl ps -a' and 'crictl logs').",
+    "DiskPressure": Fix(
+        "Free disk space in /var/lib/kubelet, /var/log and the container runtime's directory, or lower "
+        "kubelet_eviction_hard. The condition clears within minutes.",
+        [
+            on_host("df -h", purpose=DIAGNOSE),
+            on_host("crictl rmi --prune", purpose="To remove unused images"),
+        ],
+    ),
+    "MemoryPressure": Fix(
+        "Stop the processes that use too much memory, or add memory to the host.",
+        [on_host("ps aux --sort=-rss | head", purpose=DIAGNOSE)],
+    ),
+    "PIDPressure": Fix(
+        "Stop the workload that starts too many processes, or raise kernel.pid_max.",
+        [on_host("systemd-cgls", purpose=DIAGNOSE)],
+    ),
+    "NetworkUnavailable": Fix(
+        "Check the state and the log of the CNI pod on this node.",
+        [on_host("crictl ps -a", purpose=DIAGNOSE)],
+    ),
 }
-_REGISTER = (
-    "On this host run 'systemctl restart kubelet': a kubelet registers its node only when it starts. Then run "
-    "k8n.cluster.verify again, since the node gets another range for its pods."
+_REGISTER = Fix(
+    "Restart the kubelet: it registers its node only at startup. Then verify again, because the node gets a new pod "
+    "CIDR.",
+    [restart("kubelet")],
 )
-_TO_ITS_END = "Run Kubespray's playbook upgrade_cluster to its end."
-_RUN_AGAIN = "Run k8n.cluster.deploy again, and look at the tasks of Kubespray's role kubernetes/kubeadm for this host."
+_TO_ITS_END = "Finish the upgrade with Kubespray's playbook upgrade_cluster."
+_RUN_AGAIN = Fix(
+    "Deploy again, and check the output of Kubespray's role kubernetes/kubeadm for this host.",
+    [playbook("deploy")],
+)
 
 
 def judge(cluster: Cluster) -> Iterator[tuple[str, Finding]]:
@@ -81,7 +105,7 @@ def _host(cluster: Cluster, host: str, node: Node | None, nodes: list[Node]) -> 
     if node is None:
         yield block(
             "node_missing",
-            f"The inventory wants a node here, and it is none of the cluster's {len(nodes)}: "
+            f"This host is in the inventory, but is not registered as a node. The cluster has {len(nodes)}: "
             f"{listed(each.name for each in nodes)}.",
             _REGISTER if (cluster.part(host, "kubelet") or {}).get("login") else _RUN_AGAIN,
         )
@@ -92,7 +116,8 @@ def _host(cluster: Cluster, host: str, node: Node | None, nodes: list[Node]) -> 
         yield block(
             "node_not_ready",
             f"The node is not Ready (its state is {node.ready}){why}",
-            "Fix what 'journalctl -u kubelet -n 50' says on this host.",
+            "Correct the error in the kubelet log.",
+            [journal("kubelet")],
         )
     yield from isolated("node_role_wrong", _role, cluster, host, node)
     yield from isolated("version_skew", _skew, cluster, node)
@@ -117,9 +142,10 @@ def _closed(cluster: Cluster, host: str, node: Node) -> Iterator[Finding]:
         since = f" since {node.cordoned_since}" if node.cordoned_since else ""
         yield warn(
             "node_cordoned",
-            f"The node is cordoned{since}: no new pod is placed on it. Somebody has done that, or an upgrade that "
-            f"was interrupted; Kubespray opens only what it has cordoned in the same run.",
-            f"{view.capital(view.on_admin(cluster, f'kubectl uncordon {name}'))}.",
+            f"The node is cordoned{since}: no new pods are scheduled on it. It was cordoned manually or by an "
+            "interrupted upgrade. Kubespray uncordons only the nodes it cordoned in the same run.",
+            "Uncordon the node.",
+            [view.on_admin(cluster, f"kubectl uncordon {name}")],
         )
     known = {*_OF_KUBESPRAY, *_wanted_taints(cluster.hosts[host].variables.get("node_taints"))}
     strange = [
@@ -133,9 +159,9 @@ def _closed(cluster: Cluster, host: str, node: Node) -> Iterator[Finding]:
         taints = " ".join(f"{word(taint)}-" for taint in strange)
         yield warn(
             "node_tainted",
-            f"Taints that the inventory does not know keep pods from this node: {listed(strange)}.",
-            f"{view.capital(view.on_admin(cluster, f'kubectl taint nodes {name} {taints}'))}; or write them into "
-            f"node_taints if they are wanted.",
+            f"Taints that are not in the inventory keep pods off this node: {listed(strange)}.",
+            "If the taints are intended, add them to node_taints.",
+            [view.on_admin(cluster, f"kubectl taint nodes {name} {taints}", "Otherwise")],
         )
 
 
@@ -153,24 +179,37 @@ def _role(cluster: Cluster, host: str, node: Node) -> Iterator[Finding]:
     if wanted != has:
         yield block(
             "node_role_wrong",
-            f"By the inventory this host is {'part' if wanted else 'no part'} of the control plane, in the cluster it "
-            f"is {'part' if has else 'no part'} of it.",
+            "This host is in the group kube_control_plane, but its node lacks the control-plane role."
+            if wanted
+            else "This node has the control-plane role, but the host is not in the group kube_control_plane.",
             _RUN_AGAIN
             if wanted
-            else "Write the host into the group kube_control_plane, or remove the node as Kubespray's "
-            "docs/operations/nodes.md says.",
+            else "Add the host to the group kube_control_plane, or remove the node as described in Kubespray's "
+            "docs/operations/nodes.md.",
         )
     elif worker and tainted and not wished:
         yield warn(
             "node_role_wrong",
-            f"By the inventory this host also runs pods (group kube_node), and its taint {_TAINT} keeps them away.",
-            f"Run 'kubectl taint nodes {word(node.name)} {_TAINT}-', or take the host out of the group kube_node.",
+            f"This host should run workloads (group kube_node), but its taint {_TAINT} keeps them away.",
+            "Remove the taint, or remove the host from the group kube_node.",
+            [
+                view.on_admin(
+                    cluster,
+                    f"kubectl taint nodes {word(node.name)} {_TAINT}-",
+                    "To remove the taint",
+                )
+            ],
         )
     elif wanted and not worker and not tainted:
         yield warn(
             "node_role_wrong",
-            f"By the inventory this host runs the control plane alone, and no taint {_TAINT} keeps other pods away.",
-            f"Run 'kubectl taint nodes {word(node.name)} {_TAINT}', or write the host into the group kube_node.",
+            f"This host should run only the control plane, but no taint {_TAINT} keeps other pods away.",
+            "Add the taint, or add the host to the group kube_node.",
+            [
+                view.on_admin(
+                    cluster, f"kubectl taint nodes {word(node.name)} {_TAINT}", "To add the taint"
+                )
+            ],
         )
 
 
@@ -185,21 +224,22 @@ def _skew(cluster: Cluster, node: Node) -> Iterator[Finding]:
         yield block(
             "version_skew",
             f"Its kubelet is {node.version}, the oldest API server {oldest[0]}.{oldest[1]} and the newest "
-            f"{newest[0]}.{newest[1]}: a kubelet may not be newer, and at most {_OLDER_MINORS} minor releases older.",
+            f"{newest[0]}.{newest[1]}: a kubelet must not be newer, and may be at most {_OLDER_MINORS} minor releases "
+            "older.",
             "Run Kubespray's playbook upgrade_cluster, control plane first.",
         )
     elif kubelet < oldest:
         yield warn(
             "version_skew",
-            f"Its kubelet is {node.version}, the oldest API server {oldest[0]}.{oldest[1]}: that works, but is no "
-            f"state to stay in.",
+            f"Its kubelet is {node.version}, the oldest API server {oldest[0]}.{oldest[1]}: this skew is supported, "
+            "but the upgrade is incomplete.",
             _TO_ITS_END,
         )
     elif node.version not in (whole := control_plane.releases(cluster)):
         yield warn(
             "version_skew",
-            f"Its kubelet is {node.version}, and the control plane {listed(whole)}: an upgrade has left this host "
-            f"out, or somebody has changed it by hand.",
+            f"Its kubelet is {node.version}, and the control plane {listed(whole)}: an upgrade skipped this host, or "
+            "its kubelet was replaced manually.",
             _TO_ITS_END,
         )
 
@@ -213,6 +253,12 @@ def _foreign(nodes: list[Node], node_of: Mapping[str, Node]) -> Iterator[tuple[s
             warn(
                 "node_foreign",
                 f"The cluster has nodes that are not hosts of the inventory: {listed(strangers)}.",
-                "Write them into the inventory, or remove them with 'kubectl delete node'.",
+                "Add them to the inventory, or delete them from the cluster.",
+                [
+                    on_control_plane(
+                        ["kubectl", "delete", "node", *map(word, strangers[:5])],
+                        purpose="If they no longer exist",
+                    )
+                ],
             ),
         )

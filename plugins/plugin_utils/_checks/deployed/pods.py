@@ -16,22 +16,21 @@ from ansible_collections.k8n.cluster.plugins.module_utils._cluster.pods import (
     NOT_READY,
     PULL_STATES,
 )
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import block, warn
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, block, on_host, warn
 
 from ..._text.outside import word
+from ..commands import DIAGNOSE
 from ..isolation import isolated_by_place
 from ..model import Finding, Unknown
 from . import view
 from .model import CLUSTER, Cluster, deployed, listed
 
 HOST_CHECKS = (
-    deployed("system_pod_not_running", "the system's pods on it run", "block"),
-    deployed("system_image_not_pulled", "the images of the system's pods on it are there", "block"),
-    deployed("daemonset_incomplete", "each DaemonSet of the system has its pod on it", "block"),
+    deployed("system_pod_not_running", "its system pods are running", "block"),
+    deployed("system_image_not_pulled", "the images of its system pods are pulled", "block"),
+    deployed("daemonset_incomplete", "every system DaemonSet has a pod on it", "block"),
 )
-CLUSTER_CHECKS = (
-    deployed("system_pod_not_placed", "every pod of the system has its node", "block"),
-)
+CLUSTER_CHECKS = (deployed("system_pod_not_placed", "every system pod is scheduled", "block"),)
 CHECKS = (*HOST_CHECKS, *CLUSTER_CHECKS)
 
 _RUNS, _PULLED, _DAEMONSETS = (check.id for check in HOST_CHECKS)
@@ -63,7 +62,7 @@ def _pods(cluster: Cluster, host_of: Mapping[str, str]) -> Iterator[tuple[str, F
         )
         yield CLUSTER, Unknown(_PLACED, why)
         return
-    more = f" In all the cluster {pods['more']} more do not." if pods["more"] else ""
+    more = f" The cluster has {pods['more']} more unhealthy system pods." if pods["more"] else ""
     at: dict[tuple[str, bool], list[Mapping[str, str]]] = {}
     for pod in pods["not_well"]:
         place = host_of.get(pod["node"], CLUSTER)
@@ -89,8 +88,9 @@ def _not_running(
     states = listed(f"{pod['name']} ({_state(pod)})" for pod in there)
     return _make(there)(  # type: ignore[no-any-return]  # it is block or warn
         _PLACED if place == CLUSTER else _RUNS,
-        f"Pods of kube-system do not run as they should: {states}.{why}{more}",
-        f"Fix what the pod's events and its log say: {view.on_admin(cluster, _describe(there[0]))}.",
+        f"Pods in kube-system are unhealthy: {states}.{why}{more}",
+        "Correct the error in the pod's events or log.",
+        [view.on_admin(cluster, line, DIAGNOSE) for line in _describe(there[0])],
     )
 
 
@@ -98,14 +98,15 @@ def _state(pod: Mapping[str, str]) -> str:
     return pod["state"] + (f", container {pod['container']}" if pod.get("container") else "")
 
 
-def _describe(pod: Mapping[str, str]) -> str:
+def _describe(pod: Mapping[str, str]) -> tuple[str, str]:
     name = word(pod["name"])
     # Where it has never ended there is no previous log, and kubectl fails.
     previous = "" if pod["state"] == NOT_READY else " --previous"
     if pod.get("container"):
         previous = f" -c {word(pod['container'])}" + (" --previous" if pod.get("previous") else "")
     return (
-        f"kubectl -n kube-system describe pod {name}; kubectl -n kube-system logs {name}{previous}"
+        f"kubectl -n kube-system describe pod {name}",
+        f"kubectl -n kube-system logs {name}{previous}",
     )
 
 
@@ -115,8 +116,9 @@ def _not_pulled(there: list[Mapping[str, str]], more: str) -> Finding:
     return _make(there)(  # type: ignore[no-any-return]  # it is block or warn
         _PULLED,
         f"Images of kube-system's pods cannot be pulled: {each}. {there[0]['why'].rstrip('.')}.{more}",
-        f"Fix what 'crictl pull {word(image)}' says on this host: put the image into that registry, or give the "
-        f"pod's workload the name of one that is there; the kubelet then pulls it within five minutes.",
+        "Push the image to that registry, or correct the image name in the workload. The kubelet retries within five "
+        "minutes.",
+        [on_host(["crictl", "pull", word(image)], purpose=DIAGNOSE)],
     )
 
 
@@ -139,14 +141,16 @@ def _lacking(cluster: Cluster, each: Mapping[str, Any], missing: Mapping[str, An
     if missing["excluded"]:
         said = "its template excludes this node by its name"
         undo = f"kubectl -n kube-system rollout undo daemonset {name}"
-        fix = f"{view.capital(view.on_admin(cluster, undo))}, which undoes the last change to it."
+        fix = Fix("Roll back the last change to the DaemonSet.", [view.on_admin(cluster, undo)])
     else:
-        said = "none is made for it"
+        said = "the controller has not created it"
         describe = f"kubectl -n kube-system describe daemonset {name}"
-        fix = f"Fix what its events say: {view.on_admin(cluster, describe)}."
+        fix = Fix(
+            "Correct the error in the events of the DaemonSet.",
+            [view.on_admin(cluster, describe, DIAGNOSE)],
+        )
     return make(
         _DAEMONSETS,
-        f"The DaemonSet {each['name']} of kube-system has no pod on this node, though it is meant for it: {said}."
-        f"{more}",
+        f"The DaemonSet {each['name']} of kube-system is missing its pod on this node: {said}.{more}",
         fix,
     )

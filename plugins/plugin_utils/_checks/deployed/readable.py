@@ -11,8 +11,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import block
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, block, on_host
 
+from ..commands import DIAGNOSE, journal
 from ..model import Finding, Stage, Unknown
 from .model import CLUSTER, Cluster, deployed
 
@@ -38,10 +39,18 @@ _KUBERNETES = {
     "dns_policies": "the NetworkPolicies of kube-system",
     "webhooks": "the admission webhooks",
 }
-_FIXES = {
-    "etcd": "Fix what the etcd log shows on {} ('journalctl -u etcd -n 50', or the log of the etcd pod).",
-    "kubernetes": "Fix what 'kubectl get nodes' and 'kubectl -n kube-system get pods' show as root on {}.",
-}
+
+
+def _fix(name: str, host: str) -> Fix:
+    if name == "etcd":
+        return Fix(
+            "Correct the error in the log of the etcd service or pod.", [journal("etcd", host)]
+        )
+    lines = ("kubectl get nodes", "kubectl -n kube-system get pods")
+    return Fix(
+        "Correct the error that kubectl reports.",
+        [on_host(line, host, purpose=DIAGNOSE) for line in lines],
+    )
 
 
 def evaluate(cluster: Cluster) -> Iterator[tuple[str, Finding]]:
@@ -65,4 +74,4 @@ def _unread(
             f"Could not read {', '.join(needed[key] for key in unread)}, so the state of the cluster is unknown. "
             f"On {host}: {part['errors'].get(unread[0], 'it is not installed')}."
         )
-        yield CLUSTER, block(check, message, _FIXES[name].format(host))
+        yield CLUSTER, block(check, message, _fix(name, host))

@@ -17,7 +17,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import warn
 from ..model import Finding, Skipped, Unknown
 from .model import Cluster, deployed, listed
 
-HOST_CHECKS = (deployed("image_registry_silent", "the registries of its images answer it", "warn"),)
+HOST_CHECKS = (deployed("image_registry_silent", "its image registries are reachable", "warn"),)
 CLUSTER_CHECKS = ()
 CHECKS = HOST_CHECKS
 
@@ -50,8 +50,8 @@ def _silent(silent: list[Mapping[str, Any]]) -> Finding:
     )
     return warn(
         _ID,
-        f"This host has images of {listed(registry['registry'] for registry in silent)}, and nothing answers there "
-        f"now: {each}. Running containers go on; a pod whose image is not on its host does not start.",
-        "Start the registry, or open the way to it from this host; or write one that answers into "
-        "containerd_registries_mirrors and run k8n.cluster.deploy.",
+        f"This host uses images from {listed(registry['registry'] for registry in silent)}, which it cannot reach: "
+        f"{each}. Running containers are not affected, but pods that need to pull an image cannot start.",
+        "Start the registry, or allow traffic to it from this host. Alternatively, add a reachable mirror to "
+        "containerd_registries_mirrors and deploy again.",
     )

@@ -22,13 +22,13 @@ from .model import CLUSTER, Cluster, deployed, listed
 
 HOST_CHECKS = ()
 CLUSTER_CHECKS = (
-    deployed("webhook_silent", "every webhook that must agree answers", "block"),
+    deployed("webhook_silent", "every required admission webhook responds", "block"),
     deployed(
         "disruption_never_allowed",
-        "no PodDisruptionBudget forbids draining a node for ever",
+        "no PodDisruptionBudget permanently blocks a node drain",
         "warn",
     ),
-    deployed("dns_policy_refuses", "no NetworkPolicy keeps questions from CoreDNS", "block"),
+    deployed("dns_policy_refuses", "no NetworkPolicy blocks queries to CoreDNS", "block"),
 )
 CHECKS = CLUSTER_CHECKS
 
@@ -59,10 +59,11 @@ def _webhooks(cluster: Cluster, found: Mapping[str, Any]) -> Iterator[Finding]:
         delete = f"kubectl delete {word(one)} {word(configuration)}"
         yield block(
             _WEBHOOK,
-            f"The {one} {configuration} must agree to each {listed(rules, 3)}, and {webhooks[0]['target']} does not "
-            f"answer: {webhooks[0]['error']}. The API server refuses all of these.",
-            f"Bring back what answers there; or do without it, unchecked: "
-            f"{view.on_admin(cluster, delete)}.",
+            f"The {one} {configuration} must admit every {listed(rules, 3)}, and {webhooks[0]['target']} does not "
+            f"answer: {webhooks[0]['error']}. The API server rejects all such requests.",
+            "Restore the service behind the webhook if you can. Deleting the configuration admits these requests "
+            "unchecked.",
+            [view.on_admin(cluster, delete, "Otherwise")],
         )
 
 
@@ -81,9 +82,10 @@ def _budgets(cluster: Cluster, found: Mapping[str, Any]) -> Iterator[Finding]:
     )
     yield warn(
         _BUDGET,
-        f"A PodDisruptionBudget lets none of its pods go, even while all of them are well: {listed(each)}.{more} A "
-        f"drain, and so an upgrade, waits for it for ever.",
-        f"Give its workload more pods, or let one of them go: {view.on_admin(cluster, patch)}.",
+        f"A PodDisruptionBudget allows no evictions, even when all its pods are healthy: {listed(each)}.{more} This "
+        "blocks node drains and upgrades.",
+        "Add replicas to the workload, or allow one disruption with the command below.",
+        [view.on_admin(cluster, patch)],
     )
 
 
@@ -93,7 +95,8 @@ def _policies(cluster: Cluster, found: list[str]) -> Iterator[Finding]:
     delete = f"kubectl -n kube-system delete networkpolicy {' '.join(map(word, found))}"
     yield block(
         _POLICY,
-        f"NetworkPolicies of kube-system select CoreDNS, and none of them lets a question to UDP port 53 in: "
-        f"{listed(found)}. Where the network plugin enforces them, no pod can look up any name.",
-        f"Let one of them admit UDP and TCP port 53, or {view.on_admin(cluster, delete)}.",
+        "NetworkPolicies of kube-system select CoreDNS, and none of them allows ingress on UDP port 53: "
+        f"{listed(found)}. If the CNI plugin enforces them, pods cannot resolve names.",
+        "If you need these policies, allow UDP and TCP port 53 in one of them.",
+        [view.on_admin(cluster, delete, "Otherwise")],
     )

@@ -15,7 +15,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import block, warn
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import block, on_host, warn
 
 from ..._text.outside import word
 from ..model import Finding, Skipped, Stage, Unknown
@@ -24,7 +24,7 @@ from .model import Cluster, deployed, listed
 HOST_CHECKS = (
     deployed(
         "sysctl_not_loaded",
-        "the kernel settings that were written are in force",
+        "the configured sysctl settings are applied",
         "block",
         Stage.SOFTWARE,
     ),
@@ -58,7 +58,7 @@ def judge(cluster: Cluster) -> Iterator[tuple[str, Finding]]:
             if part["differ"]:
                 yield host, _differ(part)
         elif host in cluster.found:
-            yield host, Skipped(_ID, "there is no file in which Kubespray writes kernel settings.")
+            yield host, Skipped(_ID, "Kubespray's sysctl file does not exist.")
         else:
             yield host, Unknown(_ID, cluster.why_unseen(host))
 
@@ -71,9 +71,9 @@ def _differ(part: Mapping[str, Any]) -> Finding:
     make = block if any(setting["key"] in _NEEDED for setting in part["differ"]) else warn
     return make(
         _ID,
-        f"Kernel settings in {part['path']} are not in force: {listed(each)}.",
-        f"Run 'sysctl -p {word(part['path'])}' on this host as root and fix what it refuses, or load the kernel module "
-        "that brings the setting.",
+        f"Kernel settings in {part['path']} are not applied: {listed(each)}.",
+        "Load the settings. If a key is unknown, first load the kernel module that provides it.",
+        [on_host(["sysctl", "-p", word(part["path"])])],
     )
 
 

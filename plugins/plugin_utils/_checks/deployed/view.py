@@ -9,22 +9,28 @@
 
 from __future__ import annotations
 
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
+    Command,
+    on_control_plane,
+    on_host,
+)
+
 from ..._text.outside import word
 from .model import Cluster
 
 
-def on_admin(cluster: Cluster, command: str) -> str:
-    """An instruction to run kubectl where it works.
+def on_admin(cluster: Cluster, command: str, purpose: str = "") -> Command:
+    """A kubectl command, on a host where it works.
 
     Without a load balancer root's kubeconfig leads to the first control plane host, also on the others.
     """
     hosts = [*cluster.api_versions]
     if not hosts:
-        return f"on a control plane host run as root '{command}'"
+        return on_control_plane(command, purpose=purpose)
     if len(hosts) < len(cluster.control_plane):
         port = word(str(cluster.hosts[hosts[0]].variables.get("kube_apiserver_port") or 6443))
         command = command.replace("kubectl ", f"kubectl -s https://localhost:{port} ")
-    return f"on {hosts[0]} run as root '{command}'"
+    return on_host(command, hosts[0], purpose=purpose)
 
 
 def capital(text: str) -> str:

@@ -11,8 +11,14 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
+    Fix,
+    on_control_plane,
+    on_host,
+)
 from ansible_collections.k8n.cluster.plugins.module_utils._workload import kinds
 
+from ..commands import DIAGNOSE
 from ..deployed.model import deployed
 
 CHECKS = (
@@ -57,9 +63,12 @@ _MTU_FIX = (
 LAYERS = (
     Layer(
         NETWORK, (kinds.POD, kinds.LOSS), "Pod network: traffic fails", _PODS,
-        "Allow forwarding of pod traffic, and the traffic of the CNI plugin between the nodes (VXLAN, Geneve, IP-in-IP "
-        "or BGP), in every firewall. Then check the routes ('ip route') and the log of the CNI pod on the affected "
-        "nodes.",
+        Fix(
+            "Allow forwarding of pod traffic, and the traffic of the CNI plugin between the nodes (VXLAN, Geneve, "
+            "IP-in-IP or BGP), in every firewall. Then check the routes and the log of the CNI pod on the affected "
+            "nodes.",
+            [on_host("ip route", "the affected nodes", purpose=DIAGNOSE)],
+        ),
     ),
     Layer(_MTU, (kinds.MTU,), "MTU: small packets arrive, but full-size packets do not,", _PODS, _MTU_FIX),
     Layer(_MTU, (kinds.STREAM,), "MTU: small requests work, but a large TCP transfer fails", _PODS, _MTU_FIX),
@@ -108,7 +117,10 @@ LAYERS = (
     Layer(
         KUBELET, (kinds.KUBELET,), "Kubelet API, as for kubectl logs and exec: requests fail",
         "from the API server on {0} to the kubelet on {1}",
-        "Allow TCP port 10250 from every control plane host to the nodes. If the error is about TLS or authorization, "
-        "check the kubelet's serving certificate ('kubectl get csr') and its client CA.",
+        Fix(
+            "Allow TCP port 10250 from every control plane host to the nodes. If the error is about TLS or "
+            "authorization, check the kubelet's serving certificate and its client CA.",
+            [on_control_plane("kubectl get csr", purpose="To list pending certificate requests")],
+        ),
     ),
 )  # fmt: skip

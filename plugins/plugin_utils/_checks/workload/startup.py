@@ -14,6 +14,7 @@ from collections.abc import Iterator
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import Problem, block, warn
 from ansible_collections.k8n.cluster.plugins.module_utils._workload import states
 
+from ..commands import DIAGNOSE, journal
 from ..deployed import view
 from ..deployed.model import CLUSTER, Cluster, deployed, listed
 from ..model import Finding, Skipped, Stage, Unknown
@@ -90,7 +91,10 @@ def evaluate(cluster: Cluster, workload: Workload) -> Iterator[tuple[str, Findin
 def _not_created(cluster: Cluster, component: str, message: str) -> Problem:
     logs = f"kubectl -n kube-system logs -l component={component} --tail=50"
     return block(
-        _CREATED, message, f"Fix what the log of {component} shows: {view.on_admin(cluster, logs)}."
+        _CREATED,
+        message,
+        f"Correct the error in the {component} log.",
+        [view.on_admin(cluster, logs, DIAGNOSE)],
     )
 
 
@@ -99,8 +103,9 @@ def _node(outcome: Outcome) -> Iterator[Finding]:
         yield block(
             _STARTED,
             f"A new pod was scheduled to this node but did not start: {outcome.reason}.",
-            "Fix what 'journalctl -u kubelet -n 50' shows on this host. If the pod sandbox fails, check the container "
-            "runtime, and the CNI plugin in /opt/cni/bin and /etc/cni/net.d.",
+            "Correct the error in the kubelet log. If the pod sandbox fails, check the container runtime, and the "
+            "CNI plugin in /opt/cni/bin and /etc/cni/net.d.",
+            [journal("kubelet")],
         )
     elif outcome.state == states.SKIPPED:
         yield without_pod(_STARTED, outcome)

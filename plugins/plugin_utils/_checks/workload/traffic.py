@@ -12,7 +12,7 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import Problem
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Problem, problem_of
 from ansible_collections.k8n.cluster.plugins.module_utils._workload import kinds, states
 
 from ..between_hosts.plan import Pair
@@ -94,7 +94,7 @@ def _problems(
         message = f"{layer.what} {_directions(layer, node, pairs)}{evidence}."
         yield (
             node or CLUSTER,
-            Problem(id=layer.check, severity=severity, message=message, fix=layer.fix),
+            problem_of(layer.check, severity, message, layer.fix),
         )
 
 

@@ -14,7 +14,7 @@ from ansible_collections.k8n.cluster.plugins.action.host_drift import ActionModu
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed import drift
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import deployed
 
-DEPLOY = "To have Kubespray write its own again: ansible-playbook k8n.cluster.deploy -b"
+DEPLOY = "ansible-playbook k8n.cluster.deploy -b"
 
 
 def said(folder: Path, pods: int, check: bool = False, **more: bool) -> dict[str, Any]:
@@ -45,9 +45,9 @@ def test_only_what_nobody_has_deployed_is_found(tmp_path: Path) -> None:
 
     (problem,) = said(tmp_path, 250)["problems"]
     assert problem["message"] == (
-        "This host is no longer what was deployed: /k/kubelet-config.yaml: maxPods is 250 instead of 110."
+        "This host has drifted from its deployed state: /k/kubelet-config.yaml: maxPods is 250 instead of 110."
     )
-    assert problem["fix"].startswith(f"{DEPLOY}. To keep")
+    assert problem["commands"][0]["line"] == DEPLOY
     # Found again until somebody has decided.
     assert said(tmp_path, 250)["problems"]
     assert said(tmp_path, 250, adopt=True)["passed"] == ["host_changed"]
@@ -85,13 +85,13 @@ def test_what_differs_is_named() -> None:
     now = {"a": {"x": "1", "z": "3\x1b"}, "c": {}, "programs": {"runc": "", "etcd": "2"}}
 
     assert problem_of(before, now)["message"] == (
-        "This host is no longer what was deployed: a: y is gone, a: z is new, b: is gone, c: is new."
+        "This host has drifted from its deployed state: a: y is gone, a: z is new, b: is gone, c: is new."
     )
 
 
 def test_the_pods_of_a_control_plane_need_more_than_a_deploy() -> None:
     place = "/etc/kubernetes/manifests/kube-apiserver.yaml"
 
-    assert problem_of({place: {"--v": "2"}}, {place: {"--v": "9"}})["fix"].startswith(
-        f"""{DEPLOY} -e '{{"upgrade_cluster_setup": true}}'. To keep"""
+    assert problem_of({place: {"--v": "2"}}, {place: {"--v": "9"}})["commands"][0]["line"] == (
+        f"""{DEPLOY} -e '{{"upgrade_cluster_setup": true}}'"""
     )

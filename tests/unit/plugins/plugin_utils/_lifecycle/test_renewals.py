@@ -92,15 +92,15 @@ def test_those_of_etcd_are_renewed_by_kubespray_after_a_snapshot(tmp_path: Path)
 @pytest.mark.parametrize(
     ("path", "fix"),
     [
-        ("/etc/kubernetes/ssl/ca.crt", "Replace the authority"),
-        ("/var/lib/kubelet/pki/kubelet-client-current.pem", "The kubelet should have renewed it"),
+        ("/etc/kubernetes/ssl/ca.crt", "Rotate the CA"),
+        ("/var/lib/kubelet/pki/kubelet-client-current.pem", "The kubelet should have rotated"),
     ],
 )
 def test_what_no_step_renews_is_said(path: str, fix: str) -> None:
     made = planned(after(0, found=certificate(HEAD, path, 20)))
     assert made.steps == ()
     ((said, what_to_do),) = made.refused
-    assert said.startswith(f"{HEAD}: Certificates end within 30 days: {path} on ")
+    assert said.startswith(f"{HEAD}: Certificates expire within 30 days: {path} on ")
     assert what_to_do.startswith(fix)
 
 
@@ -123,9 +123,9 @@ def test_no_host_is_added_while_one_has_ended() -> None:
     assert made.steps == ()
     ((said, fix),) = made.refused
     assert said.startswith(
-        f"{HEAD}: Certificates have ended: /etc/kubernetes/ssl/front-proxy-client"
+        f"{HEAD}: Certificates have expired: /etc/kubernetes/ssl/front-proxy-client"
     )
-    assert fix.startswith("On the control node run 'ansible-playbook k8n.cluster.renew -b'")
+    assert fix.endswith("Run on the control node:\n  ansible-playbook k8n.cluster.renew -b")
     (step,) = planned(cluster(found=found)).steps
     assert step.what == "renew"
 

@@ -267,7 +267,7 @@ def test_no_upgrade_begins_while_a_node_is_not_ready_or_cordoned() -> None:
     assert planned(cluster(found=head(cordoned=True, cordoned_since=since))).refused == (
         (
             f"{LAST} is cordoned since {since}, by somebody or by a killed upgrade. Kubespray would leave it so.",
-            f"On {HEAD} run as root 'kubectl uncordon {LAST}'.",
+            f"Uncordon the node.\nRun on {HEAD} as root:\n  kubectl uncordon {LAST}",
         ),
     )
 

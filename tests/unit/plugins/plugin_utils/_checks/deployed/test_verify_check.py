@@ -12,7 +12,13 @@ from typing import Any
 
 import pytest
 from ansible_collections.k8n.cluster.plugins.module_utils._cluster.probe import Wanted, collect
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import block, warn
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
+    Fix,
+    block,
+    on_control_plane,
+    on_host,
+    warn,
+)
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed import (
     boot,
     certificates,
@@ -39,19 +45,19 @@ JUDGES = (
     etcd, control_plane, kubelet, nodes, pods, rules, dns, registries, certificates, sysctl, clock,
     components, readable, boot,
 )  # fmt: skip
-RENEW = "On the control node run 'ansible-playbook k8n.cluster.renew -b': "
+RENEW = "Run on the control node:\n  ansible-playbook k8n.cluster.renew -b"
 CERTIFICATES = {
-    "/etc/kubernetes/ssl/apiserver.crt": f"{RENEW}it renews them on one",
-    "/etc/kubernetes/ssl/etcd/server.crt": f"{RENEW}it renews them on one",
-    "/etc/kubernetes/admin.conf": f"{RENEW}it renews them on one",
-    "/etc/kubernetes/ssl/front-proxy-ca.crt": "Replace the authority",
-    "/etc/ssl/etcd/ssl/ca.pem": "Replace the authority",
-    "/etc/ssl/etcd/ssl/member-n1.pem": "Run k8n.cluster.deploy again",
-    "/var/lib/kubelet/pki/kubelet-client-current.pem": f"{RENEW}a kubelet that can no longer log in",
-    "/var/lib/kubelet/pki/kubelet.crt": f"{RENEW}the kubelet makes a new one",
+    "/etc/kubernetes/ssl/apiserver.crt": f"admin.conf.\n{RENEW}",
+    "/etc/kubernetes/ssl/etcd/server.crt": f"admin.conf.\n{RENEW}",
+    "/etc/kubernetes/admin.conf": f"admin.conf.\n{RENEW}",
+    "/etc/kubernetes/ssl/front-proxy-ca.crt": "Rotate the CA",
+    "/etc/ssl/etcd/ssl/ca.pem": "Rotate the CA",
+    "/etc/ssl/etcd/ssl/member-n1.pem": "\n  ansible-playbook k8n.cluster.deploy -b",
+    "/var/lib/kubelet/pki/kubelet-client-current.pem": f"an expired one.\n{RENEW}",
+    "/var/lib/kubelet/pki/kubelet.crt": f"restarts the kubelet.\n{RENEW}",
     # kubeadm renews none of these two.
-    "/etc/kubernetes/kubelet.conf": "/etc/kubernetes/kubelet.conf && systemctl restart kubelet",
-    "/etc/kubernetes/ssl/webhook.crt": "Neither Kubespray nor Kubernetes has made it",
+    "/etc/kubernetes/kubelet.conf": "/etc/kubernetes/kubelet.conf\n  systemctl restart kubelet",
+    "/etc/kubernetes/ssl/webhook.crt": "Neither Kubespray nor Kubernetes issued this certificate",
 }
 
 
@@ -71,11 +77,17 @@ def test_certificates(cluster):
     assert [(each["severity"], each["message"]) for place, each in found if place == "n1"] == [
         (
             "block",
-            "Certificates have ended: /etc/kubernetes/ssl/apiserver.crt on 2027-01-14, /etc/kubernetes/admin.conf on "
-            "2027-01-14.",
+            "Certificates have expired: /etc/kubernetes/ssl/apiserver.crt on 2027-01-14, /etc/kubernetes/admin.conf "
+            "on 2027-01-14.",
         ),
-        ("warn", "Certificates end within 30 days: /etc/kubernetes/scheduler.conf on 2027-02-13."),
-        ("warn", "Certificates end within 30 days: /etc/ssl/etcd/ssl/member-n1.pem on 2027-02-13."),
+        (
+            "warn",
+            "Certificates expire within 30 days: /etc/kubernetes/scheduler.conf on 2027-02-13.",
+        ),
+        (
+            "warn",
+            "Certificates expire within 30 days: /etc/ssl/etcd/ssl/member-n1.pem on 2027-02-13.",
+        ),
     ]
     assert found[3:] == [
         (
@@ -84,7 +96,7 @@ def test_certificates(cluster):
         ),
         (
             "n3",
-            Unknown("certificate_expires", "these hold no certificate that can be read: /x.pem."),
+            Unknown("certificate_expires", "these files contain no readable certificate: /x.pem."),
         ),
     ]
     cluster.thresholds["certificate_days"] = 7.0
@@ -114,17 +126,17 @@ def test_a_kernel_setting_that_was_written_and_never_loaded(cluster):
     ]
     cluster.found["n3"]["sysctl"] = None
 
-    fix = (
-        "Run 'sysctl -p /etc/sysctl.d/99-sysctl.conf' on this host as root and fix what it refuses, or load the "
-        "kernel module that brings the setting."
+    fix = Fix(
+        "Load the settings. If a key is unknown, first load the kernel module that provides it.",
+        [on_host("sysctl -p /etc/sysctl.d/99-sysctl.conf")],
     )
     assert list(sysctl.judge(cluster)) == [
         (
             "n1",
             block(
                 "sysctl_not_loaded",
-                "Kernel settings in /etc/sysctl.d/99-sysctl.conf are not in force: net.ipv4.ip_forward is 0 instead of "
-                "1, net.ipv4.conf.eth0/100.rp_filter is unknown to the kernel instead of 2.",
+                "Kernel settings in /etc/sysctl.d/99-sysctl.conf are not applied: net.ipv4.ip_forward is 0 instead "
+                "of 1, net.ipv4.conf.eth0/100.rp_filter is unknown to the kernel instead of 2.",
                 fix,
             ),
         ),
@@ -132,16 +144,14 @@ def test_a_kernel_setting_that_was_written_and_never_loaded(cluster):
             "n2",
             warn(
                 "sysctl_not_loaded",
-                "Kernel settings in /etc/sysctl.d/99-sysctl.conf are not in force: fs.inotify.max_user_instances is "
+                "Kernel settings in /etc/sysctl.d/99-sysctl.conf are not applied: fs.inotify.max_user_instances is "
                 "128 instead of 8192.",
                 fix,
             ),
         ),
         (
             "n3",
-            Skipped(
-                "sysctl_not_loaded", "there is no file in which Kubespray writes kernel settings."
-            ),
+            Skipped("sysctl_not_loaded", "Kubespray's sysctl file does not exist."),
         ),
     ]
 
@@ -158,9 +168,7 @@ def test_cluster_dns(cluster):
 
     assert found[0] == (
         "n1",
-        Skipped(
-            "cluster_dns_silent", "the kubelet gives pods no name server of the cluster (dns_mode)."
-        ),
+        Skipped("cluster_dns_silent", "the kubelet is configured without cluster DNS (dns_mode)."),
     )
     assert [(place, each["severity"]) for place, each in found[1:]] == [
         ("n2", "warn"),
@@ -168,15 +176,21 @@ def test_cluster_dns(cluster):
     ]
     assert found[2][1] == block(
         "cluster_dns_silent",
-        "Pods on this host are given name servers that do not know kubernetes.default.svc.cluster.local: 10.233.0.3 "
+        "The DNS servers for pods on this host cannot resolve kubernetes.default.svc.cluster.local: 10.233.0.3 "
         "(NXDOMAIN).",
-        "Look at the pods coredns and nodelocaldns ('kubectl -n kube-system get pods -o wide') and at kube-proxy "
-        "and the pod network on this host.",
+        Fix(
+            "Check the coredns and nodelocaldns pods, then kube-proxy and the pod network on this host.",
+            [
+                on_control_plane(
+                    "kubectl -n kube-system get pods -o wide", purpose="To find the cause"
+                )
+            ],
+        ),
     )
     cluster.found["n1"]["dns"] = None
     assert next(dns.judge(cluster))[1] == Unknown(
         "cluster_dns_silent",
-        "no kubelet is set up on this host, which would tell the name servers of pods.",
+        "this host has no kubelet configuration from which to read the cluster DNS address.",
     )
 
 

@@ -8,7 +8,14 @@ from dataclasses import replace
 from typing import Any
 
 import pytest
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import block, warn
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
+    Fix,
+    block,
+    on_control_node,
+    on_host,
+    warn,
+)
+from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.commands import playbook
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed import etcd
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed.model import (
     CLUSTER,
@@ -17,7 +24,13 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed.model
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.model import Unknown
 from whole_cluster import ADDRESSES, lose, member
 
-FIX_MEMBER = "Fix what 'journalctl -u etcd -n 50' says on this host, then run 'systemctl restart etcd' there."
+FIX_MEMBER = Fix(
+    "Correct the error in the etcd log, then restart etcd.",
+    [
+        on_host("journalctl -u etcd -n 50 --no-pager", purpose="To find the cause"),
+        on_host("systemctl restart etcd", purpose="Then"),
+    ],
+)
 
 
 def judged(cluster: Cluster) -> list[tuple[str, Any]]:
@@ -60,7 +73,7 @@ def test_one_of_three_has_not_started_which_kubespray_lets_pass(cluster):
         ),
         ("n2", Unknown("etcd_alarm", "its etcd member does not answer.")),
         ("n2", Unknown("etcd_database_large", "its etcd member does not answer.")),
-        (CLUSTER, Unknown("etcd_raft_terms_differ", "2 of 3 etcd hosts have told their term.")),
+        (CLUSTER, Unknown("etcd_raft_terms_differ", "2 of 3 etcd hosts reported their raft term.")),
     ]
 
 
@@ -81,16 +94,17 @@ def test_two_of_three_are_gone(cluster):
     ]
     assert found[0][1]["message"].endswith("1 of 3 members answer, 2 must: etcd has stopped.")
     assert dict(found)[CLUSTER] == Unknown(
-        "etcd_raft_terms_differ", "1 of 3 etcd hosts have told their term."
+        "etcd_raft_terms_differ", "1 of 3 etcd hosts reported their raft term."
     )
     assert (
         CLUSTER,
         block(
             "etcd_no_leader",
-            "n1 knows no leader of etcd: 1 of 3 members answer, 2 must agree on one. Nothing can be written.",
-            "Bring back the members that do not answer. If they are lost for good, 'ansible-playbook k8n.cluster.plan "
-            "-b' says the way back. Do not run Kubespray's recover_control_plane.yml: with etcd 3.6 it deletes the "
-            "data that is left, and cannot restore it.",
+            "n1 reports no etcd leader: 1 of 3 members respond, and quorum is 2. etcd accepts no writes.",
+            "Bring back the members that are not responding. If they are permanently lost, plan shows how to "
+            "recover. Do not run Kubespray's recover_control_plane.yml: with etcd 3.6 it deletes the remaining data "
+            "and cannot restore it.",
+            [playbook("plan", purpose="If they are permanently lost")],
         ),
     ) in found
 
@@ -109,10 +123,13 @@ def test_a_host_that_is_down_is_known_from_the_others(cluster):
                 "etcd_member_unhealthy",
                 "Its etcd member does not answer n1, n3: context deadline exceeded. "
                 "2 of 3 members answer, 2 must: no other may fail.",
-                "Open the TCP ports 2379 and 2380 between the etcd hosts, and read 'journalctl -u etcd' on this one.",
+                Fix(
+                    "Open TCP ports 2379 and 2380 between the etcd hosts. If they are open, check the etcd log.",
+                    [on_host("journalctl -u etcd -n 50 --no-pager", purpose="To find the cause")],
+                ),
             ),
         ),
-        (CLUSTER, Unknown("etcd_raft_terms_differ", "2 of 3 etcd hosts have told their term.")),
+        (CLUSTER, Unknown("etcd_raft_terms_differ", "2 of 3 etcd hosts reported their raft term.")),
     ]
 
 
@@ -153,9 +170,12 @@ def test_no_etcd_on_a_host_of_the_group(cluster):
         "n3",
         block(
             "etcd_member_missing",
-            "The inventory wants an etcd member here, and none is set up: there is no /etc/etcd.env with etcdctl's "
+            "This host is in the group etcd, but etcd is not installed: there is no /etc/etcd.env with etcdctl's "
             "certificate in it.",
-            "Run k8n.cluster.deploy again, for all hosts, and look at Kubespray's tasks of the role etcd for this one.",
+            Fix(
+                "Deploy again on all hosts, and check the output of Kubespray's role etcd for this host.",
+                [on_control_node("ansible-playbook k8n.cluster.deploy -b")],
+            ),
         ),
     )
     assert {each.id for place, each in found[1:] if place == "n3"} == {
@@ -173,10 +193,13 @@ def test_a_member_that_the_others_do_not_know(cluster):
         "n3",
         block(
             "etcd_member_missing",
-            "The inventory wants an etcd member here, and this host is not among etcd's members, which are etcd1 "
-            "(10.0.0.1), etcd2 (10.0.0.2). 2 of 2 members answer, 2 must: no other may fail.",
-            "Fix what 'journalctl -u etcd -n 50' says on this host, and start it, or add it as Kubespray's "
-            "docs/operations/nodes.md says.",
+            "This host is in the group etcd, but it is not among etcd's members, which are etcd1 (10.0.0.1), etcd2 "
+            "(10.0.0.2). 2 of 2 members answer, 2 must: no other may fail.",
+            Fix(
+                "Correct the error in the etcd log and start etcd, or add the member as described in Kubespray's "
+                "docs/operations/nodes.md.",
+                [on_host("journalctl -u etcd -n 50 --no-pager", purpose="To find the cause")],
+            ),
         ),
     )
 
@@ -192,8 +215,8 @@ def test_a_member_that_has_never_started_which_kubespray_does_not_ask(cluster):
 
     assert (place, found["id"]) == ("n3", "etcd_member_missing")
     assert found["message"] == (
-        "The inventory wants an etcd member here, and this host is one of etcd's members and has never started "
-        "(etcd.service is failed). 2 of 3 members answer, 2 must: no other may fail."
+        "This host is in the group etcd, but it is a registered member that has never started (etcd.service is "
+        "failed). 2 of 3 members answer, 2 must: no other may fail."
     )
 
     lose(cluster, "n3")
@@ -230,9 +253,18 @@ def test_a_member_that_is_no_host_of_the_group(cluster):
             CLUSTER,
             block(
                 "etcd_member_foreign",
-                "etcd has members that are not etcd hosts of the inventory: etcd4 (10.0.0.9). Each of them counts for "
-                "the majority, which is 3 of 4.",
-                "Write the host back into the group etcd, or run 'etcdctl member remove' with the member's id.",
+                "etcd has members that are not etcd hosts of the inventory: etcd4 (10.0.0.9). They count towards "
+                "quorum, which is 3 of 4.",
+                Fix(
+                    "Add the host to the group etcd again, or remove its member from etcd.",
+                    [
+                        on_host(
+                            "etcdctl.sh member remove ff",
+                            "a healthy etcd host",
+                            purpose="To remove it",
+                        )
+                    ],
+                ),
             ),
         )
     ]
@@ -248,10 +280,9 @@ def test_a_host_that_made_a_cluster_of_its_own(cluster):
         "n3",
         block(
             "etcd_clusters_differ",
-            "Its etcd has the cluster id c9, that of n1, n2 is c1: it has made a cluster of its own instead of "
-            "joining.",
-            "Remove this host's etcd data (by default /var/lib/etcd) after a backup, and let it join as Kubespray's "
-            "docs/operations/nodes.md says.",
+            "Its etcd has the cluster id c9, that of n1, n2 is c1: it started a separate cluster instead of joining.",
+            "Back up and remove this host's etcd data (by default /var/lib/etcd), then add the member as described "
+            "in Kubespray's docs/operations/nodes.md.",
         ),
     )
 
@@ -267,7 +298,10 @@ def test_a_member_that_answers_only_itself(cluster):
                 "etcd_member_unhealthy",
                 "Its etcd member does not answer n1, n2: connection refused. 3 of 3 members answer, 2 must: 1 more may "
                 "fail.",
-                "Open the TCP ports 2379 and 2380 between the etcd hosts, and read 'journalctl -u etcd' on this one.",
+                Fix(
+                    "Open TCP ports 2379 and 2380 between the etcd hosts. If they are open, check the etcd log.",
+                    [on_host("journalctl -u etcd -n 50 --no-pager", purpose="To find the cause")],
+                ),
             ),
         )
     ]
@@ -290,19 +324,26 @@ def test_terms_that_differ(cluster):
             CLUSTER,
             warn(
                 "etcd_raft_terms_differ",
-                "The etcd members are in different raft terms (n1 3, n2 9, n3 3): an election is going on, or one of "
-                "them does not hear the leader.",
-                "Run k8n.cluster.verify again; if they still differ, look at the network and the clocks between the "
+                "The etcd members are in different raft terms (n1 3, n2 9, n3 3): a leader election is in progress, "
+                "or a member cannot reach the leader.",
+                "If the terms still differ in the next verify run, check the network and the clocks between the "
                 "members.",
             ),
         )
     ]
 
 
-NO_SPACE = (
-    "On this host run as root 'etcdctl.sh compact $(etcdctl.sh endpoint status -w json | grep -oE "
-    '"revision.:[0-9]+" | head -1 | cut -d: -f2); etcdctl.sh defrag --cluster; etcdctl.sh alarm disarm\'. If the alarm '
-    "comes back, raise etcd_quota_backend_bytes and run k8n.cluster.deploy."
+NO_SPACE = Fix(
+    "Compact and defragment the database, then disarm the alarm. If it returns, raise etcd_quota_backend_bytes and "
+    "deploy again.",
+    [
+        on_host(
+            'etcdctl.sh compact $(etcdctl.sh endpoint status -w json | grep -oE "revision.:[0-9]+" | head -1 | cut '
+            "-d: -f2)"
+        ),
+        on_host("etcdctl.sh defrag --cluster"),
+        on_host("etcdctl.sh alarm disarm"),
+    ],
 )
 
 
@@ -325,7 +366,7 @@ def test_an_alarm_and_a_full_database(cluster):
             "n2",
             block(
                 "etcd_alarm",
-                "Its etcd member has raised the alarm NOSPACE: its database has reached its limit, and etcd refuses "
+                "Its etcd member has raised the alarm NOSPACE: its database has reached its quota, and etcd refuses "
                 "every write.",
                 NO_SPACE,
             ),
@@ -334,9 +375,12 @@ def test_an_alarm_and_a_full_database(cluster):
             "n2",
             warn(
                 "etcd_database_large",
-                "etcd's database has 1946 MiB, 95 % of the 2048 MiB at which it refuses writes; wanted are at most 80 "
-                "%. 1024 MiB of it are in use.",
-                "Run 'etcdctl defrag' member by member, and raise etcd_quota_backend_bytes if that frees little.",
+                "The etcd database is 1946 MiB, 95 % of the 2048 MiB at which it refuses writes; the warning "
+                "threshold is 80 %. 1024 MiB of it are in use.",
+                Fix(
+                    "Defragment one member at a time. If that frees little space, raise etcd_quota_backend_bytes.",
+                    [on_host("etcdctl.sh defrag")],
+                ),
             ),
         ),
     ]
@@ -347,8 +391,9 @@ def test_an_alarm_and_a_full_database(cluster):
 @pytest.mark.parametrize(
     ("error", "message"),
     [
-        ("memberID:161 alarm:CORRUPT ", "The etcd member a1 has raised the alarm CORRUPT: its database is not that of "
-         "the other members."),
+        ("memberID:161 alarm:CORRUPT ", "The etcd member a1 has raised the alarm CORRUPT: its database is "
+        "inconsistent with the other members"
+         "."),
         ("memberID:161 alarm:NEWKIND ", "The etcd member a1 reports memberID:161 alarm:NEWKIND."),
         ("etcdserver: something is wrong", "Its etcd member reports etcdserver: something is wrong."),
     ],
@@ -400,12 +445,17 @@ def test_a_foreign_member_that_answers_counts(cluster):
 @pytest.mark.parametrize(
     ("service", "fix"),
     [
-        ("inactive", "On this host run 'systemctl start etcd'."),
-        ("masked", "On this host run 'systemctl unmask etcd && systemctl start etcd'."),
+        ("inactive", ("Start etcd.\n"
+"Run on this host as root:\n"
+"  systemctl start etcd")),
+        ("masked", ("Unmask and start etcd.\n"
+"Run on this host as root:\n"
+"  systemctl unmask etcd && systemctl start etcd")),
         ("activating", FIX_MEMBER),
         # kubeadm's is a pod.
-        (None, "Fix what 'crictl logs $(crictl ps -a -q --name etcd | head -1)' says on this host; its settings are in "
-         "/etc/kubernetes/manifests/etcd.yaml."),
+        (None, ("Correct the error in the etcd log. The configuration is in /etc/kubernetes/manifests/etcd.yaml.\n"
+"To find the cause, run on this host as root:\n"
+"  crictl logs --tail 50 $(crictl ps -a -q --name etcd | head -1)")),
     ],
 )  # fmt: skip
 def test_how_a_member_comes_back(cluster, service, fix):

@@ -9,7 +9,7 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import block, warn
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, block, on_host, warn
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed import (
     clock,
     kubelet,
@@ -35,24 +35,44 @@ def test_a_whole_cluster_and_a_host_that_could_not_be_asked(cluster, judge):
 @pytest.mark.parametrize(
     ("changes", "message", "fix"),
     [
-        ({"service": "inactive"},
-         "kubelet.service is inactive: somebody has stopped it, and the node's pods are left to themselves.",
-         "On this host run 'systemctl start kubelet'."),
-        ({"service": "masked"},
-         "kubelet.service is masked: nothing may start it, and the node's pods are left to themselves.",
-         "On this host run 'systemctl unmask kubelet && systemctl start kubelet'."),
-        ({"service": "activating", "said": "E1130 no such flag"},
-         "kubelet.service does not stay up (it is activating). Its last error: E1130 no such flag",
-         "Fix what 'journalctl -u kubelet -n 50' says on this host (its settings are in "
-         "/etc/kubernetes/kubelet-config.yaml and /etc/kubernetes/kubelet.env), then run 'systemctl restart kubelet' "
-         "there."),
-        ({"health": "no answer within 3 s"},
-         "kubelet.service is active, but it does not say that it is well (/healthz): no answer within "
-         "3 s.",
-         "On this host run 'systemctl restart kubelet', and fix what 'journalctl -u kubelet -n 50' says if that does "
-         "not help."),
+        (
+            {"service": "inactive"},
+            "kubelet.service is inactive: it was stopped, so the pods on this node are not managed.",
+            Fix("Start the kubelet.", [on_host("systemctl start kubelet")]),
+        ),
+        (
+            {"service": "masked"},
+            "kubelet.service is masked: it cannot start, so the pods on this node are not managed.",
+            Fix(
+                "Unmask and start the kubelet.",
+                [on_host("systemctl unmask kubelet && systemctl start kubelet")],
+            ),
+        ),
+        (
+            {"service": "activating", "said": "E1130 no such flag"},
+            "kubelet.service does not stay up (it is activating). Its last error: E1130 no such flag",
+            Fix(
+                "Correct the error in the kubelet log, then restart the kubelet. Its configuration is in "
+                "/etc/kubernetes/kubelet-config.yaml and /etc/kubernetes/kubelet.env.",
+                [
+                    on_host("journalctl -u kubelet -n 50 --no-pager", purpose="To find the cause"),
+                    on_host("systemctl restart kubelet", purpose="Then"),
+                ],
+            ),
+        ),
+        (
+            {"health": "no answer within 3 s"},
+            "kubelet.service is active, but its health check fails (/healthz): no answer within 3 s.",
+            Fix(
+                "Restart the kubelet. If it stays unhealthy, check its log.",
+                [
+                    on_host("systemctl restart kubelet"),
+                    on_host("journalctl -u kubelet -n 50 --no-pager", purpose="To find the cause"),
+                ],
+            ),
+        ),
     ],
-)  # fmt: skip
+)
 def test_a_kubelet_that_does_not_run(cluster, changes, message, fix):
     cluster.found["n2"]["kubelet"].update(changes)
 
@@ -62,9 +82,9 @@ def test_a_kubelet_that_does_not_run(cluster, changes, message, fix):
 def test_no_kubelet_at_all(cluster):
     cluster.found["n2"]["kubelet"].update(service=None, login=None, engine=[])
 
-    why = "there is no kubelet.conf on this host, with which a kubelet logs in."
+    why = "there is no kubelet.conf on this host."
     assert judged(kubelet, cluster) == [
-        ("n2", Unknown("container_engine_not_running", "no service of a container engine is known on this host.")),
+        ("n2", Unknown("container_engine_not_running", "no container runtime service was found on this host.")),
         ("n2", Unknown("kubelet_not_running", "no kubelet.service is installed on this host.")),
         ("n2", Unknown("kubelet_without_api_server", why)),
         ("n2", Unknown("kubelet_refused", why)),
@@ -83,8 +103,16 @@ def test_a_container_engine_that_is_down(cluster):
             block(
                 "container_engine_not_running",
                 "No container can be started or stopped here: cri-dockerd.service is failed.",
-                "On this host run 'systemctl start cri-dockerd.service', and fix what 'journalctl -u "
-                "cri-dockerd.service -n 50' says if it does not stay.",
+                Fix(
+                    "Start the container runtime. If it stops again, check its log.",
+                    [
+                        on_host("systemctl start cri-dockerd.service"),
+                        on_host(
+                            "journalctl -u cri-dockerd.service -n 50 --no-pager",
+                            purpose="To find the cause",
+                        ),
+                    ],
+                ),
             ),
         )
     ]
@@ -98,11 +126,23 @@ def test_a_kubelet_that_the_api_server_does_not_know(cluster):
             "n2",
             block(
                 "kubelet_refused",
-                "The API server at https://localhost:6443 does not know who comes with the kubelet.conf of this host "
-                "(HTTP 401): its token or certificate is wrong, has ended or was revoked.",
-                "On n1 run as root 'kubeadm kubeconfig user --org system:nodes --client-name system:node:n2 | sed "
-                '"s,server: .*,server: https://localhost:6443,"\', write what it prints (it holds a key) to '
-                "/etc/kubernetes/kubelet.conf on this host, and run 'systemctl restart kubelet' here.",
+                "The API server at https://localhost:6443 rejected the credentials in this host's kubelet.conf (HTTP "
+                "401): the token or certificate is invalid, expired or revoked.",
+                Fix(
+                    "Generate a new kubelet.conf and copy it to this host. Keep it secret: it contains a private key.",
+                    [
+                        on_host(
+                            "kubeadm kubeconfig user --org system:nodes --client-name system:node:n2 | sed "
+                            '"s,server: .*,server: https://localhost:6443,"',
+                            "n1",
+                        ),
+                        on_host(
+                            "(umask 077; cat > /etc/kubernetes/kubelet.conf)",
+                            purpose="To save that output (paste it, then press Ctrl-D)",
+                        ),
+                        on_host("systemctl restart kubelet", purpose="Then"),
+                    ],
+                ),
             ),
         )
     ]
@@ -117,7 +157,7 @@ def test_a_kubelet_that_reaches_no_api_server(cluster):
 
     assert (place, found["id"], found["severity"]) == ("n2", "kubelet_without_api_server", "block")
     assert found["message"] == (
-        "With its kubelet.conf the kubelet does not reach an API server at https://localhost:6443: Connection refused."
+        "The kubelet cannot reach the API server at https://localhost:6443: Connection refused."
     )
     assert unknown == ("n2", Unknown("kubelet_refused", "the kubelet reaches no API server."))
 
@@ -130,12 +170,14 @@ def test_a_node_that_was_registered_anew_has_another_range_than_its_pods(cluster
             "n2",
             block(
                 "pod_range_differs",
-                "The pods of this host have addresses of another range (cni0 says 10.233.62.1/24) than its node, "
+                "Pods on this host use addresses (cni0 has 10.233.62.1/24) outside the node's pod CIDR, "
                 "10.233.67.0/24, fd00::/64: the node was registered again. Pods here cannot be reached, and new ones "
-                "do "
-                "not start.",
-                "On this host run as root 'ip link delete cni0; crictl rmp -fa': the pods are made again, with "
-                "addresses of the node's range.",
+                "do not start.",
+                Fix(
+                    "Remove the old network state and all pods on this host. The pods are recreated with addresses "
+                    "from the node's pod CIDR.",
+                    [on_host("ip link delete cni0"), on_host("crictl rmp -fa")],
+                ),
             ),
         )
     ]
@@ -145,9 +187,7 @@ def test_a_node_that_was_registered_anew_has_another_range_than_its_pods(cluster
     ]
     ((_place, found),) = judged(kubelet, cluster)
     # Flannel's file goes first: a pod that is made before flannel has written it anew waits.
-    assert found["fix"].startswith(
-        "On this host run as root 'rm -f /run/flannel/subnet.env; crictl rmp -fa': "
-    )
+    assert found["fix"].endswith("as root:\n  rm -f /run/flannel/subnet.env\n  crictl rmp -fa")
 
 
 @pytest.mark.parametrize(
@@ -187,10 +227,12 @@ def test_a_node_that_was_registered_anew_with_the_same_range_is_not_in_flannel(c
             "n2",
             block(
                 "node_not_in_flannel",
-                "Flannel has started on this host, but its node lacks what flannel writes into it then: the node was "
+                "Flannel has started on this host, but its node lacks the flannel annotations: the node was "
                 "registered again. The other nodes have no route to the pods here.",
-                "On this host run as root 'crictl pods -q --label app=flannel | xargs -r crictl rmp -f': flannel "
-                "starts again, and writes it.",
+                Fix(
+                    "Restart flannel, so that it annotates the node again.",
+                    [on_host("crictl pods -q --label app=flannel | xargs -r crictl rmp -f")],
+                ),
             ),
         )
     ]
@@ -209,7 +251,7 @@ def off(cluster, **seconds):
 
 def test_a_clock_ten_minutes_off(cluster):
     assert off(cluster, n2=600) == [
-        ("n2", "Its clock is about 10 minutes ahead of the other hosts and the control node")
+        ("n2", "The clock is about 10 minutes ahead of the other hosts and the control node")
     ]
     assert judged(clock, cluster)[0][1]["severity"] == "block"
 
@@ -222,7 +264,7 @@ def test_one_host_and_the_controller(cluster):
     for host in ("n2", "n3"):
         del cluster.hosts[host]
     assert off(cluster, n1=-600) == [
-        ("n1", "Its clock is about 10 minutes behind the other hosts and the control node")
+        ("n1", "The clock is about 10 minutes behind the other hosts and the control node")
     ]
 
 
@@ -244,10 +286,10 @@ def test_a_registry_that_is_gone(cluster):
 
     problem = warn(
         "image_registry_silent",
-        "This host has images of r:5000, and nothing answers there now: http://r:5000/v2/ (Connection refused). "
-        "Running containers go on; a pod whose image is not on its host does not start.",
-        "Start the registry, or open the way to it from this host; or write one that answers into "
-        "containerd_registries_mirrors and run k8n.cluster.deploy.",
+        "This host uses images from r:5000, which it cannot reach: http://r:5000/v2/ (Connection refused). Running "
+        "containers are not affected, but pods that need to pull an image cannot start.",
+        "Start the registry, or allow traffic to it from this host. Alternatively, add a reachable mirror to "
+        "containerd_registries_mirrors and deploy again.",
     )
     skipped = Skipped(
         "image_registry_silent",

@@ -10,7 +10,15 @@ from dataclasses import replace
 from typing import Any
 
 import pytest
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import block, warn
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
+    Fix,
+    block,
+    on_control_node,
+    on_control_plane,
+    on_host,
+    problem_of,
+    warn,
+)
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed import (
     control_plane,
     nodes,
@@ -24,7 +32,10 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed.model
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.model import Host, Unknown
 from whole_cluster import TAINT, lose, node
 
-RUN_AGAIN = "Run k8n.cluster.deploy again, and look at the tasks of Kubespray's role kubernetes/kubeadm for this host."
+RUN_AGAIN = Fix(
+    "Deploy again, and check the output of Kubespray's role kubernetes/kubeadm for this host.",
+    [on_control_node("ansible-playbook k8n.cluster.deploy -b")],
+)
 
 
 def kubernetes(cluster: Cluster) -> Any:
@@ -56,16 +67,19 @@ def test_a_control_plane_host_without_kubernetes(cluster):
             "n1",
             block(
                 "control_plane_missing",
-                "The inventory wants a control plane host here, and Kubernetes is not installed on it: there is no "
+                "This host is in the group kube_control_plane, but Kubernetes is not installed on it: there is no "
                 "/usr/local/bin/kubectl and no /etc/kubernetes/admin.conf.",
-                "Run k8n.cluster.deploy again, and look at Kubespray's play 'Install the control plane' for this host.",
+                Fix(
+                    "Deploy again, and check the output of Kubespray's play 'Install the control plane' for this host.",
+                    [on_control_node("ansible-playbook k8n.cluster.deploy -b")],
+                ),
             ),
         ),
         (
             "n1",
             Unknown("api_server_silent", "Kubernetes is not installed on this control plane host."),
         ),
-        (CLUSTER, Unknown("api_servers_differ", "no API server has told its version.")),
+        (CLUSTER, Unknown("api_servers_differ", "no API server reported its version.")),
     ]
     found = judged(cluster)
     # Nothing about the nodes passes.
@@ -95,11 +109,19 @@ def test_an_api_server_that_is_silent(cluster):
         "n1",
         block(
             "api_server_silent",
-            f"The API server of this host does not answer its own administrator: {refused}. It said last: Error: "
-            f"unknown flag: --x",
-            "Fix what 'crictl logs $(crictl ps -a -q --name kube-apiserver | head -1)' and 'journalctl -u kubelet -n "
-            "50' say on this host; its settings are in /etc/kubernetes/manifests/kube-apiserver.yaml, and the kubelet "
-            "restarts it within five minutes after a change there.",
+            f"The API server on this host does not respond to local requests with admin.conf: {refused}. Last log "
+            "message: Error: unknown flag: --x",
+            Fix(
+                "Correct the error in the API server log or the kubelet log. The kubelet restarts the API server "
+                "within five minutes of a change to /etc/kubernetes/manifests/kube-apiserver.yaml.",
+                [
+                    on_host(
+                        "crictl logs --tail 50 $(crictl ps -a -q --name kube-apiserver | head -1)",
+                        purpose="To find the cause",
+                    ),
+                    on_host("journalctl -u kubelet -n 50 --no-pager", purpose="To find the cause"),
+                ],
+            ),
         ),
     )
     assert judged(cluster)[0][1].reason == f"no API server has listed the nodes (n1: {refused})."
@@ -136,8 +158,9 @@ def test_api_servers_two_releases_apart(cluster):
             CLUSTER,
             block(
                 "api_servers_differ",
-                "The API servers are of releases more than one minor apart: n1 1.35, n2 1.33.",
-                "Run Kubespray's playbook upgrade_cluster until all of the control plane has the same release.",
+                "The API servers are more than one minor version apart: n1 1.35, n2 1.33.",
+                "Finish the upgrade with Kubespray's playbook upgrade_cluster, so that all control plane nodes run "
+                "the same version.",
             ),
         )
     ]
@@ -151,9 +174,12 @@ def test_a_host_that_is_no_node(cluster):
             "n3",
             block(
                 "node_missing",
-                "The inventory wants a node here, and it is none of the cluster's 2: n1, n2.",
-                "On this host run 'systemctl restart kubelet': a kubelet registers its node only when it starts. Then "
-                "run k8n.cluster.verify again, since the node gets another range for its pods.",
+                "This host is in the inventory, but is not registered as a node. The cluster has 2: n1, n2.",
+                Fix(
+                    "Restart the kubelet: it registers its node only at startup. Then verify again, because the node "
+                    "gets a new pod CIDR.",
+                    [on_host("systemctl restart kubelet")],
+                ),
             ),
         ),
         *[
@@ -190,7 +216,10 @@ def test_a_node_that_is_no_host(cluster):
             warn(
                 "node_foreign",
                 "The cluster has nodes that are not hosts of the inventory: n9.",
-                "Write them into the inventory, or remove them with 'kubectl delete node'.",
+                Fix(
+                    "Add them to the inventory, or delete them from the cluster.",
+                    [on_control_plane("kubectl delete node n9", purpose="If they no longer exist")],
+                ),
             ),
         )
     ]
@@ -207,7 +236,14 @@ def test_a_node_that_is_not_ready(cluster):
             block(
                 "node_not_ready",
                 "The node is not Ready (its state is Unknown): Kubelet stopped posting node status.",
-                "Fix what 'journalctl -u kubelet -n 50' says on this host.",
+                Fix(
+                    "Correct the error in the kubelet log.",
+                    [
+                        on_host(
+                            "journalctl -u kubelet -n 50 --no-pager", purpose="To find the cause"
+                        )
+                    ],
+                ),
             ),
         )
     ]
@@ -221,7 +257,7 @@ def test_a_role_that_is_not_the_inventorys(cluster):
             "n1",
             block(
                 "node_role_wrong",
-                "By the inventory this host is part of the control plane, in the cluster it is no part of it.",
+                "This host is in the group kube_control_plane, but its node lacks the control-plane role.",
                 RUN_AGAIN,
             ),
         ),
@@ -229,9 +265,9 @@ def test_a_role_that_is_not_the_inventorys(cluster):
             "n2",
             block(
                 "node_role_wrong",
-                "By the inventory this host is no part of the control plane, in the cluster it is part of it.",
-                "Write the host into the group kube_control_plane, or remove the node as Kubespray's "
-                "docs/operations/nodes.md says.",
+                "This node has the control-plane role, but the host is not in the group kube_control_plane.",
+                "Add the host to the group kube_control_plane, or remove the node as described in Kubespray's "
+                "docs/operations/nodes.md.",
             ),
         ),
     ]
@@ -246,16 +282,18 @@ def test_taints_that_do_not_fit_the_groups(cluster):
             "n1",
             warn(
                 "node_role_wrong",
-                f"By the inventory this host runs the control plane alone, and no taint {TAINT} keeps other pods away.",
-                f"Run 'kubectl taint nodes n1 {TAINT}', or write the host into the group kube_node.",
+                f"This host should run only the control plane, but no taint {TAINT} keeps other pods away.",
+                "Add the taint, or add the host to the group kube_node.",
+                [on_host(f"kubectl taint nodes n1 {TAINT}", "n1", purpose="To add the taint")],
             ),
         ),
         (
             "n2",
             warn(
                 "node_role_wrong",
-                f"By the inventory this host also runs pods (group kube_node), and its taint {TAINT} keeps them away.",
-                f"Run 'kubectl taint nodes n2 {TAINT}-', or take the host out of the group kube_node.",
+                f"This host should run workloads (group kube_node), but its taint {TAINT} keeps them away.",
+                "Remove the taint, or remove the host from the group kube_node.",
+                [on_host(f"kubectl taint nodes n2 {TAINT}-", "n1", purpose="To remove the taint")],
             ),
         ),
     ]
@@ -277,8 +315,8 @@ def test_versions(cluster):
             "n2",
             block(
                 "version_skew",
-                "Its kubelet is v1.31.9, the oldest API server 1.35 and the newest 1.35: a kubelet may not be newer, "
-                "and at most 3 minor releases older.",
+                "Its kubelet is v1.31.9, the oldest API server 1.35 and the newest 1.35: a kubelet must not be "
+                "newer, and may be at most 3 minor releases older.",
                 "Run Kubespray's playbook upgrade_cluster, control plane first.",
             ),
         )
@@ -286,15 +324,15 @@ def test_versions(cluster):
     kubernetes(cluster)["nodes"][1]["version"] = "v1.34.3"
     assert judged(cluster)[0][1] == warn(
         "version_skew",
-        "Its kubelet is v1.34.3, the oldest API server 1.35: that works, but is no state to stay in.",
-        "Run Kubespray's playbook upgrade_cluster to its end.",
+        "Its kubelet is v1.34.3, the oldest API server 1.35: this skew is supported, but the upgrade is incomplete.",
+        "Finish the upgrade with Kubespray's playbook upgrade_cluster.",
     )
     kubernetes(cluster)["nodes"][1]["version"] = "v1.35.3"
     assert judged(cluster)[0][1] == warn(
         "version_skew",
-        "Its kubelet is v1.35.3, and the control plane v1.35.4: an upgrade has left this host out, or somebody has "
-        "changed it by hand.",
-        "Run Kubespray's playbook upgrade_cluster to its end.",
+        "Its kubelet is v1.35.3, and the control plane v1.35.4: an upgrade skipped this host, or its kubelet was "
+        "replaced manually.",
+        "Finish the upgrade with Kubespray's playbook upgrade_cluster.",
     )
     kubernetes(cluster)["nodes"][1]["version"] = "unknown"
     assert judged(cluster) == [
@@ -317,10 +355,10 @@ def test_a_cordoned_node(cluster):
             "n2",
             warn(
                 "node_cordoned",
-                "The node is cordoned since 2026-11-30T09:00:00Z: no new pod is placed on it. Somebody has done that, "
-                "or an upgrade that was interrupted; Kubespray opens only what it has cordoned in the same "
+                "The node is cordoned since 2026-11-30T09:00:00Z: no new pods are scheduled on it. It was cordoned "
+                "manually or by an interrupted upgrade. Kubespray uncordons only the nodes it cordoned in the same "
                 "run.",
-                "On n1 run as root 'kubectl uncordon n2'.",
+                Fix("Uncordon the node.", [on_host("kubectl uncordon n2", "n1")]),
             ),
         )
     ]
@@ -340,9 +378,17 @@ def test_taints_that_somebody_added(cluster):
             "n3",
             warn(
                 "node_tainted",
-                "Taints that the inventory does not know keep pods from this node: example.org/mine:NoExecute.",
-                "On n1 run as root 'kubectl taint nodes n3 example.org/mine:NoExecute-'; or write them into "
-                "node_taints if they are wanted.",
+                "Taints that are not in the inventory keep pods off this node: example.org/mine:NoExecute.",
+                Fix(
+                    "If the taints are intended, add them to node_taints.",
+                    [
+                        on_host(
+                            "kubectl taint nodes n3 example.org/mine:NoExecute-",
+                            "n1",
+                            purpose="Otherwise",
+                        )
+                    ],
+                ),
             ),
         )
     ]
@@ -370,9 +416,14 @@ def test_a_node_without_room(cluster):
             block(
                 "node_pressure",
                 "The node has DiskPressure: kubelet has disk pressure",
-                "Free space below /var/lib/kubelet, /var/log and the container engine's directory ('df -h' and "
-                "'crictl rmi --prune' on this host), or set a lower kubelet_eviction_hard; the kubelet sees it within "
-                "minutes.",
+                Fix(
+                    "Free disk space in /var/lib/kubelet, /var/log and the container runtime's directory, or lower "
+                    "kubelet_eviction_hard. The condition clears within minutes.",
+                    [
+                        on_host("df -h", purpose="To find the cause"),
+                        on_host("crictl rmi --prune", purpose="To remove unused images"),
+                    ],
+                ),
             ),
         )
     ]
@@ -383,9 +434,11 @@ def test_what_a_host_made_up_is_no_part_of_a_command(cluster):
         name="n2'; rm -rf /; '", addresses=["10.0.0.2"], cordoned=True
     )
 
-    assert judged(cluster)[0][1]["fix"] == "On n1 run as root 'kubectl uncordon NAME'."
+    assert judged(cluster)[0][1]["fix"] == (
+        "Uncordon the node.\nRun on n1 as root:\n  kubectl uncordon NAME"
+    )
     kubernetes(cluster)["nodes"][1].update(cordoned=False, taints=[TAINT])
-    assert judged(cluster)[0][1]["fix"].startswith(f"Run 'kubectl taint nodes NAME {TAINT}-', or")
+    assert judged(cluster)[0][1]["fix"].endswith(f"\n  kubectl taint nodes NAME {TAINT}-")
 
 
 def test_what_is_to_be_run_asks_an_api_server_that_answers(cluster):
@@ -393,11 +446,11 @@ def test_what_is_to_be_run_asks_an_api_server_that_answers(cluster):
     lost = Host("n0", frozenset({"kube_control_plane"}))
     both = replace(cluster, hosts={"n0": lost, **cluster.hosts})
 
-    assert view.on_admin(cluster, "kubectl get pods") == "on n1 run as root 'kubectl get pods'"
+    assert view.on_admin(cluster, "kubectl get pods") == on_host("kubectl get pods", "n1")
     for port in (6443, 8443):
         own = f"kubectl -s https://localhost:{port}"
         assert view.on_admin(both, "kubectl get pods; kubectl get nodes") == (
-            f"on n1 run as root '{own} get pods; {own} get nodes'"
+            on_host(f"{own} get pods; {own} get nodes", "n1")
         )
         cluster.hosts["n1"].variables["kube_apiserver_port"] = 8443
 
@@ -431,17 +484,33 @@ def test_pods_that_do_not_run(cluster):
     ]
     assert found[1][1] == block(
         "system_pod_not_running",
-        "Pods of kube-system do not run as they should: coredns-8 (CrashLoopBackOff). coredns-8: it last ended with "
-        "1 (Error). In all the cluster 2 more do not.",
-        "Fix what the pod's events and its log say: on n1 run as root 'kubectl -n kube-system describe pod coredns-8; "
-        "kubectl -n kube-system logs coredns-8 --previous'.",
+        "Pods in kube-system are unhealthy: coredns-8 (CrashLoopBackOff). coredns-8: it last ended with 1 (Error). "
+        "The cluster has 2 more unhealthy system pods.",
+        Fix(
+            "Correct the error in the pod's events or log.",
+            [
+                on_host(
+                    "kubectl -n kube-system describe pod coredns-8",
+                    "n1",
+                    purpose="To find the cause",
+                ),
+                on_host(
+                    "kubectl -n kube-system logs coredns-8 --previous",
+                    "n1",
+                    purpose="To find the cause",
+                ),
+            ],
+        ),
     )
     assert found[2][1] == warn(
         "system_image_not_pulled",
         "Images of kube-system's pods cannot be pulled: r:5000/autoscaler:1 for dns-autoscaler-1 (ImagePullBackOff). "
-        "no such host. In all the cluster 2 more do not.",
-        "Fix what 'crictl pull r:5000/autoscaler:1' says on this host: put the image into that registry, or give the "
-        "pod's workload the name of one that is there; the kubelet then pulls it within five minutes.",
+        "no such host. The cluster has 2 more unhealthy system pods.",
+        Fix(
+            "Push the image to that registry, or correct the image name in the workload. The kubelet retries within "
+            "five minutes.",
+            [on_host("crictl pull r:5000/autoscaler:1", purpose="To find the cause")],
+        ),
     )
 
 
@@ -454,21 +523,42 @@ def test_the_log_of_a_pod_that_lives_is_its_present_one(cluster):
     }
 
     assert judged(cluster)[0][1]["fix"] == (
-        "Fix what the pod's events and its log say: on n1 run as root 'kubectl -n kube-system describe pod coredns-8; "
-        "kubectl -n kube-system logs coredns-8'."
+        "Correct the error in the pod's events or log.\n"
+        "To find the cause, run on n1 as root:\n"
+        "  kubectl -n kube-system describe pod coredns-8\n"
+        "  kubectl -n kube-system logs coredns-8"
     )
 
 
 @pytest.mark.parametrize(
     ("missing", "severity", "said", "fix"),
     [
-        ({"excluded": True}, "block", "its template excludes this node by its name",
-         "On n1 run as root 'kubectl -n kube-system rollout undo daemonset kube-proxy', which undoes the last "
-         "change to it."),
-        ({"excluded": False}, "warn", "none is made for it",
-         "Fix what its events say: on n1 run as root 'kubectl -n kube-system describe daemonset kube-proxy'."),
+        (
+            {"excluded": True},
+            "block",
+            "its template excludes this node by its name",
+            Fix(
+                "Roll back the last change to the DaemonSet.",
+                [on_host("kubectl -n kube-system rollout undo daemonset kube-proxy", "n1")],
+            ),
+        ),
+        (
+            {"excluded": False},
+            "warn",
+            "the controller has not created it",
+            Fix(
+                "Correct the error in the events of the DaemonSet.",
+                [
+                    on_host(
+                        "kubectl -n kube-system describe daemonset kube-proxy",
+                        "n1",
+                        purpose="To find the cause",
+                    )
+                ],
+            ),
+        ),
     ],
-)  # fmt: skip
+)
 def test_a_daemonset_without_a_pod_on_one_node(cluster, missing, severity, said, fix):
     kubernetes(cluster)["daemonsets"] = [
         {"name": "kube-proxy", "critical": severity == "block", "missing": [{"node": "n2", **missing}], "more": 0}
@@ -478,13 +568,12 @@ def test_a_daemonset_without_a_pod_on_one_node(cluster, missing, severity, said,
 
     assert (place, found) == (
         "n2",
-        {
-            "id": "daemonset_incomplete",
-            "severity": severity,
-            "message": "The DaemonSet kube-proxy of kube-system has no pod on this node, though it is meant for it: "
-            f"{said}.",
-            "fix": fix,
-        },
+        problem_of(
+            "daemonset_incomplete",
+            severity,
+            f"The DaemonSet kube-proxy of kube-system is missing its pod on this node: {said}.",
+            fix,
+        ),
     )
     # Not all of many are named.
     kubernetes(cluster)["daemonsets"][0]["more"] = 480

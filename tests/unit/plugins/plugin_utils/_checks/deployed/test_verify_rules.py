@@ -9,7 +9,13 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import block, warn
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
+    Fix,
+    block,
+    on_control_node,
+    on_host,
+    warn,
+)
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed import causes, dns, rules
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed.model import CLUSTER
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.model import (
@@ -59,10 +65,19 @@ def test_a_webhook_that_refuses_everything(cluster):
             CLUSTER,
             block(
                 "webhook_silent",
-                "The validatingwebhookconfiguration guard must agree to each CREATE of pods, * of *, and the Service "
-                "guard/webhook does not answer: there is no such Service. The API server refuses all of these.",
-                "Bring back what answers there; or do without it, unchecked: on n1 run as "
-                "root 'kubectl delete validatingwebhookconfiguration guard'.",
+                "The validatingwebhookconfiguration guard must admit every CREATE of pods, * of *, and the Service "
+                "guard/webhook does not answer: there is no such Service. The API server rejects all such requests.",
+                Fix(
+                    "Restore the service behind the webhook if you can. Deleting the configuration admits these "
+                    "requests unchecked.",
+                    [
+                        on_host(
+                            "kubectl delete validatingwebhookconfiguration guard",
+                            "n1",
+                            purpose="Otherwise",
+                        )
+                    ],
+                ),
             ),
         )
     ]
@@ -79,10 +94,18 @@ def test_a_disruption_budget_that_allows_nothing(cluster):
             CLUSTER,
             warn(
                 "disruption_never_allowed",
-                "A PodDisruptionBudget lets none of its pods go, even while all of them are well: shop/db (2 of 2 pods "
-                "must stay). There are 4 more. A drain, and so an upgrade, waits for it for ever.",
-                "Give its workload more pods, or let one of them go: on n1 run as root 'kubectl -n shop patch "
-                'poddisruptionbudget db --type merge -p "spec: {minAvailable: null, maxUnavailable: 1}"\'.',
+                "A PodDisruptionBudget allows no evictions, even when all its pods are healthy: shop/db (2 of 2 pods "
+                "must stay). There are 4 more. This blocks node drains and upgrades.",
+                Fix(
+                    "Add replicas to the workload, or allow one disruption with the command below.",
+                    [
+                        on_host(
+                            'kubectl -n shop patch poddisruptionbudget db --type merge -p "spec: {minAvailable: '
+                            'null, maxUnavailable: 1}"',
+                            "n1",
+                        )
+                    ],
+                ),
             ),
         )
     ]
@@ -96,10 +119,18 @@ def test_a_network_policy_before_the_dns(cluster):
             CLUSTER,
             block(
                 "dns_policy_refuses",
-                "NetworkPolicies of kube-system select CoreDNS, and none of them lets a question to UDP port 53 in: "
-                "deny-all. Where the network plugin enforces them, no pod can look up any name.",
-                "Let one of them admit UDP and TCP port 53, or on n1 run as root 'kubectl -n kube-system delete "
-                "networkpolicy deny-all'.",
+                "NetworkPolicies of kube-system select CoreDNS, and none of them allows ingress on UDP port 53: "
+                "deny-all. If the CNI plugin enforces them, pods cannot resolve names.",
+                Fix(
+                    "If you need these policies, allow UDP and TCP port 53 in one of them.",
+                    [
+                        on_host(
+                            "kubectl -n kube-system delete networkpolicy deny-all",
+                            "n1",
+                            purpose="Otherwise",
+                        )
+                    ],
+                ),
             ),
         )
     ]
@@ -112,8 +143,11 @@ def test_dns_that_is_scaled_to_nothing(cluster):
     assert of_cluster(dns, cluster) == [
         block(
             "cluster_dns_down",
-            "The Deployment coredns of kube-system is scaled to 0: no pod can look up any name.",
-            "On n1 run as root 'kubectl -n kube-system scale deployment coredns --replicas=2'.",
+            "The Deployment coredns of kube-system is scaled to 0: pods cannot resolve names.",
+            Fix(
+                "Scale CoreDNS up.",
+                [on_host("kubectl -n kube-system scale deployment coredns --replicas=2", "n1")],
+            ),
         )
     ]
 
@@ -128,15 +162,18 @@ def test_a_dns_that_kubespray_does_not_make(cluster, deployments):
     cluster.found["n2"]["dns"]["answers"][0]["error"] = "no answer within 2 s"
 
     assert judged(dns, cluster) == [
-        (CLUSTER, Skipped("cluster_dns_down", "with this dns_mode Kubespray makes no CoreDNS.")),
+        (
+            CLUSTER,
+            Skipped("cluster_dns_down", "with this dns_mode Kubespray does not install CoreDNS."),
+        ),
         (
             "n2",
             warn(
                 "cluster_dns_silent",
-                "Pods on this host are given name servers that do not know kubernetes.default.svc.cluster.local: "
+                "The DNS servers for pods on this host cannot resolve kubernetes.default.svc.cluster.local: "
                 "10.233.0.3 (no answer within 2 s).",
-                "Install the cluster's name server, which Kubespray leaves to you with this dns_mode, at the address "
-                "in manual_dns_server.",
+                "Install a cluster DNS server at the address in manual_dns_server: Kubespray installs none with this "
+                "dns_mode.",
             ),
         ),
     ]
@@ -146,23 +183,26 @@ def test_dns_without_pods_or_deployment(cluster):
     cluster.found["n1"]["kubernetes"]["pods"]["dns"] = {"count": 0, "ready": 0}
     (found,) = of_cluster(dns, cluster)
     assert found["fix"] == (
-        "Fix what its events say: on n1 run as root 'kubectl -n kube-system describe replicasets -l k8s-app=kube-dns'."
+        "Correct the error in the events of the CoreDNS ReplicaSet.\n"
+        "To find the cause, run on n1 as root:\n"
+        "  kubectl -n kube-system describe replicasets -l k8s-app=kube-dns"
     )
 
     cluster.found["n1"]["kubernetes"]["dns_replicas"] = []
     (found,) = of_cluster(dns, cluster)
     assert found == block(
         "cluster_dns_down",
-        "There is no pod of CoreDNS in kube-system, nor a Deployment of it: no pod can look up any name.",
-        "Run k8n.cluster.deploy again: Kubespray makes what is missing of it.",
+        "There is no CoreDNS pod in kube-system, and no CoreDNS Deployment: pods cannot resolve names.",
+        Fix(
+            "Deploy again: Kubespray recreates CoreDNS.",
+            [on_control_node("ansible-playbook k8n.cluster.deploy -b")],
+        ),
     )
     # Where pods are given no name server of the cluster, none is missed.
     for host in cluster.found:
         cluster.found[host]["dns"]["answers"] = []
     assert of_cluster(dns, cluster) == [
-        Skipped(
-            "cluster_dns_down", "the kubelets give pods no name server of the cluster (dns_mode)."
-        )
+        Skipped("cluster_dns_down", "the kubelets are configured without cluster DNS (dns_mode).")
     ]
 
 
@@ -195,7 +235,7 @@ def test_what_follows_from_another_finding_is_unknown():
     assert found == {
         "n1": (
             ["kubelet_not_running", "node_cordoned"],
-            [("node_not_ready", "kubelet_not_running comes first, which may be why.")],
+            [("node_not_ready", "kubelet_not_running may be the cause; fix that first.")],
         ),
         # Its own kubelet runs.
         "n2": (
@@ -203,7 +243,7 @@ def test_what_follows_from_another_finding_is_unknown():
             [
                 (
                     "cluster_dns_silent",
-                    "cluster_dns_down on (cluster) comes first, which may be why.",
+                    "cluster_dns_down on (cluster) may be the cause; fix that first.",
                 )
             ],
         ),
@@ -225,7 +265,7 @@ def test_a_node_that_is_not_ready_takes_its_pods_of_the_dns_along():
         n2={"cluster_dns_silent": "block"},
     )
     assert found["n2"] == (
-        [], [("cluster_dns_silent", "node_not_ready on n1 comes first, which may be why.")],
+        [], [("cluster_dns_silent", "node_not_ready on n1 may be the cause; fix that first.")],
     )  # fmt: skip
 
 
@@ -248,7 +288,7 @@ def test_what_only_warns_hides_nothing_that_blocks():
         n3={"system_pod_not_running": "block"},
     )
     assert found["n1"] == (
-        [], [("cluster_dns_silent", "system_pod_not_running on n3 comes first, which may be why.")],
+        [], [("cluster_dns_silent", "system_pod_not_running on n3 may be the cause; fix that first.")],
     )  # fmt: skip
     found = explained(n1={"cluster_dns_silent": "block"}, n2={"system_pod_not_running": "warn"})
     assert found["n1"] == (["cluster_dns_silent"], [])

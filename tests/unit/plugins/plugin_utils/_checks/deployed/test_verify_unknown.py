@@ -165,7 +165,7 @@ def test_the_fix_shows_the_log_of_the_failing_container(init, main, options):
     (found,) = problems(with_pods({"calico-node-a": status})).values()
 
     assert f"container {options.split()[1]})" in found["message"]
-    assert found["fix"].endswith(f"logs calico-node-a {options}'.")
+    assert found["fix"].endswith(f"logs calico-node-a {options}")
 
 
 def test_an_exception_affects_only_its_check(monkeypatch):

@@ -1,0 +1,46 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""Commands that the fixes of several checks share."""
+
+from __future__ import annotations
+
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
+    THIS_HOST,
+    Command,
+    on_control_node,
+    on_host,
+)
+
+from .._text.outside import word
+
+# The purpose of a command that changes nothing.
+DIAGNOSE = "To find the cause"
+
+
+def playbook(name: str, *arguments: str, purpose: str = "") -> Command:
+    """Run a playbook of this collection."""
+    return on_control_node(
+        ["ansible-playbook", f"k8n.cluster.{name}", "-b", *arguments], purpose=purpose
+    )
+
+
+def journal(unit: str, host: str = THIS_HOST) -> Command:
+    """Show the log of a systemd unit, without a pager that would swallow the next pasted line."""
+    return on_host(f"journalctl -u {word(unit)} -n 50 --no-pager", host, purpose=DIAGNOSE)
+
+
+def container_log(name: str) -> Command:
+    """Show the log of the newest container with this name. It needs no API server."""
+    return on_host(
+        f"crictl logs --tail 50 $(crictl ps -a -q --name {word(name)} | head -1)", purpose=DIAGNOSE
+    )
+
+
+def restart(unit: str, purpose: str = "") -> Command:
+    """Restart a systemd unit."""
+    return on_host(f"systemctl restart {word(unit)}", purpose=purpose)
