@@ -109,6 +109,24 @@ def test_each_task_comes_to_the_same_on_each_host(forks: str, tmp_path: Path) ->
     assert [said.count(word) for word in ("15", "rescued", "handled", "included")] == [5, 2, 3, 4]
 
 
+EXCHANGE = """\
+- hosts: node1,node2
+  gather_facts: false
+  tasks:
+    - set_fact: {value: "{{ inventory_hostname }}"}
+    # The first host runs until the second is queued.
+    - set_fact: {value: "{{ lookup('pipe', 'until test -e queued; do sleep 0.05; done') }}{{ hostvars[other].value }}"}
+      run_once: "{{ inventory_hostname == 'node2' and lookup('pipe', 'touch queued') == 'never' }}"
+      vars: {other: "{{ 'node2' if inventory_hostname == 'node1' else 'node1' }}"}
+    - debug: {msg: "{{ inventory_hostname }}={{ value }}"}
+"""
+
+
+def test_a_worker_starts_from_the_state_in_which_it_was_queued(tmp_path: Path) -> None:
+    output = play(tmp_path, EXCHANGE, HOSTS, {**ENABLED, "ANSIBLE_FORKS": "1"})
+    assert re.findall(r'"msg": "(.*)"', output) == ["node1=node2", "node2=node1"]
+
+
 def test_the_debugger_can_redo_a_task(tmp_path: Path) -> None:
     (tmp_path / "hosts").write_text(HOSTS)
     task = "{assert: {that: fixed is defined or inventory_hostname != 'node5'}}"

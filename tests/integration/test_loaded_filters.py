@@ -9,101 +9,91 @@ from __future__ import annotations
 import re
 from pathlib import Path
 
-import pytest
 from conftest import play
 
-SITE = """\
-- name: Filters and tests beside the playbook, and in a role that comes later
-  hosts: all
-  gather_facts: false
-  tasks:
-    - name: The playbook's
-      ansible.builtin.debug: {msg: "{{ 'a' | marked }} {{ 'a' is marked }}"}
-    - name: The role's
-      ansible.builtin.include_role: {name: later}
-  handlers:
-    - name: Of the play
-      ansible.builtin.debug: {msg: "{{ 'c' | marked }}"}
-"""
-ROLE = """\
-- ansible.builtin.debug: {msg: "{{ 'b' | marked_later }} {{ 'b' | marked }}"}
-  changed_when: true
-  notify: Of the play
-"""
-# Whoever loads it leaves a line: its process, and its parent's.
+HOSTS = "node[1:2] ansible_connection=local\n"
+ENABLED = {"ANSIBLE_CALLBACKS_ENABLED": "k8n.cluster.loaded_filters,k8n.cluster.compiled_templates"}
+# Tells whether the worker inherited the plugin from the main process.
 PLUGIN = """\
-import os
+import itertools, os
 
-with open({log!r}, "a") as file:
-    file.write(f"{kind} {{os.getpid()}} {{os.getppid()}}\\n")
+try:
+    from installed_later import STATE
+except ImportError:
+    STATE = "missing"
+IMPORTER, CALLS = os.getpid(), itertools.count()
 
 
-class {kind}Module:
-    def {method}s(self):
-        return {{{name!r}: lambda value: {value}}}
+def origin(_value):
+    return "own" if IMPORTER == os.getpid() else "inherited"
+
+
+class FilterModule:
+    def filters(self):
+        return {"origin": origin, "json_query": origin, "library": lambda _value: STATE, "lower": lambda _value: next(CALLS)}
+
+
+class TestModule:
+    def tests(self):
+        return {"own": lambda value: origin(value) == "own"}
 """
-HOSTS = "node[1:3] ansible_connection=local ansible_python_interpreter=/usr/bin/python3\n"
-ENABLED = {"ANSIBLE_CALLBACKS_ENABLED": "k8n.cluster.loaded_filters"}
 
 
-@pytest.mark.parametrize(
-    ("settings", "by_main"),
-    [({}, False), (ENABLED, True), ({**ENABLED, "K8N_LOADED_FILTERS": "false"}, False)],
-    ids=["without", "with", "switched off"],
-)
-def test_the_main_process_loads_them(
-    settings: dict[str, str], by_main: bool, tmp_path: Path
-) -> None:
-    log = tmp_path / "log"
-    for folder, kind, name, value in (
-        ("filter_plugins", "Filter", "marked", "value + '!'"),
-        ("test_plugins", "Test", "marked", "value == 'a'"),
-        ("roles/later/filter_plugins", "Filter", "marked_later", "value + '?'"),
-    ):
-        (tmp_path / folder).mkdir(parents=True)
-        text = PLUGIN.format(log=str(log), kind=kind, method=kind.lower(), name=name, value=value)
-        (tmp_path / folder / f"{name}.py").write_text(text)
-    (tmp_path / "roles/later/tasks").mkdir()
-    (tmp_path / "roles/later/tasks/main.yml").write_text(ROLE)
-    output = play(tmp_path, SITE, HOSTS, settings)
-    assert re.findall(r'"msg": "(.*)"', output) == ["a! True"] * 3 + ["b? b!"] * 3 + ["c!"] * 3
-    loads = [line.split() for line in log.read_text().splitlines()]
-    processes = {process for _kind, process, _parent in loads}
-    if by_main:
-        # The playbook's filter, its test, and the role's filter.
-        assert (len(processes), len(loads)) == (1, 3)
-    else:
-        # For each host the tasks of the playbook, the role and the handler, whose processes have one parent.
-        assert len(processes) == 9
-        assert len({parent for _kind, _process, parent in loads}) == 1
+def write(path: Path, text: str = PLUGIN) -> None:
+    path.parent.mkdir(parents=True, exist_ok=True)
+    path.write_text(text)
 
 
-OF_A_COLLECTION = """\
-- hosts: all
-  gather_facts: false
-  tasks:
-    - debug: {msg: "{{ 'a' | some.more.marked | upper }}"}
-    - debug: {msg: "{{ 'b' | some.more.marked | upper }}"}
+def collection(root: Path, name: str) -> None:
+    """A mock of that collection, which takes precedence over an installed one."""
+    write(root / "collections/ansible_collections" / name / "plugins/filter/mock.py")
+
+
+def messages(root: Path, tasks: str, **settings: str) -> list[str]:
+    """The message of each debug task, which both hosts must agree on."""
+    site = f"- hosts: all\n  gather_facts: false\n  vars: {{x: A}}\n  tasks:{tasks}"
+    found = re.findall(r'"msg": "(.*)"', play(root, site, HOSTS, {**ENABLED, **settings}))
+    assert found[::2] == found[1::2]
+    return found[::2]
+
+
+def test_ansible_utils_is_the_only_preloaded_collection(tmp_path):
+    for name in ("ansible/utils", "some/other", "community/general"):
+        collection(tmp_path, name)
+    task = """
+    - debug: {msg: "{{ x | ansible.utils.origin }} {{ x | some.other.origin }} {{ x | json_query }}"}
+    """
+    assert messages(tmp_path, task * 2) == ["own own own", "inherited own own"]
+
+
+def test_preloaded_plugins_see_what_a_task_installs(tmp_path):
+    collection(tmp_path, "ansible/utils")
+    write(tmp_path / "later.py")
+    for name in ("lib", "filter_plugins"):
+        (tmp_path / name).mkdir()
+    tasks = """
+    - &show {debug: {msg: "{{ x | ansible.utils.library }} {{ x | ansible.utils.origin }} {{ x | lower }}"}}
+    - raw: echo 'STATE = "found"' > {{ playbook_dir }}/lib/installed_later.py
+    - *show
+    - {raw: "cp {{ playbook_dir }}/later.py {{ playbook_dir }}/filter_plugins", run_once: true}
+    - debug: {msg: "{{ x | origin }} {{ x | lower }}"}
+    """
+    assert messages(tmp_path, tasks, PYTHONPATH=str(tmp_path / "lib")) == [
+        "missing own a",
+        "found inherited a",
+        "own 0",
+    ]
+
+
+def test_each_worker_imports_custom_plugins_and_their_results_are_not_cached(tmp_path):
+    write(tmp_path / "configured/nested/custom.py")
+    write(tmp_path / "roles/later/filter_plugins/custom.py")
+    write(tmp_path / "roles/later/tasks/main.yml", '- debug: {msg: "{{ x | origin }}"}')
+    tasks = """
+    - debug: {msg: "{{ x is own }} {{ x | lower }}"}
     - include_role: {name: later}
-"""
-
-
-@pytest.mark.parametrize(("settings", "loads"), [({}, 9), (ENABLED, 4)], ids=["without", "with"])
-def test_a_collections_filter_is_loaded_after_its_first_use_and_a_role_still_replaces_one_of_jinja2(
-    settings: dict[str, str], loads: int, tmp_path: Path
-) -> None:
-    for folder, name, value in (
-        ("collections/ansible_collections/some/more/plugins/filter", "marked", "value + '!'"),
-        ("roles/later/filter_plugins", "upper", "value + '?'"),
-    ):
-        (tmp_path / folder).mkdir(parents=True)
-        log = str(tmp_path / name)
-        text = PLUGIN.format(log=log, kind="Filter", method="filter", name=name, value=value)
-        (tmp_path / folder / f"{name}.py").write_text(text)
-    (tmp_path / "roles/later/tasks").mkdir()
-    task = """- debug: {msg: "{{ 'c' | some.more.marked | upper }}"}"""
-    (tmp_path / "roles/later/tasks/main.yml").write_text(task)
-    output = play(tmp_path, OF_A_COLLECTION, HOSTS, settings)
-    assert re.findall(r'"msg": "(.*)"', output) == ["A!"] * 3 + ["B!"] * 3 + ["c!?"] * 3
-    # Each of three tasks on three hosts; or the first task on each, and then the main process.
-    assert len((tmp_path / "marked").read_text().splitlines()) == loads
+    - debug: {msg: "{{ first }} {{ second }}"}
+      vars: {first: "{{ counted }}", second: "{{ counted }}", counted: "{{ x | lower }}"}
+    """
+    found = messages(tmp_path, tasks, ANSIBLE_TEST_PLUGINS=str(tmp_path / "configured"))
+    assert found == ["True a", "own", "0 1"]

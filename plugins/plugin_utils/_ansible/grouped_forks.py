@@ -36,7 +36,7 @@ _HOOKS = {
 }
 # A worker that is held where Ansible waits in another way would never start.
 _USES = {
-    _QUEUE: {"_workers", "_cur_worker", "throttle", "is_alive", "start"},
+    _QUEUE: {"_workers", "_cur_worker", "_pending_results", "throttle", "is_alive", "start"},
     f"{_LINEAR}:StrategyModule.run": {"_queue_task", "_wait_on_pending_results"},
 }
 # What Ansible asks about the values of nearly every task.
@@ -70,7 +70,9 @@ def _holding(queue_task: Callable[..., None]) -> Callable[..., None]:
         # Ansible would search for a place, and take that of a held worker for a free one.
         if not (may_hold and _next_is_free(self)):
             _fork(self)
-        _group = _held.setdefault(self, []) if may_hold else None
+        held = _held.setdefault(self, [])
+        # A running worker's result could change hostvars or the inventory before a held worker is forked.
+        _group = held if may_hold and self._pending_results == len(held) else None
         try:
             queue_task(self, host, task, task_vars, play_context)
         finally:

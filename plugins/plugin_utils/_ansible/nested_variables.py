@@ -109,11 +109,17 @@ def _look_up(reading: _Reading, lookup: Callable[..., Any], /, *given: Any, **op
 def _noted(find: Callable[[Any, str], Any]) -> Callable[[Any, str], Any]:
     def plugin(self: Any, name: str) -> Any:
         found = find(self, name)
-        if name not in _PURE and (reading := _reading.get()):
+        if (reading := _reading.get()) and not _is_pure(self._pluginloader, name):
             reading.doubts += 1
         return found
 
     return plugin
+
+
+def _is_pure(loader: Any, name: str) -> bool:
+    """A plugin beside the playbook or in a role can take over the name of a pure one."""
+    plugin = loader._cached_non_collection_wrappers.get(name)
+    return name in _PURE and (plugin is None or plugin.ansible_name.startswith("ansible.builtin."))
 
 
 def _copy(value: Any) -> Any:
