@@ -34,18 +34,21 @@ jobs:
       matrix:
         core: ${{ fromJSON(needs.cores.outputs.cores) }}
     name: ansible-core ${{ matrix.core }}
+    env:
+      PYTHON: ${{ matrix.core == '2.17' && '3.12' || '3.13' }}
     steps:
       - uses: actions/checkout@v6
       - uses: actions/setup-python@v6
         with:
-          # Sanity compiles and imports with each. The last is the default, on which every ansible-core runs.
+          # Sanity compiles and imports with each. The last is the default, on which this ansible-core runs.
           python-version: |
             3.8
             3.9
             3.10
             3.11
-            3.13
             3.12
+            3.13
+            ${{ env.PYTHON }}
       - name: Where Ansible looks for it
         run: |
           mkdir -p .cache/collections/ansible_collections/k8n
@@ -56,7 +59,7 @@ jobs:
         run: |
           grep nox tests/requirements/controller.txt > nox.txt
           pip install -q -r nox.txt pyyaml
-          nox -s "sanity-$CORE" "units(python='3.12', core='$CORE')"
+          nox -s "sanity-$CORE" "units(python='$PYTHON', core='$CORE')"
   e2e:
     runs-on: ubuntu-24.04
     container:

@@ -9,7 +9,6 @@ from __future__ import annotations
 import os
 from typing import Any
 
-from ansible.module_utils.common.parameters import remove_values
 from ansible.plugins.action import ActionBase
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.installation import proxy
 
@@ -48,5 +47,5 @@ class ActionModule(ActionBase):
                 task_vars=task_vars,
             )
         )
-        cleaned: dict[str, Any] = remove_values(result, proxy.secrets(arguments["proxy"]))
+        cleaned: dict[str, Any] = proxy.redacted(result, proxy.secrets(arguments["proxy"]))
         return cleaned

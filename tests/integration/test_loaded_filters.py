@@ -30,7 +30,7 @@ def origin(_value):
 
 class FilterModule:
     def filters(self):
-        return {"origin": origin, "json_query": origin, "library": lambda _value: STATE, "lower": lambda _value: next(CALLS)}
+        return {"origin": origin, "json_query": origin, "library": lambda x: STATE, "lower": lambda x: next(CALLS)}
 
 
 class TestModule:

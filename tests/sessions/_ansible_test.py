@@ -30,7 +30,7 @@ def get_pip_without_the_web() -> None:
     cache = Path.home() / ".ansible" / "test" / "cache"
     cache.mkdir(parents=True, exist_ok=True)
     script = (ROOT / "tests" / "get_pip_shim.py").read_text(encoding="utf-8")
-    # Those of the supported cores: 2.17, 2.18 and 2.19, 2.20 and 2.21.
+    # Those of the supported cores: 2.17, 2.18 and 2.19, 2.20 to 2.22.
     for version in ("23_1_2", "24_2", "25_2"):
         path = cache / f"get_pip_{version}.py"
         if not path.exists():

@@ -18,6 +18,7 @@ from pathlib import Path
 from typing import Any, TextIO
 
 from .._text.lines import printable
+from .masking import masked
 
 _STARS = 79
 
@@ -69,7 +70,7 @@ class Log:
         """Add a text and a line break."""
         if self._stream:
             try:
-                self._stream.write(f"{text}\n")
+                self._stream.write(f"{masked(text)}\n")
             except (OSError, ValueError) as exc:
                 self._stop(exc)
 

@@ -20,6 +20,7 @@ from . import line, quiet, resume, summary, timings
 from .command import GENERATED, STEP
 from .count import Count, chosen, tasks_of
 from .included import INCLUDED
+from .masking import masked
 from .report import Report, has_rescue, once
 from .state import State
 
@@ -121,7 +122,7 @@ class Run:
         """A play, or the next batch of its hosts."""
         self._report.task_over()
         self.count.play_started(play._uuid)
-        self.state.play_started(play.get_name().strip())
+        self.state.play_started(masked(play.get_name().strip()))
         self._unsaid_play = self.state.play
         if not self._key:
             hosts = play.get_variable_manager().get_vars(play=play)["groups"].get("all", [])
@@ -140,7 +141,7 @@ class Run:
         """A task on its first host; with the strategy free, on each."""
         self._report.task_over()
         self._task_path = task.get_path() or ""
-        name = task.get_name().strip()
+        name = masked(task.get_name().strip())
         self.state.task_started(
             task._uuid, f"handler {short(name)}" if handler else name, task.action in _PAUSE
         )

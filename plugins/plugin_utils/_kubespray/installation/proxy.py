@@ -9,6 +9,7 @@
 
 from __future__ import annotations
 
+from typing import Any
 from urllib.parse import unquote, urlsplit
 
 _VARIABLES = ("http_proxy", "https_proxy", "HTTP_PROXY", "HTTPS_PROXY")
@@ -28,6 +29,19 @@ def mistakes(proxy: str) -> list[str]:
 def environment(proxy: str) -> dict[str, str]:
     """The variables that git and pip read it from; none for an empty proxy, which leaves those in force."""
     return dict.fromkeys(_VARIABLES, proxy) if proxy else {}
+
+
+def redacted(value: Any, hidden: set[str]) -> Any:
+    """A module's result with these secrets masked in all of its strings."""
+    if isinstance(value, dict):
+        return {key: redacted(each, hidden) for key, each in value.items()}
+    if isinstance(value, (list, tuple)):
+        return [redacted(each, hidden) for each in value]
+    if isinstance(value, str):
+        # Longest first: one secret can contain another.
+        for secret in sorted(hidden, key=len, reverse=True):
+            value = value.replace(secret, "********")
+    return value
 
 
 def secrets(proxy: str) -> set[str]:

@@ -58,6 +58,7 @@ def test_it_is_in_the_environment_and_in_no_command_line_or_output(tmp_path: Pat
     said = run(tmp_path, {"k8n.cluster.through_proxy": {**COMMAND, "proxy": "{{ proxy }}"}})
     assert '"done.stdout": "1 absent ' in said
     assert "s3cr" not in said
+    assert "DEPRECATION" not in said
 
 
 def test_the_keyword_environment_would_show_it(tmp_path: Path) -> None:

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
+import pytest
 from ansible_collections.k8n.cluster.tests.unit import apart
 
 SITE = """\
@@ -16,7 +17,7 @@ SITE = """\
   gather_facts: false
   roles: [noise]
   tasks:
-    - name: Mine
+    - name: Mine {{ secret | register_secret if secret is defined else '' }}
       ansible.builtin.debug:
         var: mine
       vars: {mine: true}
@@ -83,6 +84,15 @@ def test_one_that_did_not_ends_with_what_is_wrong(tmp_path: Path) -> None:
     screen, _log = run(tmp_path, "-e", "broken=true")
     assert "FAILED after " in screen
     assert "NODES" not in screen
+
+
+def test_a_registered_secret_is_masked_in_the_log(tmp_path: Path) -> None:
+    pytest.importorskip("ansible.module_utils.secrets", reason="needs ansible-core 2.22")
+    (tmp_path / "secret.yml").write_text("secret: correct-horse")
+    screen, log = run(tmp_path, "-e", "@secret.yml")
+    assert "Mine $REDACTED$" in log
+    written = [path.read_text() for path in (tmp_path / "logs").iterdir()]
+    assert "correct-horse" not in "".join([screen, *written])
 
 
 def test_with_another_callback_it_is_said_at_once(tmp_path: Path) -> None:

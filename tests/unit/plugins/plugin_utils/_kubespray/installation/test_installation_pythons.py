@@ -36,7 +36,7 @@ PYENV = [
         (">=2.19,<2.20", (11, 13)),
         (">=2.17.3,<2.20", (10, 13)),
         # A core that is not known yet: as its newest forerunner, and no upper bound.
-        (">=2.30,<2.31", (12, None)),
+        (">=2.30,<2.31", (13, None)),
     ],
 )
 def test_the_pythons_of_a_window(window: str, wanted: tuple[int, int | None]) -> None:
@@ -90,7 +90,7 @@ def test_where_apt_offers_none_it_comes_from_elsewhere() -> None:
 
 def test_an_unknown_core_has_no_upper_bound() -> None:
     said = pythons.none_fits([], SpecifierSet(">=2.30"), [])
-    assert said.startswith("runs on Python 3.12 or later with venv; found none.")
+    assert said.startswith("runs on Python 3.13 or later with venv; found none.")
 
 
 def test_the_running_python_is_found_and_is_never_a_venvs() -> None:
