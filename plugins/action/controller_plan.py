@@ -12,6 +12,7 @@ from pathlib import Path
 from typing import Any, ClassVar
 
 from ansible.utils.vars import load_extra_vars
+from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible import deprecations
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.refused import RefusedError
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks import user_variables
 from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import (
@@ -62,8 +63,13 @@ class ActionModule(ControllerAction):
             except OSError as exc:
                 raise RefusedError("", f"{exc.filename or home}: {exc.strerror}.") from exc
         say(plan.text())
+        missing = [path for path in (home, *home.parents) if not os.path.exists(path)]
         return {
             **plan.facts(),
+            "first_missing": deprecations.warn_on_use(
+                str(missing[-1]) if missing else "",
+                "The return value first_missing is deprecated. Use k8n.cluster.controller_folders.",
+            ),
             "changed": plan.changes and self._task.check_mode,
             **({"diff": plan.diff()} if plan.changes else {}),
         }

@@ -13,6 +13,7 @@ from typing import Any, ClassVar
 
 from ansible import constants as C
 from ansible.release import __version__ as ansible_version
+from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible import deprecations
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.refused import RefusedError
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.settled import Settled
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks import levels
@@ -43,6 +44,7 @@ class ActionModule(ControllerAction):
     spec: ClassVar = {
         "probes": {"type": "raw", "required": True},
         "fixed_by_prepare": {"type": "raw", "default": {}},
+        "mended": {"type": "raw", "default": {}},
         "controller": {"type": "raw"},
         "quorum": {"type": "raw"},
         "between": {"type": "list", "elements": "raw", "default": []},
@@ -56,9 +58,14 @@ class ActionModule(ControllerAction):
         "dest": {"type": "path"},
     }
     results = ("controller", "quorum", "settings")
-    results_of_hosts = ("probes", "fixed_by_prepare")
+    results_of_hosts = ("probes", "fixed_by_prepare", "mended")
 
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+        if "mended" in self._task.args:
+            advice = (
+                "Use fixed_by_prepare, which takes parts of the prepare role instead of check ids."
+            )
+            deprecations.warn_option("preflight_report", "mended", advice)
         try:
             wishes = levels.read(arguments["checks"], arguments["thresholds"])
             host_levels = {
@@ -83,6 +90,7 @@ class ActionModule(ControllerAction):
             known,
             run,
             arguments["settings"],
+            fixed_ids=arguments["mended"],
         )
         written, last = self._write(report, arguments["dest"])
         # Printed, since a task's result shows a line break as \n.

@@ -143,6 +143,13 @@ half_made:
   elements: str
   returned: success
   sample: []
+first_missing:
+  description:
+    - Deprecated, and will be removed in version 1.0.0. Use M(k8n.cluster.controller_folders).
+    - The topmost directory of the installation path that does not exist yet, or an empty string.
+  type: str
+  returned: success
+  sample: /home/me/prod
 obsolete:
   description: Installations that go once this one is current. The one that is current now is never among them.
   type: list

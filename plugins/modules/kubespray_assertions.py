@@ -118,6 +118,11 @@ gates:
         variables:
           description: The variables that it read, with their values as text.
           type: dict
+        values:
+          description:
+            - Deprecated, and will be removed in version 1.0.0.
+            - Use RV(gates[].failures[].variables), which has the same content.
+          type: dict
         message:
           description: What Kubespray would say.
           type: str

@@ -32,6 +32,12 @@ options:
     description: The registered result of M(k8n.cluster.kubespray_assertions).
     type: dict
     required: true
+  even_etcd_allowed:
+    description:
+      - Deprecated, and will be removed in version 1.0.0. Add V(even_etcd) to C(k8n_waivers) instead.
+      - Whether to accept an even number of etcd members.
+    type: bool
+    default: false
   told:
     description:
       - The RV(k8n.cluster.preflight_report#module:problems) of a preflight of the same run. What it has shown of a host

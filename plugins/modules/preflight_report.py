@@ -45,6 +45,12 @@ options:
       - The dictionary, or the name that each host of the play has its list by, from M(ansible.builtin.set_fact).
     type: raw
     default: {}
+  mended:
+    description:
+      - Deprecated, and will be removed in version 1.0.0. Use O(fixed_by_prepare).
+      - Like that option, but lists the check ids that the role will fix on each host.
+    type: raw
+    default: {}
   controller:
     description:
       - What M(k8n.cluster.controller_check) returned.

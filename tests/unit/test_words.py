@@ -21,6 +21,15 @@ NEVER = re.findall(
     LIST.findall((ROOT / "CONTRIBUTING.md").read_text(encoding="utf-8"))[0],
     re.MULTILINE,
 )
+# These name a deprecated option of preflight_report, which is a form of the list's first word.
+WITH_OLD_OPTION = {
+    "preflight_report.py",
+    "released_names.yml",
+    "test_deprecated_names.py",
+    "compatibility.yml",
+    "changelog.yaml",
+    "CHANGELOG.rst",
+}
 # What belongs to tools and not to the repository, where there is no git to ask.
 TOOLS = {".git", ".cache", ".nox", ".venv", ".mypy_cache", ".pytest_cache", ".ruff_cache", "__pycache__"}  # fmt: skip
 
@@ -50,6 +59,8 @@ def test_no_file_has_a_word_of_the_list() -> None:
         text = "" if b"\0" in raw else raw.decode("utf-8", "replace")
         if name == Path("CONTRIBUTING.md"):
             text = LIST.sub("", text)
+        if name.name in WITH_OLD_OPTION:
+            text = text.replace(f"{NEVER[0]}ed", "")
         if words := [*found(str(name)), *found(text)]:
             wrong[str(name)] = words
     assert len(names) > 500

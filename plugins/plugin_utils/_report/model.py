@@ -175,6 +175,7 @@ def build(
     known: Mapping[str, Known] | None = None,
     run: Run | None = None,
     settings: object = None,
+    fixed_ids: Mapping[str, Collection[str] | None] | None = None,
 ) -> Report:
     """Collect what the checks returned.
 
@@ -182,7 +183,7 @@ def build(
     that run there next: a problem that one of them fixes does not block. inventory is the result of quorum and
     controller that of controller_check, None where they are no part of the run; between are the results of the checks
     between hosts; settings is the result of kubespray_settings. A result that is not a check's, because the task
-    itself failed, is a problem.
+    itself failed, is a problem. fixed_ids maps a host to the ids of further problems that prepare fixes.
     """
     run = run or Run()
     found = {host: results.of_host(result) for host, result in probes.items()}
@@ -207,7 +208,9 @@ def build(
                 host,
                 _levels.apply(judged, run.levels_of(host)),
                 (known or {}).get(host, Known()),
-                fixed_by(frozenset(fixed_by_prepare.get(host) or ())),
+                fixed_by(frozenset(fixed_by_prepare.get(host) or ())).union(
+                    (fixed_ids or {}).get(host) or ()
+                ),
                 _measured(probes[host]),
             )
             for host, judged in found.items()

@@ -1,6 +1,13 @@
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
+- name: Warn about a deprecated variable
+  ansible.builtin.debug:
+    msg: >-
+      [DEPRECATION WARNING]: prepare_allow_unsupported_os has no effect, because the role accepts any distribution.
+      Remove it from your variables. It will be removed from k8n.cluster in version 1.0.0.
+  when: prepare_allow_unsupported_os | bool
+
 # Taken before the blocks below set the variables it is read from: inside them it would refer to itself.
 - name: Note the connection settings in force
   ansible.builtin.set_fact:

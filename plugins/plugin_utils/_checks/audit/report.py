@@ -63,6 +63,8 @@ def _gate(gate: Gate, flow: Flow, findings: Findings) -> dict[str, Any]:
                 "hosts": hosts,
                 "expression": verdict.expression,
                 "variables": dict(verdict.values),
+                # Deprecated. Not tagged as such: passing the audit to kubespray_decision would warn.
+                "values": dict(verdict.values),
                 "message": verdict.message,
             }
             for verdict, hosts in failures.items()

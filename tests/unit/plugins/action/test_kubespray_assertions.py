@@ -137,6 +137,7 @@ def test_a_check_for_all_is_made_once_with_its_values_and_message(
             "hosts": ["a"],
             "expression": "groups.members | length > least",
             "variables": {"least": "2"},
+            "values": {"least": "2"},
             "message": "only 1",
         }
     ]
@@ -151,6 +152,7 @@ def test_each_host_has_its_own_verdict(gates: dict[str, dict[str, Any]]) -> None
                 "hosts": ["a"],
                 "expression": "memory > limit",
                 "variables": {"memory": "50", "limit": "100"},
+                "values": {"memory": "50", "limit": "100"},
                 "message": "Assertion failed",
             }
         ],

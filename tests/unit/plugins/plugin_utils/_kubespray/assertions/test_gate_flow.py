@@ -140,6 +140,7 @@ def test_asserts_on_each_host_with_the_values_that_they_read(tree: Tree) -> None
             "hosts": ["bad"],
             "expression": "memory >= wanted | int",
             "variables": {"memory": "3", "wanted": "4" if NATIVE else "'4'"},
+            "values": {"memory": "3", "wanted": "4" if NATIVE else "'4'"},
             "message": "3 is too little",
         }
     ]
