@@ -284,19 +284,15 @@ modules preflight_settings returns: etcd_members levels run run.batch run.betwee
   run.fetch_kubeconfig run.levels run.probe_timeout run.report_dir run.thresholds
   run.verify_wait_seconds started thresholds
 modules quorum options: members zones
-modules quorum returns: a best cut-off even has losses majority members
-  not_applicable not_applicable.id not_applicable.reason pairs pairs.if_cut_off
-  pairs.if_cut_off=no pairs.if_cut_off=no side has a majority pairs.if_cut_off=the
-  pairs.if_cut_off=the cut-off side has the majority pairs.if_cut_off=the
-  rest has the majority pairs.if_lost pairs.if_lost=keeps pairs.if_lost=keeps
-  quorum pairs.if_lost=loses pairs.if_lost=loses quorum pairs.members passed
-  problems problems.fix problems.id problems.message problems.severity problems.severity=block
-  problems.severity=warn quorum rest side the unknown unknown.id unknown.reason
-  zones zones.if_cut_off zones.if_cut_off=no zones.if_cut_off=no side has
-  a majority zones.if_cut_off=the zones.if_cut_off=the cut-off side has
-  the majority zones.if_cut_off=the rest has the majority zones.if_lost
-  zones.if_lost=keeps zones.if_lost=keeps quorum zones.if_lost=loses zones.if_lost=loses
-  quorum zones.members zones.zone
+modules quorum returns: best even losses majority members not_applicable
+  not_applicable.id not_applicable.reason pairs pairs.if_cut_off pairs.if_cut_off=no+side+has+a+majority
+  pairs.if_cut_off=the+cut-off+side+has+the+majority pairs.if_cut_off=the+rest+has+the+majority
+  pairs.if_lost pairs.if_lost=keeps+quorum pairs.if_lost=loses+quorum pairs.members
+  passed problems problems.fix problems.id problems.message problems.severity
+  problems.severity=block problems.severity=warn unknown unknown.id unknown.reason
+  zones zones.if_cut_off zones.if_cut_off=no+side+has+a+majority zones.if_cut_off=the+cut-off+side+has+the+majority
+  zones.if_cut_off=the+rest+has+the+majority zones.if_lost zones.if_lost=keeps+quorum
+  zones.if_lost=loses+quorum zones.members zones.zone
 modules ssh_latency options: fail max_connect_seconds max_rtt_ms reconnect
   samples
 modules ssh_latency returns: connect_seconds connection fix local method

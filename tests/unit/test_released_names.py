@@ -27,7 +27,7 @@ def flattened(specs, prefix=""):
     for name, spec in (specs or {}).items():
         for path in (f"{prefix}{each}" for each in (name, *spec.get("aliases", ()))):
             yield path
-            yield from (f"{path}={choice}" for choice in spec.get("choices", ()))
+            yield from (f"{path}={choice}".replace(" ", "+") for choice in spec.get("choices", ()))
             for source in (*spec.get("env", ()), *spec.get("vars", ())):
                 yield f"{path}@{source['name']}"
             yield from (f"{path}@{each['section']}.{each['key']}" for each in spec.get("ini", ()))

@@ -59,9 +59,11 @@ def test_with_the_same_layout_all_that_it_asks_for_is_read(next_one: Path) -> No
 
 
 def test_an_ansible_core_newer_than_our_table_gets_the_newest_pythons(next_one: Path) -> None:
+    (next_one / "meta/runtime.yml").write_text("requires_ansible: '>=2.30.0,<2.31.0'")
+    (next_one / "playbooks/ansible_version.yml").write_text("[]")
     window = collection.read(next_one).ansible_core
     assert not pythons.is_too_old(window)
-    assert pythons.bounds(window) == (12, None)
+    assert pythons.bounds(window) == (13, None)
 
 
 def test_what_does_not_fit_is_said_before_it_runs(next_one: Path) -> None:
