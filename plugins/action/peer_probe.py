@@ -77,7 +77,7 @@ class ActionModule(ControllerAction):
             measured, without, members, arguments["neighbours"], arguments["settings"], thresholds
         )
         if arguments["fail"] and (text := report.blocking(found)):
-            raise RefusedError("", text, **found)
+            raise RefusedError(text if "\n" in text else "", text, **found)
         return found
 
     def _command(self, name: str, remote: str) -> Sequence[bytes]:

@@ -17,7 +17,7 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from ._child import Child, ChildError
-from ._problems import Problem, block, warn
+from ._problems import Command, Problem, block, on_control_node, warn
 
 PREPARE = "Run the playbook k8n.cluster.prepare"
 
@@ -192,6 +192,12 @@ def _invalid(expected: str, fault: str) -> Problem:
     )
 
 
+def prepare(*settings: str, purpose: str = "") -> Command:
+    """The command that runs the playbook prepare with these NAME=VALUE settings."""
+    extra = [each for setting in settings for each in ("-e", setting)]
+    return on_control_node(["ansible-playbook", "k8n.cluster.prepare", *extra], purpose=purpose)
+
+
 def _mismatch(expected: str, names: Names) -> Problem:
     called = f"This host is called {names.kernel!r}"
     if names.static != names.kernel:
@@ -203,6 +209,7 @@ def _mismatch(expected: str, names: Names) -> Problem:
         "line in /etc/hosts, after which every sudo waits for the name servers.",
         f"{PREPARE} (it writes the line in /etc/hosts first, then the name), "
         "or give the host its present name in the inventory.",
+        [prepare()],
     )
 
 
@@ -219,6 +226,7 @@ def _not_in_hosts(expected: str, lookup: Lookup) -> Problem:
         f"The name {expected!r} is not in /etc/hosts; {answer}. A host that does not find its own "
         "name there asks the name servers at every sudo, and waits for them when they are gone.",
         f"{PREPARE}, or add a line with this host's address and {expected!r} to its /etc/hosts.",
+        [prepare()],
     )
 
 
@@ -233,4 +241,5 @@ def _fqdn_differs(expected: str, canonical: str) -> Problem:
         f"The full name of {expected!r} is {canonical!r} on this host itself; its first part should be the host's "
         "own name. Kubespray writes the full name of each control plane host into the API server's certificate.",
         f"{PREPARE}, or in the line of /etc/hosts with {expected!r} put that name, or its full name, first.",
+        [prepare()],
     )

@@ -10,10 +10,11 @@
 from __future__ import annotations
 
 import base64
+import shlex
 from typing import Any, NamedTuple, Sequence
 
-from ._hostname import PREPARE
-from ._problems import Problem, block, warn
+from ._hostname import PREPARE, prepare
+from ._problems import Command, Fix, Problem, block, on_host, warn
 from ._sudo import SUDO_GROUPS, Login, SudoRuns, measure
 from ._sudo_run import PROMPT
 
@@ -113,24 +114,43 @@ def _median(seconds: Sequence[float]) -> float:
     return statistics.median(seconds)
 
 
-def _grant(login: Login, first: str = "") -> str:
-    return (
-        f"{PREPARE} with prepare_passwordless_sudo=true and prepare_grant_via=su (which needs prepare_su_password) or "
-        f"prepare_grant_via=root_login, or as root on the host: {first}usermod -aG {login.sudo_group} {login.user}; "
-        "where sudo then asks for the login's password, give that with -K (--ask-become-pass) or in "
-        "ansible_become_password."
+def _grant(login: Login, install: bool = False) -> Fix:
+    packages = (
+        ["apt-get install sudo || dnf install sudo || zypper install sudo"] if install else []
+    )
+    return Fix(
+        "Give the user sudo rights. If sudo then asks for a password, provide it with -K (--ask-become-pass) or in "
+        "ansible_become_password.",
+        [
+            *map(on_host, packages),
+            on_host(["usermod", "-aG", login.sudo_group, login.user]),
+            prepare(
+                "prepare_passwordless_sudo=true",
+                "prepare_grant_via=su",
+                purpose="Or, with root's password in prepare_su_password",
+            ),
+            prepare(
+                "prepare_passwordless_sudo=true",
+                "prepare_grant_via=root_login",
+                purpose="Or, if root can log in over SSH",
+            ),
+        ],
     )
 
 
-def _sudoers_line(login: Login) -> str:
-    return f"{login.user} ALL=(ALL:ALL) NOPASSWD: ALL"
+def _passwordless(login: Login) -> Command:
+    rule = shlex.quote(f"{login.user} ALL=(ALL:ALL) NOPASSWD: ALL")
+    # sudo ignores a file with a dot in its name.
+    path = shlex.quote(f"/etc/sudoers.d/90-{login.user.replace('.', '_')}")
+    return on_host(
+        f"echo {rule} | EDITOR='tee -a' visudo -f {path}", purpose="To allow passwordless sudo"
+    )
 
 
-def _permit(login: Login) -> str:
-    return (
-        "As root on the host, see with 'visudo -c' whether its sudoers file is in order, and add "
-        f"the line '{_sudoers_line(login)}' with "
-        f"'visudo -f /etc/sudoers.d/90-{login.user}'."
+def _permit(login: Login) -> Fix:
+    return Fix(
+        "Check the sudoers files for errors, and add a rule for the user.",
+        [on_host("visudo -c"), _passwordless(login)],
     )
 
 
@@ -139,23 +159,23 @@ def _status_problem(status: str, reason: str, login: Login) -> Problem | None:
     if status == "password_required" and login.in_sudo_group:
         return block(
             "sudo_password_required",
-            f"sudo asks the login {login.user} for a password and Ansible was given none.",
-            "Run ansible-playbook with -K (--ask-become-pass), or set ansible_become_password, "
-            "or as root on the host write a sudoers line for it with "
-            f"'visudo -f /etc/sudoers.d/90-{login.user}': '{_sudoers_line(login)}'.",
+            f"sudo asks the user {login.user} for a password and Ansible was given none.",
+            "Run ansible-playbook with -K (--ask-become-pass), or set ansible_become_password, or allow passwordless "
+            "sudo.",
+            [_passwordless(login)],
         )
     if status == "password_required":
         return block(
             "sudo_password_required",
-            f"sudo asks the login {login.user} for a password and Ansible was given none. The "
-            f"login is also in none of the groups {', '.join(SUDO_GROUPS)} (but in "
-            f"{', '.join(login.groups)}), so it probably may not use sudo at all.",
+            f"sudo asks the user {login.user} for a password and Ansible was given none. The user is also in none of "
+            f"the groups {', '.join(SUDO_GROUPS)} (but in {', '.join(login.groups)}), so it probably may not use sudo "
+            "at all.",
             _grant(login),
         )
     if status == "password_wrong":
         return block(
             "sudo_password_wrong",
-            f"sudo refuses the become password for the login {login.user}.",
+            f"sudo refuses the become password for the user {login.user}.",
             f"Give the password that {login.user} has on this host, or that of root where sudoers has targetpw, as on "
             "openSUSE: with -K (--ask-become-pass), or in ansible_become_password for this host.",
         )
@@ -164,14 +184,14 @@ def _status_problem(status: str, reason: str, login: Login) -> Problem | None:
     if status == "not_permitted":
         return block(
             "sudo_not_permitted",
-            f"sudo does not let the login {login.user} run commands as root: {reason.rstrip('.')}.",
+            f"sudo does not let the user {login.user} run commands as root: {reason.rstrip('.')}.",
             _permit(login) if login.in_sudo_group else _grant(login),
         )
     if status == "sudo_missing":
         return block(
             "sudo_missing",
-            f"There is no sudo for the login {login.user} on this host.",
-            _grant(login, "apt-get install sudo (or dnf, or zypper), then "),
+            f"There is no sudo for the user {login.user} on this host.",
+            _grant(login, install=True),
         )
     return None
 
@@ -186,30 +206,34 @@ def _prompt_unknown(asked: str, login: Login) -> Problem:
     )
     return block(
         "sudo_prompt_unknown",
-        f"sudo asks the login {login.user} for the password with {shown!r}, which is that of {whose}, and this "
+        f"sudo asks the user {login.user} for the password with {shown!r}, which is that of {whose}, and this "
         "ansible-core waits for its own PROMPT at the start of a line: every become ends with 'Timeout waiting for "
         "privilege escalation prompt', though the password is right.",
-        f"To have it without a password, as root on the host write with 'visudo -f /etc/sudoers.d/90-{login.user}' the "
-        f"line '{_sudoers_line(login)}'; or {exe}take an ansible-core that knows this prompt.",
+        f"Allow passwordless sudo, or {exe}use an ansible-core that recognizes this prompt.",
+        [_passwordless(login)],
     )
 
 
 def _requires_tty(login: Login, pipelining: bool) -> Problem:
-    fix = (
-        f"Add the line 'Defaults:{login.user} !requiretty' with visudo, "
-        "or set ansible_pipelining to false for this host."
+    fix = Fix(
+        "Disable requiretty for the user, or set ansible_pipelining to false for this host.",
+        [
+            on_host(
+                f"echo {shlex.quote(f'Defaults:{login.user} !requiretty')} | EDITOR='tee -a' visudo"
+            )
+        ],
     )
     if pipelining:
         return block(
             "sudo_requires_tty",
-            "sudo wants a terminal (requiretty in its sudoers file), which Ansible does not have "
-            "with pipelining, and pipelining is on for this host.",
+            "sudo requires a terminal (requiretty in its sudoers file), which Ansible does not have with pipelining, "
+            "and pipelining is on for this host.",
             fix,
         )
     return warn(
         "sudo_requires_tty",
-        "sudo wants a terminal (requiretty in its sudoers file). Pipelining is off for this host, "
-        "so Ansible has one; with pipelining every become would fail.",
+        "sudo requires a terminal (requiretty in its sudoers file). Pipelining is off for this host, so Ansible has "
+        "one; with pipelining every become would fail.",
         fix,
     )
 
@@ -220,13 +244,19 @@ def _cause(runs: SudoRuns) -> tuple[str, str]:
         return (
             f"The host does not resolve its own name {runs.kernel_name!r}, so sudo waits for the "
             "name servers",
-            f"{PREPARE}, which writes this host's own line into /etc/hosts, or add a line with "
-            f"its address and {runs.kernel_name!r} to its /etc/hosts.",
+            Fix(
+                f"{PREPARE}, which writes this host's own line into /etc/hosts, or add a line with its address and "
+                f"{runs.kernel_name!r} to its /etc/hosts.",
+                [prepare()],
+            ),
         )
     return (
         "The host resolves its own name, so it has another cause: PAM modules, accounts on a "
         "directory server, or load",
-        "Log in to the host and find out with 'time sudo -k true' what sudo waits for.",
+        Fix(
+            "Find out what sudo waits for.",
+            [on_host("time sudo -k true", user=runs.login.user, purpose="To measure it")],
+        ),
     )
 
 

@@ -67,7 +67,7 @@ status:
     - V(prompt_unknown) means that it works with that password, but asks for it in words in which this
       ansible-core does not find its prompt.
     - V(password_wrong) means that sudo refuses the become password in force.
-    - V(not_permitted) means that sudo does not let the login run commands as root.
+    - V(not_permitted) means that sudo does not let the user run commands as root.
     - V(requires_tty) means that sudo wants a terminal, which Ansible does not have with pipelining.
       What sudo does with a terminal is then found out too, and returned in RV(problems) and
       RV(seconds).
@@ -143,7 +143,7 @@ problems:
     message:
       description: What was found and what was wanted.
       type: str
-      sample: sudo asks the login server for a password and Ansible was given none.
+      sample: sudo asks the user server for a password and Ansible was given none.
     fix:
       description: What fixes it.
       type: str

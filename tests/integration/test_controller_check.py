@@ -85,7 +85,7 @@ def rows_of(text: str) -> tuple[str, list[str]]:
     head, table, ready, listed, _footer = text.split("\n\n")
     assert ready == "Nothing wrong on: ctl."
     fixes = [
-        " ".join(fix.split()).removesuffix(" on (controller)")
+        " ".join(fix.split()).replace(" on (controller)", "")
         for fix in re.split(r"^ ?\d+\. ", listed, flags=re.M)[1:]
     ]
     rows = " ".join(" ".join(table.split("\n")[1:]).split())
@@ -140,32 +140,32 @@ def test_each_mistake_is_a_row_with_its_cure(cluster: Path) -> None:
         f"config_key_unknown: {config}, line 8: [defaults] fact_caching_timout is not a key that this Ansible knows: "
         "it has no effect. fix: Write [defaults] fact_caching_timeout.",
         f"config_key_unknown: {config}, line 11: [ssh_connection] ansible_ssh_args is not a key that this Ansible "
-        f"knows: "
-        "it has no effect. "
-        "fix: Remove the line: line 12 sets [ssh_connection] ssh_args; ansible_ssh_args is its name as a variable of a "
-        "host.",
+        "knows: it has no effect. fix: Remove the line: line 12 sets [ssh_connection] ssh_args; ansible_ssh_args is "
+        "the name of the host variable.",
         f"config_section_unknown: {config}: no installed plugin knows the section [privilege_escalaton]: "
         "its keys have no effect (become). fix: Name the section [privilege_escalation].",
-        f"config_overridden: Environment variables override what {config} says: [defaults] timeout by ANSIBLE_TIMEOUT. "
-        "fix: Unset these variables, or take the keys out of the file, so that one place counts.",
+        f"config_overridden: Environment variables override settings in {config}: [defaults] timeout by "
+        "ANSIBLE_TIMEOUT. fix: Unset these variables, or remove the keys from the file, so that each setting has one "
+        "source.",
         "timeout_short: The connection's timeout is 9 s (environment variable ANSIBLE_TIMEOUT), and 11 s for sudo. "
-        "The slowest of these hosts needs ... now; a sudo that waits for one silent name server takes 20 s, and "
-        "Ansible then ends the host with 'Timeout waiting for privilege escalation prompt'. "
-        "fix: Run: export ANSIBLE_TIMEOUT=60, or run with --timeout=60.",
+        "The slowest of these hosts needs ... now; a sudo that waits for an unresponsive DNS server takes 20 s, and "
+        "the host then fails with 'Timeout waiting for privilege escalation prompt'. fix: Set the environment "
+        "variable ANSIBLE_TIMEOUT to 60, or run with --timeout=60. Run on the control node: export ANSIBLE_TIMEOUT=60",
         f"control_persist_off: ssh_args ({config}) keeps no connection open (ControlMaster and ControlPersist): "
         "every task logs in to every host again. "
         "fix: Put -o ControlMaster=auto -o ControlPersist=30m before all else in ssh_args in the section "
         f"[ssh_connection] of {config}.",
-        f"host_key_checking_off: The hosts' keys are not verified: host_key_checking is off ({config}). "
-        "Whoever answers at an address is sent the become password. fix: Fill a known_hosts once and check the "
+        f"host_key_checking_off: The hosts' keys are not verified: host_key_checking is off ({config}). A machine "
+        "that impersonates a host would receive the become password. fix: Fill a known_hosts once and check the "
         "fingerprints, as the playbook k8n.cluster.init does, and take the setting out.",
         f"fact_cache_public: The facts of all hosts are kept in {facts}, into which anybody on this machine may "
-        "write: who puts a file there decides what Ansible takes for a host's facts. "
-        f"fix: Set fact_caching_connection in the section [defaults] of {config} to a folder of your own, such as "
+        "write: who puts a file there decides what Ansible takes for a host's facts. fix: Set "
+        f"fact_caching_connection in the section [defaults] of {config} to a directory that you own, such as "
         ".k8n/facts in the cluster's directory.",
-        f"callback_missing: callbacks_enabled ({config}) names ara_default, which is not installed: "
-        f"Ansible goes on without it. fix: Run: {PYTHON} -m pip install ara, and set callback_plugins in the section "
-        f"[defaults] of {config} to what '{PYTHON} -m ara.setup.callback_plugins' prints; or take it out.",
+        f"callback_missing: callbacks_enabled ({config}) names ara_default, which is not installed: Ansible goes on "
+        f"without it. fix: Install ara and set callback_plugins in the section [defaults] of {config} to its plugin "
+        f"path, or remove it from callbacks_enabled. Run on the control node: {PYTHON} -m pip install ara To print "
+        f"the path, run on the control node: {PYTHON} -m ara.setup.callback_plugins",
     ]
 
 

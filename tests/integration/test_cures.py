@@ -11,15 +11,15 @@ done, and the same command finds nothing of them, and nothing new.
 from __future__ import annotations
 
 import os
-import re
 import shlex
 from pathlib import Path
 
 import pytest
+from ansible_collections.k8n.cluster.tests.e2e._fixes import printed
 from conftest import TESTED_CORE_RUNS, run
 from cures import config, inventory, load, settings
 from cures import kubespray as needs
-from cures.cluster import CHECKS, Cluster, Found, command, parts
+from cures.cluster import CHECKS, Cluster, Found, command
 from cures.scene import Scene
 
 SCENES = {**config.SCENES, **load.SCENES, **inventory.SCENES, **settings.SCENES}
@@ -107,15 +107,13 @@ def test_an_installation_is_used_once_its_file_is_sourced(tmp_path: Path, kubesp
     cluster = needs.with_installation(tmp_path / "my cluster", kubespray)
     found = cluster.look()
     assert set(found) == {"kubespray_missing"}
-    (typed,) = parts(re.compile(r"in each new shell: (.+)"), found["kubespray_missing"][0].fix)
-    cluster.type(typed)
+    command(cluster, found["kubespray_missing"][0])
     assert cluster.look() == {}
 
 
 def galaxy_command(cluster: Cluster, found: Found) -> None:
-    """The other half of: Run: pip ..., whose package ansible brings it, or ansible-galaxy ..."""
-    (typed,) = parts(re.compile(r"(ansible-galaxy collection install .+)$"), found.fix)
-    cluster.type(typed)
+    """The alternative that installs only the collection."""
+    cluster.type(printed(found.fix)[-1].line)
 
 
 def test_what_kubespray_asks_for_is_installed_by_the_commands(

@@ -200,8 +200,8 @@ def test_faults_are_found_where_they_are(work: Path) -> None:
         "firewall rejects it (wanted: open)."
     ]
     assert messages(found, "w1") == [
-        "Packets of 1500 bytes do not arrive at this host from m1, m2, m3, those of 1420 do (wanted: 1500 bytes, what "
-        "the interface sends)."
+        "Packets of 1500 bytes do not arrive at this host from m1, m2, m3, those of 1420 do (wanted: 1500 bytes, the "
+        "MTU of the interface)."
     ]
     assert found["hosts"]["m3"]["passed"] == CHECKS
     for host, reason in (

@@ -15,7 +15,12 @@ from typing import Any
 
 from ansible import constants as C
 from ansible import context
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import Problem, block
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
+    Fix,
+    Problem,
+    block,
+    on_host,
+)
 
 from .._text import origins
 from .channel import Channel, channel_command, is_open
@@ -33,14 +38,17 @@ class ShellError(Exception):
         """This as a finding of the check."""
         login = f"The login {user}" if user else "The login"
         said = str(self).rstrip(".")
-        fix = (
-            f"As root on the host, give the login a shell (usermod -s /bin/bash {user or 'LOGIN'}) and keep its "
-            "profile files from writing or exiting in sessions without a terminal."
+        fix = Fix(
+            "Give the user a shell, and make sure that its profile files neither print nor exit in non-interactive "
+            "sessions.",
+            [on_host(["usermod", "-s", "/bin/bash", user or "USER"])],
         )
         if "password has expired" in said:
-            fix = f"As root on the host, renew the login's password: passwd {user or 'LOGIN'}."
+            fix = Fix("Set a new password for the user.", [on_host(["passwd", user or "USER"])])
         return block(
-            "probe_failed", f"{login} gets in, but its shell does not run commands: {said}.", fix
+            "probe_failed",
+            f"{login} is accepted, but its shell does not run commands: {said}.",
+            fix,
         )
 
 

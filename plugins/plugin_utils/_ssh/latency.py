@@ -17,6 +17,7 @@ from typing import Any, NamedTuple
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import Problem, warn
 
 from .._text import origins
+from .._text.fixes import extended
 
 # The least timeout to recommend, and how many times a login it must hold.
 _LEAST_TIMEOUT = 30
@@ -137,8 +138,8 @@ def _slow_connect(found: float, wanted: float) -> Problem:
         "ssh_slow_connect",
         f"A new SSH connection takes {found:.1f} s until its first command has run "
         f"(wanted: at most {wanted:g} s).",
-        "See with 'ssh -vvv' where it waits, and look in the host's sshd_config for UseDNS yes, "
-        "GSSAPIAuthentication yes and a ForceCommand, in its PAM modules, and at its name servers.",
+        "Check the host's sshd_config for UseDNS yes, GSSAPIAuthentication yes and a ForceCommand, then its PAM "
+        "modules and DNS servers. The ssh option -vvv shows where the connection waits.",
     )
 
 
@@ -157,5 +158,10 @@ def _timeout_short(connect: float, timeouts: Timeouts, recommended: int) -> Prob
         "ssh_timeout_short",
         f"The connection's timeout is {timeouts.connection:g} s ({timeouts.origin}) while one "
         f"login takes {connect:.1f} s: a little more load and hosts become unreachable.",
-        f"{origins.change_or_run_with(str(timeouts.origin), _TIMEOUT, '--timeout', str(recommended))}.",
+        extended(
+            origins.change_or_run_with(
+                str(timeouts.origin), _TIMEOUT, "--timeout", str(recommended)
+            ),
+            ".",
+        ),
     )

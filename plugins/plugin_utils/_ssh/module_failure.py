@@ -13,8 +13,15 @@ import re
 from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import Problem, block
+from ansible_collections.k8n.cluster.plugins.module_utils._hostname import prepare
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
+    Problem,
+    block,
+    on_control_node,
+    on_host,
+)
 
+from .._checks.commands import DIAGNOSE
 from .unreachable import lines_said
 
 _NO_PYTHON = re.compile(
@@ -35,7 +42,7 @@ def one_line(text: str) -> str:
     return lines[-1].rstrip(".") if lines else ""
 
 
-def module_failure(result: Mapping[str, Any]) -> Problem:
+def module_failure(result: Mapping[str, Any], host: str = "all") -> Problem:
     """The problem behind the result of a module that gave no result of its own."""
     # What Ansible itself says (msg) of a module that printed garbage tells nothing.
     keys = ("module_stderr", "module_stdout") if "module_stdout" in result else ("msg",)
@@ -45,16 +52,22 @@ def module_failure(result: Mapping[str, Any]) -> Problem:
         return _python(f"Ansible finds no Python on this host: {missing.rstrip('.')}.")
     if old := next(filter(_OLD_PYTHON.search, reversed(lines)), None):
         return _python(f"This host's Python is too old for this Ansible: {old.rstrip('.')}.")
-    said = next((line for line in map(one_line, streams) if line), "they say nothing at all")
+    said = next((line for line in map(one_line, streams) if line), "they produce no output")
     message = f"Ansible's modules do not run on this host: {said}."
     if _NO_ROOM.search(said):
         return block(
             "probe_failed",
             message,
-            "Look on the host at the free space, the mounts and the permissions of the directories for temporary files "
-            "(df -h /tmp /var/tmp ~; ls -ld /tmp /var/tmp ~).",
+            "Check the free space, mount options and permissions of the temporary directories.",
+            [
+                on_host(
+                    "df -h /tmp /var/tmp ~; ls -ld /tmp /var/tmp ~",
+                    user="the SSH user",
+                    purpose=DIAGNOSE,
+                )
+            ],
         )
-    return probe_failed(message)
+    return probe_failed(message, host)
 
 
 def _python(message: str) -> Problem:
@@ -63,15 +76,21 @@ def _python(message: str) -> Problem:
         message,
         "Run the playbook k8n.cluster.prepare, which installs Python, or set "
         "ansible_python_interpreter for this host if it has one elsewhere.",
+        [prepare()],
     )
 
 
-def probe_failed(message: str) -> Problem:
+def probe_failed(message: str, host: str = "all") -> Problem:
     """The problem of a host on which nothing more can be found out."""
     return block(
         "probe_failed",
         message,
-        "Run 'ansible HOST -m ansible.builtin.ping -vvvv' and fix what it shows.",
+        "Correct the error that a verbose ping reports.",
+        [
+            on_control_node(
+                ["ansible", host, "-m", "ansible.builtin.ping", "-vvvv"], purpose=DIAGNOSE
+            )
+        ],
     )
 
 
@@ -84,6 +103,7 @@ def no_tmpdir(text: str) -> Problem | None:
     return block(
         "probe_failed",
         f"Ansible cannot make its temporary directory on this host: mkdir {said}.",
-        "Look on the host at the free space, the mounts and the permissions of the login's home "
-        "(df -h ~; ls -ld ~ ~/.ansible), or set ansible_remote_tmp to a directory it can write.",
+        "Check the free space, mount options and permissions of the SSH user's home directory, or set "
+        "ansible_remote_tmp to a writable directory.",
+        [on_host("df -h ~; ls -ld ~ ~/.ansible", user="the SSH user", purpose=DIAGNOSE)],
     )

@@ -14,31 +14,56 @@ for in the order in which one hides the other, in all lines, and the last line d
 from __future__ import annotations
 
 import re
+import shlex
 from collections.abc import Sequence
 from typing import NamedTuple
 
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
+    Fix,
+    on_control_node,
+    on_host,
+)
+
+from .._checks.commands import DIAGNOSE
+from .._text.outside import printable
+
+_FILE = "With the path from the message as FILE"
+_KEY = "With your private key as FILE"
+# Commands name {address}, {login} and {user}, which come from the inventory. A path that ssh prints is never put into
+# a command: the host can print such a line too.
 ADD_KEY = (
-    "In a cluster directory run k8n.cluster.init with -e k8n_dir=. -e k8n_trust_host_keys=true; "
-    "elsewhere log in once by hand with 'ssh {address}' and compare the key with the host's."
+    on_control_node(
+        "ansible-playbook k8n.cluster.init -e k8n_dir=. -e k8n_trust_host_keys=true",
+        purpose="In a cluster directory",
+    ),
+    on_control_node("ssh {address}", purpose="Elsewhere"),
 )
 # A cluster directory has a known_hosts of its own, which a login by hand does not fill.
-REMOVE_KEY = (
-    "remove its old key with 'ssh-keygen -R {address}' (in a cluster directory with -f known_hosts)"
+REPLACE_KEY = (
+    on_control_node("ssh-keygen -R {address} -f known_hosts", purpose="In a cluster directory"),
+    ADD_KEY[0],
+    on_control_node("ssh-keygen -R {address}", purpose="Elsewhere"),
+    ADD_KEY[1],
 )
 CHANGED = "REMOTE HOST IDENTIFICATION HAS CHANGED"
 # What cannot be reached cannot be asked for the name of its service.
-_START = "systemctl enable --now ssh, or sshd where the service is called so"
+_START = "systemctl enable --now ssh || systemctl enable --now sshd"
+_ONE_KEY = [on_control_node("ssh-add -D && ssh-add FILE", purpose=_KEY)]
+_CHMOD = [on_control_node("chmod 600 FILE", purpose=_FILE)]
+_KEY_READABLE = Fix(
+    "ssh ignores a private key that others can read. Restrict its permissions.", _CHMOD
+)
 # How many lines are shown where none is known.
 _LINES = 4
 
 _DROPPED = (
-    "Look in the host's sshd log; if sshd drops connections that come at once, use fewer forks "
-    "(-f) or raise MaxStartups in its sshd_config (prepare_sshd_max_startups)."
+    "Check the host's sshd log. If sshd drops concurrent connections, use fewer forks (-f) or raise MaxStartups in "
+    "its sshd_config (prepare_sshd_max_startups)."
 )
-_WRONG_KEY = (
-    "Give the key that the host knows in ansible_ssh_private_key_file, and add "
-    "-o IdentitiesOnly=yes to ansible_ssh_common_args so that ssh offers no other; or empty the "
-    "agent with 'ssh-add -D' and add that one key."
+_WRONG_KEY = Fix(
+    "Set ansible_ssh_private_key_file to the key that the host accepts, and add -o IdentitiesOnly=yes to "
+    "ansible_ssh_common_args. Alternatively, keep only that key in the SSH agent.",
+    _ONE_KEY,
 )
 
 
@@ -59,20 +84,26 @@ def _cause(line: str, fix: str, of_jump_host: str = "") -> Cause:
 _CAUSES = (
     _cause(
         CHANGED,
-        "If the host was reinstalled, {remove} and add the new one; if it was not, find "
-        "out who answers at this address. {add}",
-        "Its key is another one than in known_hosts: find out who answers at its address, then log in to it once by "
-        "hand and compare the key with the jump host's.",
+        Fix(
+            "If the host was reinstalled, replace its key in known_hosts and verify the new fingerprint. If not, "
+            "find out which machine has this address.",
+            REPLACE_KEY,
+        ),
+        "The jump host's key differs from known_hosts: find out which machine has its address, then log in to it "
+        "once by hand and compare the key with the jump host's.",
     ),
     _cause(
         "host key verification failed|no .* host key is known for",
-        "{add}",
+        Fix("Add the host key to known_hosts, and verify its fingerprint.", ADD_KEY),
         "Its key is in no known_hosts that ssh reads: a jump host's ssh takes its options from ~/.ssh/config or from "
         "the ProxyCommand itself. Log in to it once by hand and compare the key with the jump host's.",
     ),
     _cause(
         "bad owner or permissions on",
-        "Make this file of ssh's configuration yours, and take from others the right to write to it: chmod 600 FILE.",
+        Fix(
+            "Make sure that you own this SSH configuration file and that only you can write to it.",
+            _CHMOD,
+        ),
     ),
     _cause(
         r"bad configuration option|terminating, \d+ bad configuration|unsupported option|missing argument"
@@ -91,26 +122,32 @@ _CAUSES = (
     ),
     _cause(
         "(open failed: connect failed|stdio forwarding failed)",
-        "The jump host lets the login in but does not reach {address}: look whether that host is up, its address is "
-        "right as seen from the jump host, and at the firewalls between the two.",
+        "The jump host accepts the connection but does not reach {address}: check that the host is up, its address "
+        "as seen from the jump host, and the firewalls between the two.",
     ),
     _cause(
         "too many authentication failures",
         _WRONG_KEY,
-        "The agent offers more keys than it takes. In ~/.ssh/config give it the one IdentityFile with "
-        "IdentitiesOnly yes, or empty the agent with 'ssh-add -D' and add that one key.",
+        Fix(
+            "The SSH agent offers too many keys. Set one IdentityFile and IdentitiesOnly yes for the jump host in "
+            "~/.ssh/config, or keep only that key in the agent.",
+            _ONE_KEY,
+        ),
     ),
     _cause(
         r"permissions \d+ for .* are too open",
-        "ssh ignores a private key that others can read. Run 'chmod 600 FILE' with the file that it names.",
+        _KEY_READABLE,
     ),
     _cause(
         'load key ".*": bad permissions',
-        "ssh ignores a private key that others can read. Run 'chmod 600 FILE' with the file that it names.",
+        _KEY_READABLE,
     ),
     _cause(
         'load key ".*": incorrect passphrase',
-        "Load the key into an agent before the run: eval $(ssh-agent); ssh-add FILE. Ansible cannot type a passphrase.",
+        Fix(
+            "Load the key into an SSH agent first: Ansible cannot enter a passphrase.",
+            [on_control_node('eval "$(ssh-agent)" && ssh-add FILE', purpose=_KEY)],
+        ),
     ),
     _cause(
         'load key ".*": permission denied',
@@ -119,58 +156,91 @@ _CAUSES = (
     ),
     _cause(
         'load key ".*"',
-        "That file is not a private key that ssh can read: give the private key (not the .pub) in "
-        "ansible_ssh_private_key_file, with its last line ended, and look at it with 'ssh-keygen -y -f FILE'.",
+        Fix(
+            "ssh cannot read that file as a private key. Set ansible_ssh_private_key_file to the private key (not "
+            "the .pub), and check that it is valid and ends with a newline.",
+            [on_control_node("ssh-keygen -y -f FILE", purpose=_FILE)],
+        ),
     ),
     _cause(
         "identity file .* not accessible|no such identity",
-        "Give the private key file that is there in ansible_ssh_private_key_file (or -i in ssh's own arguments).",
+        "Name an existing private key file in ansible_ssh_private_key_file (or -i in ssh's own arguments).",
     ),
     _cause(
         "agent refused operation",
-        "The agent does not sign with this key: it wants a passphrase or a touch of its device, which "
-        "Ansible does not ask for. Add the key again with 'ssh-add FILE', or take one without.",
+        Fix(
+            "The SSH agent needs a passphrase or a touch of the security key, which Ansible does not prompt for. Add "
+            "the key again, or use another key.",
+            [on_control_node("ssh-add FILE", purpose=_KEY)],
+        ),
     ),
     _cause(
         "no mutual signature",
-        "One of the two sides no longer takes RSA with SHA-1: take an ed25519 key (ssh-keygen -t ed25519), or set "
-        "-o PubkeyAcceptedAlgorithms=+ssh-rsa in ansible_ssh_common_args.",
+        Fix(
+            "The client or the server rejects RSA with SHA-1. Use an ed25519 key, or set -o "
+            "PubkeyAcceptedAlgorithms=+ssh-rsa in ansible_ssh_common_args.",
+            [on_control_node("ssh-keygen -t ed25519", purpose="To create a key")],
+        ),
     ),
     _cause(
         "unable to negotiate with",
-        "ssh here and sshd there have no such algorithm in common: update the older of the two, or add to "
+        "The SSH client and server have no algorithm in common: update the older of the two, or add to "
         "ansible_ssh_common_args -o HostKeyAlgorithms=+ALGORITHM (or KexAlgorithms, Ciphers, MACs) with one that it "
         "offers.",
     ),
     _cause(
         "password has expired|password change required",
-        "Log in by hand and give the login a new password; 'chage -M -1 LOGIN' as root lets it never expire.",
+        Fix(
+            "Log in manually and set a new password.",
+            [on_host("chage -M -1 {user}", purpose="To disable password expiry")],
+        ),
     ),
-    _cause("account has expired|account expired", "As root on it: chage -E -1 LOGIN."),
+    _cause(
+        "account has expired|account expired",
+        Fix("Remove the expiry date of the account.", [on_host("chage -E -1 {user}")]),
+    ),
     _cause(
         "account is currently not available",
-        "The login has no shell: as root on it 'usermod -s /bin/bash LOGIN', or name another login in ansible_user.",
+        Fix(
+            "The SSH user has no shell. Give it one, or set ansible_user to another user.",
+            [on_host("usermod -s /bin/bash {user}")],
+        ),
     ),
     _cause(
         "please login as the user",
-        "The image lets this login do nothing: set ansible_user to the login that this line names.",
+        "The OS image disables this user: set ansible_user to the user that the message names.",
     ),
     _cause(
         "system is (booting up|going down)",
-        "Wait until it is up; if it goes on saying so, look at 'systemctl --failed' on it and remove /run/nologin.",
+        Fix(
+            "Wait until the host has booted. If the message persists, check for failed units and remove /run/nologin.",
+            [on_host("systemctl --failed", purpose=DIAGNOSE)],
+        ),
     ),
     _cause(
         "incorrect password",
-        "Give the password of the login: with -k (--ask-pass) or in ansible_password.",
+        "Provide the SSH password with -k (--ask-pass) or in ansible_password.",
     ),
     _cause(
         "permission denied",
-        "Put your public key on the host with 'ssh-copy-id', and look at ansible_user and "
-        "ansible_ssh_private_key_file for this host (or run with -k for a password).",
-        "Look at the user and the key for it, which stand in the ProxyJump or ProxyCommand, or in ~/.ssh/config: "
-        "ansible_user and ansible_ssh_private_key_file are for the host behind it.",
+        Fix(
+            "Check ansible_user and ansible_ssh_private_key_file for this host, or run with -k for a password.",
+            [on_control_node("ssh-copy-id {login}", purpose="To install your public key")],
+        ),
+        "Check the jump host's user and key in the ProxyJump or ProxyCommand, or in ~/.ssh/config: ansible_user and "
+        "ansible_ssh_private_key_file are for the host behind it.",
     ),
-    _cause("sshpass", "Install sshpass on this machine: apt-get install sshpass."),
+    _cause(
+        "sshpass",
+        Fix(
+            "Install sshpass.",
+            [
+                on_control_node(
+                    "apt-get install sshpass", user="root", purpose="For Debian or Ubuntu"
+                )
+            ],
+        ),
+    ),
     _cause(
         "could not resolve hostname",
         "Set ansible_host for this host to its address, or make its name resolve here.",
@@ -178,29 +248,32 @@ _CAUSES = (
     ),
     _cause(
         "connection refused",
-        f"Start sshd on the host ({_START}), and look at ansible_port if it listens elsewhere.",
-        f"Start sshd on it ({_START}), and look at the port of the ProxyJump or ProxyCommand.",
+        Fix("Start sshd, or set ansible_port if it listens on another port.", [on_host(_START)]),
+        Fix(
+            "Start sshd on the jump host, or correct the port of the ProxyJump or ProxyCommand.",
+            [on_host(_START, "the jump host")],
+        ),
     ),
     _cause(
         "no route to host",
-        "Look whether the host is up and its address is right, and at routes and firewalls "
-        "between this machine and it.",
-        "Look whether it is up and its address is right, and at routes and firewalls between this machine and it.",
+        "Check that the host is up and its address is correct, then the routes and firewalls on the way to it.",
+        "Check that the jump host is up and its address is correct, then the routes and firewalls on the way to it.",
     ),
     _cause(
         "network is unreachable",
-        "Give this machine a route to the host's network, and look whether the address is right.",
-        "Give this machine a route to its network, and look whether its address is right.",
+        "Give this machine a route to the host's network, and check the address.",
+        "Give this machine a route to its network, and check its address.",
     ),
     _cause(
         "not allowed at this time|exceeded maxstartups",
-        "sshd punishes this machine for logins that failed, or has too many at once: wait some minutes, correct the "
-        "login, and use fewer forks (-f). PerSourcePenalties and MaxStartups in its sshd_config are the limits.",
+        "sshd is blocking the control node after failed logins, or has too many connections: wait a few minutes, "
+        "correct the credentials, and use fewer forks (-f). PerSourcePenalties and MaxStartups in its sshd_config "
+        "are the limits.",
     ),
     _cause(
         "timed out during banner exchange",
-        "Something answers at that port, but not an sshd: look at the load of the host and the limits of its sshd, "
-        "and whether the port is sshd's; if it is only slow, raise timeout in ansible.cfg.",
+        "The port is open, but no SSH banner arrives: check the load of the host and the limits of its sshd, and "
+        "whether the port is sshd's; if it is only slow, raise timeout in ansible.cfg.",
     ),
     _cause(
         "command not found|nc: |ncat: |proxycommand",
@@ -209,17 +282,25 @@ _CAUSES = (
     _cause(r"connection (reset|closed) by (?!unknown)\S+ port", _DROPPED),
     _cause(
         r"(timed out|not responding)",
-        "Look whether the host is up, its address is right and no firewall drops that port of it; "
-        "if it is only slow, raise timeout in ansible.cfg.",
-        "Look whether it is up, its address is right and no firewall between this machine and it drops that port.",
+        "Check that the host is up, its address is correct and no firewall drops the SSH port; if it is only slow, "
+        "raise timeout in ansible.cfg.",
+        "Check that the jump host is up, its address is correct and no firewall between this machine and it drops "
+        "that port.",
     ),
     _cause(
         r"connection (reset|closed) by (unknown|remote host|peer)|broken pipe",
         _DROPPED,
-        "The ProxyJump or ProxyCommand ended before it was connected, without a message: run it by hand with 'ssh -v'.",
+        "The ProxyJump or ProxyCommand ended before it was connected, without a message: run it manually with the "
+        "option -v.",
     ),
 )
-_ELSE = Cause(re.compile(""), "Log in by hand with 'ssh -vvv {address}' and correct what it shows.")
+_ELSE = Cause(
+    re.compile(""),
+    Fix(
+        "Connect manually and correct the error that ssh reports.",
+        [on_control_node("ssh -vvv {login}", purpose=DIAGNOSE)],
+    ),
+)
 
 # ssh speaks so of a connection that is no socket but a program's output: the way through a jump host.
 _THROUGH_A_PROGRAM = re.compile(r"UNKNOWN port 65535")
@@ -236,6 +317,21 @@ class Reason(NamedTuple):
     of_jump_host: bool
 
 
+def filled(fix: str, address: str, user: str | None = None) -> Fix:
+    """The fix for one host."""
+    fix = Fix(fix)
+    values = {
+        "address": address,
+        "login": f"{user}@{address}" if user else address,
+        "user": user or "USER",
+    }
+    quoted = {name: shlex.quote(printable(value)) for name, value in values.items()}
+    return Fix(
+        fix.text.format(**values),
+        ({**each, "line": each["line"].format(**quoted)} for each in fix.commands),
+    )
+
+
 def find(lines: Sequence[str]) -> Reason:
     """The reason among the lines that ssh said."""
     jump = any(map(_THROUGH_A_PROGRAM.search, lines))
@@ -243,5 +339,8 @@ def find(lines: Sequence[str]) -> Reason:
         line = next(filter(cause.line.search, lines), None)
         if line is not None:
             fix = cause.of_jump_host if jump and cause.of_jump_host else cause.fix
+            if jump and any("{user}" in each["line"] for each in Fix(fix).commands):
+                # The inventory does not name the user of a jump host.
+                fix = Fix(fix).text
             return Reason(line if jump else _LOGIN.sub("", line), fix, jump)
     return Reason("; ".join(lines[:_LINES]) or "no reason given", _ELSE.fix, jump)

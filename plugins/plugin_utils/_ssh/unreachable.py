@@ -13,7 +13,7 @@ import re
 
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import Problem, block
 
-from .reasons import ADD_KEY, CHANGED, REMOVE_KEY, find
+from .reasons import CHANGED, filled, find
 
 _MAX_LENGTH = 200
 # What ssh says beside the reason.
@@ -57,13 +57,9 @@ def unreachable(
     if missing_key and "ermission denied" in why:
         why += f", and there is no file {missing_key} here (ansible_ssh_private_key_file)"
     login = f"{user}@{address}" if user else address
-    whose = ", for the jump host on the way does not let it through" if found.of_jump_host else ""
+    whose = " through its jump host" if found.of_jump_host else ""
     return block(
         "unreachable",
         f"Ansible cannot connect to {login}{whose}: {why}.",
-        found.fix.format(
-            address=address,
-            remove=REMOVE_KEY.format(address=address),
-            add=ADD_KEY.format(address=address),
-        ),
+        filled(found.fix, address, user),
     )

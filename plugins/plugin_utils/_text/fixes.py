@@ -40,6 +40,12 @@ def for_host(fix: str, host: str) -> Fix:
     )
 
 
+def extended(fix: str, more: str) -> Fix:
+    """The fix with more text after its sentences and before its commands."""
+    fix = Fix(fix)
+    return Fix(fix.text + more, fix.commands)
+
+
 def fix_lines(fix: str, indent: str = "", columns: int | None = None) -> list[str]:
     """The lines of a fix, which may be a Fix. Without columns, nothing is wrapped."""
     fix = printable_fix(fix)

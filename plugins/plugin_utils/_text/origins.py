@@ -15,6 +15,10 @@ from __future__ import annotations
 import shlex
 from typing import NamedTuple
 
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, on_control_node
+
+from .fixes import extended
+
 DEFAULT = "default"
 # ansible-core 2.17 does not say which.
 A_VARIABLE = "a variable of the host"
@@ -50,10 +54,13 @@ def place(origin: str, key: Key) -> str:
 
 
 def change(origin: str, key: Key, text: str) -> str:
-    """What makes this text its value, as a sentence without the dot at its end."""
+    """What makes this text its value, as a sentence without the dot at its end. It may be a Fix."""
     kind, name = _parts(origin)
     if kind == _ENVIRONMENT:
-        return f"Run: export {name}={shlex.quote(text)}"
+        return Fix(
+            f"Set the environment variable {name} to {text}",
+            [on_control_node(f"export {name}={shlex.quote(text)}")],
+        )
     if kind == _VARIABLE:
         return f"Set the variable {name} to {text} where it is given, in the inventory or with -e"
     if kind == _OPTION:
@@ -68,7 +75,7 @@ def change_or_run_with(origin: str, key: Key, option: str, text: str) -> str:
         return run[0].upper() + run[1:]
     done = change(origin, key, text)
     # A variable is stronger than an option.
-    return done if of_variable(origin) else f"{done}, or {run}"
+    return done if of_variable(origin) else extended(done, f", or {run}")
 
 
 def of_variable(origin: str) -> bool:

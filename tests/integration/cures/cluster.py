@@ -21,6 +21,7 @@ import yaml
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.between_hosts import sizes
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.model import CONTROLLER, INVENTORY
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.registry import REGISTRY
+from ansible_collections.k8n.cluster.tests.e2e._fixes import printed
 
 # Those that no host decides: of the control node, the inventory and the settings.
 CHECKS = {check.id for check in REGISTRY.values() if check.place in (CONTROLLER, INVENTORY)} | {
@@ -160,7 +161,6 @@ _OURS = {
 Cure = Callable[[Cluster, Found], None]
 _SET = re.compile(r"[Ss]et (\w+) = (.+?) in the section \[(\w+)\] of (.+?\.cfg)(?=[,;. ]|$)")
 _OPTION = re.compile(r"run with (--[\w-]+=\S+?)(?=[.,]|$)", re.IGNORECASE)
-_COMMAND = re.compile(r"(?:Run: |, or (?=export ))(.+?)(?=, or run|, if it is|; |, or take|$)")
 _KEY = re.compile(r"\[([\w.]+)\] (\w+)")
 
 
@@ -176,16 +176,11 @@ def option(cluster: Cluster, found: Found) -> None:
 
 
 def command(cluster: Cluster, found: Found) -> None:
-    """Run: COMMAND"""
-    typed, sources, file = parts(_COMMAND, found.fix)[0].removesuffix(".").partition(" && . ")
+    """The first command, as it is printed."""
+    typed, sources, file = printed(found.fix)[0].line.partition(" && . ")
     cluster.type(typed)
     if sources:
         cluster.type(f". {file}")
-
-
-def quoted(cluster: Cluster, found: Found) -> None:
-    """Run 'COMMAND' in the shell"""
-    cluster.type(parts(re.compile(r"Run '(.+?)' in the shell"), found.fix)[0])
 
 
 def line(cluster: Cluster, found: Found) -> None:

@@ -58,14 +58,12 @@ def unset_variables(cluster: Cluster, found: Found) -> None:
     cluster.shell += [f"unset {name}" for name in re.findall(r" by (\w+)", found.message)]
 
 
-@to_the_letter("or take it out.")
+@to_the_letter("or remove it from callbacks_enabled.")
 def take_callback_out(cluster: Cluster, found: Found) -> None:
     cluster.set("defaults", "callbacks_enabled", "timer")
 
 
-FACTS = (
-    r"Set fact_caching_connection in the section \[defaults\] of (.+\.cfg) to a folder of your own"
-)
+FACTS = r"Set fact_caching_connection in the section \[defaults\] of (.+\.cfg) to a directory that you own"
 
 
 @to_the_letter("such as .k8n/facts in the cluster's directory.")
@@ -105,7 +103,7 @@ def check_host_keys(cluster: Cluster, found: Found) -> None:
     cluster.drop("defaults", "host_key_checking")
 
 
-@to_the_letter("Name a file of the cluster's own there")
+@to_the_letter("Set it to a known_hosts file for this cluster")
 def keep_host_keys(cluster: Cluster, found: Found) -> None:
     assert "in ssh_common_args in the section [ssh_connection]" in found.message
     given = cluster.drop("ssh_connection", "ssh_common_args")
@@ -157,7 +155,7 @@ def by_environment(folder: Path) -> Cluster:
 
 
 @to_the_letter(
-    "Set the environment variable ANSIBLE_CACHE_PLUGIN_CONNECTION to a folder of your own"
+    "Set the environment variable ANSIBLE_CACHE_PLUGIN_CONNECTION to a directory that you own"
 )
 def facts_of_the_variable(cluster: Cluster, found: Found) -> None:
     cluster.shell.append("export ANSIBLE_CACHE_PLUGIN_CONNECTION=.k8n/facts")
@@ -178,7 +176,7 @@ def check_host_keys_of_the_environment(cluster: Cluster, found: Found) -> None:
     ]
 
 
-@to_the_letter("Name a file of the cluster's own there")
+@to_the_letter("Set it to a known_hosts file for this cluster")
 def keep_host_keys_of_the_environment(cluster: Cluster, found: Found) -> None:
     assert "in the environment variable ANSIBLE_SSH_COMMON_ARGS forgets" in found.message
     cluster.shell.append("export ANSIBLE_SSH_COMMON_ARGS='-o UserKnownHostsFile=known_hosts'")
@@ -189,11 +187,6 @@ def common_args_of_the_environment(cluster: Cluster, found: Found) -> None:
     cluster.variables["ansible_ssh_common_args"] = "-o UserKnownHostsFile=known_hosts"
 
 
-@to_the_letter("or unset ANSIBLE_CONFIG.")
-def unset_config(cluster: Cluster, found: Found) -> None:
-    cluster.shell.append("unset ANSIBLE_CONFIG")
-
-
 BY_ENVIRONMENT: dict[str, Cure] = {
     "task_timeout_short": command,
     "fact_cache_public": facts_of_the_variable,
@@ -201,7 +194,7 @@ BY_ENVIRONMENT: dict[str, Cure] = {
     "host_key_checking_off": check_host_keys_of_the_environment,
     "known_hosts_discarded": keep_host_keys_of_the_environment,
     "ssh_common_args_lost": common_args_of_the_environment,
-    "config_named_missing": unset_config,
+    "config_named_missing": command,
 }
 
 
@@ -218,7 +211,7 @@ def of_everybody(folder: Path) -> Cluster:
     return cluster
 
 
-@to_the_letter("Move it into a folder of your own, and run from there.")
+@to_the_letter("Move it to a directory that you own, and run from there.")
 def moved(cluster: Cluster, found: Found) -> None:
     cluster.cwd = cluster.folder / "own"
     cluster.cwd.mkdir(mode=0o700)
@@ -236,7 +229,7 @@ def beside_the_inventory(folder: Path) -> Cluster:
 
 
 def run_from_there(cluster: Cluster, found: Found) -> None:
-    there = re.match(r"Run from (.+) with ANSIBLE_CONFIG unset, or export ", found.fix)
+    there = re.match(r"To use this file, run from (.+) with ANSIBLE_CONFIG unset, ", found.fix)
     assert there
     cluster.cwd = Path(there[1])
     cluster.shell.append("unset ANSIBLE_CONFIG")

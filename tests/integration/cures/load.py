@@ -17,7 +17,6 @@ from .cluster import (
     key,
     option,
     parts,
-    quoted,
     to_the_letter,
     variable,
 )
@@ -116,7 +115,7 @@ def long_path(folder: Path) -> Cluster:
 
 
 @to_the_letter(
-    " to a folder of your own with a path of at most 79 characters, such as ~/.cp, and take out control_path "
+    " to a directory that you own with a path of at most 79 characters, such as ~/.cp, and take out control_path "
 )
 def short_path(cluster: Cluster, found: Found) -> None:
     cluster.set("ssh_connection", "control_path_dir", "~/.cp")
@@ -153,7 +152,7 @@ def remember_facts(cluster: Cluster, found: Found) -> None:
 
 REMEMBER = re.compile(
     r"Set (\w+) = (\w+) in the section \[(\w+)\] of (.+), and fact_caching_connection in the section \[defaults\] of "
-    r"(.+) to a folder of your own\. Then, once without --limit: "
+    r"(.+) to a directory that you own\.\n"
 )
 
 
@@ -164,7 +163,7 @@ SCENES: dict[str, Scene] = {
     ),
     "few_forks_and_few_files": Scene(few_forks_and_few_files, ({"forks_low": key},)),
     "many_forks": Scene(many_forks, ({"forks_high": key}, {"forks_high": option}), SIZE),
-    "few_files": Scene(few_files, ({"open_files_low": quoted}, {"open_files_low": option})),
+    "few_files": Scene(few_files, ({"open_files_low": command}, {"open_files_low": option})),
     "short_timeout": Scene(short_timeout, ({"timeout_short": key}, {"timeout_short": option})),
     "short_timeout_of_a_variable": Scene(
         short_timeout_of_a_variable, ({"timeout_short": variable},)

@@ -13,7 +13,11 @@ import statistics
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import Problem
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
+    Fix,
+    on_host,
+    problem_of,
+)
 
 from ..model import BETWEEN, Check, Finding, Skipped, Stage, Unknown
 from .measure import Exchange
@@ -30,9 +34,13 @@ CHECKS = (
 )
 # etcd warns of one second between its members; of minutes, certificates that were just made are not valid yet.
 THRESHOLDS = {"clock_offset_seconds": 0.5, "clock_offset_block_seconds": 60.0}
-_FIX = (
-    "Let a time service set the clock: 'apt-get install systemd-timesyncd', or chrony with servers that this host "
-    "reaches, then 'timedatectl set-ntp true', and see with timedatectl that it says synchronized."
+_FIX = Fix(
+    "Install a time service, such as systemd-timesyncd or chrony, with NTP servers that this host can reach. Then "
+    "enable it.",
+    [
+        on_host("timedatectl set-ntp true"),
+        on_host("timedatectl", purpose="To check that the clock is synchronized"),
+    ],
 )
 
 
@@ -77,7 +85,7 @@ def judge(
             f"The clock is {_seconds(abs(off))} {'ahead of' if off > 0 else 'behind'} the median of all hosts, give or "
             f"take {_seconds(clock.error)} (wanted: at most {most:g} s)."
         )
-        yield Problem(id="clock_offset", severity=severity, message=message, fix=_FIX)
+        yield problem_of("clock_offset", severity, message, _FIX)
     elif clock.error > most:
         reason = f"The clock was read with an uncertainty of {_seconds(clock.error)}, more than the {most:g} s wanted."
         yield Unknown("clock_offset", reason)

@@ -14,9 +14,15 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from typing import Any
 
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import Problem
+from ansible_collections.k8n.cluster.plugins.module_utils._hostname import prepare
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
+    Fix,
+    Problem,
+    on_host,
+    problem_of,
+)
 
-from ..._ssh.reasons import ADD_KEY, REMOVE_KEY
+from ..._ssh.reasons import REPLACE_KEY, filled
 from ..isolation import isolated_by_place
 from ..model import BETWEEN, Check, Finding, Skipped, Stage, Unknown
 from .names import listed, texts
@@ -33,7 +39,7 @@ class _Kind:
     fix: str
 
 
-_BUT_ONE = "On each of these hosts but one, as root"
+_BUT_ONE = "all of these hosts but one"
 _KINDS = (
     _Kind(
         Check(
@@ -47,7 +53,7 @@ _KINDS = (
         "hostname",
         "the hostname",
         "logs and the hosts' own reports cannot be told apart",
-        "Run the playbook k8n.cluster.prepare, which gives each host its name of the inventory.",
+        Fix("Set each hostname to the inventory name.", [prepare()]),
     ),
     _Kind(
         Check(
@@ -61,7 +67,14 @@ _KINDS = (
         "the machine-id",
         "systemd makes the MAC addresses of tunnels (flannel.1, vxlan.calico) from it and DHCP may lease all of them "
         "one address, so that pods on different hosts do not reach each other",
-        f"{_BUT_ONE}: rm -f /etc/machine-id /var/lib/dbus/machine-id; systemd-machine-id-setup; reboot.",
+        Fix(
+            "Generate a new machine-id and reboot.",
+            [
+                on_host("rm -f /etc/machine-id /var/lib/dbus/machine-id", _BUT_ONE),
+                on_host("systemd-machine-id-setup", _BUT_ONE),
+                on_host("reboot", _BUT_ONE),
+            ],
+        ),
     ),
     _Kind(
         Check(
@@ -73,9 +86,9 @@ _KINDS = (
         ),
         "product_uuid",
         "the product UUID",
-        "kubeadm wants every node to have its own",
-        "Give each of these virtual machines a UUID of its own in its hypervisor (libvirt: virsh edit, delete the line "
-        "<uuid> of the copy).",
+        "kubeadm requires a unique one on every node",
+        "Give each of these virtual machines a UUID of its own in its hypervisor (libvirt: delete the <uuid> line "
+        "from the clone's domain XML).",
     ),
     _Kind(
         Check(
@@ -88,8 +101,8 @@ _KINDS = (
         "macs",
         "the MAC address",
         "in one network, packets for one of them reach the other",
-        "Give each of these virtual machines MAC addresses of its own in its hypervisor; in networks that have nothing "
-        "to do with each other they may be the same.",
+        "Give each of these virtual machines MAC addresses of its own in its hypervisor; duplicates in separate "
+        "networks are harmless.",
     ),
     _Kind(
         Check(
@@ -102,9 +115,17 @@ _KINDS = (
         "host_keys",
         "the SSH host key",
         "whoever controls one of them can pose as the others",
-        f"{_BUT_ONE}: rm /etc/ssh/ssh_host_*_key*; ssh-keygen -A; systemctl restart ssh || systemctl restart sshd; "
-        "then, on the control node, "
-        f"{REMOVE_KEY.format(address='ADDRESS')} and add the new one. {ADD_KEY.format(address='ADDRESS')}",
+        filled(
+            Fix(
+                "Generate new SSH host keys. Then replace them in known_hosts, with each host's address as ADDRESS.",
+                [
+                    on_host("rm /etc/ssh/ssh_host_*_key*; ssh-keygen -A", _BUT_ONE),
+                    on_host("systemctl restart ssh || systemctl restart sshd", _BUT_ONE),
+                    *REPLACE_KEY,
+                ],
+            ),
+            "ADDRESS",
+        ),
     ),
 )
 CHECKS = tuple(kind.check for kind in _KINDS)
@@ -183,13 +204,13 @@ def _problem(kind: _Kind, hosts: tuple[str, ...], shared: list[str]) -> Problem:
     what = kind.what
     if len(shared) > 1:
         what += "es" if what.endswith("s") else "s"
-    return {
-        "id": kind.check.id,
-        "severity": kind.check.severity,
-        "message": f"{len(hosts)} hosts have {what} {', '.join(shared)}: {listed(hosts)}. Each should have "
-        f"its own: {kind.matters}.",
-        "fix": kind.fix,
-    }
+    return problem_of(
+        kind.check.id,
+        kind.check.severity,
+        f"{len(hosts)} hosts have {what} {', '.join(shared)}: {listed(hosts)}. Each should have its own: "
+        f"{kind.matters}.",
+        kind.fix,
+    )
 
 
 def _not_known(kind: _Kind, identity: Mapping[str, Any] | None) -> Unknown:

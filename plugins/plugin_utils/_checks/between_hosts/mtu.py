@@ -110,7 +110,7 @@ class _Network:
     def problem(self, how: str, short: Mapping[str, Mtu]) -> Problem:
         """short has the path to or from each of the hosts that come after how."""
         largest, wanted = min((mtu.largest or 0, self._wanted(mtu)) for mtu in short.values())
-        why = "what the interface sends"
+        why = "the MTU of the interface"
         if self.pods:
             why = f"the {self.pods} of the pods' network"
             why += f" and {self.overhead} for {self.encapsulation}" if self.overhead else ""
@@ -121,6 +121,6 @@ class _Network:
         return warn(
             "mtu_path",
             f"Packets of {wanted} bytes {how} {some(short)}, those of {largest} do (wanted: {wanted} bytes, {why}).",
-            f"Set {setting} for all hosts, or let the network between the hosts carry {wanted} bytes, on interfaces "
-            "(ip link set dev INTERFACE mtu), switches and tunnels.",
+            f"Set {setting} for all hosts, or let the network between the hosts carry {wanted} bytes, on all "
+            "interfaces, switches and tunnels.",
         )

@@ -49,7 +49,7 @@ def judge(
 ) -> Iterator[Finding]:
     """What the round trips say of the cluster's etcd, whose members these are."""
     if len(members) < 2:
-        yield Skipped("etcd_rtt_high", "There are no two etcd members.")
+        yield Skipped("etcd_rtt_high", "There are fewer than two etcd members.")
         return
     etcd = settings.get("etcd") or {}
     heartbeat, election = _milliseconds(etcd, "heartbeat_ms"), _milliseconds(etcd, "election_ms")
@@ -77,8 +77,8 @@ def judge(
     )
     if new_election > _MOST_ELECTION_MS:
         fix = (
-            f"Choose etcd members that are nearer to each other: no election timeout that etcd takes, which is at most "
-            f"{_MOST_ELECTION_MS} ms, fits."
+            "Choose etcd members that are nearer to each other: even the maximum election timeout, "
+            f"{_MOST_ELECTION_MS} ms, is too short."
         )
     yield warn(
         "etcd_rtt_high",

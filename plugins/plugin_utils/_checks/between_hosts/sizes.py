@@ -74,8 +74,8 @@ def _overlapping(pods: list[Wanted], services: list[Wanted]) -> Iterator[Finding
             if overlaps(pod.network, service.network):
                 yield block(
                     "pod_service_overlap",
-                    f"The pod network {pod.network} and the service network {service.network} overlap; Kubespray wants "
-                    "two networks that do not.",
+                    f"The pod network {pod.network} and the service network {service.network} overlap; Kubespray "
+                    "requires separate networks.",
                     f"Set {pod.variable} or {service.variable} to another network.",
                 )
 
@@ -86,8 +86,8 @@ def _small_services(services: list[Wanted]) -> Iterator[Finding]:
             least = service.network.max_prefixlen - (_LEAST_SERVICES - 1).bit_length()
             yield block(
                 "service_network_small",
-                f"The service network {service.network} has {service.network.num_addresses} addresses; kubeadm wants "
-                f"{_LEAST_SERVICES} or more.",
+                f"The service network {service.network} has {service.network.num_addresses} addresses; kubeadm "
+                f"requires {_LEAST_SERVICES} or more.",
                 f"Set {service.variable} to a network of /{least} or larger.",
             )
 
@@ -116,4 +116,6 @@ def _small_pods(pods: list[Wanted], settings: Mapping[str, Any], nodes: int) -> 
                 "pod_network_small", f"{said}: the others borrow single addresses from them.", fix
             )
         else:
-            yield block("pod_network_small", f"{said}: Kubespray wants one for each.", fix)
+            yield block(
+                "pod_network_small", f"{said}: Kubespray requires one subnet per node.", fix
+            )

@@ -17,7 +17,12 @@ from dataclasses import asdict, dataclass
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import Problem, warn
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
+    Fix,
+    Problem,
+    on_control_node,
+    warn,
+)
 
 NAME = "ansible.cfg"
 SYSTEM = Path("/etc/ansible") / NAME
@@ -109,7 +114,8 @@ def check(found: Iterable[Place], neighbours: Mapping[str, Path]) -> list[Proble
                 warn(
                     "config_named_missing",
                     f"The environment variable ANSIBLE_CONFIG names {place.path}, which {is_not}; {instead}.",
-                    "Correct the variable, or unset ANSIBLE_CONFIG.",
+                    "Correct the variable, or unset it.",
+                    [on_control_node("unset ANSIBLE_CONFIG", purpose="To unset it")],
                 )
             )
         elif place.state == _WORLD_WRITABLE:
@@ -150,20 +156,26 @@ def _world_writable(path: Path, instead: str) -> Problem:
     shared = status.st_mode & stat.S_ISVTX or os.geteuid() not in (0, status.st_uid)
     return warn(
         "config_world_writable",
-        f"{path} is not read, because anybody may write into {path.parent}; {instead}.",
-        "Move it into a folder of your own, and run from there."
+        f"{path} is not read, because {path.parent} is world-writable; {instead}.",
+        "Move it to a directory that you own, and run from there."
         if shared
-        else f"Run: chmod o-w {shlex.quote(str(path.parent))}",
+        else Fix(
+            "Remove write permission for other users.",
+            [on_control_node(["chmod", "o-w", str(path.parent)])],
+        ),
     )
 
 
 def _not_read(path: Path, where: str, instead: str) -> Problem:
-    export = f"export ANSIBLE_CONFIG={shlex.quote(str(path))}"
+    export = [on_control_node(f"export ANSIBLE_CONFIG={shlex.quote(str(path))}")]
     if not os.access(path, os.R_OK):
-        fix = "Let this user read it, or take it away."
+        fix = "Make the file readable for this user, or remove it."
     elif path.parent.stat().st_mode & stat.S_IWOTH:
         # From there it would not be read either.
-        fix = f"Run: {export}, if it is meant."
+        fix = Fix("To use this file, point ANSIBLE_CONFIG at it.", export)
     else:
-        fix = f"Run from {path.parent} with ANSIBLE_CONFIG unset, or {export}, if it is meant."
+        fix = Fix(
+            f"To use this file, run from {path.parent} with ANSIBLE_CONFIG unset, or point ANSIBLE_CONFIG at it.",
+            export,
+        )
     return warn("config_not_read", f"{path} {where} is not read; {instead}.", fix)

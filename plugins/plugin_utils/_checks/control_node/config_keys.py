@@ -169,7 +169,7 @@ def _instead(setting: Setting, entries: list[Known], lines: Mapping[tuple[str, s
     """What to write in the place of a key that is not known."""
     variables = {_place(e) for e in entries if setting.key in map(str.lower, e.variables)}
     if variables:
-        why = f"; {setting.key} is its name as a variable of a host"
+        why = f"; {setting.key} is the name of the host variable"
         return _write(variables, lines, why)
     environment = {_place(e) for e in entries if setting.key.upper() in e.environment}
     same = environment or {_place(entry) for entry in entries if entry.key == setting.key}
@@ -272,11 +272,11 @@ def _deprecated(path: Path, settings: Iterable[Setting], entries: Iterable[Known
                 warn(
                     "config_key_deprecated",
                     f"{path}, line {setting.line}: {setting.name} is deprecated"
-                    + (f" and goes with version {release}" if release else "")
+                    + (f" and will be removed in version {release}" if release else "")
                     + f": {_bare(notice.get('why', 'no reason given'))}.",
-                    f"Remove the line. Of what to write instead ansible-core says: {_bare(alternative)}."
+                    f"Remove the line. ansible-core suggests: {_bare(alternative)}."
                     if alternative
-                    else "Remove the line, or write what the reason names.",
+                    else "Remove the line, or use the replacement that the message names.",
                 )
             )
     return problems

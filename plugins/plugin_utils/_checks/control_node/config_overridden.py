@@ -55,7 +55,7 @@ def check_overridden(path: Path, overrides: Iterable[Mapping[str, str]]) -> list
     return [
         warn(
             "config_overridden",
-            f"Environment variables override what {path} says: {', '.join(texts)}.",
-            "Unset these variables, or take the keys out of the file, so that one place counts.",
+            f"Environment variables override settings in {path}: {', '.join(texts)}.",
+            "Unset these variables, or remove the keys from the file, so that each setting has one source.",
         )
     ]

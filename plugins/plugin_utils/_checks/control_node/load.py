@@ -12,9 +12,16 @@ from __future__ import annotations
 from collections.abc import Callable, Collection, Iterator, Mapping
 from dataclasses import replace
 
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import block, warn
+from ansible_collections.k8n.cluster.plugins.module_utils._hostname import prepare
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
+    Fix,
+    block,
+    on_control_node,
+    warn,
+)
 
 from ..._ansible import settings
+from ..._text.fixes import extended
 from ..._text.words import some
 from ..isolation import isolated
 from ..model import Finding, Skipped, Unknown
@@ -104,23 +111,23 @@ def check_task_timeout(limit: Value) -> Iterator[Finding]:
     if 0 < seconds < settings.LEAST_TASK_TIMEOUT_SECONDS:
         yield warn(
             "task_timeout_short",
-            f"Ansible ends every task after {seconds} s (task_timeout, {limit.said}); Kubespray's downloads and "
-            f"kubeadm may take longer, and want none or {settings.LEAST_TASK_TIMEOUT_SECONDS} s.",
-            f"{limit.change(0)}.",
+            f"Ansible aborts every task after {seconds} s (task_timeout, {limit.said}); Kubespray's downloads and "
+            f"kubeadm can take longer, and need no timeout or at least {settings.LEAST_TASK_TIMEOUT_SECONDS} s.",
+            extended(limit.change(0), "."),
         )
 
 
 def _memory(workers: int, machine: Machine) -> Iterator[Finding]:
     available, fits = machine.available_mb, _by_memory(machine)
     if available is None:
-        yield Unknown("controller_memory_low", "This machine does not say how much memory is free.")
+        yield Unknown("controller_memory_low", "The free memory of the control node is unknown.")
         return
     if workers * settings.MEMORY_PER_FORK_MB <= available:
         return
     yield warn(
         "controller_memory_low",
-        f"This machine has {available} MiB of memory free, and {workers} workers want about "
-        f"{workers * settings.MEMORY_PER_FORK_MB}.",
+        f"This machine has {available} MiB of memory free, and {workers} workers need about "
+        f"{workers * settings.MEMORY_PER_FORK_MB} MiB.",
         "Free memory on this machine" + (f", or run with --forks={fits}." if fits else "."),
     )
 
@@ -133,33 +140,35 @@ def _open_files(workers: int, machine: Machine) -> Iterator[Finding]:
     fits = _by_files(limit)
     if machine.most_files is not None and machine.most_files < wanted:
         # The shell cannot go beyond that.
-        fix = f"Give this login a hard limit of {wanted} open files (nofile in /etc/security/limits.conf)"
+        fix = f"Give this user a hard limit of {wanted} open files (nofile in /etc/security/limits.conf)"
     else:
-        fix = f"Run 'ulimit -n {wanted}' in the shell before ansible-playbook"
+        fix = Fix(
+            "Raise the limit in the shell that starts Ansible",
+            [on_control_node(f"ulimit -n {wanted}")],
+        )
     yield block(
         "open_files_low",
-        f"A process may have {limit} files open here, and Ansible with {workers} workers wants {wanted}: it ends with "
-        "'Too many open files'.",
-        fix + (f", or run with --forks={fits}." if fits else "."),
+        f"A process may have {limit} files open here, and Ansible with {workers} workers needs {wanted}: it would "
+        "fail with 'Too many open files'.",
+        extended(fix, f", or run with --forks={fits}." if fits else "."),
     )
 
 
 def _forks(hosts: int, used: int, forks: Value, machine: Machine, serves: int) -> Iterator[Finding]:
     this = f"{machine.cores} cores and {machine.memory_mb} MiB of memory"
-    fix = f"{forks.change_or_run_with('--forks', serves)}."
+    fix = extended(forks.change_or_run_with("--forks", serves), ".")
     if _is_low(used, serves):
         yield warn(
             "forks_low",
-            f"forks is {forks.value} ({forks.said}): {hosts} hosts are worked on {used} at a time; "
-            f"this machine ({this}) serves {serves}.",
+            f"forks is {forks.value} ({forks.said}): {hosts} hosts are worked on {used} at a time; this machine "
+            f"({this}) can handle {serves}.",
             fix,
         )
     elif used >= settings.forks(hosts, machine.cores, machine.memory_mb) * _FACTOR:
         yield warn(
             "forks_high",
             f"forks is {forks.value} ({forks.said}): {used} workers for {hosts} hosts, each with about "
-            f"{settings.MEMORY_PER_FORK_MB} MB, are more than this machine ({this}) serves well, "
-            f"which is {serves}.",
+            f"{settings.MEMORY_PER_FORK_MB} MB, are more than this machine ({this}) can handle, which is {serves}.",
             fix,
         )
 
@@ -180,7 +189,7 @@ def _sshd(
         """The other way out, where it does not end at the next finding."""
         if is_low(number):
             return ""
-        change = forks.change_or_run_with("--forks", number)
+        change = Fix(forks.change_or_run_with("--forks", number)).text
         return f", or {change[0].lower()}{change[1:]}"
 
     if persistent is None:
@@ -202,10 +211,11 @@ def _sessions(
         least = min(short.values())
         yield warn(
             "sshd_max_sessions",
-            f"sshd lets {least} sessions into one connection (MaxSessions) on {some(short)}, to which Kubespray "
-            f"delegates tasks of all hosts, and {workers} workers may do so at a time: each session beyond is "
-            "refused and costs a login of its own.",
-            f"Run the playbook k8n.cluster.prepare with -e prepare_sshd_max_sessions={workers}{fewer(least)}.",
+            f"sshd allows {least} sessions per connection (MaxSessions) on {some(short)}, to which Kubespray "
+            f"delegates tasks of all hosts, and {workers} workers may do so at a time: each further session is "
+            "refused and needs a new connection.",
+            f"Raise MaxSessions{fewer(least)}.",
+            [prepare(f"prepare_sshd_max_sessions={workers}")],
         )
     elif unknown:
         yield Unknown("sshd_max_sessions", _untold(unknown))
@@ -223,13 +233,13 @@ def _startups(
             other = fewer(least)
         else:
             how = ", which keep no connection open, may connect at a time"
-            other = ", or set ssh_args with ControlPersist as the finding control_persist_off says"
+            other = ", or set ssh_args with ControlPersist as described for control_persist_off"
         yield warn(
             "sshd_max_startups",
-            f"sshd drops new connections at random from {least} on that have not logged in yet (MaxStartups) on "
-            f"{some(short)}, to which Kubespray delegates tasks of all hosts, and {workers} workers{how}.",
-            "Run the playbook k8n.cluster.prepare with "
-            f"-e prepare_sshd_max_startups={workers * 2}:30:{workers * 4}{other}.",
+            f"sshd drops new connections at random once {least} are unauthenticated (MaxStartups) on {some(short)}, "
+            f"to which Kubespray delegates tasks of all hosts, and {workers} workers{how}.",
+            f"Raise MaxStartups{other}.",
+            [prepare(f"prepare_sshd_max_startups={workers * 2}:30:{workers * 4}")],
         )
     elif unknown:
         yield Unknown("sshd_max_startups", _untold(unknown))
@@ -270,9 +280,9 @@ def _timeout(probes: Mapping[str, object], timeout: Value) -> Iterator[Finding]:
     yield warn(
         "timeout_short",
         f"The connection's timeout is {least:g} s ({timeout.said}){where}, and {least + 2:g} s for sudo. The slowest "
-        f"of these hosts needs {_slowest(probes, short)} now; a sudo that waits for one silent name server takes 20 s, "
-        "and Ansible then ends the host with 'Timeout waiting for privilege escalation prompt'.",
-        f"{timeout.change_or_run_with('--timeout', _advised(probes))}.",
+        f"of these hosts needs {_slowest(probes, short)} now; a sudo that waits for an unresponsive DNS server takes "
+        "20 s, and the host then fails with 'Timeout waiting for privilege escalation prompt'.",
+        extended(timeout.change_or_run_with("--timeout", _advised(probes)), "."),
     )
 
 

@@ -117,7 +117,7 @@ def _control_path(ssh: Ssh, targets: Callable[[], list[Target]]) -> Iterator[Fin
             }
         except (KeyError, TypeError, ValueError):
             # Ansible itself says so, before the first connection.
-            yield Unknown("control_path_long", f"The control path ({origin.said}) makes no sense.")
+            yield Unknown("control_path_long", f"The control path ({origin.said}) is invalid.")
             return
     template = os.path.expanduser(template)
     hosts = targets() if any(f"%{token}" in template for token in "hnrp") else []
@@ -143,7 +143,7 @@ def _shorter(ssh: Ssh) -> str:
         return f"{take[0].upper()}{take[1:]}."
     example = "~/.cp"
     such = f", such as {example}" if len(os.path.expanduser(example)) <= longest else ""
-    wanted = f"Set {folder.place} to a folder of your own with a path of at most {longest} characters{such}"
+    wanted = f"Set {folder.place} to a directory that you own with a path of at most {longest} characters{such}"
     return f"{wanted}, and {take}." if take else f"{wanted}."
 
 
@@ -181,8 +181,9 @@ def _common_args(ssh: Ssh, role_default: Callable[[str], bool]) -> Iterator[Find
     if lost:
         yield warn(
             "ssh_common_args_lost",
-            f"ssh_common_args is set by {given.said} only. Kubespray's roles set the variable ansible_ssh_common_args, "
-            "which is stronger: from there on it is lost, and a host that needs it is lost with it.",
+            f"ssh_common_args is set by {given.said} only. Kubespray's roles set the variable "
+            "ansible_ssh_common_args, which has higher precedence: hosts that need these arguments become "
+            "unreachable.",
             "Set ansible_ssh_common_args as a variable of all hosts in the inventory.",
         )
 
@@ -201,8 +202,8 @@ def _keys(ssh: Ssh) -> Iterator[Finding]:
     if off:
         yield warn(
             "host_key_checking_off",
-            f"The hosts' keys are not verified: {' and '.join(off)}. Whoever answers at an address is sent the become "
-            "password.",
+            f"The hosts' keys are not verified: {' and '.join(off)}. A machine that impersonates a host would receive "
+            "the become password.",
             "Fill a known_hosts once and check the fingerprints, as the playbook k8n.cluster.init does, "
             f"and take the {'setting' if len(off) == 1 else 'settings'} out.",
         )
@@ -212,5 +213,5 @@ def _keys(ssh: Ssh) -> Iterator[Finding]:
         yield warn(
             "known_hosts_discarded",
             f"UserKnownHostsFile=/dev/null in {where} forgets every host's key at once.",
-            "Name a file of the cluster's own there, as the playbook k8n.cluster.init does.",
+            "Set it to a known_hosts file for this cluster, as the playbook k8n.cluster.init does.",
         )

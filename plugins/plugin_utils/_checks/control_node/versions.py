@@ -16,7 +16,13 @@ import sys
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import Problem, block, warn
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
+    Fix,
+    Problem,
+    block,
+    on_control_node,
+    warn,
+)
 
 from ..._kubespray import collection
 from ..._kubespray import needs as _needs
@@ -59,9 +65,12 @@ def _kubespray(path: Path | None, core_version: str, values: dict[str, Any]) -> 
     if path is None:
         script = collection.own_installation()
         fix = (
-            f"This directory has one; in each new shell: . {shlex.quote(str(script))}"
+            Fix(
+                "Activate the installation in this directory.",
+                [on_control_node([".", str(script)], purpose="In each new shell")],
+            )
             if script
-            else f"Run: {collection.install_command()}"
+            else Fix("Install Kubespray.", [on_control_node(collection.install_command())])
         )
         findings.append(warn("kubespray_missing", collection.NOT_INSTALLED, fix))
         findings.append(Skipped("kubespray_unreadable", "There is no Kubespray."))
@@ -70,7 +79,10 @@ def _kubespray(path: Path | None, core_version: str, values: dict[str, Any]) -> 
         kubespray = collection.read(path)
         needs = _needs.needs(path)
     except collection.KubesprayError as exc:
-        fix = f"Run: {collection.install_again(path)}"
+        fix = Fix(
+            "Move this copy aside and reinstall Kubespray.",
+            [on_control_node(collection.install_again(path))],
+        )
         findings.append(block("kubespray_unreadable", exc.why, fix))
         return findings + _not_judged("Kubespray's files cannot be read.")
     values["kubespray"] = {
@@ -107,14 +119,18 @@ def _not_judged(reason: str) -> list[Finding]:
 def _python(core_version: str, supported: list[str]) -> list[Finding]:
     this = ".".join(platform.python_version_tuple()[:2])
     if not supported:
-        return [Unknown("python_version", "This ansible-core does not name its Pythons.")]
+        return [
+            Unknown(
+                "python_version", "This ansible-core does not list its supported Python versions."
+            )
+        ]
     if this in supported:
         return []
     return [
         warn(
             "python_version",
-            f"ansible-core {core_version} names Python {', '.join(supported)}; "
-            f"this is Python {this} ({sys.executable}).",
+            f"ansible-core {core_version} supports Python {', '.join(supported)}; this is Python {this} "
+            f"({sys.executable}).",
             f"Recreate the venv of Ansible with Python {supported[-1]}.",
         )
     ]
@@ -125,9 +141,17 @@ def _core(kubespray: collection.Kubespray, core_version: str) -> Problem:
         "ansible_core_version",
         f"Kubespray {kubespray.version} in {kubespray.path} wants ansible-core {kubespray.window}; "
         f"this is ansible-core {core_version}.",
-        "Run the playbook k8n.cluster.controller with -e k8n_dir=NAME, which makes a venv that fits in that folder, "
-        f"then: . NAME/activate. Or make one: {_needs.venv_command(kubespray.path)}, and run "
-        "kubespray-venv/bin/ansible-playbook.",
+        "Create a virtual environment with a matching ansible-core.",
+        [
+            on_control_node(
+                "ansible-playbook k8n.cluster.controller -e k8n_dir=NAME && . NAME/activate",
+                purpose="With your cluster directory as NAME",
+            ),
+            on_control_node(
+                f"{_needs.venv_command(kubespray.path)} && . kubespray-venv/bin/activate",
+                purpose="Without a cluster directory",
+            ),
+        ],
     )
 
 
@@ -135,15 +159,26 @@ def _need(kubespray: collection.Kubespray, need: _needs.Need) -> Problem:
     wanted = f"{need.name}{' ' if str(need.wanted) else ''}{need.wanted}"
     if need.kind == "library":
         package = shlex.quote(f"{need.name}{need.wanted}")
-        fix = f"Run: {collection.pip_install(package)}"
+        fix = Fix(
+            "Install the required version.", [on_control_node(collection.pip_install(package))]
+        )
     else:
         package = shlex.quote(f"{need.name}:{need.wanted}" if str(need.wanted) else need.name)
-        fix = f"Run: ansible-galaxy collection install --upgrade {package}"
+        galaxy = f"ansible-galaxy collection install --upgrade {package}"
+        fix = Fix("Install the required version.", [on_control_node(galaxy)])
         if need.found is None:
             file = shlex.quote(str(kubespray.path / "requirements.txt"))
             bundle = collection.pip_install(f"-r {file}")
-            fix = f"Run: {bundle}, whose package ansible brings it, or {fix.removeprefix('Run: ')}"
-    asks = f"Kubespray {kubespray.version} asks for the {need.kind} {wanted}"
+            fix = Fix(
+                "Install Kubespray's requirements, which include this collection.",
+                [
+                    on_control_node(bundle),
+                    on_control_node(galaxy, purpose="To install only the collection instead"),
+                ],
+            )
+    asks = f"Kubespray {kubespray.version} requires the {need.kind} {wanted}"
     if need.found is None:
-        return block(f"{need.kind}_missing", f"{asks}, which is not there ({sys.executable}).", fix)
-    return warn(f"{need.kind}_version", f"{asks}; there is {need.found}.", fix)
+        return block(
+            f"{need.kind}_missing", f"{asks}, which is not installed ({sys.executable}).", fix
+        )
+    return warn(f"{need.kind}_version", f"{asks}; {need.found} is installed.", fix)

@@ -67,7 +67,7 @@ def gather(
             unseen[name] = _LEFT_OUT
         else:
             unseen[name] = _UNSEEN
-            lost[name] = _why_lost(result, str(variables.get("ansible_host") or name))
+            lost[name] = _why_lost(result, name, str(variables.get("ansible_host") or name))
     return Cluster(hosts, found, unseen, started, now, thresholds), lost
 
 
@@ -79,7 +79,7 @@ def started(text: str, now: float) -> float:
         return now
 
 
-def _why_lost(result: object, address: str) -> Problem:
+def _why_lost(result: object, host: str, address: str) -> Problem:
     if not isinstance(result, Mapping):
         return block(
             "probe_failed",
@@ -89,7 +89,7 @@ def _why_lost(result: object, address: str) -> Problem:
         )
     if result.get("unreachable"):
         return unreachable(str(result.get("msg")), address)
-    return module_failure(result)
+    return module_failure(result, host)
 
 
 def api_server(cluster: Cluster) -> dict[str, str] | None:

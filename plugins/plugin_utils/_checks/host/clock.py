@@ -12,8 +12,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ansible_collections.k8n.cluster.plugins.module_utils._hostname import PREPARE
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import warn
+from ansible_collections.k8n.cluster.plugins.module_utils._hostname import prepare
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import on_host, warn
 
 from ..model import Check, Finding, Host, Skipped, Stage, Unknown
 from ..reasons import NOT_READ
@@ -30,7 +30,9 @@ def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
     if synchronised:
         return
     if found["container"]:
-        yield Unknown(_ID, "The host is a container, whose clock is that of the machine around it.")
+        yield Unknown(
+            _ID, "The host is a container, which uses the clock of the underlying machine."
+        )
     elif host.settings.get("ntp"):
         yield Skipped(_ID, "Kubespray installs a time service (ntp_enabled).")
     elif synchronised is None:
@@ -38,15 +40,20 @@ def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
     elif services:
         yield warn(
             _ID,
-            f"The clock is not synchronised, although {services[0]} runs. etcd and certificates want all hosts to have "
-            "the same time.",
-            "See on the host with 'timedatectl' and 'chronyc sources' or 'timedatectl timesync-status' which servers "
-            "it asks, and let it reach UDP port 123 of one of them.",
+            f"The clock is not synchronised, although {services[0]} runs. etcd and TLS require all hosts to have the "
+            "same time.",
+            "Allow traffic from this host to UDP port 123 of its NTP servers.",
+            [
+                on_host(
+                    "chronyc sources || timedatectl timesync-status", purpose="To list the servers"
+                )
+            ],
         )
     else:
         yield warn(
             _ID,
-            "The clock is not synchronised, and no time service runs. etcd and certificates want all hosts to have the "
+            "The clock is not synchronised, and no time service runs. etcd and TLS require all hosts to have the "
             "same time.",
-            f"{PREPARE}, which switches a time service on.",
+            "Enable a time service.",
+            [prepare()],
         )

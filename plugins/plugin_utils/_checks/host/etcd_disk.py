@@ -53,8 +53,7 @@ def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
     yield (block if unusable else warn)(
         "etcd_disk_slow",
         f"The disk of {found['folder']} takes {found['p99_ms']:g} ms (99th percentile; median {found['p50_ms']:g} ms) "
-        f"for one lasting write in the best of {found['rounds']} rounds with {found['writes']} writes; "
-        f"etcd wants at most {limit:g} ms"
-        + (", and would lose its leader again and again." if unusable else "."),
-        "Put etcd's data on a faster disk, an SSD of its own, with etcd_data_dir.",
+        f"for one fsync in the best of {found['rounds']} rounds with {found['writes']} writes; etcd needs at most "
+        f"{limit:g} ms" + (", and would keep losing its leader." if unusable else "."),
+        "Set etcd_data_dir to a faster disk, ideally a dedicated SSD.",
     )

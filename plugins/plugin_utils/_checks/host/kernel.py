@@ -121,8 +121,8 @@ def _judge_options(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
             _OPTION,
             f"The running kernel was built without {', '.join(missing)}, says {found['config']}"
             + ("; kubeadm refuses the host (SystemVerification)." if blocks else "."),
-            "Boot the host with a kernel that has these options, as those of the distributions do (Debian: apt-get "
-            "install linux-image-amd64, then reboot).",
+            "Boot the host with a kernel that has these options, such as the distribution's standard kernel (Debian: "
+            "the package linux-image-amd64).",
         )
 
 
@@ -161,7 +161,7 @@ def _missing(names: str, missing: Sequence[Mapping[str, Any]]) -> Problem:
 def _no_tree(names: str) -> Problem:
     return block(
         _ID,
-        f"There are no modules for the running kernel in /lib/modules, so {names} cannot be loaded. That is so after "
-        "an upgrade of the kernel without a reboot.",
+        f"There are no modules for the running kernel in /lib/modules, so {names} cannot be loaded. This happens "
+        "after a kernel upgrade without a reboot.",
         "Reboot the host.",
     )

@@ -14,7 +14,7 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import warn
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Command, on_host, warn
 
 from ..._text.outside import word
 from ..model import Finding, Host
@@ -34,30 +34,37 @@ def judge(found: Mapping[str, Any], _host: Host) -> Iterator[Finding]:
             "locale_missing",
             "The host has neither the locale C.UTF-8 nor en_US.UTF-8, so Ansible's modules cannot read names that are "
             "not ASCII.",
-            f"Install a UTF-8 locale: {_installed('en', 'en_US.UTF-8', 'UTF-8')}.",
+            "Install a UTF-8 locale.",
+            _installed("en", "en_US.UTF-8", "UTF-8"),
         )
     elif named["default_exists"] is False:
         # Not localectl: since Debian 13 systemd refuses to set a locale there.
         places = [place for place in _LOCALE_PLACES if list(place) == named["default_in"]]
         file, variable = (*places, _LOCALE_PLACES[0])[0]
         there = word(named["utf8"])
-        fix = f"Run on the host: sed -i --follow-symlinks 's/^ *{variable}=.*/{variable}={there}/' /{file}"
+        commands = [
+            on_host(f"sed -i --follow-symlinks 's/^ *{variable}=.*/{variable}={there}/' /{file}")
+        ]
         if name := _LOCALE.fullmatch(named["default"]):
             charset = "UTF-8" if name["charset"].lower() == "utf8" else name["charset"]
-            fix += f"; or install it: {_installed(name['language'], name[0], charset)}"
+            commands += _installed(name["language"], name[0], charset)
         yield warn(
             "locale_missing",
-            f"The host's default locale is {named['default']!r}, which is not installed: programs complain of it at "
-            "every command.",
-            f"{fix}.",
+            f"The host's default locale is {named['default']!r}, which is not installed: many commands print locale "
+            "warnings.",
+            f"Change the default locale to {there}, or install the missing one.",
+            commands,
         )
 
 
-def _installed(language: str, name: str, charset: str) -> str:
+def _installed(language: str, name: str, charset: str) -> list[Command]:
     """How to install a locale: what is not in that file Debian's locale-gen does not keep, and it takes no argument."""
     of, _dot, rest = name.partition(".")
     of += rest[rest.index("@") :] if "@" in rest else ""
-    return (
-        f"apt-get install locales && echo '{name} {charset}' >> /etc/locale.gen && localedef -i {of} -f {charset} "
-        f"{name}, or dnf install glibc-langpack-{language}, or zypper install glibc-locale"
-    )
+    lines = {
+        "apt": f"apt-get install locales && echo '{name} {charset}' >> /etc/locale.gen && localedef -i {of} -f "
+        f"{charset} {name}",
+        "dnf": f"dnf install glibc-langpack-{language}",
+        "zypper": "zypper install glibc-locale",
+    }
+    return [on_host(line, purpose=f"To install it with {tool}") for tool, line in lines.items()]

@@ -13,7 +13,7 @@ import ipaddress
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import block, warn
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import block, on_host, warn
 
 from ..isolation import isolated
 from ..model import Check, Finding, Host, Skipped, Stage, Unknown
@@ -51,9 +51,7 @@ def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
 
 def _default_route(found: Mapping[str, Any], wanted: Mapping[str, str]) -> Iterator[Finding]:
     if found["routes"] is None:
-        yield Unknown(
-            "default_route_missing", "The host's program ip did not say what the routes are."
-        )
+        yield Unknown("default_route_missing", "The ip command did not list the host's routes.")
     elif found["default"] is None:
         yield _no_default(wanted)
 
@@ -63,9 +61,7 @@ def _addresses(found: Mapping[str, Any], wanted: Mapping[str, str]) -> Iterator[
         yield Skipped("ip_not_on_interface", "The inventory sets neither ip nor ip6 for this host.")
         return
     if found["interfaces"] is None:
-        yield Unknown(
-            "ip_not_on_interface", "The host's program ip did not say what the addresses are."
-        )
+        yield Unknown("ip_not_on_interface", "The ip command did not list the host's addresses.")
         return
     present = [
         cidr.split("/")[0] for interface in found["interfaces"] for cidr in interface["addresses"]
@@ -91,25 +87,33 @@ def _in(address: str, present: list[str]) -> bool:
 
 
 def _no_default(wanted: Mapping[str, str]) -> Finding:
-    fix = "Give the host a default route in its network configuration (for now: ip route add default via GATEWAY)"
+    fix = "Give the host a default route in its network configuration"
+    commands = [
+        on_host(
+            "ip route add default via GATEWAY",
+            purpose="For a temporary route, with your router as GATEWAY",
+        )
+    ]
     if wanted:
         return warn(
             "default_route_missing",
             "The host has no default route: its own processes may not reach addresses of services, "
             "and nothing can be downloaded.",
             f"{fix}.",
+            commands,
         )
     return block(
         "default_route_missing",
         "The host has no default route, and Kubespray takes a host's address from it where the inventory sets no ip.",
         f"{fix}, or set ip of this host in the inventory.",
+        commands,
     )
 
 
 def _twice(found: Mapping[str, Any]) -> Iterator[Finding]:
     check = "network_on_two_interfaces"
     if found["interfaces"] is None:
-        yield Unknown(check, "The host's program ip did not say what the addresses are.")
+        yield Unknown(check, "The ip command did not list the host's addresses.")
         return
     on: dict[ipaddress.IPv4Network | ipaddress.IPv6Network, dict[str, None]] = {}
     for interface in found["interfaces"]:

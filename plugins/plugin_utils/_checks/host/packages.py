@@ -12,14 +12,14 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import block, warn
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import block, on_host, warn
 
 from ..isolation import isolated
 from ..model import Check, Finding, Host, Skipped, Stage, Unknown
 
 CHECKS: tuple[Check, ...] = (
     Check("apt_locked", "nobody else is installing packages", "warn", Stage.SOFTWARE),
-    Check("packages_broken", "all packages are whole", "block", Stage.SOFTWARE),
+    Check("packages_broken", "no package is half-installed", "block", Stage.SOFTWARE),
 )
 
 
@@ -30,7 +30,7 @@ def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
             yield Skipped(check.id, "The host has no dpkg.")
         return
     if found["users"] is None:
-        yield Unknown("apt_locked", "Only root may ask who has dpkg's locks.")
+        yield Unknown("apt_locked", "Only root can see which process holds the dpkg locks.")
     elif found["users"]:
         yield from isolated("apt_locked", lambda: [_locked(found["users"])])
         # What is being installed is not whole yet.
@@ -47,13 +47,13 @@ def _locked(users: list[Mapping[str, Any]]) -> Finding:
             + f": {user['what']})"
         )
         if user["process"]
-        else f"a process that is not to be seen from here ({user['what']})"
+        else f"a process outside this PID namespace ({user['what']})"
         for user in users
     )
     return warn(
         "apt_locked",
         f"Packages are being installed on this host: {listed}; Ansible waits a minute for it and then fails.",
-        "Wait until it has ended, or end it if it hangs.",
+        "Wait for it to finish, or stop it if it hangs.",
     )
 
 
@@ -66,7 +66,8 @@ def _broken(found: Mapping[str, Any]) -> Iterator[Finding]:
         yield block(
             "packages_broken",
             "dpkg was interrupted in the middle of its work; apt refuses to install anything until that is fixed.",
-            "Run on the host: dpkg --configure -a.",
+            "Finish the interrupted installation.",
+            [on_host("dpkg --configure -a")],
         )
     elif found["broken"] is None:
         yield Unknown("packages_broken", "dpkg's list of packages could not be read.")
@@ -75,6 +76,12 @@ def _broken(found: Mapping[str, Any]) -> Iterator[Finding]:
             "packages_broken",
             f"Packages are only half installed: {', '.join(found['broken'])}; "
             "apt tries them again with each installation, and fails with them.",
-            "Run on the host: dpkg --configure -a && apt-get install --fix-broken; remove a package that fails again "
-            "with: dpkg --purge --force-remove-reinstreq PACKAGE.",
+            "Repair the packages.",
+            [
+                on_host("dpkg --configure -a && apt-get install --fix-broken"),
+                on_host(
+                    "dpkg --purge --force-remove-reinstreq PACKAGE",
+                    purpose="To remove a PACKAGE that fails again",
+                ),
+            ],
         )

@@ -12,9 +12,10 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import block
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, block, on_host
 
 from ..._text.outside import word
+from ..commands import DIAGNOSE
 from ..model import Check, Finding, Host, Skipped, Stage, Unknown
 
 CHECKS: tuple[Check, ...] = (
@@ -87,7 +88,7 @@ def _occupied(
     if unseen:
         yield Unknown(
             "port_taken",
-            f"Taken, but only root sees by whom, which may be Kubernetes itself: {_listed(unseen)}.",
+            f"In use, possibly by Kubernetes itself; only root can see the process: {_listed(unseen)}.",
         )
     elif own:
         yield Skipped(
@@ -107,14 +108,21 @@ def _taken(taken: Mapping[str, Any], port: Mapping[str, Any]) -> Finding:
     unit, pid = taken["unit"], taken["pid"]
     who = f"{taken['process']} (pid {pid}{f', {unit}' if unit else ''})"
     if pid is None:
+        fix: str
         who, fix = (
-            "a process that even root does not see, as of another container",
-            "Find out who has it (ss -lntup on the host and in its containers), and end that.",
+            "a process that root cannot see, probably in another container",
+            Fix(
+                "Find the process on the host or in its containers, and stop it.",
+                [on_host("ss -lntup", purpose=DIAGNOSE)],
+            ),
         )
     elif unit and unit.endswith(".service"):
-        fix = f"Run on the host: systemctl disable --now {word(unit)}, or let that service listen elsewhere."
+        fix = Fix(
+            "Disable that service, or move it to another port.",
+            [on_host(f"systemctl disable --now {word(unit)}")],
+        )
     else:
-        fix = f"End {word(taken['process'])} (pid {word(str(pid))}) on the host, or let it listen elsewhere."
+        fix = f"Stop {word(taken['process'])} (pid {word(str(pid))}) on the host, or let it listen elsewhere."
     return block(
         "port_taken",
         f"Port {taken['port']}/{taken['protocol']} is taken on {taken['address']} by {who}; "

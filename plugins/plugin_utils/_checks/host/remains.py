@@ -13,23 +13,24 @@ import shlex
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
 
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import block, warn
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import block, on_host, warn
 
 from ..._text.outside import word
+from ..commands import playbook
 from ..isolation import isolated
 from ..model import Check, Finding, Host, Skipped, Stage, Unknown
 
 CHECKS: tuple[Check, ...] = (
     Check(
         "remains_of_cluster",
-        "nothing of an earlier or another cluster is there",
+        "nothing is left over from another cluster",
         "warn",
         Stage.REMAINS,
         escalates=True,
     ),
     Check(
         "container_engine_replaced",
-        "no other container engine runs than the chosen one",
+        "only the configured container runtime is running",
         "warn",
         Stage.REMAINS,
     ),
@@ -50,7 +51,7 @@ _PRODUCTS = (
         "k3s",
         ("k3s.service", "k3s-agent.service"),
         ("/var/lib/rancher/k3s", "/etc/rancher/k3s"),
-        "k3s-uninstall.sh (on an agent k3s-agent-uninstall.sh)",
+        "k3s-uninstall.sh || k3s-agent-uninstall.sh",
     ),
     _Product(
         "RKE2",
@@ -114,15 +115,17 @@ def _products(units: Sequence[str], paths: Sequence[str]) -> Iterator[Finding]:
         if active:
             yield block(
                 "remains_of_cluster",
-                f"{product.name} runs on this host ({', '.join(active)}); "
-                "two Kubernetes on one host take each other's ports and network.",
-                f"Remove it, with all that it runs, or use another host; on the host: {product.remove}.",
+                f"{product.name} runs on this host ({', '.join(active)}); two Kubernetes installations on one host "
+                "conflict over ports and networking.",
+                "Uninstall it, which deletes its workloads, or use another host.",
+                [on_host(product.remove)],
             )
         elif there:
             yield warn(
                 "remains_of_cluster",
                 f"{product.name} does not run, but was here and left {', '.join(there)}.",
-                f"If it is no longer needed, run on the host: {product.remove}.",
+                "If it is no longer needed, uninstall it.",
+                [on_host(product.remove)],
             )
 
 
@@ -139,16 +142,20 @@ def _kubernetes(found: Mapping[str, Any], host: Host, others: bool) -> Iterator[
             f"Neither kubelet nor etcd runs here, but a cluster was here and left {', '.join(paths)}: "
             "its certificates and data do not fit a new cluster.",
             # Not the reset with --limit: Kubespray wants the facts of all other hosts for that.
-            "If that cluster is no longer needed, run on the host: rm -rf --one-file-system /etc/kubernetes "
-            f"/etc/cni/net.d /var/lib/kubelet {data}; or remove it from all hosts of the inventory: "
-            "ansible-playbook k8n.cluster.reset -b.",
+            "If that cluster is no longer needed, delete its files.",
+            [
+                on_host(
+                    f"rm -rf --one-file-system /etc/kubernetes /etc/cni/net.d /var/lib/kubelet {data}"
+                ),
+                playbook("reset", purpose="To remove it from all hosts of the inventory instead"),
+            ],
         )
     elif _KUBELET in active and _JOINED in paths and not set(paths).intersection(_OF_KUBESPRAY):
         yield block(
             "remains_of_cluster",
             "kubelet runs on this host as a node of a cluster that Kubespray did not make.",
-            "Take the node out of that cluster (kubectl drain, kubectl delete node), "
-            "then run on the host: kubeadm reset.",
+            "Drain the node and delete it from that cluster.",
+            [on_host("kubeadm reset", purpose="Then")],
         )
     elif found["node_name"] not in (None, host.name):
         yield warn(

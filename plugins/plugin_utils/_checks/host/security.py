@@ -12,7 +12,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import warn
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import on_host, warn
 
 from ..isolation import isolated
 from ..model import Check, Finding, Host, Skipped, Stage, Unknown
@@ -20,7 +20,7 @@ from ..model import Check, Finding, Host, Skipped, Stage, Unknown
 CHECKS: tuple[Check, ...] = (
     Check(
         "selinux_enforcing",
-        "SELinux does not enforce, or Kubespray sees to it",
+        "SELinux is not enforcing, or Kubespray configures it",
         "warn",
         Stage.SYSTEM,
     ),
@@ -77,5 +77,6 @@ def _enforcing(family: list[str], settings: Mapping[str, Any]) -> Iterator[Findi
         yield warn(
             "selinux_enforcing",
             "SELinux is enforcing, and on this distribution Kubespray leaves it so.",
-            "Run on the host: setenforce 0, and set SELINUX=permissive in /etc/selinux/config.",
+            "Set SELINUX=permissive in /etc/selinux/config.",
+            [on_host("setenforce 0", purpose="To apply it now")],
         )

@@ -13,9 +13,15 @@ import shlex
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import Problem, block, warn
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
+    Problem,
+    block,
+    on_host,
+    warn,
+)
 
 from ..._text.outside import word
+from ..commands import DIAGNOSE
 from ..isolation import isolated
 from ..model import Check, Finding, Host, Stage, Unknown
 from ..reasons import NOT_READ
@@ -26,15 +32,17 @@ _REMOTE_TMP = "login_tmp_not_writable"
 CHECKS = (
     Check(
         _SPACE,
-        "there is room where the cluster's directories lie",
+        "the cluster's directories have enough disk space",
         "warn",
         Stage.STORAGE,
         escalates=True,
     ),
-    Check(_INODES, "there are inodes left there", "warn", Stage.STORAGE),
+    Check(_INODES, "the cluster's directories have free inodes", "warn", Stage.STORAGE),
     Check(_READ_ONLY, "what the run has to write is not mounted read-only", "block", Stage.STORAGE),
     Check(_NOEXEC, "what the cluster has to execute is not mounted noexec", "block", Stage.STORAGE),
-    Check(_REMOTE_TMP, "the login may write where Ansible puts its files", "block", Stage.REACH),
+    Check(
+        _REMOTE_TMP, "the SSH user can write to Ansible's temporary directory", "block", Stage.REACH
+    ),
 )
 # What must be free. etcd: two of its databases at their limit of 2 GiB; containerd: the images of one node;
 # releases: what Kubespray downloads.
@@ -115,8 +123,8 @@ def _of_login(own: Mapping[str, Any] | None, place: Mapping[str, Any]) -> Iterat
             _REMOTE_TMP,
             f"The login {own['login']} may not write into {own['above']}, where Ansible puts its files "
             f"({own['path']}): each task that copies a file fails.",
-            f"Run on the host: chown {login} {above}, or set ansible_remote_tmp to a directory that the login may "
-            "write.",
+            "Make the user its owner, or set ansible_remote_tmp to a writable directory.",
+            [on_host(f"chown {login} {above}")],
         )
 
 
@@ -142,8 +150,8 @@ def _space(
     return (block if severe else warn)(
         _SPACE,
         f"Only {'; '.join(texts)}.",
-        f"Make room in {', '.join(map(word, short))} or put a bigger disk there, or set k8n_thresholds to what "
-        "this cluster needs.",
+        f"Free disk space in {', '.join(map(word, short))} or add a larger disk, or set k8n_thresholds to what this "
+        "cluster needs.",
     )
 
 
@@ -163,9 +171,10 @@ def _inodes(places: Mapping[str, Mapping[str, Any]], wanted: float) -> Iterator[
         texts = [f"{percent:.1f} % of the inodes of {mount}" for mount, percent in short.items()]
         yield warn(
             _INODES,
-            f"Only {' and '.join(texts)} are free (wanted: at least {wanted:g} %). Without one no file can be made, "
-            "however much room there is.",
-            f"Look with 'du --inodes -x -d 2 {shlex.join(sorted(short))}' for what has so many files, and remove it.",
+            f"Only {' and '.join(texts)} are free (wanted: at least {wanted:g} %). Without free inodes no file can be "
+            "created.",
+            "Find the directories with the most files, and delete what is not needed.",
+            [on_host(f"du --inodes -x -d 2 {shlex.join(sorted(short))}", purpose=DIAGNOSE)],
         )
 
 
@@ -185,14 +194,18 @@ def _mounts(places: Mapping[str, Mapping[str, Any]]) -> Iterator[Finding]:
         yield block(
             _READ_ONLY,
             f"{_listed(read_only)} read-only, where Kubespray has to write.",
-            "Look with 'dmesg' whether the disk has errors, and mount it read-write: "
-            f"{_remount('rw', read_only)}.",
+            "Check the kernel log for disk errors, then remount read-write.",
+            [
+                on_host("dmesg", purpose=DIAGNOSE),
+                on_host(_remount("rw", read_only), purpose="Then"),
+            ],
         )
     if noexec:
         yield block(
             _NOEXEC,
             f"{_listed(noexec)} noexec, where programs of the cluster are executed.",
-            f"Take noexec out of the line in /etc/fstab and run: {_remount('exec', noexec)}.",
+            "Remove noexec from the entry in /etc/fstab.",
+            [on_host(_remount("exec", noexec), purpose="Then")],
         )
 
 

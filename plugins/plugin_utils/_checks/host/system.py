@@ -13,7 +13,7 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import block, warn
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import block, on_host, warn
 
 from ..isolation import isolated
 from ..model import Check, Finding, Host, Skipped, Stage, Unknown
@@ -32,7 +32,7 @@ CHECKS = (
     ),
     Check(
         "architecture_unsupported",
-        "there is a Kubernetes for the architecture",
+        "Kubernetes is available for the CPU architecture",
         "block",
         Stage.SYSTEM,
     ),
@@ -55,7 +55,7 @@ CHECKS = (
         kubespray=("stop_if_non_systemd_os_type",),
         formerly=("systemd",),
     ),
-    Check("host_not_ready", "the host neither starts nor shuts down", "warn", Stage.REACH),
+    Check("host_not_ready", "the host is not booting or shutting down", "warn", Stage.REACH),
     Check("cgroup_v1", "kubelet accepts the host's version of cgroups", "block", Stage.SYSTEM),
     Check(
         "memory_low",
@@ -107,7 +107,7 @@ def _os(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
         yield block(
             "os_unsupported",
             f"This host runs Amazon Linux {system['version']}, which has no program amazon-linux-extras: this "
-            "Kubespray runs it on every Amazon Linux, and ends there.",
+            "Kubespray runs it on every Amazon Linux, and would fail.",
             "Install another system on the host, such as Rocky Linux or AlmaLinux.",
         )
     elif wanted.get("any"):
@@ -179,7 +179,8 @@ def _systemd(found: Mapping[str, Any], _host: Host) -> Iterator[Finding]:
                 "host_not_ready",
                 f"There is a file /run/nologin ({found['nologin']!r}), so the host is still starting or about to shut "
                 "down.",
-                "Wait until it has started, or end a planned shutdown with: shutdown -c.",
+                "Wait until the host has booted.",
+                [on_host("shutdown -c", purpose="To cancel a scheduled shutdown")],
             )
     elif init is None:
         yield Unknown("systemd_missing", NOT_READ)
@@ -235,7 +236,7 @@ def _memory(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
     if not wanted:
         yield Skipped(
             "memory_low",
-            "Kubespray wants nothing of a host that is neither control plane nor node.",
+            "Kubespray has no memory requirement for a host that is neither control plane nor node.",
         )
     elif total is None:
         yield Unknown("memory_low", NOT_READ)
@@ -301,5 +302,5 @@ def _swap(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
             "swap_on",
             f"{used} MiB of swap are in use ({', '.join(each['name'] for each in swap)}) and only {available} MiB of "
             "memory are available, so Kubespray cannot switch swap off, with which kubelet does not start.",
-            "End what uses the memory or give the host more of it, or set kubelet_fail_swap_on: false.",
+            "Free or add memory, or set kubelet_fail_swap_on: false.",
         )

@@ -16,7 +16,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import block
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import block, on_control_node
 
 from ..._kubespray.versions import minor
 from ..._text.outside import printable, word
@@ -78,8 +78,15 @@ def _evaluate(wanted: Wanted, state: Mapping[str, Any]) -> Iterator[Finding]:
             CHECK.id,
             f"An upgrade has put {here} on this host, and this Kubespray installs {back}. "
             + " ".join(_HARM[name] for name in newer),
-            "Finish the upgrade: install the newer Kubespray again (ansible-playbook k8n.cluster.upgrade_path prints "
-            f"the commands), take out an older kube_version or etcd_version, and run {PLAN}.{meant}",
+            "Finish the upgrade: reinstall the newer Kubespray, and remove any older kube_version or "
+            f"etcd_version.{meant}",
+            [
+                on_control_node(
+                    "ansible-playbook k8n.cluster.upgrade_path",
+                    purpose="To print the install commands",
+                ),
+                on_control_node(PLAN, purpose="Then"),
+            ],
         )
     elif timeout := probed.found(state, "timeouts", "versions"):
         yield from timed_out([CHECK], printable(timeout))

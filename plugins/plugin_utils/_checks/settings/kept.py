@@ -17,7 +17,7 @@ from pathlib import Path
 from types import MappingProxyType
 from typing import Any
 
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import block
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import block, on_control_node
 
 from ..._files.state.store import StateError
 from ..._inventory.deployed import FILE, STATE, Deployed, Settings
@@ -80,9 +80,9 @@ CHECKS = (*HOST_CHECKS, *CLUSTER_CHECKS, _STATE)
 _SILENT = f"No control plane host has said whether a cluster runs there, and there is no {FILE}."
 _GROUPS = {CONTROL_PLANE: "control plane", ETCD: "etcd"}
 _CHANGE = {
-    CONTROL_PLANE: "A new host comes last. To replace the first one, take it out of the inventory once another one is "
-    f"part of the control plane, and run {PLAN}.",
-    ETCD: f"To have its members change, run {PLAN}, which says how.",
+    CONTROL_PLANE: "A new host comes last. To replace the first one, take it out of the inventory once another one "
+    "is part of the control plane.",
+    ETCD: "Changing the etcd members requires a plan.",
 }
 # What Kubespray would make of a live cluster without a word.
 _LOSES = {
@@ -192,9 +192,14 @@ def _version(
             f"The control plane on this host is Kubernetes {runs}, and this Kubespray installs {wanted.kubernetes}. "
             "Its playbook cluster.yml, which deploy runs, does not upgrade: it would put other kubelets beside this "
             "control plane.",
-            f"To keep the cluster at {runs}, set kube_version: {runs}, or use the Kubespray that installed it. To "
+            f"To keep the cluster at {runs}, set kube_version: {runs}, or use the Kubespray that installed it.",
             # There is a plan only for a cluster that is written down.
-            f"upgrade it, one minor release at a time: {PLAN if record else UPGRADE}.",
+            [
+                on_control_node(
+                    PLAN if record else UPGRADE,
+                    purpose="To upgrade it, one minor release at a time",
+                )
+            ],
         )
 
 
@@ -248,8 +253,11 @@ def _kubespray(
             _KUBESPRAY,
             f"Kubespray {installed} is installed, and the cluster was made with {made} ({FILE}). Its playbook "
             "cluster.yml, which deploy runs, does not upgrade.",
-            f"Use Kubespray {made}: {controller(made)}. "
-            f"To upgrade, from one release to the next: {PLAN}.",
+            f"Use Kubespray {made}, or upgrade to the next release.",
+            [
+                on_control_node(controller(made), purpose="To go back"),
+                on_control_node(PLAN, purpose="To upgrade"),
+            ],
         )
 
 
@@ -258,8 +266,8 @@ def _left(names: Sequence[str], order: Sequence[str]) -> Finding:
         LEFT,
         f"{', '.join(names)}: part of the live cluster's control plane ({FILE}), and not in the inventory. Kubespray's "
         "cluster.yml, which deploy runs, would leave it as it is.",
-        f"Write it back, so that the group kube_control_plane is {', '.join(order)}, in this order, or run "
-        f"{PLAN}, which says how it leaves the cluster.",
+        f"Add it to the inventory again, so that the group kube_control_plane is {', '.join(order)}, in this order.",
+        [on_control_node(PLAN, purpose="To plan its removal instead")],
     )
 
 
@@ -267,8 +275,9 @@ def _other(group: str, names: Sequence[str], was: Sequence[str], where: str) -> 
     return block(
         _MOVED,
         f"In the inventory the group {group} is {', '.join(names)}; the live cluster's {_GROUPS[group]} is "
-        f"{', '.join(was)} ({where}). The order counts, and who is first.",
+        f"{', '.join(was)} ({where}). The order matters, especially the first host.",
         f"Make the group {group} of the inventory {', '.join(was)} again, in this order. {_CHANGE[group]}",
+        [on_control_node(PLAN, purpose="To plan the change")],
     )
 
 
@@ -281,7 +290,7 @@ def _settings(wanted: Settings, sources: Mapping[str, Settings]) -> Iterator[Fin
             shown, new = (
                 str(each).lower() if isinstance(each, bool) else each for each in (made, value)
             )
-            loses = _LOSES.get(name, "it would go on with half of it")
+            loses = _LOSES.get(name, "the change would be applied only in part")
             yield block(
                 _SETTING,
                 f"{name} is {new}, and the live cluster was made with {shown} ({where}). No playbook of Kubespray "

@@ -20,6 +20,11 @@ from ansible_collections.k8n.cluster.plugins.action import (
     ssh_latency,
     sudo_check,
 )
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
+    Fix,
+    on_control_node,
+    problem_of,
+)
 from ansible_collections.k8n.cluster.plugins.module_utils._sudo_check import hide
 from ansible_collections.k8n.cluster.plugins.plugin_utils import _check_action
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.host import judge
@@ -70,9 +75,9 @@ NAMES_WRONG = {
     "lookup": {**NAMES_WELL["lookup"], "canonical": "x.example.org"},
 }
 SLOW_TEXT = (
-    "One sudo takes 3.0 s on the host itself (wanted: at most 2 s). The host resolves its own name, so it has another "
-    "cause: PAM modules, accounts on a directory server, or load. Fix: Log in to the host and find out with "
-    "'time sudo -k true' what sudo waits for."
+    "One sudo takes 3.0 s on the host itself (wanted: at most 2 s). The host resolves its own name, so it has "
+    "another cause: PAM modules, accounts on a directory server, or load. Fix: Find out what sudo waits for. The "
+    "commands are printed above."
 )
 
 
@@ -318,7 +323,7 @@ def test_ssh_latency_without_a_shell(make, monkeypatch):
     result = make(ssh_latency, {"fail": False}).run(None, {"inventory_hostname": "n1"})
 
     assert [problem["id"] for problem in result["problems"]] == ["probe_failed"]
-    assert "The login server gets in" in result["problems"][0]["message"]
+    assert "The login server is accepted" in result["problems"][0]["message"]
 
 
 def test_ssh_latency_of_an_unreachable_host(make, monkeypatch):
@@ -544,14 +549,20 @@ def test_node_probe_of_a_broken_connection(make, monkeypatch):
         "sshd": None,
         "changed": False,
         "problems": [
-            {
-                "id": "unreachable",
-                "severity": "block",
-                "message": "Ansible cannot connect to server@10.10.1.2: gone.",
-                "fix": "Log in by hand with 'ssh -vvv 10.10.1.2' and correct what it shows.",
-            }
+            problem_of(
+                "unreachable",
+                "block",
+                "Ansible cannot connect to server@10.10.1.2: gone.",
+                Fix(
+                    "Connect manually and correct the error that ssh reports.",
+                    [on_control_node("ssh -vvv server@10.10.1.2", purpose="To find the cause")],
+                ),
+            )
         ],
-        "fix": "Log in by hand with 'ssh -vvv 10.10.1.2' and correct what it shows.",
+        "fix": Fix(
+            "Connect manually and correct the error that ssh reports.",
+            [on_control_node("ssh -vvv server@10.10.1.2", purpose="To find the cause")],
+        ),
     }
 
 
@@ -561,7 +572,11 @@ def test_node_probe_without_sshpass(make, monkeypatch):
 
     result = probe(make, module=None)
 
-    assert result["fix"] == "Install sshpass on this machine: apt-get install sshpass."
+    assert result["fix"] == (
+        "Install sshpass.\n"
+        "For Debian or Ubuntu, run on the control node as root:\n"
+        "  apt-get install sshpass"
+    )
 
 
 def test_node_probe_without_a_shell(make, monkeypatch):

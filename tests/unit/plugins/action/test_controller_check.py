@@ -179,7 +179,7 @@ def test_mistakes_in_the_keys_as_this_core_knows_them(
     section = "no installed plugin knows the section"
     assert found == {
         ("config_key_unknown", f", line 3: [ssh_connection] ansible_ssh_args {unknown}"): (
-            "Write [ssh_connection] ssh_args; ansible_ssh_args is its name as a variable of a host."
+            "Write [ssh_connection] ssh_args; ansible_ssh_args is the name of the host variable."
         ),
         ("config_key_unknown", f", line 4: [ssh_connection] retires {unknown}"): (
             "Write [ssh_connection] retries."
@@ -208,7 +208,7 @@ def test_a_world_writable_folder(check: Callable[..., dict[str, Any]], tmp_path:
     tmp_path.chmod(0o777)
     checked = check(CONTROL_PATH, HOME="/tmp")
     assert checked["config"]["file"] is None or checked["config"]["file"].startswith("/etc/")
-    assert checked["problems"][0]["fix"] == f"Run: chmod o-w {tmp_path}"
+    assert checked["problems"][0]["commands"][0]["line"] == f"chmod o-w {tmp_path}"
     assert ids(checked) == ["config_world_writable"]
     if checked["config"]["file"] is None:
         skipped = {each["id"]: each["reason"] for each in checked["not_applicable"]}
@@ -269,7 +269,7 @@ def test_the_configuration_of_a_real_user(
         pytest.skip(f"{reference} is not there; the test above has the same kinds of mistakes")
     checked = check(reference.read_text())
     assert checked["problems"][0]["fix"] == (
-        "Write [ssh_connection] ssh_args; ansible_ssh_args is its name as a variable of a host."
+        "Write [ssh_connection] ssh_args; ansible_ssh_args is the name of the host variable."
     )
     assert {"host_key_checking_off", "fact_cache_public", "callback_missing"} < set(ids(checked))
     assert "config_section_unknown" not in ids(checked)

@@ -18,6 +18,11 @@ from ansible_collections.k8n.cluster.plugins.module_utils._hostname import (
     static_name,
     valid_form,
 )
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
+    Fix,
+    on_control_node,
+    problem_of,
+)
 
 HOSTS = """\
 127.0.0.1\tlocalhost
@@ -152,14 +157,17 @@ def test_another_name(names, called):
 
     assert values["matches"] is False
     assert problems == [
-        {
-            "id": "hostname_mismatch",
-            "severity": "block",
-            "message": f"{called} the inventory calls it 'node1'. Kubespray renames it without a "
-            "line in /etc/hosts, after which every sudo waits for the name servers.",
-            "fix": "Run the playbook k8n.cluster.prepare (it writes the line in /etc/hosts first, "
-            "then the name), or give the host its present name in the inventory.",
-        }
+        problem_of(
+            "hostname_mismatch",
+            "block",
+            f"{called} the inventory calls it 'node1'. Kubespray renames it without a line in /etc/hosts, after which "
+            "every sudo waits for the name servers.",
+            Fix(
+                "Run the playbook k8n.cluster.prepare (it writes the line in /etc/hosts first, then the name), or "
+                "give the host its present name in the inventory.",
+                [on_control_node("ansible-playbook k8n.cluster.prepare")],
+            ),
+        )
     ]
 
 
@@ -176,15 +184,17 @@ def test_not_in_the_hosts_file(lookup, by, answer):
 
     assert values["resolved_by"] == by
     assert problems == [
-        {
-            "id": "hostname_not_in_hosts",
-            "severity": "warn",
-            "message": f"The name 'node1' is not in /etc/hosts; {answer}. A host that does not "
-            "find its own name there asks the name servers at every sudo, and waits for them when "
-            "they are gone.",
-            "fix": "Run the playbook k8n.cluster.prepare, or add a line with this host's address "
-            "and 'node1' to its /etc/hosts.",
-        }
+        problem_of(
+            "hostname_not_in_hosts",
+            "warn",
+            f"The name 'node1' is not in /etc/hosts; {answer}. A host that does not find its own name there asks the "
+            "name servers at every sudo, and waits for them when they are gone.",
+            Fix(
+                "Run the playbook k8n.cluster.prepare, or add a line with this host's address and 'node1' to its "
+                "/etc/hosts.",
+                [on_control_node("ansible-playbook k8n.cluster.prepare")],
+            ),
+        )
     ]
 
 
@@ -198,15 +208,17 @@ def test_a_full_name_of_another_host(canonical):
 
     shown = canonical.replace("\x1b", "")
     assert problems == [
-        {
-            "id": "hostname_fqdn_differs",
-            "severity": "warn",
-            "message": f"The full name of 'node1' is {shown!r} on this host itself; its first part should be the "
-            "host's own name. Kubespray writes the full name of each control plane host into the API server's "
-            "certificate.",
-            "fix": "Run the playbook k8n.cluster.prepare, or in the line of /etc/hosts with 'node1' put that name, or "
-            "its full name, first.",
-        }
+        problem_of(
+            "hostname_fqdn_differs",
+            "warn",
+            f"The full name of 'node1' is {shown!r} on this host itself; its first part should be the host's own "
+            "name. Kubespray writes the full name of each control plane host into the API server's certificate.",
+            Fix(
+                "Run the playbook k8n.cluster.prepare, or in the line of /etc/hosts with 'node1' put that name, or "
+                "its full name, first.",
+                [on_control_node("ansible-playbook k8n.cluster.prepare")],
+            ),
+        )
     ]
 
 

@@ -5,6 +5,12 @@
 from __future__ import annotations
 
 import pytest
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
+    Fix,
+    on_control_node,
+    on_host,
+    problem_of,
+)
 from ansible_collections.k8n.cluster.plugins.module_utils._sudo import Finding, Login, SudoRuns
 from ansible_collections.k8n.cluster.plugins.module_utils._sudo_check import (
     Control,
@@ -16,15 +22,26 @@ from ansible_collections.k8n.cluster.plugins.module_utils._sudo_check import (
 MEMBER = Login("server", ["server", "sudo"])
 STRANGER = Login("server", ["server"])
 PREPARE = "Run the playbook k8n.cluster.prepare"
-GRANT = (
-    f"{PREPARE} with prepare_passwordless_sudo=true and prepare_grant_via=su (which needs prepare_su_password) or "
-    "prepare_grant_via=root_login, or as root on the host: usermod -aG sudo server; where sudo then asks for the "
-    "login's password, give that with -K (--ask-become-pass) or in ansible_become_password."
+NAME_FIX = Fix(
+    f"{PREPARE}, which writes this host's own line into /etc/hosts, or add a line with its address and 'renamed' to "
+    "its /etc/hosts.",
+    [on_control_node("ansible-playbook k8n.cluster.prepare")],
 )
-NAME_FIX = (
-    f"{PREPARE}, which writes this host's own line into /etc/hosts, or add a line with its "
-    "address and 'renamed' to its /etc/hosts."
-)
+
+
+def grant(*lines):
+    playbook = "ansible-playbook k8n.cluster.prepare -e prepare_passwordless_sudo=true -e prepare_grant_via="
+    return Fix(
+        "Give the user sudo rights. If sudo then asks for a password, provide it with -K (--ask-become-pass) or in "
+        "ansible_become_password.",
+        [
+            *map(on_host, lines),
+            on_control_node(
+                f"{playbook}su", purpose="Or, with root's password in prepare_su_password"
+            ),
+            on_control_node(f"{playbook}root_login", purpose="Or, if root can log in over SSH"),
+        ],
+    )
 
 
 COMMAND = {"become_command": ["sudo"], "wrapped_prompt": False}
@@ -69,25 +86,32 @@ def test_no_sudo_was_run():
             "password_required",
             MEMBER,
             "sudo_password_required",
-            "sudo asks the login server for a password and Ansible was given none.",
-            "Run ansible-playbook with -K (--ask-become-pass), or set ansible_become_password, or "
-            "as root on the host write a sudoers line for it with "
-            "'visudo -f /etc/sudoers.d/90-server': 'server ALL=(ALL:ALL) NOPASSWD: ALL'.",
+            "sudo asks the user server for a password and Ansible was given none.",
+            Fix(
+                "Run ansible-playbook with -K (--ask-become-pass), or set ansible_become_password, or allow "
+                "passwordless sudo.",
+                [
+                    on_host(
+                        "echo 'server ALL=(ALL:ALL) NOPASSWD: ALL' | EDITOR='tee -a' visudo -f "
+                        "/etc/sudoers.d/90-server",
+                        purpose="To allow passwordless sudo",
+                    )
+                ],
+            ),
         ),
         (
             "password_required",
             STRANGER,
             "sudo_password_required",
-            "sudo asks the login server for a password and Ansible was given none. The login is "
-            "also in none of the groups sudo, wheel, admin (but in server), so it probably may not "
-            "use sudo at all.",
-            GRANT,
+            "sudo asks the user server for a password and Ansible was given none. The user is also in none of the "
+            "groups sudo, wheel, admin (but in server), so it probably may not use sudo at all.",
+            grant("usermod -aG sudo server"),
         ),
         (
             "password_wrong",
             MEMBER,
             "sudo_password_wrong",
-            "sudo refuses the become password for the login server.",
+            "sudo refuses the become password for the user server.",
             "Give the password that server has on this host, or that of root where sudoers has targetpw, as on "
             "openSUSE: with -K (--ask-become-pass), or in ansible_become_password for this host.",
         ),
@@ -95,43 +119,49 @@ def test_no_sudo_was_run():
             "not_permitted",
             STRANGER,
             "sudo_not_permitted",
-            "sudo does not let the login server run commands as root: it is no good.",
-            GRANT,
+            "sudo does not let the user server run commands as root: it is no good.",
+            grant("usermod -aG sudo server"),
         ),
         (
             "not_permitted",
             MEMBER,
             "sudo_not_permitted",
-            "sudo does not let the login server run commands as root: it is no good.",
-            "As root on the host, see with 'visudo -c' whether its sudoers file is in order, and "
-            "add the line 'server ALL=(ALL:ALL) NOPASSWD: ALL' with "
-            "'visudo -f /etc/sudoers.d/90-server'.",
+            "sudo does not let the user server run commands as root: it is no good.",
+            Fix(
+                "Check the sudoers files for errors, and add a rule for the user.",
+                [
+                    on_host("visudo -c"),
+                    on_host(
+                        "echo 'server ALL=(ALL:ALL) NOPASSWD: ALL' | EDITOR='tee -a' visudo -f "
+                        "/etc/sudoers.d/90-server",
+                        purpose="To allow passwordless sudo",
+                    ),
+                ],
+            ),
         ),
         (
             "not_permitted",
             Login("server", ["server"], "wheel"),
             "sudo_not_permitted",
-            "sudo does not let the login server run commands as root: it is no good.",
-            GRANT.replace("-aG sudo", "-aG wheel"),
+            "sudo does not let the user server run commands as root: it is no good.",
+            grant("usermod -aG wheel server"),
         ),
         (
             "sudo_missing",
             MEMBER,
             "sudo_missing",
-            "There is no sudo for the login server on this host.",
-            GRANT.replace("usermod", "apt-get install sudo (or dnf, or zypper), then usermod"),
+            "There is no sudo for the user server on this host.",
+            grant(
+                "apt-get install sudo || dnf install sudo || zypper install sudo",
+                "usermod -aG sudo server",
+            ),
         ),
     ],
 )
 def test_a_status_that_blocks(status, login, problem_id, message, fix):
     _values, problems = check(Finding(status, [0.01], "it is no good."), login=login)
 
-    assert only(problems) == {
-        "id": problem_id,
-        "severity": "block",
-        "message": message,
-        "fix": fix,
-    }
+    assert only(problems) == problem_of(problem_id, "block", message, fix)
 
 
 def test_requiretty_with_pipelining():
@@ -140,14 +170,16 @@ def test_requiretty_with_pipelining():
     values, problems = check(finding, pipelining=True)
 
     assert values["status"] == "requires_tty"
-    assert only(problems) == {
-        "id": "sudo_requires_tty",
-        "severity": "block",
-        "message": "sudo wants a terminal (requiretty in its sudoers file), which Ansible does not "
-        "have with pipelining, and pipelining is on for this host.",
-        "fix": "Add the line 'Defaults:server !requiretty' with visudo, or set ansible_pipelining "
-        "to false for this host.",
-    }
+    assert only(problems) == problem_of(
+        "sudo_requires_tty",
+        "block",
+        "sudo requires a terminal (requiretty in its sudoers file), which Ansible does not have with pipelining, and "
+        "pipelining is on for this host.",
+        Fix(
+            "Disable requiretty for the user, or set ansible_pipelining to false for this host.",
+            [on_host("echo 'Defaults:server !requiretty' | EDITOR='tee -a' visudo")],
+        ),
+    )
 
 
 def test_requiretty_without_pipelining():
@@ -169,14 +201,13 @@ def test_timed_out():
     values, problems = check(Finding("timed_out", [30.0], ""), resolves=False)
 
     assert values["hostname_resolves"] is False
-    assert only(problems) == {
-        "id": "sudo_timed_out",
-        "severity": "block",
-        "message": "sudo was still running after 30 s (measured on the host, so it is not the "
-        "network). The host does not resolve its own name 'renamed', so sudo waits for the name "
-        "servers.",
-        "fix": NAME_FIX,
-    }
+    assert only(problems) == problem_of(
+        "sudo_timed_out",
+        "block",
+        "sudo was still running after 30 s (measured on the host, so it is not the network). The host does not "
+        "resolve its own name 'renamed', so sudo waits for the name servers.",
+        NAME_FIX,
+    )
 
 
 @pytest.mark.parametrize(
@@ -199,28 +230,29 @@ def test_slow(median, timeout, severity):
 def test_slow_because_of_the_name():
     _values, problems = check(Finding("passwordless", [20.04], ""), resolves=False)
 
-    assert only(problems) == {
-        "id": "sudo_slow",
-        "severity": "block",
-        "message": "One sudo takes 20.0 s on the host itself (wanted: at most 2 s), and the "
-        "connection's timeout is 10 s: Ansible will stop with 'Timeout (12s) waiting for privilege "
-        "escalation prompt'. The host does not resolve its own name 'renamed', so sudo waits for "
-        "the name servers.",
-        "fix": NAME_FIX,
-    }
+    assert only(problems) == problem_of(
+        "sudo_slow",
+        "block",
+        "One sudo takes 20.0 s on the host itself (wanted: at most 2 s), and the connection's timeout is 10 s: "
+        "Ansible will stop with 'Timeout (12s) waiting for privilege escalation prompt'. The host does not resolve "
+        "its own name 'renamed', so sudo waits for the name servers.",
+        NAME_FIX,
+    )
 
 
 def test_slow_for_another_reason():
     _values, problems = check(Finding("passwordless", [3.0], ""))
 
-    assert only(problems) == {
-        "id": "sudo_slow",
-        "severity": "warn",
-        "message": "One sudo takes 3.0 s on the host itself (wanted: at most 2 s). The host "
-        "resolves its own name, so it has another cause: PAM modules, accounts on a directory "
-        "server, or load.",
-        "fix": "Log in to the host and find out with 'time sudo -k true' what sudo waits for.",
-    }
+    assert only(problems) == problem_of(
+        "sudo_slow",
+        "warn",
+        "One sudo takes 3.0 s on the host itself (wanted: at most 2 s). The host resolves its own name, so it has "
+        "another cause: PAM modules, accounts on a directory server, or load.",
+        Fix(
+            "Find out what sudo waits for.",
+            [on_host("time sudo -k true", user="server", purpose="To measure it")],
+        ),
+    )
 
 
 def test_slow_to_ask_for_a_password():
@@ -263,13 +295,20 @@ def test_no_password():
 def test_a_prompt_that_ansible_does_not_know(asked, whose, exe):
     [problem] = check(Finding("prompt_unknown", [0.01], asked))[1]
 
-    assert problem == {
-        "id": "sudo_prompt_unknown",
-        "severity": "block",
-        "message": f"sudo asks the login server for the password with {whose} and this ansible-core waits for its own "
-        "PROMPT at the start of a line: every become ends with 'Timeout waiting for privilege escalation prompt', "
-        "though the password is right.",
-        "fix": "To have it without a password, as root on the host write with 'visudo -f /etc/sudoers.d/90-server' the "
-        f"line 'server ALL=(ALL:ALL) NOPASSWD: ALL'; {exe or 'or '}{'or ' if exe else ''}take an ansible-core that "
-        "knows this prompt.",
-    }
+    assert problem == problem_of(
+        "sudo_prompt_unknown",
+        "block",
+        f"sudo asks the user server for the password with {whose} and this ansible-core waits for its own PROMPT at "
+        "the start of a line: every become ends with 'Timeout waiting for privilege escalation prompt', though the "
+        "password is right.",
+        Fix(
+            f"Allow passwordless sudo, {exe or 'or '}{'or ' if exe else ''}use an ansible-core that recognizes this "
+            "prompt.",
+            [
+                on_host(
+                    "echo 'server ALL=(ALL:ALL) NOPASSWD: ALL' | EDITOR='tee -a' visudo -f /etc/sudoers.d/90-server",
+                    purpose="To allow passwordless sudo",
+                )
+            ],
+        ),
+    )

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import pytest
 from ansible import constants as C
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, on_host, problem_of
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ssh import connection as _connection
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ssh.connection import (
     ShellError,
@@ -146,14 +147,16 @@ def test_a_shell_that_runs_nothing(monkeypatch, transport):
     with pytest.raises(ShellError) as caught:
         measure(Connection(transport), shell, 3, True, through_channel)
 
-    assert caught.value.as_problem("server") == {
-        "id": "probe_failed",
-        "severity": "block",
-        "message": "The login server gets in, but its shell does not run commands: "
-        "This account is currently not available.",
-        "fix": "As root on the host, give the login a shell (usermod -s /bin/bash server) and keep its "
-        "profile files from writing or exiting in sessions without a terminal.",
-    }
+    assert caught.value.as_problem("server") == problem_of(
+        "probe_failed",
+        "block",
+        "The login server is accepted, but its shell does not run commands: This account is currently not available.",
+        Fix(
+            "Give the user a shell, and make sure that its profile files neither print nor exit in non-interactive "
+            "sessions.",
+            [on_host("usermod -s /bin/bash server")],
+        ),
+    )
 
 
 def test_a_shell_that_says_nothing(monkeypatch):
@@ -166,14 +169,14 @@ def test_an_expired_password():
         "You are required to change your password immediately. WARNING: Your password has expired."
     )
 
-    fix = "As root on the host, renew the login's password: passwd server."
+    fix = "Set a new password for the user.\nRun on this host as root:\n  passwd server"
     assert ShellError(said).as_problem("server")["fix"] == fix
 
 
 def test_an_unknown_login():
     message = ShellError("no").as_problem(None)["message"]
 
-    assert message == "The login gets in, but its shell does not run commands: no."
+    assert message == "The login is accepted, but its shell does not run commands: no."
 
 
 @pytest.mark.parametrize(

@@ -139,8 +139,8 @@ def test_slow_connect():
             "severity": "warn",
             "message": "A new SSH connection takes 16.2 s until its first command has run "
             "(wanted: at most 5 s).",
-            "fix": "See with 'ssh -vvv' where it waits, and look in the host's sshd_config for "
-            "UseDNS yes, GSSAPIAuthentication yes and a ForceCommand, in its PAM modules, and at its name servers.",
+            "fix": "Check the host's sshd_config for UseDNS yes, GSSAPIAuthentication yes and a ForceCommand, then "
+            "its PAM modules and DNS servers. The ssh option -vvv shows where the connection waits.",
         }
     ]
 
@@ -185,7 +185,9 @@ def test_timeout_short(connect, timeout, short):
 def test_the_timeout_is_changed_where_it_was_set():
     given = Timeouts(10.0, "env: ANSIBLE_TIMEOUT", None)
     assert problems_of(ssh(connect=4.25, timeouts=given))[0]["fix"] == (
-        "Run: export ANSIBLE_TIMEOUT=50, or run with --timeout=50."
+        "Set the environment variable ANSIBLE_TIMEOUT to 50, or run with --timeout=50.\n"
+        "Run on the control node:\n"
+        "  export ANSIBLE_TIMEOUT=50"
     )
 
 

@@ -7,17 +7,27 @@ from __future__ import annotations
 import time
 
 import pytest
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
+    Fix,
+    on_control_node,
+    on_host,
+    problem_of,
+)
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ssh.module_failure import (
     module_failure,
     no_tmpdir,
     one_line,
 )
 
-INSTALL = (
-    "Run the playbook k8n.cluster.prepare, which installs Python, or set "
-    "ansible_python_interpreter for this host if it has one elsewhere."
+INSTALL = Fix(
+    "Run the playbook k8n.cluster.prepare, which installs Python, or set ansible_python_interpreter for this host if "
+    "it has one elsewhere.",
+    [on_control_node("ansible-playbook k8n.cluster.prepare")],
 )
-PING = "Run 'ansible HOST -m ansible.builtin.ping -vvvv' and fix what it shows."
+PING = Fix(
+    "Correct the error that a verbose ping reports.",
+    [on_control_node("ansible all -m ansible.builtin.ping -vvvv", purpose="To find the cause")],
+)
 # A traceback quotes the module, which is one line of a hundred thousand characters and more.
 ZIP = "    zip_data='" + "UEsDBBQAAAAIAAEOd11zbilzYwAAAHkAAAATAAAAYW5z" * 5000 + "'"
 
@@ -51,12 +61,9 @@ ZIP = "    zip_data='" + "UEsDBBQAAAAIAAEOd11zbilzYwAAAHkAAAATAAAAYW5z" * 5000 +
     ],
 )
 def test_no_python(result, message):
-    assert module_failure(result) == {
-        "id": "python_missing",
-        "severity": "block",
-        "message": f"Ansible finds no Python on this host: {message}.",
-        "fix": INSTALL,
-    }
+    assert module_failure(result) == problem_of(
+        "python_missing", "block", f"Ansible finds no Python on this host: {message}.", INSTALL
+    )
 
 
 @pytest.mark.parametrize(
@@ -93,12 +100,12 @@ def test_no_python(result, message):
 def test_old_python(result, message):
     started = time.process_time()
 
-    assert module_failure(result) == {
-        "id": "python_missing",
-        "severity": "block",
-        "message": f"This host's Python is too old for this Ansible: {message}.",
-        "fix": INSTALL,
-    }
+    assert module_failure(result) == problem_of(
+        "python_missing",
+        "block",
+        f"This host's Python is too old for this Ansible: {message}.",
+        INSTALL,
+    )
     assert time.process_time() - started < 10
 
 
@@ -122,20 +129,17 @@ def test_old_python(result, message):
                 "module_stderr": "Shared connection to 10.94.1.21 closed.\r\n",
                 "msg": "MODULE FAILURE\nSee stdout/stderr for the exact error",
             },
-            "they say nothing at all",
+            "they produce no output",
         ),
         ({"msg": "argument 'x' is wrong."}, "argument 'x' is wrong"),
-        ({}, "they say nothing at all"),
+        ({}, "they produce no output"),
         ({"module_stdout": "\x00\x1b[31m\x07" * 3 + "bad", "msg": ""}, "[31m" * 3 + "bad"),
     ],
 )
 def test_anything_else(result, said):
-    assert module_failure(result) == {
-        "id": "probe_failed",
-        "severity": "block",
-        "message": f"Ansible's modules do not run on this host: {said}.",
-        "fix": PING,
-    }
+    assert module_failure(result) == problem_of(
+        "probe_failed", "block", f"Ansible's modules do not run on this host: {said}.", PING
+    )
 
 
 @pytest.mark.parametrize(
@@ -146,13 +150,23 @@ def test_anything_else(result, said):
     ],
 )
 def test_no_room(said):
-    assert module_failure({"module_stdout": "", "module_stderr": f"Traceback\n{said}\n"}) == {
-        "id": "probe_failed",
-        "severity": "block",
-        "message": f"Ansible's modules do not run on this host: {said}.",
-        "fix": "Look on the host at the free space, the mounts and the permissions of the directories for temporary "
-        "files (df -h /tmp /var/tmp ~; ls -ld /tmp /var/tmp ~).",
-    }
+    assert module_failure(
+        {"module_stdout": "", "module_stderr": f"Traceback\n{said}\n"}
+    ) == problem_of(
+        "probe_failed",
+        "block",
+        f"Ansible's modules do not run on this host: {said}.",
+        Fix(
+            "Check the free space, mount options and permissions of the temporary directories.",
+            [
+                on_host(
+                    "df -h /tmp /var/tmp ~; ls -ld /tmp /var/tmp ~",
+                    user="the SSH user",
+                    purpose="To find the cause",
+                )
+            ],
+        ),
+    )
 
 
 @pytest.mark.parametrize(
@@ -174,14 +188,20 @@ def test_no_place_for_ansibles_files(tail, said):
         f'( umask 77 && mkdir -p "` echo ~/.ansible/tmp `" ), {tail}'
     )
 
-    assert no_tmpdir(text) == {
-        "id": "probe_failed",
-        "severity": "block",
-        "message": f"Ansible cannot make its temporary directory on this host: mkdir {said}.",
-        "fix": "Look on the host at the free space, the mounts and the permissions of the login's "
-        "home (df -h ~; ls -ld ~ ~/.ansible), or set ansible_remote_tmp to a directory it can "
-        "write.",
-    }
+    assert no_tmpdir(text) == problem_of(
+        "probe_failed",
+        "block",
+        f"Ansible cannot make its temporary directory on this host: mkdir {said}.",
+        Fix(
+            "Check the free space, mount options and permissions of the SSH user's home directory, or set "
+            "ansible_remote_tmp to a writable directory.",
+            [
+                on_host(
+                    "df -h ~; ls -ld ~ ~/.ansible", user="the SSH user", purpose="To find the cause"
+                )
+            ],
+        ),
+    )
 
 
 def test_another_connection_error():

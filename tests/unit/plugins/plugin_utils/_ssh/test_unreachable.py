@@ -5,6 +5,12 @@
 from __future__ import annotations
 
 import pytest
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
+    Fix,
+    on_control_node,
+    on_host,
+    problem_of,
+)
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ssh.unreachable import (
     lines_said,
     unreachable,
@@ -21,9 +27,15 @@ CHANGED = (
     "Host key for 10.94.1.12 has changed and you have requested strict checking.\r\n"
     "Host key verification failed."
 )
-ADD_KEY = (
-    "In a cluster directory run k8n.cluster.init with -e k8n_dir=. -e k8n_trust_host_keys=true; "
-    "elsewhere log in once by hand with 'ssh n1' and compare the key with the host's."
+ADD_KEY = Fix(
+    "Add the host key to known_hosts, and verify its fingerprint.",
+    [
+        on_control_node(
+            "ansible-playbook k8n.cluster.init -e k8n_dir=. -e k8n_trust_host_keys=true",
+            purpose="In a cluster directory",
+        ),
+        on_control_node("ssh n1", purpose="Elsewhere"),
+    ],
 )
 VERBOSE = (
     VIA + "OpenSSH_9.2p1 Debian-2, OpenSSL 3.0.20\r\ndebug1: Reading configuration data\r\n"
@@ -38,32 +50,32 @@ VERBOSE = (
         (
             VIA + "ssh: connect to host 10.94.1.99 port 22: No route to host",
             "connect to host 10.94.1.99 port 22: No route to host",
-            "Look whether the host is up and its address is right, and at routes and firewalls "
-            "between this machine and it.",
+            "Check that the host is up and its address is correct, then the routes and firewalls on the way to it.",
         ),
         (
             VERBOSE,
             "connect to host 10.94.1.99 port 22: No route to host",
-            "Look whether the host is up and its address is right, and at routes and firewalls "
-            "between this machine and it.",
+            "Check that the host is up and its address is correct, then the routes and firewalls on the way to it.",
         ),
         (
             VIA + "ssh: connect to host n1 port 2222: Connection refused",
             "connect to host n1 port 2222: Connection refused",
-            "Start sshd on the host (systemctl enable --now ssh, or sshd where the service is called so), and look at "
-            "ansible_port if it listens elsewhere.",
+            Fix(
+                "Start sshd, or set ansible_port if it listens on another port.",
+                [on_host("systemctl enable --now ssh || systemctl enable --now sshd")],
+            ),
         ),
         (
             VIA + "Connection timed out during banner exchange\r\n"
             "Connection to 10.94.1.21 port 22 timed out",
             "Connection timed out during banner exchange",
-            "Something answers at that port, but not an sshd: look at the load of the host and the limits of its "
-            "sshd, and whether the port is sshd's; if it is only slow, raise timeout in ansible.cfg.",
+            "The port is open, but no SSH banner arrives: check the load of the host and the limits of its sshd, and "
+            "whether the port is sshd's; if it is only slow, raise timeout in ansible.cfg.",
         ),
         (
             VIA + "ssh: connect to host n1 port 2222: Connection timed out",
             "connect to host n1 port 2222: Connection timed out",
-            "Look whether the host is up, its address is right and no firewall drops that port of it; if it is only "
+            "Check that the host is up, its address is correct and no firewall drops the SSH port; if it is only "
             "slow, raise timeout in ansible.cfg.",
         ),
         (
@@ -74,25 +86,43 @@ VERBOSE = (
         (
             CHANGED,
             "the host key is not the one in known_hosts (Host key verification failed)",
-            "If the host was reinstalled, remove its old key with 'ssh-keygen -R n1' (in a cluster "
-            "directory with -f known_hosts) and add the new one; if it was not, find out who answers "
-            f"at this address. {ADD_KEY}",
+            Fix(
+                "If the host was reinstalled, replace its key in known_hosts and verify the new fingerprint. If not, "
+                "find out which machine has this address.",
+                [
+                    on_control_node(
+                        "ssh-keygen -R n1 -f known_hosts", purpose="In a cluster directory"
+                    ),
+                    ADD_KEY.commands[0],
+                    on_control_node("ssh-keygen -R n1", purpose="Elsewhere"),
+                    ADD_KEY.commands[1],
+                ],
+            ),
         ),
         (
             VIA + "server@10.94.1.13: Permission denied (publickey).",
             "Permission denied (publickey)",
-            "Put your public key on the host with 'ssh-copy-id', and look at ansible_user and "
-            "ansible_ssh_private_key_file for this host (or run with -k for a password).",
+            Fix(
+                "Check ansible_user and ansible_ssh_private_key_file for this host, or run with -k for a password.",
+                [on_control_node("ssh-copy-id server@n1", purpose="To install your public key")],
+            ),
         ),
         (
             VIA + 'Load key "/root/k": bad permissions\r\nroot@n1: Permission denied (publickey).',
             'Load key "/root/k": bad permissions',
-            "ssh ignores a private key that others can read. Run 'chmod 600 FILE' with the file that it names.",
+            Fix(
+                "ssh ignores a private key that others can read. Restrict its permissions.",
+                [
+                    on_control_node(
+                        "chmod 600 FILE", purpose="With the path from the message as FILE"
+                    )
+                ],
+            ),
         ),
         (
             "Invalid/incorrect password: Permission denied, please try again.",
             "Invalid/incorrect password: Permission denied, please try again",
-            "Give the password of the login: with -k (--ask-pass) or in ansible_password.",
+            "Provide the SSH password with -k (--ask-pass) or in ansible_password.",
         ),
         (
             VIA + "ssh: Could not resolve hostname nope.invalid: Name or service not known",
@@ -103,36 +133,50 @@ VERBOSE = (
             VIA + "kex_exchange_identification: read: Connection reset by peer\r\n"
             "Connection reset by 10.94.1.11 port 22",
             "Connection reset by 10.94.1.11 port 22",
-            "Look in the host's sshd log; if sshd drops connections that come at once, use fewer "
-            "forks (-f) or raise MaxStartups in its sshd_config (prepare_sshd_max_startups).",
+            "Check the host's sshd log. If sshd drops concurrent connections, use fewer forks (-f) or raise "
+            "MaxStartups in its sshd_config (prepare_sshd_max_startups).",
         ),
         (
             VIA + "kex_exchange_identification: Connection closed by remote host\r\n"
             "Connection closed by 10.94.1.11 port 22",
             "Connection closed by 10.94.1.11 port 22",
-            "Look in the host's sshd log; if sshd drops connections that come at once, use fewer "
-            "forks (-f) or raise MaxStartups in its sshd_config (prepare_sshd_max_startups).",
+            "Check the host's sshd log. If sshd drops concurrent connections, use fewer forks (-f) or raise "
+            "MaxStartups in its sshd_config (prepare_sshd_max_startups).",
         ),
         (
             "to use the 'ssh' connection type with passwords, you must install the sshpass program",
             "to use the 'ssh' connection type with passwords, you must install the sshpass program",
-            "Install sshpass on this machine: apt-get install sshpass.",
+            Fix(
+                "Install sshpass.",
+                [
+                    on_control_node(
+                        "apt-get install sshpass", user="root", purpose="For Debian or Ubuntu"
+                    )
+                ],
+            ),
         ),
         (
             "Something new",
             "Something new",
-            "Log in by hand with 'ssh -vvv n1' and correct what it shows.",
+            Fix(
+                "Connect manually and correct the error that ssh reports.",
+                [on_control_node("ssh -vvv server@n1", purpose="To find the cause")],
+            ),
         ),
-        ("", "no reason given", "Log in by hand with 'ssh -vvv n1' and correct what it shows."),
+        (
+            "",
+            "no reason given",
+            Fix(
+                "Connect manually and correct the error that ssh reports.",
+                [on_control_node("ssh -vvv server@n1", purpose="To find the cause")],
+            ),
+        ),
     ],
 )
 def test_unreachable(text, line, fix):
-    assert unreachable(text, "n1", "server") == {
-        "id": "unreachable",
-        "severity": "block",
-        "message": f"Ansible cannot connect to server@n1: {line}.",
-        "fix": fix,
-    }
+    assert unreachable(text, "n1", "server") == problem_of(
+        "unreachable", "block", f"Ansible cannot connect to server@n1: {line}.", fix
+    )
 
 
 def test_without_a_user():
@@ -192,12 +236,12 @@ SEVERAL = [
     (
         f"Warning: Identity file {KEY} not accessible: No such file or directory.\r\n{DENIED}",
         f"Warning: Identity file {KEY} not accessible: No such file or directory",
-        "that is there in ansible_ssh_private_key_file",
+        "an existing private key file in ansible_ssh_private_key_file",
     ),
     (
         f'sign_and_send_pubkey: signing failed for ED25519 "{KEY}" from agent: agent refused operation\r\n{DENIED}',
         f'sign_and_send_pubkey: signing failed for ED25519 "{KEY}" from agent: agent refused operation',
-        "Add the key again with 'ssh-add FILE'",
+        "\n  ssh-add FILE",
     ),
     (
         f"sign_and_send_pubkey: no mutual signature supported\r\n{DENIED}",
@@ -253,7 +297,7 @@ SEVERAL = [
         "Timeout, server 10.0.0.12 not responding",
         "host is up",
     ),
-    ("one\r\ntwo\r\nthree", "one; two; three", "ssh -vvv n1"),
+    ("one\r\ntwo\r\nthree", "one; two; three", "ssh -vvv server@n1"),
 ]
 
 
@@ -274,7 +318,7 @@ ENDED = "kex_exchange_identification: Connection closed by remote host\r\nConnec
         (
             "jump@10.0.0.11: Permission denied (publickey).",
             "jump@10.0.0.11: Permission denied (publickey)",
-            "Look at the user and the key for it",
+            "Check the jump host's user and key",
         ),
         (
             "Host key verification failed.",
@@ -284,7 +328,7 @@ ENDED = "kex_exchange_identification: Connection closed by remote host\r\nConnec
         (
             "ssh: connect to host 10.0.0.11 port 22: Connection refused",
             "connect to host 10.0.0.11 port 22: Connection refused",
-            "Start sshd on it",
+            "Run on the jump host as root",
         ),
         (
             "ssh: connect to host 10.0.0.11 port 22: Connection timed out",
@@ -310,7 +354,7 @@ ENDED = "kex_exchange_identification: Connection closed by remote host\r\nConnec
         (
             "",
             "kex_exchange_identification: Connection closed by remote host",
-            "run it by hand with 'ssh -v'",
+            "run it manually with the option -v",
         ),
     ],
 )
@@ -318,7 +362,7 @@ def test_what_the_jump_host_says_is_not_of_the_host_behind_it(text, why, cure):
     problem = unreachable(f"{VIA}{text}\r\n{ENDED}", "n1", "server")
 
     assert problem["message"] == (
-        f"Ansible cannot connect to server@n1, for the jump host on the way does not let it through: {why}."
+        f"Ansible cannot connect to server@n1 through its jump host: {why}."
     )
     assert cure in problem["fix"]
     assert "MaxStartups" not in problem["fix"]

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import pytest
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, on_control_node
 from ansible_collections.k8n.cluster.plugins.plugin_utils._text import origins
 from ansible_collections.k8n.cluster.plugins.plugin_utils._text.origins import Key
 
@@ -22,7 +23,10 @@ SET_IN_FILE = "Set ssh_args = -o A in the section [ssh_connection] of /my dir/k.
             "env: ANSIBLE_SSH_ARGS",
             "environment variable ANSIBLE_SSH_ARGS",
             "the environment variable ANSIBLE_SSH_ARGS",
-            "Run: export ANSIBLE_SSH_ARGS='-o A'",
+            Fix(
+                "Set the environment variable ANSIBLE_SSH_ARGS to -o A",
+                [on_control_node("export ANSIBLE_SSH_ARGS='-o A'")],
+            ),
         ),
         (
             "var: ansible_ssh_args",
@@ -56,7 +60,13 @@ def test_a_setting_is_changed_where_it_was_set(
     ("origin", "said"),
     [
         ("default", f"{SET_IN_FILE}, or run with --x=-o A"),
-        ("env: A", "Run: export A='-o A', or run with --x=-o A"),
+        (
+            "env: A",
+            Fix(
+                "Set the environment variable A to -o A, or run with --x=-o A",
+                [on_control_node("export A='-o A'")],
+            ),
+        ),
         ("cli: x", "Run with --x=-o A"),
         ("var: x", "Set the variable x to -o A where it is given, in the inventory or with -e"),
     ],

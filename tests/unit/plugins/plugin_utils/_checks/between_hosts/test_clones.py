@@ -58,8 +58,8 @@ def test_hosts_with_all_of_their_own_are_no_copies() -> None:
         ),
         (
             "product_uuid", "AB-CD", "product_uuid_duplicate", "warn",
-            "2 hosts have the product UUID ab-cd: n1, n2. Each should have its own: kubeadm wants every node to have "
-            "its own.",
+            "2 hosts have the product UUID ab-cd: n1, n2. Each should have its own: kubeadm requires a unique one on "
+            "every node.",
         ),
         (
             "macs", ["52:54:00:ff:ff:01", "52:54:00:ff:ff:02"], "mac_duplicate", "warn",
@@ -91,8 +91,11 @@ def test_the_fix_of_a_copied_machine_id_is_a_command() -> None:
     [problem] = found["n1"]
     assert isinstance(problem, dict)
     assert problem["fix"] == (
-        "On each of these hosts but one, as root: rm -f /etc/machine-id /var/lib/dbus/machine-id; "
-        "systemd-machine-id-setup; reboot."
+        "Generate a new machine-id and reboot.\n"
+        "Run on all of these hosts but one as root:\n"
+        "  rm -f /etc/machine-id /var/lib/dbus/machine-id\n"
+        "  systemd-machine-id-setup\n"
+        "  reboot"
     )
 
 
@@ -100,12 +103,10 @@ def test_a_new_host_key_gets_into_the_known_hosts_that_counts() -> None:
     found = judged({f"n{number}": identity(number, host_keys=["SHA256:x"]) for number in (1, 2)})
     [problem] = found["n1"]
     assert isinstance(problem, dict)
-    assert problem["fix"].endswith(
-        "systemctl restart ssh || systemctl restart sshd; then, on the control node, "
-        "remove its old key with 'ssh-keygen -R ADDRESS' (in a cluster directory with -f known_hosts) and add the new "
-        "one. In a cluster directory run k8n.cluster.init with -e k8n_dir=. -e k8n_trust_host_keys=true; elsewhere log "
-        "in once by hand with 'ssh ADDRESS' and compare the key with the host's."
-    )
+    assert [(each["where"], each["line"]) for each in problem["commands"][1:3]] == [
+        ("all of these hosts but one", "systemctl restart ssh || systemctl restart sshd"),
+        ("the control node", "ssh-keygen -R ADDRESS -f known_hosts"),
+    ]
 
 
 def test_two_sets_of_copies_are_two_problems() -> None:

@@ -39,10 +39,10 @@ def test_a_path_that_does_not():
     assert problem == {
         "id": "mtu_path",
         "severity": "warn",
-        "message": "Packets of 1500 bytes from this host do not arrive at c, d, those of 1420 do (wanted: 1500 bytes, "
-        "what the interface sends).",
-        "fix": "Set calico_mtu: 1370 for all hosts, or let the network between the hosts carry 1500 bytes, on "
-        "interfaces (ip link set dev INTERFACE mtu), switches and tunnels.",
+        "message": "Packets of 1500 bytes from this host do not arrive at c, d, those of 1420 do (wanted: 1500 "
+        "bytes, the MTU of the interface).",
+        "fix": "Set calico_mtu: 1370 for all hosts, or let the network between the hosts carry 1500 bytes, on all "
+        "interfaces, switches and tunnels.",
     }
 
 
@@ -59,8 +59,8 @@ def test_a_host_that_nobodys_large_packets_reach_is_the_one_to_fix():
     assert found["a"] == found["b"] == []
     (problem,) = found["c"]
     assert problem["message"] == (
-        "Packets of 1500 bytes do not arrive at this host from a, b, those of 1400 do (wanted: 1500 bytes, what the "
-        "interface sends)."
+        "Packets of 1500 bytes do not arrive at this host from a, b, those of 1400 do (wanted: 1500 bytes, the MTU "
+        "of the interface)."
     )
 
 

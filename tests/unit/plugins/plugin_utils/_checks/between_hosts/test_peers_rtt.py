@@ -92,8 +92,7 @@ def test_no_timing_helps():
     (problem,) = judge(MEMBERS, full(5001.0), SETTINGS)
 
     assert problem["fix"] == (
-        "Choose etcd members that are nearer to each other: no election timeout that etcd takes, which is at most "
-        "50000 ms, fits."
+        "Choose etcd members that are nearer to each other: even the maximum election timeout, 50000 ms, is too short."
     )
 
 
@@ -111,7 +110,7 @@ def test_ways_that_were_not_measured():
 
 def test_one_member():
     assert list(rtt.judge(["a"], {}, SETTINGS)) == [
-        Skipped("etcd_rtt_high", "There are no two etcd members.")
+        Skipped("etcd_rtt_high", "There are fewer than two etcd members.")
     ]
 
 

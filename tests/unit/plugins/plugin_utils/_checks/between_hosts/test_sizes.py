@@ -33,8 +33,8 @@ def test_pods_and_services_in_one_network_block() -> None:
         {
             "id": "pod_service_overlap",
             "severity": "block",
-            "message": "The pod network 10.233.64.0/18 and the service network 10.233.0.0/16 overlap; Kubespray wants "
-            "two networks that do not.",
+            "message": "The pod network 10.233.64.0/18 and the service network 10.233.0.0/16 overlap; Kubespray "
+            "requires separate networks.",
             "fix": "Set kube_pods_subnet or kube_service_addresses to another network.",
         }
     ]
@@ -52,7 +52,7 @@ def test_more_nodes_than_the_pod_network_has_room_for_block(
             "id": "pod_network_small",
             "severity": "block",
             "message": f"The pod network 10.233.64.0/18 (kube_pods_subnet) has room for {room} nodes with a /{prefix} "
-            f"each, and the cluster has {nodes}: Kubespray wants one for each.",
+            f"each, and the cluster has {nodes}: Kubespray requires one subnet per node.",
             "fix": f"Set kube_pods_subnet to a network of /{least} or larger before the first deployment.",
         }
     ]
@@ -69,7 +69,7 @@ def test_a_service_network_without_room_for_dns_blocks() -> None:
         {
             "id": "service_network_small",
             "severity": "block",
-            "message": f"The service network {network} has 8 addresses; kubeadm wants 10 or more.",
+            "message": f"The service network {network} has 8 addresses; kubeadm requires 10 or more.",
             "fix": f"Set {variable} to a network of /{least} or larger.",
         }
         for network, variable, least in (

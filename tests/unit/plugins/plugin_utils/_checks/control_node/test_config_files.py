@@ -8,7 +8,11 @@ import os
 from pathlib import Path
 
 import pytest
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import warn
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
+    Fix,
+    on_control_node,
+    warn,
+)
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.control_node import config_files
 
 
@@ -91,7 +95,8 @@ def test_a_file_that_anothers_name_hides_is_named(home: Path, named: str) -> Non
         warn(
             "config_not_read",
             f"{current} in the current directory is not read; Ansible has read {chosen}.",
-            f"Run from {home}/work with ANSIBLE_CONFIG unset, or export ANSIBLE_CONFIG={current}, if it is meant.",
+            f"To use this file, run from {home}/work with ANSIBLE_CONFIG unset, or point ANSIBLE_CONFIG at it.",
+            [on_control_node(f"export ANSIBLE_CONFIG={current}")],
         )
     ]
 
@@ -117,7 +122,10 @@ def test_a_variable_that_names_nothing(home: Path) -> None:
             "config_named_missing",
             f"The environment variable ANSIBLE_CONFIG names {home}/none.cfg, which does not exist; "
             f"Ansible has read {current}.",
-            "Correct the variable, or unset ANSIBLE_CONFIG.",
+            Fix(
+                "Correct the variable, or unset it.",
+                [on_control_node("unset ANSIBLE_CONFIG", purpose="To unset it")],
+            ),
         )
     ]
 
@@ -130,7 +138,10 @@ def test_a_variable_that_can_name_nothing(home: Path) -> None:
             "config_named_missing",
             f"The environment variable ANSIBLE_CONFIG names {Path.cwd()}/{'n' * 5000}, which does not exist; "
             "Ansible has read none.",
-            "Correct the variable, or unset ANSIBLE_CONFIG.",
+            Fix(
+                "Correct the variable, or unset it.",
+                [on_control_node("unset ANSIBLE_CONFIG", purpose="To unset it")],
+            ),
         )
     ]
 
@@ -143,9 +154,9 @@ def test_a_world_writable_directory(home: Path) -> None:
     assert config_files.check(found, {"the inventory": home / "work"}) == [
         warn(
             "config_world_writable",
-            f"{home}/work/ansible.cfg is not read, because anybody may write into {home}/work; "
-            "Ansible has read none.",
-            f"Run: chmod o-w {home}/work",
+            f"{home}/work/ansible.cfg is not read, because {home}/work is world-writable; Ansible has read none.",
+            "Remove write permission for other users.",
+            [on_control_node(f"chmod o-w {home}/work")],
         )
     ]
 
@@ -162,8 +173,8 @@ def test_one_beside_the_inventory_is_named_once(home: Path) -> None:
         warn(
             "config_not_read",
             f"{beside} beside the inventory prod/hosts is not read; Ansible has read none.",
-            f"Run from {home}/inventory with ANSIBLE_CONFIG unset, or export ANSIBLE_CONFIG={beside}, "
-            "if it is meant.",
+            f"To use this file, run from {home}/inventory with ANSIBLE_CONFIG unset, or point ANSIBLE_CONFIG at it.",
+            [on_control_node(f"export ANSIBLE_CONFIG={beside}")],
         )
     ]
 
@@ -182,14 +193,14 @@ def test_an_unreadable_one(home: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     assert found[0].state == "unreadable"
     [problem] = config_files.check(found, {})
     assert problem["id"] == "config_not_read"
-    assert problem["fix"] == "Let this user read it, or take it away."
+    assert problem["fix"] == "Make the file readable for this user, or remove it."
 
 
 def test_one_that_is_everybodys_is_not_closed_to_others(home: Path) -> None:
     make(home / "work" / "ansible.cfg")
     (home / "work").chmod(0o1777)
     assert [problem["fix"] for problem in config_files.check(places(home, None), {})] == [
-        "Move it into a folder of your own, and run from there."
+        "Move it to a directory that you own, and run from there."
     ]
 
 
@@ -200,10 +211,10 @@ def test_a_command_is_one_for_a_path_with_blanks(home: Path) -> None:
     system = home / "etc" / "ansible.cfg"
     chosen = config_files.places(str(system), {"ANSIBLE_CONFIG": str(system)}, work)
     [problem] = config_files.check(chosen, {})
-    assert f"or export ANSIBLE_CONFIG='{work}/ansible.cfg', if" in problem["fix"]
+    assert problem["fix"].endswith(f"\n  export ANSIBLE_CONFIG='{work}/ansible.cfg'")
     work.chmod(0o777)
     [problem] = config_files.check(config_files.places(None, {}, work), {})
-    assert problem["fix"] == f"Run: chmod o-w '{work}'"
+    assert problem["commands"][0]["line"] == f"chmod o-w '{work}'"
 
 
 def test_the_one_beside_the_inventory_comes_before_all_others(home: Path) -> None:
@@ -232,4 +243,7 @@ def test_no_advice_leads_into_a_folder_where_it_would_not_be_read(home: Path) ->
     make(beside)
     beside.parent.chmod(0o777)
     [problem] = config_files.check(places(home, None), {"the inventory a": beside.parent})
-    assert problem["fix"] == f"Run: export ANSIBLE_CONFIG={beside}, if it is meant."
+    assert problem["fix"] == Fix(
+        "To use this file, point ANSIBLE_CONFIG at it.",
+        [on_control_node(f"export ANSIBLE_CONFIG={beside}")],
+    )

@@ -113,13 +113,13 @@ def test_what_is_known_is_no_problem_and_nothing_more_is_loaded(tmp_path: Path) 
         (
             "ssh_connection",
             "ansible_ssh_args",
-            "Write [ssh_connection] ssh_args; ansible_ssh_args is its name as a variable of a host.",
+            "Write [ssh_connection] ssh_args; ansible_ssh_args is the name of the host variable.",
         ),
         (
             "defaults",
             "ansible_pipelining",
-            "Write [connection] pipelining or [ssh_connection] pipelining; "
-            "ansible_pipelining is its name as a variable of a host.",
+            "Write [connection] pipelining or [ssh_connection] pipelining; ansible_pipelining is the name of the "
+            "host variable.",
         ),
         ("defaults", "ansible_forks", "Write [defaults] forks."),
         ("defaults", "ssh_args", "Write [ssh_connection] ssh_args."),
@@ -195,8 +195,8 @@ def test_a_section_with_nothing_else_in_it_has_a_name_alone(tmp_path: Path) -> N
         # Ansible would end at a key or a section that comes twice.
         (
             "[ssh_connection]\nssh_args = a\nansible_ssh_args = b\n",
-            "Remove the line: line 2 sets [ssh_connection] ssh_args; ansible_ssh_args is its name as a variable of a "
-            "host.",
+            "Remove the line: line 2 sets [ssh_connection] ssh_args; ansible_ssh_args is the name of the host "
+            "variable.",
         ),
         ("[defaults]\nforks = 5\nforsk = 6\n", "Remove the line: line 2 sets [defaults] forks."),
         (
@@ -260,15 +260,15 @@ def test_deprecated_keys_and_options(tmp_path: Path) -> None:
     assert check(tmp_path, "[defaults]\nold_path = x\ngoing = 1\ncollections_path = y\n") == [
         warn(
             "config_key_deprecated",
-            f"{tmp_path}/ansible.cfg, line 2: [defaults] old_path is deprecated and goes with version 2.19: "
+            f"{tmp_path}/ansible.cfg, line 2: [defaults] old_path is deprecated and will be removed in version 2.19: "
             "use the singular form.",
-            "Remove the line. Of what to write instead ansible-core says: the singular form.",
+            "Remove the line. ansible-core suggests: the singular form.",
         ),
         warn(
             "config_key_deprecated",
-            f"{tmp_path}/ansible.cfg, line 3: [defaults] going is deprecated and goes with version 2.23: "
-            "It has no effect.",
-            "Remove the line, or write what the reason names.",
+            f"{tmp_path}/ansible.cfg, line 3: [defaults] going is deprecated and will be removed in version 2.23: It "
+            "has no effect.",
+            "Remove the line, or use the replacement that the message names.",
         ),
     ]
 
@@ -296,9 +296,9 @@ def test_environment_variables_that_override_the_file(tmp_path: Path) -> None:
     assert config_overridden.check_overridden(Path("/x/ansible.cfg"), found) == [
         warn(
             "config_overridden",
-            "Environment variables override what /x/ansible.cfg says: [defaults] forks by ANSIBLE_FORKS, "
+            "Environment variables override settings in /x/ansible.cfg: [defaults] forks by ANSIBLE_FORKS, "
             "[ssh_connection] ssh_args by ANSIBLE_SSH_ARGS.",
-            "Unset these variables, or take the keys out of the file, so that one place counts.",
+            "Unset these variables, or remove the keys from the file, so that each setting has one source.",
         )
     ]
 

@@ -7,7 +7,13 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import Problem, block, warn
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
+    Fix,
+    Problem,
+    block,
+    on_control_node,
+    warn,
+)
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.control_node import load
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.control_node.values import (
     Machine,
@@ -88,8 +94,8 @@ def test_too_few_forks() -> None:
     assert check([probe()] * 300, 5) == [
         warn(
             "forks_low",
-            "forks is 5 (Ansible's default): 300 hosts are worked on 5 at a time; "
-            "this machine (2 cores and 24000 MiB of memory) serves 20.",
+            "forks is 5 (Ansible's default): 300 hosts are worked on 5 at a time; this machine (2 cores and 24000 "
+            "MiB of memory) can handle 20.",
             "Set forks = 20 in the section [defaults] of /x/k.cfg, or run with --forks=20.",
         )
     ]
@@ -103,7 +109,7 @@ def test_too_many_forks(machine: Machine, serves: int) -> None:
         warn(
             "forks_high",
             "forks is 100 (Ansible's default): 100 workers for 300 hosts, each with about 100 MB, are more than this "
-            f"machine ({machine.cores} cores and {machine.memory_mb} MiB of memory) serves well, which is {serves}.",
+            f"machine ({machine.cores} cores and {machine.memory_mb} MiB of memory) can handle, which is {serves}.",
             "Set forks = 20 in the section [defaults] of /x/k.cfg, or run with --forks=20.",
         )
     ]
@@ -112,7 +118,14 @@ def test_too_many_forks(machine: Machine, serves: int) -> None:
 @pytest.mark.parametrize(
     ("origin", "fix"),
     [
-        ("env: ANSIBLE_FORKS", "Run: export ANSIBLE_FORKS=20, or run with --forks=20."),
+        (
+            "env: ANSIBLE_FORKS",
+            (
+                "Set the environment variable ANSIBLE_FORKS to 20, or run with --forks=20.\n"
+                "Run on the control node:\n"
+                "  export ANSIBLE_FORKS=20"
+            ),
+        ),
         ("cli: forks", "Run with --forks=20."),
     ],
 )
@@ -144,7 +157,9 @@ def test_fewer_forks_are_no_cure_where_they_would_be_too_few() -> None:
     [problem] = check([probe(sessions=10), *[probe()] * 19], 20)
     assert problem["id"] == "sshd_max_sessions"
     assert problem["fix"] == (
-        "Run the playbook k8n.cluster.prepare with -e prepare_sshd_max_sessions=20."
+        "Raise MaxSessions.\n"
+        "Run on the control node:\n"
+        "  ansible-playbook k8n.cluster.prepare -e prepare_sshd_max_sessions=20"
     )
 
 
@@ -153,11 +168,17 @@ def test_sessions_of_one_connection() -> None:
     assert check(probes, 11) == [
         warn(
             "sshd_max_sessions",
-            "sshd lets 8 sessions into one connection (MaxSessions) on n1, n3, to which Kubespray delegates tasks of "
-            "all hosts, and 11 workers may do so at a time: each session beyond is refused and costs a login of its "
-            "own.",
-            "Run the playbook k8n.cluster.prepare with -e prepare_sshd_max_sessions=11, or set forks = 8 in the "
-            "section [defaults] of /x/k.cfg, or run with --forks=8.",
+            "sshd allows 8 sessions per connection (MaxSessions) on n1, n3, to which Kubespray delegates tasks of "
+            "all hosts, and 11 workers may do so at a time: each further session is refused and needs a new "
+            "connection.",
+            Fix(
+                "Raise MaxSessions, or set forks = 8 in the section [defaults] of /x/k.cfg, or run with --forks=8.",
+                [
+                    on_control_node(
+                        "ansible-playbook k8n.cluster.prepare -e prepare_sshd_max_sessions=11"
+                    )
+                ],
+            ),
         )
     ]
 
@@ -170,11 +191,17 @@ def test_startups_count_where_a_connection_is_kept_too_since_the_first_ones_come
     assert check([probe(sessions=12, startups=10), *[probe()] * 11], 12) == [
         warn(
             "sshd_max_startups",
-            "sshd drops new connections at random from 10 on that have not logged in yet (MaxStartups) on n1, to "
-            "which Kubespray delegates tasks of all hosts, and 12 workers may connect at a time where no connection "
-            "is open, as in a run with --limit.",
-            "Run the playbook k8n.cluster.prepare with -e prepare_sshd_max_startups=24:30:48, or set forks = 10 in the "
-            "section [defaults] of /x/k.cfg, or run with --forks=10.",
+            "sshd drops new connections at random once 10 are unauthenticated (MaxStartups) on n1, to which "
+            "Kubespray delegates tasks of all hosts, and 12 workers may connect at a time where no connection is "
+            "open, as in a run with --limit.",
+            Fix(
+                "Raise MaxStartups, or set forks = 10 in the section [defaults] of /x/k.cfg, or run with --forks=10.",
+                [
+                    on_control_node(
+                        "ansible-playbook k8n.cluster.prepare -e prepare_sshd_max_startups=24:30:48"
+                    )
+                ],
+            ),
         )
     ]
 
@@ -201,7 +228,7 @@ def test_without_ssh_there_is_no_sshd() -> None:
 def test_what_nobody_measured_is_unknown() -> None:
     told = unknown([{}, probe(), probe()], machine=Machine(2, 24000, None))
     assert told["timeout_short"] == "Nothing was measured of n1."
-    assert told["controller_memory_low"] == "This machine does not say how much memory is free."
+    assert told["controller_memory_low"] == "The free memory of the control node is unknown."
 
 
 def test_sessions_count_only_where_tasks_are_delegated_to() -> None:
@@ -212,11 +239,17 @@ def test_startups_count_where_no_connection_is_kept() -> None:
     assert check([probe(sessions=1, startups=10), *[probe()] * 11], 12, persistent=False) == [
         warn(
             "sshd_max_startups",
-            "sshd drops new connections at random from 10 on that have not logged in yet (MaxStartups) on n1, to "
-            "which Kubespray delegates tasks of all hosts, and 12 workers, which keep no connection open, may connect "
-            "at a time.",
-            "Run the playbook k8n.cluster.prepare with -e prepare_sshd_max_startups=24:30:48, or set ssh_args with "
-            "ControlPersist as the finding control_persist_off says.",
+            "sshd drops new connections at random once 10 are unauthenticated (MaxStartups) on n1, to which "
+            "Kubespray delegates tasks of all hosts, and 12 workers, which keep no connection open, may connect at a "
+            "time.",
+            Fix(
+                "Raise MaxStartups, or set ssh_args with ControlPersist as described for control_persist_off.",
+                [
+                    on_control_node(
+                        "ansible-playbook k8n.cluster.prepare -e prepare_sshd_max_startups=24:30:48"
+                    )
+                ],
+            ),
         )
     ]
 
@@ -226,8 +259,8 @@ def test_a_short_timeout() -> None:
         warn(
             "timeout_short",
             "The connection's timeout is 10 s (Ansible's default), and 12 s for sudo. The slowest of these hosts "
-            "needs 0.5 s to log in and 1.2 s for a sudo now; a sudo that waits for one silent name server takes 20 s, "
-            "and Ansible then ends the host with 'Timeout waiting for privilege escalation prompt'.",
+            "needs 0.5 s to log in and 1.2 s for a sudo now; a sudo that waits for an unresponsive DNS server takes "
+            "20 s, and the host then fails with 'Timeout waiting for privilege escalation prompt'.",
             "Set timeout = 60 in the section [defaults] of /x/k.cfg, or run with --timeout=60.",
         )
     ]
@@ -236,7 +269,14 @@ def test_a_short_timeout() -> None:
 @pytest.mark.parametrize(
     ("origin", "fix"),
     [
-        ("env: ANSIBLE_TIMEOUT", "Run: export ANSIBLE_TIMEOUT=60, or run with --timeout=60."),
+        (
+            "env: ANSIBLE_TIMEOUT",
+            (
+                "Set the environment variable ANSIBLE_TIMEOUT to 60, or run with --timeout=60.\n"
+                "Run on the control node:\n"
+                "  export ANSIBLE_TIMEOUT=60"
+            ),
+        ),
         ("--timeout", "Run with --timeout=60."),
         # Which is stronger than the option.
         (
@@ -276,7 +316,7 @@ def test_less_memory_free_than_the_workers_want(machine: Machine) -> None:
     assert check([probe()] * 20, 20, machine) == [
         warn(
             "controller_memory_low",
-            f"This machine has {machine.available_mb} MiB of memory free, and 20 workers want about 2000.",
+            f"This machine has {machine.available_mb} MiB of memory free, and 20 workers need about 2000 MiB.",
             f"Free memory on this machine, or run with --forks={(machine.available_mb or 0) // 100}.",
         )
     ]
@@ -286,9 +326,12 @@ def test_fewer_open_files_than_the_workers_want() -> None:
     assert check([probe()] * 20, 20, Machine(9, 24000, None, 119)) == [
         block(
             "open_files_low",
-            "A process may have 119 files open here, and Ansible with 20 workers wants 120: it ends with "
-            "'Too many open files'.",
-            "Run 'ulimit -n 120' in the shell before ansible-playbook, or run with --forks=19.",
+            "A process may have 119 files open here, and Ansible with 20 workers needs 120: it would fail with 'Too "
+            "many open files'.",
+            Fix(
+                "Raise the limit in the shell that starts Ansible, or run with --forks=19.",
+                [on_control_node("ulimit -n 120")],
+            ),
         )
     ]
 
@@ -299,11 +342,15 @@ def test_fewer_open_files_than_the_workers_want() -> None:
         (Machine(9, 24000, 99), "Free memory on this machine."),
         (
             Machine(9, 24000, None, 43),
-            "Run 'ulimit -n 120' in the shell before ansible-playbook.",
+            (
+                "Raise the limit in the shell that starts Ansible.\n"
+                "Run on the control node:\n"
+                "  ulimit -n 120"
+            ),
         ),
         (
             Machine(9, 24000, None, 100, 119),
-            "Give this login a hard limit of 120 open files (nofile in /etc/security/limits.conf), or run with "
+            "Give this user a hard limit of 120 open files (nofile in /etc/security/limits.conf), or run with "
             "--forks=15.",
         ),
     ],
@@ -327,8 +374,11 @@ def test_a_task_that_is_ended_early() -> None:
     assert list(load.check_task_timeout(Value(60, "env: ANSIBLE_TASK_TIMEOUT", TASKS))) == [
         warn(
             "task_timeout_short",
-            "Ansible ends every task after 60 s (task_timeout, environment variable ANSIBLE_TASK_TIMEOUT); Kubespray's "
-            "downloads and kubeadm may take longer, and want none or 900 s.",
-            "Run: export ANSIBLE_TASK_TIMEOUT=0.",
+            "Ansible aborts every task after 60 s (task_timeout, environment variable ANSIBLE_TASK_TIMEOUT); "
+            "Kubespray's downloads and kubeadm can take longer, and need no timeout or at least 900 s.",
+            Fix(
+                "Set the environment variable ANSIBLE_TASK_TIMEOUT to 0.",
+                [on_control_node("export ANSIBLE_TASK_TIMEOUT=0")],
+            ),
         )
     ]

@@ -123,8 +123,8 @@ def test_a_folder_just_short_enough_and_one_character_more() -> None:
         long_path(
             "environment variable ANSIBLE_HOME",
             f"{fits}d/{'x' * 10}",
-            "Set the environment variable ANSIBLE_HOME to a folder of your own with a path of at most 79 characters, "
-            "such as ~/.cp.",
+            "Set the environment variable ANSIBLE_HOME to a directory that you own with a path of at most 79 "
+            "characters, such as ~/.cp.",
         )
     ]
 
@@ -137,8 +137,8 @@ def test_a_home_that_is_too_long_itself_is_no_advice(monkeypatch: pytest.MonkeyP
     )
     assert isinstance(problem, dict)
     assert problem["fix"] == (
-        f"Set control_path_dir {IN_FILE} to a folder of your own with a path of at most 79 characters, and take out "
-        "the variable ansible_control_path: the name is then a short hash."
+        f"Set control_path_dir {IN_FILE} to a directory that you own with a path of at most 79 characters, and take "
+        "out the variable ansible_control_path: the name is then a short hash."
     )
 
 
@@ -177,7 +177,7 @@ def test_a_control_path_that_ansible_refuses_itself() -> None:
     ) == [
         Unknown(
             "control_path_long",
-            "The control path (environment variable ANSIBLE_SSH_CONTROL_PATH) makes no sense.",
+            "The control path (environment variable ANSIBLE_SSH_CONTROL_PATH) is invalid.",
         )
     ]
 
@@ -195,8 +195,8 @@ def test_common_arguments_that_kubesprays_roles_undo(origin: str, said: str) -> 
     assert check(ssh_common_args=given) == [
         warn(
             "ssh_common_args_lost",
-            f"ssh_common_args is set by {said} only. Kubespray's roles set the variable ansible_ssh_common_args, which "
-            "is stronger: from there on it is lost, and a host that needs it is lost with it.",
+            f"ssh_common_args is set by {said} only. Kubespray's roles set the variable ansible_ssh_common_args, "
+            "which has higher precedence: hosts that need these arguments become unreachable.",
             "Set ansible_ssh_common_args as a variable of all hosts in the inventory.",
         )
     ]
@@ -233,7 +233,8 @@ def test_host_keys_that_are_not_verified(changed: dict[str, Any], found: str) ->
     assert check(**changed) == [
         warn(
             "host_key_checking_off",
-            f"The hosts' keys are not verified: {found}. Whoever answers at an address is sent the become password.",
+            f"The hosts' keys are not verified: {found}. A machine that impersonates a host would receive the become "
+            "password.",
             "Fill a known_hosts once and check the fingerprints, as the playbook k8n.cluster.init does, and take the "
             "setting out.",
         )
@@ -268,6 +269,6 @@ def test_known_hosts_in_the_bin() -> None:
         warn(
             "known_hosts_discarded",
             "UserKnownHostsFile=/dev/null in the variable x forgets every host's key at once.",
-            "Name a file of the cluster's own there, as the playbook k8n.cluster.init does.",
+            "Set it to a known_hosts file for this cluster, as the playbook k8n.cluster.init does.",
         )
     ]

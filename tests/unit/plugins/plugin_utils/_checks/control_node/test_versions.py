@@ -11,13 +11,18 @@ import sys
 from pathlib import Path
 
 import pytest
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import block, warn
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
+    Fix,
+    block,
+    on_control_node,
+    warn,
+)
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.control_node import versions
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.model import Skipped, Unknown
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import needs
 
 INSTALL = (
-    f"Run: {sys.executable} -m pip install distlib && ansible-galaxy collection install --force --no-deps "
+    f"{sys.executable} -m pip install distlib && ansible-galaxy collection install --force --no-deps "
     "git+https://github.com/kubernetes-sigs/kubespray.git,v2.31.0"
 )
 AGAINST_KUBESPRAY = (
@@ -83,7 +88,8 @@ def test_preflight_may_run_without_kubespray() -> None:
             "kubespray_missing",
             "Kubespray is not installed: the collection kubernetes_sigs.kubespray is in none of "
             "Ansible's collection paths.",
-            INSTALL,
+            "Install Kubespray.",
+            [on_control_node(INSTALL)],
         ),
         Skipped("kubespray_unreadable", "There is no Kubespray."),
         *(Unknown(name, "Kubespray is not installed.") for name in AGAINST_KUBESPRAY),
@@ -95,12 +101,13 @@ def test_a_broken_kubespray_blocks(installed: Path) -> None:
     (installed / "MANIFEST.json").write_text("{}")
     values, findings = versions.check(installed, "2.18.0")
     assert values["kubespray"] is None
-    again = f'mv {installed} "$(mktemp -d ~/kubespray.XXXX)" && {INSTALL.removeprefix("Run: ")}'
+    again = f'mv {installed} "$(mktemp -d ~/kubespray.XXXX)" && {INSTALL}'
     assert findings == [
         block(
             "kubespray_unreadable",
             f"{installed}: no version in MANIFEST.json or galaxy.yml.",
-            f"Run: {again}",
+            "Move this copy aside and reinstall Kubespray.",
+            [on_control_node(again)],
         ),
         *(Unknown(name, "Kubespray's files cannot be read.") for name in AGAINST_KUBESPRAY),
     ]
@@ -111,9 +118,18 @@ def test_another_core(installed: Path) -> None:
         block(
             "ansible_core_version",
             f"Kubespray 2.31.0 in {installed} wants ansible-core >=2.18.0,<2.19.0; this is ansible-core 2.21.5.",
-            "Run the playbook k8n.cluster.controller with -e k8n_dir=NAME, which makes a venv that fits in that "
-            "folder, then: . NAME/activate. Or make one: python3 -m venv kubespray-venv && kubespray-venv/bin/pip "
-            f"install distlib -r {installed}/requirements.txt, and run kubespray-venv/bin/ansible-playbook.",
+            "Create a virtual environment with a matching ansible-core.",
+            [
+                on_control_node(
+                    "ansible-playbook k8n.cluster.controller -e k8n_dir=NAME && . NAME/activate",
+                    purpose="With your cluster directory as NAME",
+                ),
+                on_control_node(
+                    "python3 -m venv kubespray-venv && kubespray-venv/bin/pip install distlib -r "
+                    f"{installed}/requirements.txt && . kubespray-venv/bin/activate",
+                    purpose="Without a cluster directory",
+                ),
+            ],
         )
     ]
 
@@ -126,18 +142,21 @@ def test_libraries(installed: Path) -> None:
     assert versions.check(installed, "2.18.0")[1] == [
         warn(
             "library_version",
-            f"Kubespray 2.31.0 asks for the library pytest ==1.0; there is {PYTEST}.",
-            f"Run: {sys.executable} -m pip install pytest==1.0",
+            f"Kubespray 2.31.0 requires the library pytest ==1.0; {PYTEST} is installed.",
+            "Install the required version.",
+            [on_control_node(f"{sys.executable} -m pip install pytest==1.0")],
         ),
         block(
             "library_missing",
-            f"Kubespray 2.31.0 asks for the library no-such-library <6, which is not there ({sys.executable}).",
-            f"Run: {sys.executable} -m pip install 'no-such-library<6'",
+            f"Kubespray 2.31.0 requires the library no-such-library <6, which is not installed ({sys.executable}).",
+            "Install the required version.",
+            [on_control_node(f"{sys.executable} -m pip install 'no-such-library<6'")],
         ),
         block(
             "library_missing",
-            f"Kubespray 2.31.0 asks for the library no-such-pin ==1.0, which is not there ({sys.executable}).",
-            f"Run: {sys.executable} -m pip install no-such-pin==1.0",
+            f"Kubespray 2.31.0 requires the library no-such-pin ==1.0, which is not installed ({sys.executable}).",
+            "Install the required version.",
+            [on_control_node(f"{sys.executable} -m pip install no-such-pin==1.0")],
         ),
     ]
 
@@ -147,14 +166,23 @@ def test_collections(installed: Path) -> None:
     assert versions.check(installed, "2.18.0")[1] == [
         warn(
             "collection_version",
-            "Kubespray 2.31.0 asks for the collection c.old >=2.5.0; there is 1.5.0.",
-            "Run: ansible-galaxy collection install --upgrade 'c.old:>=2.5.0'",
+            "Kubespray 2.31.0 requires the collection c.old >=2.5.0; 1.5.0 is installed.",
+            Fix(
+                "Install the required version.",
+                [on_control_node("ansible-galaxy collection install --upgrade 'c.old:>=2.5.0'")],
+            ),
         ),
         block(
             "collection_missing",
-            f"Kubespray 2.31.0 asks for the collection c.none, which is not there ({sys.executable}).",
-            f"Run: {sys.executable} -m pip install -r {installed}/requirements.txt, whose package ansible brings it, "
-            "or ansible-galaxy collection install --upgrade c.none",
+            f"Kubespray 2.31.0 requires the collection c.none, which is not installed ({sys.executable}).",
+            "Install Kubespray's requirements, which include this collection.",
+            [
+                on_control_node(f"{sys.executable} -m pip install -r {installed}/requirements.txt"),
+                on_control_node(
+                    "ansible-galaxy collection install --upgrade c.none",
+                    purpose="To install only the collection instead",
+                ),
+            ],
         ),
     ]
 
@@ -186,7 +214,7 @@ def test_a_python_that_the_core_does_not_name(monkeypatch: pytest.MonkeyPatch) -
     this = ".".join(platform.python_version_tuple()[:2])
     assert versions.check(None, "2.18.0")[1][0] == warn(
         "python_version",
-        f"ansible-core 2.18.0 names Python 3.7, 3.8; this is Python {this} ({sys.executable}).",
+        f"ansible-core 2.18.0 supports Python 3.7, 3.8; this is Python {this} ({sys.executable}).",
         "Recreate the venv of Ansible with Python 3.8.",
     )
 
@@ -194,7 +222,7 @@ def test_a_python_that_the_core_does_not_name(monkeypatch: pytest.MonkeyPatch) -
 def test_a_core_that_names_no_pythons(installed: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(versions, "supported_pythons", list)
     assert versions.check(installed, "2.18.0")[1] == [
-        Unknown("python_version", "This ansible-core does not name its Pythons.")
+        Unknown("python_version", "This ansible-core does not list its supported Python versions.")
     ]
 
 
@@ -211,7 +239,11 @@ def test_a_command_is_one_for_paths_with_blanks(
     (installed / "requirements.txt").write_text("no-such-pin==1.0\n")
     [problem] = versions.check(installed, "2.18.0")[1]
     assert isinstance(problem, dict)
-    assert problem["fix"] == "Run: '/my venv/bin/python3' -m pip install no-such-pin==1.0"
+    assert problem["fix"] == (
+        "Install the required version.\n"
+        "Run on the control node:\n"
+        "  '/my venv/bin/python3' -m pip install no-such-pin==1.0"
+    )
 
     monkeypatch.chdir(tmp_path)
     directory = tmp_path / "my cluster"
@@ -220,4 +252,4 @@ def test_a_command_is_one_for_paths_with_blanks(
     monkeypatch.chdir(directory)
     problem = versions.check(None, "2.18.0")[1][0]
     assert isinstance(problem, dict)
-    assert problem["fix"].endswith(f"in each new shell: . '{directory}/activate'")
+    assert problem["fix"].endswith(f"\n  . '{directory}/activate'")

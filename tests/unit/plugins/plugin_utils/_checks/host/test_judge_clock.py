@@ -5,7 +5,12 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import warn
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
+    Fix,
+    on_control_node,
+    on_host,
+    warn,
+)
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.host import clock
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.model import Host, Judged
 
@@ -27,9 +32,11 @@ def test_nobody_keeps_it():
     assert judged(False).problems == [
         warn(
             "time_not_synchronised",
-            "The clock is not synchronised, and no time service runs. etcd and certificates want all hosts to have the "
+            "The clock is not synchronised, and no time service runs. etcd and TLS require all hosts to have the "
             "same time.",
-            "Run the playbook k8n.cluster.prepare, which switches a time service on.",
+            Fix(
+                "Enable a time service.", [on_control_node("ansible-playbook k8n.cluster.prepare")]
+            ),
         )
     ]
 
@@ -38,10 +45,17 @@ def test_a_service_that_reaches_no_server():
     assert judged(False, ["chrony"]).problems == [
         warn(
             "time_not_synchronised",
-            "The clock is not synchronised, although chrony runs. etcd and certificates want all hosts to have the "
-            "same time.",
-            "See on the host with 'timedatectl' and 'chronyc sources' or 'timedatectl timesync-status' which servers "
-            "it asks, and let it reach UDP port 123 of one of them.",
+            "The clock is not synchronised, although chrony runs. etcd and TLS require all hosts to have the same "
+            "time.",
+            Fix(
+                "Allow traffic from this host to UDP port 123 of its NTP servers.",
+                [
+                    on_host(
+                        "chronyc sources || timedatectl timesync-status",
+                        purpose="To list the servers",
+                    )
+                ],
+            ),
         )
     ]
 
@@ -50,7 +64,7 @@ def test_a_service_that_reaches_no_server():
     ("container", "reason"),
     [
         (None, "The host does not say."),
-        ("lxc", "The host is a container, whose clock is that of the machine around it."),
+        ("lxc", "The host is a container, which uses the clock of the underlying machine."),
     ],
 )
 def test_what_is_not_known_does_not_pass(container, reason):

@@ -23,7 +23,7 @@ FOUND = {
 }
 THRESHOLDS = dict(etcd_disk.THRESHOLDS)
 MEMBER = Host("n1", frozenset({"etcd"}), thresholds=THRESHOLDS)
-FIX = "Put etcd's data on a faster disk, an SSD of its own, with etcd_data_dir."
+FIX = "Set etcd_data_dir to a faster disk, ideally a dedicated SSD."
 
 
 def judged(**found):
@@ -39,8 +39,8 @@ def test_slow():
     assert judged(p99_ms=10.01) == [
         warn(
             "etcd_disk_slow",
-            "The disk of /var/lib takes 10.01 ms (99th percentile; median 1.5 ms) for one lasting write in the best of "
-            "3 rounds with 300 writes; etcd wants at most 10 ms.",
+            "The disk of /var/lib takes 10.01 ms (99th percentile; median 1.5 ms) for one fsync in the best of 3 "
+            "rounds with 300 writes; etcd needs at most 10 ms.",
             FIX,
         )
     ]
@@ -51,8 +51,8 @@ def test_unusable():
     assert judged(p99_ms=250.5, p50_ms=90.0) == [
         block(
             "etcd_disk_slow",
-            "The disk of /var/lib takes 250.5 ms (99th percentile; median 90 ms) for one lasting write in the best of "
-            "3 rounds with 300 writes; etcd wants at most 10 ms, and would lose its leader again and again.",
+            "The disk of /var/lib takes 250.5 ms (99th percentile; median 90 ms) for one fsync in the best of 3 "
+            "rounds with 300 writes; etcd needs at most 10 ms, and would keep losing its leader.",
             FIX,
         )
     ]

@@ -61,8 +61,8 @@ def test_a_kernel_whose_modules_an_upgrade_has_removed():
     assert judged(tree=False).problems == [
         block(
             "kernel_module_missing",
-            "There are no modules for the running kernel in /lib/modules, so ip_vs, ip_vs_rr cannot be loaded. That is "
-            "so after an upgrade of the kernel without a reboot.",
+            "There are no modules for the running kernel in /lib/modules, so ip_vs, ip_vs_rr cannot be loaded. This "
+            "happens after a kernel upgrade without a reboot.",
             "Reboot the host.",
         )
     ]
@@ -104,8 +104,8 @@ def test_options_that_the_kernel_has_not():
         warn(
             "kernel_option_missing",
             "The running kernel was built without CONFIG_MEMCG (kubeadm), says /proc/config.gz.",
-            "Boot the host with a kernel that has these options, as those of the distributions do (Debian: apt-get "
-            "install linux-image-amd64, then reboot).",
+            "Boot the host with a kernel that has these options, such as the distribution's standard kernel (Debian: "
+            "the package linux-image-amd64).",
         )
     ]
     options["IP_NF_TARGET_REDIRECT"] = "n"

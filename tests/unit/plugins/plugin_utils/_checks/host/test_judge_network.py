@@ -7,7 +7,7 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import block, warn
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, block, on_host, warn
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.host import network
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.model import (
     Host,
@@ -72,11 +72,11 @@ def test_not_wanted_and_not_known():
         Skipped("ip_not_on_interface", "The inventory sets neither ip nor ip6 for this host.")
     ]
     assert judged({"interfaces": None, "routes": None, "default": None}, ip="10.0.0.5") == [
-        Unknown("ip_not_on_interface", "The host's program ip did not say what the addresses are."),
-        Unknown("default_route_missing", "The host's program ip did not say what the routes are."),
+        Unknown("ip_not_on_interface", "The ip command did not list the host's addresses."),
+        Unknown("default_route_missing", "The ip command did not list the host's routes."),
         Unknown(
             "network_on_two_interfaces",
-            "The host's program ip did not say what the addresses are.",
+            "The ip command did not list the host's addresses.",
         ),
     ]
     assert judged({"complete": False}, ip="10.0.0.6") == [
@@ -94,14 +94,29 @@ def test_no_default_route():
             "default_route_missing",
             "The host has no default route: its own processes may not reach addresses of services, "
             "and nothing can be downloaded.",
-            "Give the host a default route in its network configuration (for now: ip route add default via GATEWAY).",
+            Fix(
+                "Give the host a default route in its network configuration.",
+                [
+                    on_host(
+                        "ip route add default via GATEWAY",
+                        purpose="For a temporary route, with your router as GATEWAY",
+                    )
+                ],
+            ),
         )
     ]
     assert judged({"default": None})[1] == block(
         "default_route_missing",
         "The host has no default route, and Kubespray takes a host's address from it where the inventory sets no ip.",
-        "Give the host a default route in its network configuration (for now: ip route add default via GATEWAY), "
-        "or set ip of this host in the inventory.",
+        Fix(
+            "Give the host a default route in its network configuration, or set ip of this host in the inventory.",
+            [
+                on_host(
+                    "ip route add default via GATEWAY",
+                    purpose="For a temporary route, with your router as GATEWAY",
+                )
+            ],
+        ),
     )
 
 

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import block, warn
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, block, on_host, warn
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.host import packages
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.model import (
     Host,
@@ -39,7 +39,7 @@ def test_somebody_is_at_work():
             "Packages are being installed on this host: apt-get (pid 812, for 119 s: /var/lib/dpkg/lock), "
             "unattended-upgr (pid 40, for 14 min: an unattended upgrade); "
             "Ansible waits a minute for it and then fails.",
-            "Wait until it has ended, or end it if it hangs.",
+            "Wait for it to finish, or stop it if it hangs.",
         ),
         Unknown("packages_broken", "Packages are being installed at this moment."),
     ]
@@ -50,14 +50,14 @@ def test_somebody_who_is_not_to_be_seen():
     ended = {**APT, "seconds": None}
 
     assert judged(users=[hidden, ended])[0]["message"] == (
-        "Packages are being installed on this host: a process that is not to be seen from here (/var/lib/dpkg/lock), "
+        "Packages are being installed on this host: a process outside this PID namespace (/var/lib/dpkg/lock), "
         "apt-get (pid 812: /var/lib/dpkg/lock); Ansible waits a minute for it and then fails."
     )
 
 
 def test_not_known():
     assert judged(users=None, broken=None) == [
-        Unknown("apt_locked", "Only root may ask who has dpkg's locks."),
+        Unknown("apt_locked", "Only root can see which process holds the dpkg locks."),
         Unknown("packages_broken", "dpkg's list of packages could not be read."),
     ]
 
@@ -67,7 +67,7 @@ def test_interrupted():
         block(
             "packages_broken",
             "dpkg was interrupted in the middle of its work; apt refuses to install anything until that is fixed.",
-            "Run on the host: dpkg --configure -a.",
+            Fix("Finish the interrupted installation.", [on_host("dpkg --configure -a")]),
         )
     ]
 
@@ -78,7 +78,15 @@ def test_broken():
             "packages_broken",
             "Packages are only half installed: postfix, torn; "
             "apt tries them again with each installation, and fails with them.",
-            "Run on the host: dpkg --configure -a && apt-get install --fix-broken; remove a package that fails again "
-            "with: dpkg --purge --force-remove-reinstreq PACKAGE.",
+            Fix(
+                "Repair the packages.",
+                [
+                    on_host("dpkg --configure -a && apt-get install --fix-broken"),
+                    on_host(
+                        "dpkg --purge --force-remove-reinstreq PACKAGE",
+                        purpose="To remove a PACKAGE that fails again",
+                    ),
+                ],
+            ),
         )
     ]

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import block
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, block, on_host
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.host import ports
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.model import (
     Host,
@@ -87,7 +87,10 @@ def test_by_a_service():
             "port_taken",
             "Port 10257/tcp is taken on 0.0.0.0 by haproxy (pid 257, haproxy.service); "
             "it must be free for health of the manager.",
-            "Run on the host: systemctl disable --now haproxy.service, or let that service listen elsewhere.",
+            Fix(
+                "Disable that service, or move it to another port.",
+                [on_host("systemctl disable --now haproxy.service")],
+            ),
         )
     ]
 
@@ -97,12 +100,12 @@ def test_by_a_process_of_somebody():
     assert problem["message"].startswith(
         "Port 10257/tcp is taken on 0.0.0.0 by python3 (pid 300, session-2.scope);"
     )
-    assert problem["fix"] == "End python3 (pid 300) on the host, or let it listen elsewhere."
+    assert problem["fix"] == "Stop python3 (pid 300) on the host, or let it listen elsewhere."
 
     (problem,) = judged(taken(10257, "x; evil", "3; evil", "session-2.scope"))
-    assert problem["fix"] == "End NAME (pid NAME) on the host, or let it listen elsewhere."
+    assert problem["fix"] == "Stop NAME (pid NAME) on the host, or let it listen elsewhere."
     (problem,) = judged(taken(10257, "x", 3, "x; evil; x.service"))
-    assert problem["fix"].startswith("Run on the host: systemctl disable --now NAME, or")
+    assert problem["fix"].endswith("\n  systemctl disable --now NAME")
 
     (problem,) = judged(taken(4789, "openvpn", 9, protocol="udp"))
     assert problem["message"].startswith("Port 4789/udp is taken on 0.0.0.0 by openvpn (pid 9);")
@@ -112,9 +115,12 @@ def test_by_nobody_to_be_seen():
     assert judged(taken(6443)) == [
         block(
             "port_taken",
-            "Port 6443/tcp is taken on 0.0.0.0 by a process that even root does not see, as of another container; "
-            "it must be free for Kubernetes API and the local proxy.",
-            "Find out who has it (ss -lntup on the host and in its containers), and end that.",
+            "Port 6443/tcp is taken on 0.0.0.0 by a process that root cannot see, probably in another container; it "
+            "must be free for Kubernetes API and the local proxy.",
+            Fix(
+                "Find the process on the host or in its containers, and stop it.",
+                [on_host("ss -lntup", purpose="To find the cause")],
+            ),
         )
     ]
 
@@ -150,7 +156,7 @@ def test_without_root_the_owner_is_not_known():
     assert judged(taken(6443), taken(6443, address="::"), root=False) == [
         Unknown(
             "port_taken",
-            "Taken, but only root sees by whom, which may be Kubernetes itself: 6443/tcp.",
+            "In use, possibly by Kubernetes itself; only root can see the process: 6443/tcp.",
         )
     ]
 

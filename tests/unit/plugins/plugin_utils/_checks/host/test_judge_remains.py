@@ -5,7 +5,13 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import block, warn
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
+    Fix,
+    block,
+    on_control_node,
+    on_host,
+    warn,
+)
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.host import remains
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.model import (
     Host,
@@ -57,8 +63,8 @@ def test_what_the_host_is_asked():
 @pytest.mark.parametrize(
     ("unit", "name", "remove"),
     [
-        ("k3s.service", "k3s", "k3s-uninstall.sh (on an agent k3s-agent-uninstall.sh)"),
-        ("k3s-agent.service", "k3s", "k3s-uninstall.sh (on an agent k3s-agent-uninstall.sh)"),
+        ("k3s.service", "k3s", "k3s-uninstall.sh || k3s-agent-uninstall.sh"),
+        ("k3s-agent.service", "k3s", "k3s-uninstall.sh || k3s-agent-uninstall.sh"),
         ("rke2-server.service", "RKE2", "rke2-uninstall.sh"),
         ("rke2-agent.service", "RKE2", "rke2-uninstall.sh"),
         ("snap.microk8s.daemon-kubelite.service", "MicroK8s", "snap remove --purge microk8s"),
@@ -73,8 +79,10 @@ def test_another_kubernetes_at_work(unit, name, remove):
     assert judged(paths, [unit]) == [
         block(
             "remains_of_cluster",
-            f"{name} runs on this host ({unit}); two Kubernetes on one host take each other's ports and network.",
-            f"Remove it, with all that it runs, or use another host; on the host: {remove}.",
+            f"{name} runs on this host ({unit}); two Kubernetes installations on one host conflict over ports and "
+            "networking.",
+            "Uninstall it, which deletes its workloads, or use another host.",
+            [on_host(remove)],
         )
     ]
 
@@ -86,7 +94,7 @@ def test_what_another_kubernetes_has_left():
         warn(
             "remains_of_cluster",
             "RKE2 does not run, but was here and left /var/lib/rancher/rke2, /etc/rancher/rke2.",
-            "If it is no longer needed, run on the host: rke2-uninstall.sh.",
+            Fix("If it is no longer needed, uninstall it.", [on_host("rke2-uninstall.sh")]),
         )
     ]
 
@@ -97,9 +105,18 @@ def test_what_an_earlier_cluster_has_left():
             "remains_of_cluster",
             "Neither kubelet nor etcd runs here, but a cluster was here and left "
             "/etc/kubernetes/ssl/ca.crt, /var/lib/etcd/member: its certificates and data do not fit a new cluster.",
-            "If that cluster is no longer needed, run on the host: rm -rf --one-file-system /etc/kubernetes "
-            "/etc/cni/net.d /var/lib/kubelet /var/lib/etcd/member; or remove it from all hosts of the inventory: "
-            "ansible-playbook k8n.cluster.reset -b.",
+            Fix(
+                "If that cluster is no longer needed, delete its files.",
+                [
+                    on_host(
+                        "rm -rf --one-file-system /etc/kubernetes /etc/cni/net.d /var/lib/kubelet /var/lib/etcd/member"
+                    ),
+                    on_control_node(
+                        "ansible-playbook k8n.cluster.reset -b",
+                        purpose="To remove it from all hosts of the inventory instead",
+                    ),
+                ],
+            ),
         )
     ]
 
@@ -150,8 +167,10 @@ def test_a_node_of_kubeadm():
         block(
             "remains_of_cluster",
             "kubelet runs on this host as a node of a cluster that Kubespray did not make.",
-            "Take the node out of that cluster (kubectl drain, kubectl delete node), "
-            "then run on the host: kubeadm reset.",
+            Fix(
+                "Drain the node and delete it from that cluster.",
+                [on_host("kubeadm reset", purpose="Then")],
+            ),
         )
     ]
 

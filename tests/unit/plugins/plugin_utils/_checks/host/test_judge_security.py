@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import warn
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, on_host, warn
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.host import security
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.model import (
     Host,
@@ -51,7 +51,10 @@ def test_selinux_that_kubespray_leaves_alone():
         ] == warn(
             "selinux_enforcing",
             "SELinux is enforcing, and on this distribution Kubespray leaves it so.",
-            "Run on the host: setenforce 0, and set SELINUX=permissive in /etc/selinux/config.",
+            Fix(
+                "Set SELINUX=permissive in /etc/selinux/config.",
+                [on_host("setenforce 0", purpose="To apply it now")],
+            ),
         )
 
 

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import block, warn
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, block, on_host, warn
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.host import storage
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.model import Host, Judged
 
@@ -108,7 +108,7 @@ def test_little_room():
         warn(
             "disk_space_low",
             "Only 5.0 GiB of / are free, where /var/lib/containerd will lie (wanted: at least 10 GiB).",
-            "Make room in / or put a bigger disk there, or set k8n_thresholds to what this cluster needs.",
+            "Free disk space in / or add a larger disk, or set k8n_thresholds to what this cluster needs.",
         )
     ]
     # kubelet's 2 GiB are there, and a host without containers needs no more.
@@ -123,7 +123,7 @@ def test_hardly_any_room_in_two_places():
             "disk_space_low",
             "Only 0.1 GiB of /var/lib/etcd are free, where /var/lib/etcd lies (wanted: at least 4 GiB); "
             "0.5 GiB of /tmp are free, where /tmp/releases will lie (wanted: at least 0.75 GiB).",
-            "Make room in /var/lib/etcd, /tmp or put a bigger disk there, or set k8n_thresholds to what this cluster "
+            "Free disk space in /var/lib/etcd, /tmp or add a larger disk, or set k8n_thresholds to what this cluster "
             "needs.",
         )
     ]
@@ -143,9 +143,12 @@ def test_hardly_any_inodes():
     assert result.problems == [
         warn(
             "inodes_low",
-            "Only 5.0 % of the inodes of / are free (wanted: at least 6 %). Without one no file can be made, however "
-            "much room there is.",
-            "Look with 'du --inodes -x -d 2 /' for what has so many files, and remove it.",
+            "Only 5.0 % of the inodes of / are free (wanted: at least 6 %). Without free inodes no file can be "
+            "created.",
+            Fix(
+                "Find the directories with the most files, and delete what is not needed.",
+                [on_host("du --inodes -x -d 2 /", purpose="To find the cause")],
+            ),
         )
     ]
 
@@ -157,7 +160,13 @@ def test_read_only():
         block(
             "mount_read_only",
             "/ (with /etc, /var, /home/server/.ansible/tmp) is mounted read-only, where Kubespray has to write.",
-            "Look with 'dmesg' whether the disk has errors, and mount it read-write: mount -o remount,rw /.",
+            Fix(
+                "Check the kernel log for disk errors, then remount read-write.",
+                [
+                    on_host("dmesg", purpose="To find the cause"),
+                    on_host("mount -o remount,rw /", purpose="Then"),
+                ],
+            ),
         )
     ]
 
@@ -167,7 +176,7 @@ def test_no_room_where_ansible_puts_its_files():
         block(
             "disk_space_low",
             "Only 0.0 GiB of /home are free, where /home/server/.ansible/tmp will lie (wanted: at least 0.1 GiB).",
-            "Make room in /home or put a bigger disk there, or set k8n_thresholds to what this cluster needs.",
+            "Free disk space in /home or add a larger disk, or set k8n_thresholds to what this cluster needs.",
         )
     ]
     assert [
@@ -185,8 +194,10 @@ def test_the_login_may_not_write_where_ansible_puts_its_files():
             "login_tmp_not_writable",
             "The login server may not write into /home/server/.an sible, where Ansible puts its files "
             "(/home/server/.ansible/tmp): each task that copies a file fails.",
-            "Run on the host: chown server '/home/server/.an sible', or set ansible_remote_tmp to a directory that the "
-            "login may write.",
+            Fix(
+                "Make the user its owner, or set ansible_remote_tmp to a writable directory.",
+                [on_host("chown server '/home/server/.an sible'")],
+            ),
         )
     ]
 
@@ -227,10 +238,22 @@ def test_each_mount_is_in_the_cure():
     })  # fmt: skip
 
     assert {problem["id"]: problem["fix"] for problem in result.problems} == {
-        "inodes_low": "Look with 'du --inodes -x -d 2 / /tmp' for what has so many files, and remove it.",
-        "mount_read_only": "Look with 'dmesg' whether the disk has errors, and mount it read-write: "
-        "mount -o remount,rw / && mount -o remount,rw /tmp.",
-        "mount_noexec": "Take noexec out of the line in /etc/fstab and run: mount -o remount,exec /.",
+        "inodes_low": (
+            "Find the directories with the most files, and delete what is not needed.\n"
+            "To find the cause, run on this host as root:\n"
+            "  du --inodes -x -d 2 / /tmp"
+        ),
+        "mount_read_only": (
+            "Check the kernel log for disk errors, then remount read-write.\n"
+            "To find the cause, run on this host as root:\n"
+            "  dmesg\n"
+            "Then run on this host as root:\n"
+            "  mount -o remount,rw / && mount -o remount,rw /tmp"
+        ),
+        "mount_noexec": Fix(
+            "Remove noexec from the entry in /etc/fstab.",
+            [on_host("mount -o remount,exec /", purpose="Then")],
+        ),
     }
 
 
@@ -242,7 +265,10 @@ def test_noexec():
             "mount_noexec",
             "/ (with /var/lib/containerd, /var/lib/kubelet, /usr/local/bin, /opt/cni/bin) is mounted noexec, where "
             "programs of the cluster are executed.",
-            "Take noexec out of the line in /etc/fstab and run: mount -o remount,exec /.",
+            Fix(
+                "Remove noexec from the entry in /etc/fstab.",
+                [on_host("mount -o remount,exec /", purpose="Then")],
+            ),
         )
     ]
 

@@ -7,7 +7,7 @@ from __future__ import annotations
 import copy
 
 import pytest
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import block, warn
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, block, on_host, warn
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.host import system
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.model import Host, Judged
 
@@ -92,7 +92,7 @@ def test_an_amazon_linux_that_kubespray_takes_for_an_older_one():
         block(
             "os_unsupported",
             "This host runs Amazon Linux 2023, which has no program amazon-linux-extras: this Kubespray runs it on "
-            "every Amazon Linux, and ends there.",
+            "every Amazon Linux, and would fail.",
             "Install another system on the host, such as Rocky Linux or AlmaLinux.",
         )
     ]
@@ -143,7 +143,10 @@ PROBLEMS = [
             "host_not_ready",
             "There is a file /run/nologin ('System is going down.'), so the host is still starting or about to shut "
             "down.",
-            "Wait until it has started, or end a planned shutdown with: shutdown -c.",
+            Fix(
+                "Wait until the host has booted.",
+                [on_host("shutdown -c", purpose="To cancel a scheduled shutdown")],
+            ),
         ),
     ),
     (
@@ -192,7 +195,7 @@ PROBLEMS = [
             "swap_on",
             "1400 MiB of swap are in use (/dev/sda5, /swapfile) and only 1253 MiB of memory are available, so "
             "Kubespray cannot switch swap off, with which kubelet does not start.",
-            "End what uses the memory or give the host more of it, or set kubelet_fail_swap_on: false.",
+            "Free or add memory, or set kubelet_fail_swap_on: false.",
         ),
     ),
     (
@@ -201,20 +204,40 @@ PROBLEMS = [
             "locale_missing",
             "The host has neither the locale C.UTF-8 nor en_US.UTF-8, so Ansible's modules cannot read names that are "
             "not ASCII.",
-            "Install a UTF-8 locale: apt-get install locales && echo 'en_US.UTF-8 UTF-8' >> /etc/locale.gen && "
-            "localedef -i en_US -f UTF-8 en_US.UTF-8, or dnf install glibc-langpack-en, or zypper "
-            "install glibc-locale.",
+            Fix(
+                "Install a UTF-8 locale.",
+                [
+                    on_host(
+                        "apt-get install locales && echo 'en_US.UTF-8 UTF-8' >> /etc/locale.gen && localedef -i "
+                        "en_US -f UTF-8 en_US.UTF-8",
+                        purpose="To install it with apt",
+                    ),
+                    on_host("dnf install glibc-langpack-en", purpose="To install it with dnf"),
+                    on_host("zypper install glibc-locale", purpose="To install it with zypper"),
+                ],
+            ),
         ),
     ),
     (
         {"locale": NO_GERMAN},
         warn(
             "locale_missing",
-            "The host's default locale is 'de_DE.UTF-8', which is not installed: programs complain of it at every "
-            "command.",
-            "Run on the host: sed -i --follow-symlinks 's/^ *LANG=.*/LANG=C.UTF-8/' /etc/default/locale; or install "
-            "it: apt-get install locales && echo 'de_DE.UTF-8 UTF-8' >> /etc/locale.gen && localedef -i de_DE -f UTF-8 "
-            "de_DE.UTF-8, or dnf install glibc-langpack-de, or zypper install glibc-locale.",
+            "The host's default locale is 'de_DE.UTF-8', which is not installed: many commands print locale warnings.",
+            Fix(
+                "Change the default locale to C.UTF-8, or install the missing one.",
+                [
+                    on_host(
+                        "sed -i --follow-symlinks 's/^ *LANG=.*/LANG=C.UTF-8/' /etc/default/locale"
+                    ),
+                    on_host(
+                        "apt-get install locales && echo 'de_DE.UTF-8 UTF-8' >> /etc/locale.gen && localedef -i "
+                        "de_DE -f UTF-8 de_DE.UTF-8",
+                        purpose="To install it with apt",
+                    ),
+                    on_host("dnf install glibc-langpack-de", purpose="To install it with dnf"),
+                    on_host("zypper install glibc-locale", purpose="To install it with zypper"),
+                ],
+            ),
         ),
     ),
 ]
@@ -228,10 +251,10 @@ def test_problems(found, problem):
 @pytest.mark.parametrize(
     ("name", "command"),
     [
-        ("de_DE.utf8", "localedef -i de_DE -f UTF-8 de_DE.utf8, "),
+        ("de_DE.utf8", "localedef -i de_DE -f UTF-8 de_DE.utf8\n"),
         (
             "de_DE.ISO-8859-15@euro",
-            "localedef -i de_DE@euro -f ISO-8859-15 de_DE.ISO-8859-15@euro, ",
+            "localedef -i de_DE@euro -f ISO-8859-15 de_DE.ISO-8859-15@euro\n",
         ),
         # Of what is no name, or does not say its characters, no command is made.
         ("de_DE", None),
@@ -241,7 +264,7 @@ def test_problems(found, problem):
 def test_how_a_locale_is_installed(name, command):
     (problem,) = judged({"locale": {**NO_GERMAN, "default": name}}).problems
 
-    assert problem["fix"].startswith("Run on the host: sed -i --follow-symlinks 's/^ *LANG=")
+    assert problem["commands"][0]["line"].startswith("sed -i --follow-symlinks 's/^ *LANG=")
     assert command in problem["fix"] if command else "localedef" not in problem["fix"]
 
 
@@ -262,7 +285,7 @@ def test_how_a_locale_is_installed(name, command):
 def test_a_default_locale_is_replaced_where_it_stands(place, command):
     (problem,) = judged({"locale": {**NO_GERMAN, "default_in": place}}).problems
 
-    assert problem["fix"].startswith(f"Run on the host: {command}; or install it: ")
+    assert problem["commands"][0]["line"] == command
     (problem,) = judged({"locale": {**NO_GERMAN, "utf8": "C/'; evil; '"}}).problems
     assert "evil" not in problem["fix"]
 

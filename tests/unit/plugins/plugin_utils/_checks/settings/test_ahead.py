@@ -9,7 +9,11 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import block
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
+    Fix,
+    block,
+    on_control_node,
+)
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.reasons import NO_SETTINGS
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.settings import kept
 
@@ -17,9 +21,14 @@ ID = "upgrade_unfinished"
 OLD = {"kube_version": "1.34.3", "etcd": {"version": "3.5.26"}}
 NEW = {"kube_version": "1.35.4", "etcd": {"version": "3.6.10"}}
 LEFT = {"etcd": "3.6.10", "kubelet": "1.35.4"}
-FIX = (
-    "Finish the upgrade: install the newer Kubespray again (ansible-playbook k8n.cluster.upgrade_path prints the "
-    "commands), take out an older kube_version or etcd_version, and run ansible-playbook k8n.cluster.plan -b."
+FIX = Fix(
+    "Finish the upgrade: reinstall the newer Kubespray, and remove any older kube_version or etcd_version.",
+    [
+        on_control_node(
+            "ansible-playbook k8n.cluster.upgrade_path", purpose="To print the install commands"
+        ),
+        on_control_node("ansible-playbook k8n.cluster.plan -b", purpose="Then"),
+    ],
 )
 
 
@@ -50,7 +59,9 @@ def test_a_member_that_is_no_control_plane_host() -> None:
         "An upgrade has put etcd 3.6.10 on this host, and this Kubespray installs etcd 3.5.26. An older etcd does not "
         "start with its data."
     )
-    assert found["fix"] == f"{FIX} If there was none, set etcd_version: 3.6.10."
+    assert found["fix"] == Fix(
+        f"{FIX.text} If there was none, set etcd_version: 3.6.10.", FIX.commands
+    )
 
 
 @pytest.mark.parametrize(

@@ -10,7 +10,12 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import Problem, block
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
+    Fix,
+    Problem,
+    block,
+    on_control_node,
+)
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.settings import kept
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.settings.wanted import wanted_by
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import deployed
@@ -106,9 +111,16 @@ def test_an_etcd_member_that_would_move_is_seen_by_the_hosts_alone() -> None:
         block(
             "cluster_member_moved",
             "In the inventory the group etcd is n1, n3, n4; the live cluster's etcd is n1, n2, n3 (as the API server "
-            "of n1 has them). The order counts, and who is first.",
-            "Make the group etcd of the inventory n1, n2, n3 again, in this order. To have its members change, run "
-            "ansible-playbook k8n.cluster.plan -b, which says how.",
+            "of n1 has them). The order matters, especially the first host.",
+            Fix(
+                "Make the group etcd of the inventory n1, n2, n3 again, in this order. Changing the etcd members "
+                "requires a plan.",
+                [
+                    on_control_node(
+                        "ansible-playbook k8n.cluster.plan -b", purpose="To plan the change"
+                    )
+                ],
+            ),
         )
     ]
 
@@ -155,8 +167,8 @@ def test_files_that_do_not_tell_the_network_plugin(wanted: str, files: list[str]
 def test_another_first_control_plane_host() -> None:
     (problem,) = found({"kube_control_plane": ["n2", "n1"]})
     assert problem["message"] == (
-        "In the inventory the group kube_control_plane is n2, n1; the live cluster's control plane is n1 (where an API "
-        "server runs). The order counts, and who is first."
+        "In the inventory the group kube_control_plane is n2, n1; the live cluster's control plane is n1 (where an "
+        "API server runs). The order matters, especially the first host."
     )
     # One that was not asked may have an API server.
     for silent in ({}, {"n2": {"unreachable": True, "msg": "No route to host"}}):
@@ -198,8 +210,15 @@ def test_who_leaves_the_control_plane(tmp_path: Path) -> None:
             "control_plane_left",
             "n4: part of the live cluster's control plane (.k8n/deployed.json), and not in the inventory. Kubespray's "
             "cluster.yml, which deploy runs, would leave it as it is.",
-            "Write it back, so that the group kube_control_plane is n1, n4, in this order, or run ansible-playbook "
-            "k8n.cluster.plan -b, which says how it leaves the cluster.",
+            Fix(
+                "Add it to the inventory again, so that the group kube_control_plane is n1, n4, in this order.",
+                [
+                    on_control_node(
+                        "ansible-playbook k8n.cluster.plan -b",
+                        purpose="To plan its removal instead",
+                    )
+                ],
+            ),
         )
     ]
     (moved,) = found(states={}, folder=tmp_path)
@@ -256,7 +275,7 @@ def test_a_setting_that_a_live_cluster_keeps(
         block(
             "cluster_setting_changed",
             f"{variable} is {wanted}, and the live cluster was made with {made} ({where}). No playbook of Kubespray "
-            "changes that on a live cluster: it would go on with half of it.",
+            "changes that on a live cluster: the change would be applied only in part.",
             f"Set {variable}: {made}.",
         )
     ]
@@ -270,15 +289,30 @@ def test_another_kubernetes_and_another_kubespray(tmp_path: Path) -> None:
             "kubernetes_version_differs",
             "The control plane on this host is Kubernetes 1.34.3, and this Kubespray installs 1.35.4. Its playbook "
             "cluster.yml, which deploy runs, does not upgrade: it would put other kubelets beside this control plane.",
-            "To keep the cluster at 1.34.3, set kube_version: 1.34.3, or use the Kubespray that installed it. To "
-            "upgrade it, one minor release at a time: ansible-playbook k8n.cluster.plan -b.",
+            Fix(
+                "To keep the cluster at 1.34.3, set kube_version: 1.34.3, or use the Kubespray that installed it.",
+                [
+                    on_control_node(
+                        "ansible-playbook k8n.cluster.plan -b",
+                        purpose="To upgrade it, one minor release at a time",
+                    )
+                ],
+            ),
         ),
         block(
             "kubespray_changed",
             "Kubespray 2.31.0 is installed, and the cluster was made with 2.30.0 (.k8n/deployed.json). Its playbook "
             "cluster.yml, which deploy runs, does not upgrade.",
-            "Use Kubespray 2.30.0: ansible-playbook k8n.cluster.controller -e k8n_dir=. -e kubespray_version=v2.30.0. "
-            "To upgrade, from one release to the next: ansible-playbook k8n.cluster.plan -b.",
+            Fix(
+                "Use Kubespray 2.30.0, or upgrade to the next release.",
+                [
+                    on_control_node(
+                        "ansible-playbook k8n.cluster.controller -e k8n_dir=. -e kubespray_version=v2.30.0",
+                        purpose="To go back",
+                    ),
+                    on_control_node("ansible-playbook k8n.cluster.plan -b", purpose="To upgrade"),
+                ],
+            ),
         ),
     ]
 
@@ -287,7 +321,8 @@ def test_a_cluster_that_is_not_written_down_has_no_plan_to_upgrade_by() -> None:
     older = {**RUNS, "control_plane": {**HEAD, "version": "1.34.3"}}
     (problem,) = found(states={**LIVE, "n1": older})
     assert problem["fix"].endswith(
-        "one minor release at a time: ansible-playbook k8n.cluster.kubespray -b -e k8n_playbook=upgrade_cluster."
+        "one minor release at a time, run on the control node:\n  ansible-playbook k8n.cluster.kubespray -b -e "
+        "k8n_playbook=upgrade_cluster"
     )
 
 
