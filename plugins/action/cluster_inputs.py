@@ -113,7 +113,9 @@ class ActionModule(ControllerAction):
         # Without the directory, the rest is looked at all the same.
         place = path or Path("/nonexistent")
         last = tried(lambda: record.read(place)) or record.Record()
-        entries = tried(lambda: names.resolved(nodes.entries(arguments["nodes"])))
+        entries = tried(
+            lambda: names.resolved(nodes.entries(arguments["nodes"], self._display.warning))
+        )
         wished = wishes.given({name: arguments[name] for name in wishes.VARIABLES})
         if entries and not (place / nodes.FILE).is_file():
             wished = self._asked(wished)

@@ -54,8 +54,9 @@ options:
       - name: K8N_NODES
   nodes_file:
     description:
-      - A text file, in UTF-8, with the same entries as O(nodes), one or more a line. A V(#) starts
-        a comment.
+      - A text file with the same entries as O(nodes), one or more per line. V(#) starts a comment.
+      - It can also be a table with a header row (CSV), C(/etc/hosts) lines, JSON, a Terraform list or a shell array.
+        The format is detected from the content. A multi-line string in O(nodes) is read in the same way.
       - A relative path starts at the folder of the source file.
     type: str
   exclude:
@@ -395,6 +396,8 @@ class InventoryModule(BaseInventoryPlugin, Constructable):
             )
             self.set_options(direct=written, var_options=self._vars)
             self._fill(cluster)
+            for warning in cluster.warnings:
+                self.display.warning(warning)
         except (IpListError, AnsibleError) as e:
             message = f"Cannot build the inventory from {Path(path).name}: {e}"
             if "\n" in message and not _SHOWS_LINES:

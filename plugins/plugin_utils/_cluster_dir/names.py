@@ -15,8 +15,8 @@ from collections.abc import Callable, Sequence
 from typing import Any
 
 from .._inventory.entries import EntryError, parse_entry
+from .._inventory.items import split_words
 from .._inventory.mapping import is_dns_name
-from .._inventory.sources import split_words
 from .mistakes import InitError
 
 VARIABLE = "k8n_nodes"

@@ -15,11 +15,11 @@ from pathlib import Path
 from typing import Any
 
 from .._inventory.cluster import build_cluster
+from .._inventory.items import split_words
 from .._inventory.mistakes import IpListError
 from .._inventory.model import Cluster
-from .._inventory.sources import split_words
 from .._text.words import some
-from . import wishes
+from . import node_file, wishes
 from .mistakes import InitError
 from .names import is_name
 
@@ -69,7 +69,7 @@ class Target:
         return self.address if self.port == SSH_PORT else f"[{self.address}]:{self.port}"
 
 
-def entries(value: object) -> list[Any]:
+def entries(value: object, warn: Callable[[str], object] = lambda _message: None) -> list[Any]:
     """The nodes as a list of entries, [] where none are given; raises InitError where a text has two readings.
 
     In a text of the command line a comma separates, as a blank does there: it can hold no blank without quotes. A
@@ -79,6 +79,8 @@ def entries(value: object) -> list[Any]:
         return []
     if not isinstance(value, str):
         return list(value) if isinstance(value, (list, tuple)) else [value]
+    if "{{" not in value and (listed := node_file.read(value, warn)) is not None:
+        return listed
     words = [part for word in split_words(value) for part in _names_apart(word)]
     bound = next((word for word in words if "," in word), None)
     if bound is None or "{{" in value:

@@ -14,6 +14,7 @@ from . import deployed as _deployed
 from . import sticky
 from .address_checks import check_families, find_duplicates, locate
 from .given import BASTION, Hosts, read_bastion, read_given
+from .items import Item
 from .local import is_this_machine
 from .mistakes import AddressMistakes, Mistakes
 from .model import Cluster, assemble
@@ -23,7 +24,7 @@ from .nodes import read_nodes
 from .options import Entries, Options, read_options
 from .references import Directory, find_all
 from .selection import Roles, Wishes, check_counts, check_even, choose_roles
-from .sources import Item, read_items, read_nodes_file
+from .sources import read_list, read_nodes_file
 from .zones import Zones, read_zones
 
 _NO_NODES = (
@@ -102,7 +103,9 @@ def build_cluster(
         for node, variables in zip(hosts, given.of_hosts, strict=True)
     ]
     cluster = assemble(hosts, names, zone_names, roles, local)
-    cluster = cluster._replace(given=given.of_all, bastion=bastion)
+    cluster = cluster._replace(
+        given=given.of_all, bastion=bastion, warnings=tuple(mistakes.warnings)
+    )
     if deployed:
         sticky.keep_names(deployed, cluster)
     # With kubeadm's etcd, which a variable of Kubespray decides, the members are the control plane.
@@ -115,7 +118,7 @@ def build_cluster(
 
 def _items(options: Options, in_file: bool, folder: Path, mistakes: Mistakes) -> Iterable[Item]:
     if options.nodes is not None:
-        return read_items(options.nodes, "nodes" if in_file else "K8N_NODES", mistakes)
+        return read_list(options.nodes, "nodes" if in_file else "K8N_NODES", mistakes)
     if options.nodes_file is not None:
         return read_nodes_file(options.nodes_file, folder, mistakes)
     return ()

@@ -29,8 +29,8 @@ FORMS = (
     " ip,access_ip, name,ip or name,ip,access_ip"
 )
 _ADDRESS_LIKE = re.compile(r"[0-9.]+|[0-9A-Fa-f.]*:[0-9A-Fa-f:.]*(%.*)?")
-# The dot or colon tells a range from a name such as 10-1-1-5.
-_RANGE = re.compile(r"[0-9A-Fa-f]*[.:][0-9A-Fa-f.:]*-")
+# Names such as 10-1-1-5, db1.dc-1.example.com and 1.2-a.example.com are not ranges.
+_RANGE = re.compile(r"([0-9]*\.[0-9.]*|[0-9A-Fa-f.]*:[0-9A-Fa-f.:]*)-(?!.*\.[A-Za-z]{2,}$)")
 _OCTET = re.compile(r"[0-9]{1,3}")
 _PORT = re.compile(r"([0-9.]+):[0-9]+")
 

@@ -15,12 +15,12 @@ from typing import NamedTuple
 from .._text.outside import show
 from .._text.words import describe, did_you_mean
 from .entries import EntryError, is_address_like, parse_address
+from .items import Item
 from .mapping import is_dns_name, read_variables
 from .mistakes import Mistakes
 from .names import is_login
 from .node import Node
 from .references import Directory, find_all
-from .sources import Item
 
 EVERYBODY = "all"
 # Kubespray's name for the host that all others are reached through.

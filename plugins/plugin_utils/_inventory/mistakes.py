@@ -34,6 +34,7 @@ class Mistakes:
 
     def __init__(self) -> None:
         self._found: list[str] = []
+        self.warnings: list[str] = []
 
     def __len__(self) -> int:
         return len(self._found)
@@ -41,6 +42,10 @@ class Mistakes:
     def add(self, place: str, message: str) -> None:
         # What was written comes with it, such as a name with a terminal's escapes.
         self._found.append(printable(f"{place}: {message}", _LONGEST))
+
+    def warn(self, place: str, message: str) -> None:
+        """Record input that is valid but probably not what the user meant."""
+        self.warnings.append(printable(f"{place}: {message}", _LONGEST))
 
     def raise_if_any(self) -> None:
         if self._found:

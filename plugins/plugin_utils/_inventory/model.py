@@ -34,6 +34,7 @@ class Cluster(NamedTuple):
     given: Mapping[str, object] = MappingProxyType({})
     # The host that all others are reached through, which is none of the cluster: its variables, or none.
     bastion: Mapping[str, object] = MappingProxyType({})
+    warnings: tuple[str, ...] = ()
 
 
 def assemble(

@@ -12,11 +12,11 @@ from ipaddress import IPv4Address, IPv4Network
 
 from .._text.outside import show
 from .entries import Address, EntryError, Network, explain_bare_name, parse_entry
+from .items import Item
 from .mapping import read_mapping
 from .mistakes import Mistakes
 from .names import name_mistake
 from .node import Node, check_usable
-from .sources import Item
 
 MAX_ADDRESSES = 65_536
 

@@ -14,9 +14,10 @@ from types import MappingProxyType
 from .._text.outside import show
 from .._text.words import did_you_mean
 from .entries import Address, EntryError, parse_address, parse_entry
+from .items import Item
 from .mistakes import Mistakes
 from .node import Node
-from .sources import Item, read_items
+from .sources import read_items
 
 # Each compares a word with every address and name: a second or so with 100,000 hosts.
 _SUGGESTIONS = 10

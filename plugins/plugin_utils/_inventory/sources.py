@@ -7,34 +7,36 @@
 
 from __future__ import annotations
 
+import codecs
 import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from pathlib import Path
-from typing import Any, NamedTuple
 
 from .._text.outside import OutsideError, read_bytes
 from .._text.words import describe
+from .formats.lines import is_plain, read_lines
+from .formats.literals import read_literal
+from .formats.table import read_table
+from .items import Item, numbered, split_words
 from .mistakes import Mistakes
 
-# A comma inside an entry binds (ip,access_ip); one before a blank or at the end separates.
-_SEPARATOR = re.compile(r",?\s+|,$")
-
-
+_LINE_END = re.compile(r"\r\n|\r|\n")
+# Byte order marks, zero-width spaces from web pages, and the end-of-file mark of DOS.
+_INVISIBLE = re.compile("[\ufeff\u200b\x1a]")
 _NO_TEMPLATES = (
     "templates are not evaluated here; write the addresses themselves, or give them in nodes_file"
     " or the environment variable K8N_NODES"
 )
 
 
-class Item(NamedTuple):
-    """One written entry and where it stands."""
-
-    place: str
-    value: str | Mapping[Any, object]
-
-
-def split_words(text: str) -> list[str]:
-    return [word for word in _SEPARATOR.split(text) if word]
+def read_list(value: object, place: str, mistakes: Mistakes) -> Iterable[Item]:
+    """The entries of the option nodes. A string of several lines is read like a file."""
+    if isinstance(value, str) and "{{" not in value:
+        if _LINE_END.search(value.strip()):
+            return _read_text(value, place, mistakes, strict=False)
+        if (items := read_literal(value, place, mistakes)) is not None:
+            return items
+    return read_items(value, place, mistakes)
 
 
 def read_items(value: object, place: str, mistakes: Mistakes) -> Iterator[Item]:
@@ -61,12 +63,8 @@ def _read_item(item: object, place: str, mistakes: Mistakes) -> Iterator[Item]:
     elif isinstance(item, str) and "{{" in item:
         mistakes.add(place, _NO_TEMPLATES)
     elif isinstance(item, str):
-        words = split_words(item)
-        if len(words) == 1:
-            yield Item(place, words[0])
-        elif words:
-            for number, word in enumerate(words, 1):
-                yield Item(f"{place}, word {number}", word)
+        if words := split_words(item):
+            yield from numbered(place, words)
         else:
             mistakes.add(place, "this entry is empty; write an address or delete the item")
     else:
@@ -76,8 +74,10 @@ def _read_item(item: object, place: str, mistakes: Mistakes) -> Iterator[Item]:
         )
 
 
-def read_nodes_file(name: str, folder: Path, mistakes: Mistakes) -> Iterator[Item]:
-    """The entries of a node file: one or more a line, comments start with #."""
+def read_nodes_file(
+    name: str, folder: Path, mistakes: Mistakes, option: str = "nodes_file", strict: bool = False
+) -> list[Item]:
+    """The entries of a file in any supported format. With strict, an ambiguous plain list is an error."""
     try:
         path = folder / Path(name).expanduser()
         raw = read_bytes(path)
@@ -85,28 +85,30 @@ def read_nodes_file(name: str, folder: Path, mistakes: Mistakes) -> Iterator[Ite
     except (OSError, ValueError, RuntimeError, OutsideError) as e:
         reason = e.strerror if isinstance(e, OSError) else e
         mistakes.add(
-            "nodes_file",
+            option,
             f"cannot read {name} (looked for in {folder}): {reason}; give the path of a readable"
             " text file",
         )
-        return
-    try:
-        text = raw.decode("utf-8-sig")
-    except UnicodeDecodeError as e:
-        line = raw.count(b"\n", 0, e.start) + 1
-        mistakes.add(
-            f"{name}, line {line}",
-            f"byte 0x{raw[e.start]:02x} is not UTF-8; save the file as UTF-8 text",
-        )
-        return
-    found = False
-    for number, line_text in enumerate(text.split("\n"), 1):
-        words = split_words(line_text.partition("#")[0])
-        if len(words) == 1:
-            yield Item(f"{name}, line {number}", words[0])
-        else:
-            for count, word in enumerate(words, 1):
-                yield Item(f"{name}, line {number}, word {count}", word)
-        found = found or bool(words)
-    if not found:
-        mistakes.add("nodes_file", f"{path} holds no entry; write at least one address into it")
+        return []
+    utf16 = raw.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))
+    # Names and addresses are ASCII, so a legacy code page affects only comments and ignored columns.
+    text = raw.decode("utf-16" if utf16 else "utf-8", errors="replace")
+    if "\0" in re.sub("#.*", "", text):
+        mistakes.add(option, f"{name} is not a text file; save it as CSV or plain text in UTF-8")
+        return []
+    before = len(mistakes)
+    items = _read_text(text, name, mistakes, strict)
+    if not items and len(mistakes) == before:
+        mistakes.add(option, f"{path} contains no nodes; add at least one address")
+    return items
+
+
+def _read_text(text: str, source: str, mistakes: Mistakes, strict: bool) -> list[Item]:
+    lines = _LINE_END.split(_INVISIBLE.sub("", text))
+    items = None
+    # A valid plain list is never read as another format.
+    if not all(map(is_plain, lines)):
+        items = read_literal("\n".join(lines), source, mistakes)
+        if items is None:
+            items = read_table(lines, source, mistakes)
+    return list(read_lines(lines, source, mistakes, strict)) if items is None else items

@@ -11,13 +11,13 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory.address_che
     find_duplicates,
     locate,
 )
+from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory.items import Item
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory.mistakes import (
     IpListError,
     Mistakes,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory.node import Node
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory.nodes import read_nodes
-from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory.sources import Item
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory.zones import Zones, read_zones
 
 

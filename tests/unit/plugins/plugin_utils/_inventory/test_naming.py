@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import pytest
+from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory.items import Item
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory.mistakes import (
     IpListError,
     Mistakes,
@@ -16,7 +17,6 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory.naming impo
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory.node import Node
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory.nodes import read_nodes
-from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory.sources import Item
 
 ROLE_NAMES = {"control_plane": "cp", "etcd": "etcd", "worker": "node"}
 ALLOWED = "allowed are {role}, {index}, {ip}, {octet1}, {octet2}, {octet3}, {octet4}, {zone}"

@@ -8,13 +8,13 @@ from ipaddress import ip_address, ip_network
 from typing import Any
 
 import pytest
+from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory.items import Item
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory.mistakes import (
     IpListError,
     Mistakes,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory.node import Node
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory.nodes import read_nodes
-from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory.sources import Item
 
 
 def read(*values: Any) -> list[Node]:

@@ -7,6 +7,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 import pytest
+from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory.items import Item
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory.mistakes import (
     IpListError,
     Mistakes,
@@ -17,7 +18,6 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory.references 
     Directory,
     find_all,
 )
-from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory.sources import Item
 
 
 def names_of(node: Node) -> Iterable[str]:

@@ -8,15 +8,14 @@ import re
 from pathlib import Path
 
 import pytest
+from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory.items import Item, split_words
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory.mistakes import (
     IpListError,
     Mistakes,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory.sources import (
-    Item,
     read_items,
     read_nodes_file,
-    split_words,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._text.outside import printable
 
@@ -140,12 +139,12 @@ def test_a_nodes_file_that_cannot_be_read(tmp_path: Path, name: str, reason: str
     ), said
 
 
-def test_a_nodes_file_that_is_not_utf8(tmp_path: Path) -> None:
-    (tmp_path / "nodes.txt").write_bytes(b"10.1.1.1\n10.1.1.2 # caf\xe9\n")
+def test_a_nodes_file_that_is_not_text(tmp_path: Path) -> None:
+    (tmp_path / "nodes.xlsx").write_bytes(b"PK\x03\x04\x14\x00\xe9")
     mistakes = Mistakes()
-    assert list(read_nodes_file("nodes.txt", tmp_path, mistakes)) == []
+    assert list(read_nodes_file("nodes.xlsx", tmp_path, mistakes)) == []
     assert mistakes_of(mistakes) == (
-        "nodes.txt, line 2: byte 0xe9 is not UTF-8; save the file as UTF-8 text",
+        "nodes_file: nodes.xlsx is not a text file; save it as CSV or plain text in UTF-8",
     )
 
 
@@ -154,5 +153,5 @@ def test_an_empty_nodes_file(tmp_path: Path) -> None:
     mistakes = Mistakes()
     assert list(read_nodes_file("nodes.txt", tmp_path, mistakes)) == []
     assert mistakes_of(mistakes) == (
-        f"nodes_file: {tmp_path}/nodes.txt holds no entry; write at least one address into it",
+        f"nodes_file: {tmp_path}/nodes.txt contains no nodes; add at least one address",
     )

@@ -1,0 +1,139 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""Decide which columns of a table, or keys of JSON objects, hold a host's name and addresses."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Sequence
+from typing import NamedTuple
+
+from ..._text.outside import show
+from ..items import Item, host_item, is_address, mentions_address
+from ..mistakes import Mistakes
+from ..names import name_mistake
+
+# In order of preference.
+_NAME_HEADINGS = (
+    "inventoryhostname", "nodename", "hostname", "name", "host", "node", "servername", "server", "vmname", "vm",
+    "machinename", "machine", "computername", "instancename", "fqdn", "dnsname",
+)  # fmt: skip
+_FIELDS = {
+    "accessip": "access_ip",
+    "accessip6": "access_ip6",
+    "ansiblehost": "ansible_host",
+    "ip6": "ip6",
+    "ipv6": "ip6",
+    "ipv6address": "ip6",
+}
+_ADDRESS_WORD = re.compile(r"ip(s|v?[46])?|(ip(v[46])?)?(addr|add?ress(es?)?)")
+_SCOPES = ("private", "public", "internal", "external")
+# Addresses in such a column are not the host's own.
+_OTHER_ADDRESSES = frozenset(
+    ("gateway", "gw", "mask", "netmask", "subnet", "dns", "ntp", "vip", "bmc", "ipmi", "ilo", "idrac")
+)  # fmt: skip
+# Columns that a user could expect to take effect, and the options that do.
+_OPTIONS = {
+    "role": "control_plane, etcd and workers",
+    "zone": "zones",
+    "port": "vars",
+    "user": "vars",
+}
+_EMPTY = ("", "-", "<none>")
+
+
+class Row(NamedTuple):
+    place: str
+    cells: Sequence[str]
+
+    def cell(self, column: int) -> str:
+        """The value without a trailing comment; empty if the row has none."""
+        value = self.cells[column].partition(" #")[0].strip() if column < len(self.cells) else ""
+        return "" if value in _EMPTY else value
+
+
+def _words(heading: str) -> list[str]:
+    return re.findall(r"[a-z0-9]+", re.sub(r"(?<=[a-z])(?=[A-Z])", " ", heading).lower())
+
+
+def _key(heading: str) -> str:
+    return "".join(_words(heading))
+
+
+def is_heading(text: str) -> bool:
+    """Whether a column with this heading may hold the hosts' addresses."""
+    words = _words(text)
+    # ip-10-0-0-1 is a hostname.
+    if sum(map(str.isdigit, words)) > 1 or mentions_address(text):
+        return False
+    known = _key(text).removesuffix("s") in (*_FIELDS, *_NAME_HEADINGS, *_SCOPES)
+    return known or any(map(_ADDRESS_WORD.fullmatch, words))
+
+
+def read_rows(header: Row, rows: Sequence[Row], mistakes: Mistakes) -> Iterator[Item]:
+    """One item per row. A row without an address is an error, so that no host is dropped."""
+    columns = _address_columns(header, rows, mistakes)
+    if not columns:
+        return
+    unused = {
+        _key(heading): column
+        for column, heading in reversed(list(enumerate(header.cells)))
+        if column not in columns.values()
+    }
+    if name := next((key for key in _NAME_HEADINGS if key in unused), None):
+        columns["name"] = unused[name]
+    for key, column in unused.items():
+        ignored = f"the column {show(header.cells[column])} is ignored"
+        if option := _OPTIONS.get(
+            key.removeprefix("ansible").removeprefix("ssh").removesuffix("s")
+        ):
+            mistakes.warn(header.place, f"{ignored}; set {option} in the inventory instead")
+        elif not name and len(
+            {r.cell(column) for r in rows if not name_mistake(r.cell(column))}
+        ) == len(rows):
+            mistakes.warn(header.place, f"{ignored}; if it holds the hostnames, rename it to name")
+    for row in rows:
+        fields = {key: row.cell(column) for key, column in columns.items() if row.cell(column)}
+        if any(row.cells[len(header.cells) :]):
+            mistakes.add(
+                row.place,
+                f"this row has {len(row.cells)} columns, but the header has {len(header.cells)}; add the missing"
+                " heading, or quote the value that contains the separator",
+            )
+        elif "ip" in fields or "ip6" in fields:
+            yield host_item(row.place, fields)
+        else:
+            mistakes.add(row.place, "this row has no address; add one or remove the row")
+
+
+def _address_columns(header: Row, rows: Sequence[Row], mistakes: Mistakes) -> dict[str, int]:
+    """The column of each address field; empty after an error."""
+    columns: dict[str, int] = {}
+    for column, heading in enumerate(header.cells):
+        field = _FIELDS.get(_key(heading), "ip")
+        if field == "ip" and (
+            _OTHER_ADDRESSES.intersection(_words(heading))
+            or not any(is_address(row.cell(column)) for row in rows)
+        ):
+            continue
+        if field in columns:
+            mistakes.add(
+                header.place,
+                f"there are two address columns, {show(header.cells[columns[field]])} and {show(heading)}; name the"
+                " node's own address ip, and either remove the other column or name it ansible_host (for SSH only)"
+                " or access_ip (for SSH and the other nodes)",
+            )
+            return {}
+        columns[field] = column
+    if "ip" in columns or "ip6" in columns:
+        return columns
+    if "ansible_host" in columns:
+        columns["ip"] = columns.pop("ansible_host")
+        return columns
+    mistakes.add(header.place, "no column holds the nodes' IP addresses; add one named ip")
+    return {}

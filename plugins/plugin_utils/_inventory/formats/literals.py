@@ -1,0 +1,150 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""Lists in another tool's syntax: JSON, Terraform output and shell arrays. Nothing is executed."""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Iterator
+from typing import Any
+
+from ..._text.outside import show
+from ..._text.words import describe
+from ..items import Item, host_item, mentions_address, numbered, split_words
+from ..mistakes import Mistakes
+from .columns import Row, is_heading, read_rows
+
+_JSON = re.compile(r"""\s*(\{|\[\s*["{\[\]])""")
+_SHELL = re.compile(
+    r"""^[ \t]*(?:\$ )?(?:(?:declare|typeset|local|readonly|export) +(?:-\w+ +)*)?\w+="""
+    r"""(?:\(([^()]*)\)|"([^"]*)"|'([^']*)')""",
+    re.MULTILINE,
+)
+# The lookahead excludes [2001:db8::1] and [section].
+_BRACKETS = re.compile(
+    r"^[ \t]*(?:[\w-]+ *[=:] *)?(?:to(?:list|set)\()?\[(?![\w:-]*\])([^\[\]{}]*)\]", re.MULTILINE
+)
+_ELEMENT = re.compile(r""""([^"]*)"|'([^']*)'|([^\s,]+)""")
+# Quotes, line continuations, and the indexes that `declare -p` prints.
+_SHELL_SYNTAX = re.compile(r"""["']|\\\n|\[\d+\]=""")
+
+
+def read_literal(text: str, source: str, mistakes: Mistakes) -> list[Item] | None:
+    """The entries of the list, or None if the text is in none of these formats."""
+    if not _JSON.match(text):
+        return _read_array(text, source, mistakes)
+    try:
+        return list(_read_json(json.loads(text, object_pairs_hook=_unique), source, mistakes))
+    except json.JSONDecodeError as error:
+        # Without -json, Terraform prints a comma after the last element.
+        if (items := _read_array(text, source, mistakes)) is not None:
+            return items
+        mistakes.add(
+            f"{source}, line {error.lineno}",
+            f'invalid JSON ({error.msg}); expected a list such as ["10.10.1.2", "10.10.1.3"]',
+        )
+    except (ValueError, RecursionError) as error:
+        mistakes.add(source, f"cannot read the JSON: {error}")
+    return []
+
+
+def _unique(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
+    found: dict[str, Any] = {}
+    for key, value in pairs:
+        if key in found:
+            raise ValueError(f"the key {show(key)} occurs twice; rename or remove one")
+        found[key] = value
+    return found
+
+
+def _read_array(text: str, source: str, mistakes: Mistakes) -> list[Item] | None:
+    text = re.sub(r"#.*", "", text)
+    arrays = (match for pattern in (_SHELL, _BRACKETS) for match in pattern.finditer(text))
+    array = next((match for match in arrays if mentions_address(match[0])), None)
+    if array is None:
+        return None
+    outside = text[: array.start()] + "\n" * array[0].count("\n") + text[array.end() :]
+    for number, line in enumerate(outside.split("\n"), 1):
+        if mentions_address(line):
+            mistakes.add(
+                f"{source}, line {number}",
+                "there are addresses outside the first list; keep one list that contains all nodes",
+            )
+            return []
+    body = "".join(array.groups(""))
+    if array.re is _SHELL:
+        words = split_words(_SHELL_SYNTAX.sub("", body))
+    else:
+        words = ["".join(groups) for groups in _ELEMENT.findall(body)]
+    return [Item(f"{source}, item {number}", word) for number, word in enumerate(words, 1)]
+
+
+def _read_json(value: Any, place: str, mistakes: Mistakes) -> Iterator[Item]:
+    if isinstance(value, str) and value.strip():
+        yield from numbered(place, split_words(value))
+    elif isinstance(value, dict):
+        yield from _read_object(value, place, mistakes)
+    elif isinstance(value, list):
+        elements = {f"{place}, item {number}": each for number, each in enumerate(value, 1)}
+        if value and all(isinstance(each, dict) and "vars" not in each for each in value):
+            yield from _read_records(elements, place, mistakes)
+            return
+        for where, each in elements.items():
+            if isinstance(each, list) and len(each) != 1 and len(value) > 1:
+                mistakes.add(where, f"{show(each)} is a nested list; expected one address per host")
+            else:
+                yield from _read_json(each, where, mistakes)
+    else:
+        mistakes.add(place, f"this is {describe(value)}; expected an address")
+
+
+def _read_object(value: dict[str, Any], place: str, mistakes: Mistakes) -> Iterator[Item]:
+    members = value.values()
+    if _is_output(value):
+        yield from _read_json(value["value"], place, mistakes)
+    elif "vars" in value:
+        yield Item(place, value)
+    elif any(isinstance(each, list) or _is_output(each) for each in members):
+        keys = [key for key, each in value.items() if mentions_address(str(each))]
+        if len(keys) > 1:
+            mistakes.add(
+                place,
+                f"both {show(keys[0])} and {show(keys[1])} contain addresses; keep one list that contains all nodes"
+                " (with Terraform, select one output by name)",
+            )
+        elif keys:
+            yield from _read_json(value[keys[0]], f"{place}, {keys[0]}", mistakes)
+    elif all(isinstance(each, dict) for each in members):
+        records = {f"{place}, {key}": {"name": key, **each} for key, each in value.items()}
+        yield from _read_records(records, place, mistakes)
+    elif "ip" in value or all(map(is_heading, value)):
+        yield from _read_records({place: value}, place, mistakes)
+    else:
+        for name, address in value.items():
+            yield host_item(f"{place}, {name}", {"name": name, "ip": str(address)})
+
+
+def _is_output(value: object) -> bool:
+    """Whether it is one output of `terraform output -json`."""
+    return (
+        isinstance(value, dict)
+        and "value" in value
+        and set(value) <= {"value", "type", "sensitive"}
+    )
+
+
+def _read_records(
+    records: dict[str, dict[str, Any]], place: str, mistakes: Mistakes
+) -> Iterator[Item]:
+    keys = list(dict.fromkeys(key for record in records.values() for key in record))
+    rows = [
+        Row(where, [str(record.get(key) or "") for key in keys])
+        for where, record in records.items()
+    ]
+    return read_rows(Row(place, keys), rows, mistakes)

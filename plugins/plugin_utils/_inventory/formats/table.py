@@ -1,0 +1,100 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""Tables with a header row: CSV, spreadsheet exports, Markdown and aligned command output."""
+
+from __future__ import annotations
+
+import csv
+import re
+from collections.abc import Iterator, Sequence
+from typing import NamedTuple
+
+from ..items import Item, is_address, mentions_address
+from ..mistakes import Mistakes
+from .columns import Row, is_heading, read_rows
+
+# "#" alone is also the heading of a column of row numbers.
+_COMMENT = re.compile(r"\s*#(?![,;\t])")
+_RULE = re.compile(r"[-=+:|\s]*")
+# A title may name the network that the hosts are in.
+_NETWORK_IN_TITLE = re.compile(r"(?<=\w) \(?[0-9a-f.:]+/\d+")
+
+
+class _Table(NamedTuple):
+    titles: list[Row]
+    header: Row
+    rows: list[Row]
+
+
+def read_table(lines: Sequence[str], source: str, mistakes: Mistakes) -> list[Item] | None:
+    """The hosts of a table, or None if the lines have no header row."""
+    table = _detect(["" if _COMMENT.match(line) else line for line in lines], source)
+    if table is None:
+        return None
+    for row in table.titles:
+        if any(mentions_address(_NETWORK_IN_TITLE.sub("", cell)) for cell in row.cells):
+            mistakes.add(
+                row.place,
+                "there is an address above the header row; move it into the table, or start the line with #",
+            )
+    for row in table.rows:
+        if any(mentions_address(cell.partition("\n")[2]) for cell in row.cells):
+            mistakes.add(
+                row.place,
+                "a quoted value continues into a line with an address; close the quote on this line",
+            )
+    return list(read_rows(table.header, table.rows, mistakes))
+
+
+def _detect(lines: Sequence[str], source: str) -> _Table | None:
+    tables = [table for delimiter in ",;\t|" if (table := _parse(lines, delimiter, source))]
+    if tables:
+        return max(tables, key=lambda table: len(table.header.cells))
+    for gap in (r"\s{2,}", r"\s+"):
+        if table := _parse([re.sub(gap, "\t", line.strip()) for line in lines], "\t", source):
+            return table
+    return None
+
+
+def _parse(lines: Sequence[str], delimiter: str, source: str) -> _Table | None:
+    """The header is the row with the most known headings, one of them above the first address."""
+    try:
+        rows = list(_rows(lines, delimiter, source))
+    except csv.Error:
+        return None
+    first = next((number for number, row in enumerate(rows) if _addresses(row)), 0)
+    columns = _addresses(rows[first]) if first else []
+    candidates = [
+        (sum(map(is_heading, row.cells)), number)
+        for number, row in enumerate(rows[:first])
+        if any(is_heading(row.cell(column)) for column in columns)
+    ]
+    if not candidates:
+        return None
+    start = max(candidates)[1]
+    header = rows[start]
+    # Concatenated exports repeat the header.
+    body = [
+        row
+        for row in rows[start + 1 :]
+        if row.cells != header.cells and not row.cells[0].startswith("#")
+    ]
+    return _Table(rows[:start], header, body)
+
+
+def _addresses(row: Row) -> list[int]:
+    return [column for column in range(len(row.cells)) if is_address(row.cell(column))]
+
+
+def _rows(lines: Sequence[str], delimiter: str, source: str) -> Iterator[Row]:
+    reader = csv.reader((f"{line}\n" for line in lines), delimiter=delimiter, skipinitialspace=True)
+    number = 1
+    for cells in reader:
+        if not all(map(_RULE.fullmatch, cells)):
+            yield Row(f"{source}, line {number}", [cell.strip() for cell in cells])
+        number = reader.line_num + 1
