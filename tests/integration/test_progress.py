@@ -200,7 +200,7 @@ def test_all_hosts_unreachable(folder: Path) -> None:
     assert "UNREACHABLE  node1  Gathering Facts\n        at DIR/site.yml:1\n" in stable(
         ran.output, folder
     )
-    assert "\n        means: Nothing answers at this address and port.\n" in ran.output
+    assert "\n        means: SSH cannot connect to this address and port.\n" in ran.output
     assert "\nUNREACHABLE  node2  the same\n" in ran.output
     assert (
         "\nALL 2 HOSTS ARE UNREACHABLE: whatever came after that did not happen on any of\nthem.\n"

@@ -14,13 +14,29 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
+    Fix,
+)
+
+from .._text.fixes import command_lines
 from .._text.lines import clip, printable, wrapped
 from .._text.words import some
-from .known import Known, explain
+from .causes.model import Known
+from .known import explain
 
 INDENT = " " * 8
 # What a module says in these, in this order; the rest of its result is in the log.
-_LABELLED = ("assertion", "rc", "stderr", "stdout", "module_stderr", "module_stdout", "cmd")
+_LABELLED = (
+    "assertion",
+    "response",
+    "failures",
+    "rc",
+    "stderr",
+    "stdout",
+    "module_stderr",
+    "module_stdout",
+    "cmd",
+)
 # What core 2.19 and later say where tracebacks are off.
 _NO_TRACEBACK = "(traceback unavailable)"
 # What says only that a failure is one.
@@ -116,9 +132,11 @@ def full(kind: str, failure: Failure) -> list[str]:
 
 def means(known: Known, columns: int) -> list[str]:
     """What it means and what fixes it, in lines of that width."""
+    fix = Fix(known.fix)
     return [
         *wrapped(f"means: {known.meaning}", columns, INDENT),
-        *wrapped(f"fix: {known.fix}", columns, INDENT),
+        *wrapped(f"fix: {fix.text}", columns, INDENT),
+        *command_lines(fix.commands, INDENT, columns),
     ]
 
 

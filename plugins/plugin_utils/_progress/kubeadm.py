@@ -17,6 +17,14 @@ import re
 from collections.abc import Iterator
 from typing import NamedTuple
 
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
+    Fix,
+    on_control_plane,
+    on_host,
+)
+
+from .causes.model import BECOME, playbook
+
 # As RunChecks prints them. A name is shown, so it is no more than a name can be.
 _LINE = re.compile(
     r"^\s*(?:\w+: )?\[ERROR (?P<name>[A-Za-z][\w.-]{0,99})\]:(?P<text>.{0,2000})", re.MULTILINE
@@ -27,15 +35,25 @@ _MOST = 12
 
 # Without it kubeadm empties /var/lib/etcd below a member that Kubespray runs, which nobody notices until that restarts.
 KEEP_ETCD = "--skip-phases=remove-etcd-member"
-_RESET = (
-    "If this host is not to keep anything of Kubernetes but etcd's data, run on it:"
-    f" /usr/local/bin/kubeadm reset -f {KEEP_ETCD} --cert-dir /etc/kubernetes/ssl (the folders are Kubespray's bin_dir"
-    " and kube_cert_dir), then go on."
+_RESET = on_host(
+    f"/usr/local/bin/kubeadm reset -f {KEEP_ETCD} --cert-dir /etc/kubernetes/ssl",
+    purpose="To remove the node's Kubernetes state except etcd's data",
 )
-# Of programs without which a system does not start: they are gone from packages that are installed.
-REINSTALL = (
-    "apt-get install --reinstall mount util-linux coreutils, "
-    "or dnf reinstall util-linux util-linux-core coreutils"
+_LEFTOVERS = Fix(
+    "Remove the leftovers. The command assumes the default bin_dir and kube_cert_dir.", [_RESET]
+)
+# These packages are always installed, so a missing binary was deleted.
+REINSTALL = Fix(
+    "Reinstall the base packages.",
+    [
+        on_host("apt-get install -y --reinstall mount util-linux coreutils", purpose="With apt"),
+        on_host("dnf reinstall -y util-linux util-linux-core coreutils", purpose="With dnf"),
+    ],
+)
+ENABLE_CONTROLLERS = (
+    "Remove cgroup_disable= and cgroup_no_v1= from the kernel command line, then reboot. On a Raspberry"
+    " Pi, add cgroup_enable=memory to /boot/firmware/cmdline.txt. If the host is a container, delegate the"
+    " controllers to it."
 )
 _IGNORE = "set kubeadm_ignore_preflight_errors: [{name}]"
 
@@ -56,200 +74,220 @@ class Refusal(NamedTuple):
 # From the special to the general.
 REFUSALS = (
     Refusal(
-        "SystemVerification",
-        "The host has cgroups version 1, with which neither kubeadm nor kubelet starts from Kubernetes 1.35 on.",
-        "Boot the host with systemd.unified_cgroup_hierarchy=1 on the kernel's command line. To stay with version 1"
-        f" set kubelet_fail_cgroup_v1: false and {_IGNORE}.",
+        r"SystemVerification",
+        "The host uses cgroup v1, which Kubernetes 1.35 and later reject by default.",
+        "Boot with the kernel parameter systemd.unified_cgroup_hierarchy=1. To keep cgroup v1, set"
+        f" kubelet_fail_cgroup_v1: false and {_IGNORE}.",
         text=r"cgroups v1 support",
     ),
     Refusal(
-        "SystemVerification",
-        "The kernel leaves out a controller of cgroups that Kubernetes needs.",
-        "Take cgroup_disable=... off the kernel's command line (on a Raspberry Pi add cgroup_enable=memory) and reboot"
-        " the host.",
+        r"SystemVerification",
+        "A required cgroup controller is disabled.",
+        ENABLE_CONTROLLERS,
         text=r"missing required cgroups",
     ),
     Refusal(
-        "SystemVerification",
-        "kubeadm finds no file that says how the running kernel was built.",
-        "Install the kernel's own package with its /boot/config-VERSION, and reboot where another kernel runs; or"
-        f" {_IGNORE}.",
+        r"SystemVerification",
+        "kubeadm cannot find the configuration of the running kernel.",
+        f"Install the kernel package that provides /boot/config-VERSION and boot that kernel, or {_IGNORE}.",
         text=r"failed to parse kernel config",
     ),
     Refusal(
-        "SystemVerification",
-        "The kernel, or the system, lacks something that Kubernetes needs; kubeadm's list above marks it as missing.",
-        f"Boot the host with a kernel of its distribution, or {_IGNORE}.",
+        r"SystemVerification",
+        "The kernel or operating system does not meet a requirement listed above.",
+        f"Boot a supported kernel of the distribution, or {_IGNORE}.",
     ),
+    Refusal(r"NumCPU", "A control plane node needs at least 2 CPUs.", f"Add CPUs, or {_IGNORE}."),
     Refusal(
-        "NumCPU",
-        "The host has fewer CPUs than the two that kubeadm wants of a control plane.",
-        f"Give the host more CPUs, or {_IGNORE}.",
-    ),
-    Refusal(
-        "Mem",
-        "The host has less memory than the 1700 MB that kubeadm wants of a control plane.",
-        f"Give the host more memory, or {_IGNORE}.",
+        r"Mem",
+        "A control plane node needs at least 1700 MB of memory.",
+        f"Add memory, or {_IGNORE}.",
     ),
     Refusal(
         r"Port-\d+",
-        "Port {rest} of the host is taken.",
-        "See by whom: ss -lntp 'sport = :{rest}'. End that program if it is none of Kubernetes; else an earlier"
-        f" kubeadm has started it. {_RESET}",
+        "Port {rest} is in use.",
+        Fix(
+            "Find the process and stop it. If an earlier kubeadm run started it, reset the host; the command"
+            " assumes the default bin_dir and kube_cert_dir.",
+            [on_host("ss -lntp 'sport = :{rest}'"), _RESET],
+        ),
     ),
     Refusal(
         r"FileAvailable-.*-manifests-.*",
-        "Static pods of an earlier control plane are on the host.",
-        _RESET,
+        "The host has static pod manifests from an earlier control plane.",
+        _LEFTOVERS,
     ),
     Refusal(
         r"FileAvailable-.*",
-        "A join that was broken off, or another cluster, has left a file on the host that kubeadm would write.",
-        _RESET,
+        "An interrupted join or an earlier cluster left a file that kubeadm needs to create.",
+        _LEFTOVERS,
     ),
     Refusal(
         r"DirAvailable-.*etcd.*",
-        "The folder for etcd's data is not empty: an earlier cluster has left it.",
-        "If it is no longer needed, move it away on the host, or take the whole cluster off its hosts with"
-        " ansible-playbook k8n.cluster.reset -b, then go on.",
+        "The etcd data directory is not empty.",
+        "If you no longer need the data, move the directory away, or remove the whole cluster with"
+        " k8n.cluster.reset.",
     ),
     Refusal(
         r"DirAvailable-.*",
-        "A folder that must be empty is not: an earlier cluster has left it.",
-        _RESET,
+        "A directory that must be empty has files from an earlier cluster.",
+        _LEFTOVERS,
     ),
     Refusal(
         r"FileContent-.*ipv4.*ip_forward",
-        "The host does not forward packets of IPv4 (net.ipv4.ip_forward).",
-        "Run on the host: sysctl -w net.ipv4.ip_forward=1. Where it comes back as 0, grep -r ip_forward /etc/sysctl.d"
-        " /etc/sysctl.conf finds who sets it.",
+        "IPv4 forwarding is disabled.",
+        Fix(
+            "Enable it, and remove any setting that disables it again.",
+            [
+                on_host("sysctl -w net.ipv4.ip_forward=1"),
+                on_host("grep -rs ip_forward /etc/sysctl.d /etc/sysctl.conf"),
+            ],
+        ),
     ),
     Refusal(
         r"FileContent-.*ipv6.*forwarding",
-        "The host does not forward packets of IPv6 (net.ipv6.conf.default.forwarding), or has no IPv6.",
-        "Run on the host: sysctl -w net.ipv6.conf.all.forwarding=1. Without IPv6 on the host set ipv6_stack: false.",
+        "IPv6 or IPv6 forwarding is disabled.",
+        Fix(
+            "Enable it, or set ipv6_stack: false.",
+            [on_host("sysctl -w net.ipv6.conf.all.forwarding=1")],
+        ),
     ),
     Refusal(
         r"FileContent-.*bridge-nf-call.*",
-        "The kernel's module br_netfilter is not loaded, or its setting is off.",
-        "Run on the host: modprobe br_netfilter; sysctl -w net.bridge.bridge-nf-call-iptables=1.",
+        "The br_netfilter module is not loaded, or its sysctl is off.",
+        Fix(
+            "Enable both.",
+            [
+                on_host("modprobe br_netfilter"),
+                on_host("sysctl -w net.bridge.bridge-nf-call-iptables=1"),
+            ],
+        ),
     ),
     Refusal(
         r"FileContent-.*",
-        "A setting of the kernel is not as Kubernetes needs it.",
-        "Set the file that the line names to what it names, with sysctl -w on the host.",
+        "A kernel parameter has the wrong value.",
+        "Set the sysctl named above to the required value.",
     ),
-    Refusal(
-        r"FileExisting-(losetup|mount|cp|touch)",
-        "The program {rest} is not where kubeadm looks for it (PATH).",
-        f"Install it again on the host: {REINSTALL}.",
-    ),
+    Refusal(r"FileExisting-(losetup|mount|cp|touch)", "{rest} is not in PATH.", REINSTALL),
     Refusal(
         r"FileExisting-.*",
-        "A program or a file that kubeadm needs is not on the host.",
-        "Install the host's package that has it, then go on.",
+        "A required binary or file is missing.",
+        "Install the package that provides it.",
     ),
     Refusal(
-        "ExternalEtcdVersion",
-        "kubeadm reached no etcd member, or one whose version is too old for this Kubernetes.",
-        "On each member: systemctl status etcd, journalctl -u etcd, etcd --version; look for a firewall on port 2379,"
-        " and run the whole playbook, which upgrades etcd first.",
+        r"ExternalEtcdVersion",
+        "etcd is unreachable, or too old for this Kubernetes version.",
+        "Check the members' logs and access to port 2379. Run the whole playbook, which upgrades etcd first.",
     ),
     Refusal(
-        "ExternalEtcdClientCertificates",
-        "The certificates with which the API server asks etcd are not on the host.",
-        "Run the whole playbook, without --tags and --limit: its etcd plays hand them out.",
+        r"ExternalEtcdClientCertificates",
+        "The API server's etcd client certificates are missing.",
+        "Run the whole playbook, without --tags and --limit, so that it distributes them.",
     ),
     Refusal(
-        "CRI",
-        "The container runtime does not answer on its socket.",
-        "On the host: systemctl status containerd (or crio, cri-dockerd), crictl info, journalctl -u containerd.",
+        r"CRI",
+        "The container runtime is not responding on its socket.",
+        Fix(
+            "Read its log.",
+            [on_host("journalctl -u containerd -u crio -u cri-dockerd -n 50 --no-pager")],
+        ),
     ),
     Refusal(
-        "ContainerRuntimeVersion",
+        r"ContainerRuntimeVersion",
         "The container runtime is too old for this kubelet.",
-        "Let Kubespray install its own: run the whole playbook, without containerd_version (or crio_version) of an"
-        " older one.",
+        "Remove containerd_version or crio_version from your variables and run the whole playbook.",
     ),
     Refusal(
         r"Service-.*",
-        "A service that kubeadm needs does not run.",
-        "On the host: systemctl status, then journalctl -u, of the service that the line names.",
+        "A required service is not running.",
+        "Read the journal of the service named above.",
     ),
+    Refusal(r"IsPrivilegedUser", "kubeadm needs root, but become is off.", BECOME),
     Refusal(
-        "IsPrivilegedUser",
-        "kubeadm ran as an ordinary login: become is off.",
-        "Run the same command with -b, or set ansible_become: true in the inventory.",
-    ),
-    Refusal(
-        "Swap",
+        r"Swap",
         "Swap is on.",
-        "Run on the host: swapoff -a, and take the swap out of /etc/fstab; or set kubelet_fail_swap_on: false.",
+        Fix(
+            "Turn it off and remove it from /etc/fstab, or set kubelet_fail_swap_on: false.",
+            [on_host("swapoff -a")],
+        ),
     ),
     Refusal(
-        "Hostname",
-        "The node's name is not one that Kubernetes accepts, or it cannot be resolved.",
-        "Give the host a valid name in the inventory and run the playbook k8n.cluster.prepare, which writes its line"
-        " into /etc/hosts.",
+        r"Hostname",
+        "The node name is invalid or cannot be resolved.",
+        Fix(
+            "Use a valid name in the inventory.",
+            [playbook("prepare", purpose="To add it to /etc/hosts")],
+        ),
     ),
     Refusal(
-        "KubernetesVersion",
-        "kubeadm is older than the Kubernetes that it should install.",
-        "Look with kubeadm version on the host; set kube_version to that of this Kubespray and run the whole playbook,"
-        " which downloads the kubeadm that belongs to it.",
+        r"KubernetesVersion",
+        "kubeadm is older than the requested Kubernetes version.",
+        "Set kube_version to a version that this Kubespray supports and run the whole playbook, which"
+        " downloads the matching kubeadm.",
     ),
     Refusal(
-        "KubeletVersion",
-        "kubelet and the control plane are too many versions apart.",
-        "Look with kubelet --version on the host; upgrade one minor version of Kubernetes at a time, the control plane"
-        " first.",
+        r"KubeletVersion",
+        "The version skew between the kubelet and the control plane is not supported.",
+        "Upgrade one minor version at a time, starting with the control plane.",
     ),
     Refusal(
-        "ImagePull",
-        "An image of the control plane cannot be pulled.",
-        "Try it on the host: crictl pull IMAGE. Behind a proxy set http_proxy and https_proxy; without internet set"
-        " the registries (Kubespray's docs/operations/offline-environment.md).",
+        r"ImagePull",
+        "A control plane image cannot be pulled.",
+        "Correct the pull error above. kube_image_repo selects the registry.",
     ),
     Refusal(
-        "HTTPProxy(CIDR)?",
-        "kubeadm cannot make out whether the cluster's addresses go through the proxy.",
-        "Look at http_proxy, https_proxy, no_proxy, kube_service_addresses and kube_pods_subnet: one of them is no"
-        " valid URL or network.",
+        r"HTTPProxy(CIDR)?",
+        "kubeadm cannot parse the proxy or network settings.",
+        "Check http_proxy, https_proxy, no_proxy, kube_service_addresses and kube_pods_subnet for an invalid"
+        " URL or CIDR.",
     ),
     Refusal(
-        "Firewalld",
-        "firewalld is active on the host.",
-        "Open the ports that the line names, or run on the host: systemctl disable --now firewalld.",
+        r"Firewalld",
+        "firewalld is active.",
+        Fix(
+            "Allow the cluster's traffic.",
+            [playbook("preflight -b", purpose="To list the required rules")],
+        ),
     ),
     Refusal(
-        "CreateJob",
-        "The pod with which kubeadm tries the cluster before an upgrade did not run to its end in time.",
-        "kubectl -n kube-system get pods,events and kubectl get nodes say why: no node that takes pods (an upgrade that"
-        " failed leaves its node cordoned: kubectl uncordon NODE), an image pause that cannot be pulled, a webhook that"
-        " refuses it.",
+        r"CreateJob",
+        "kubeadm's upgrade health check Job did not complete in time.",
+        Fix(
+            "Check for nodes that a failed upgrade left cordoned, a pause image that cannot be pulled, or a"
+            " webhook that rejects the pod.",
+            [
+                on_control_plane("kubectl get nodes"),
+                on_control_plane("kubectl -n kube-system get pods,events"),
+            ],
+        ),
     ),
     Refusal(
-        "ControlPlaneNodesReady",
-        "A node of the control plane is not Ready.",
-        "kubectl describe node NODE says why; on that host: systemctl status kubelet, journalctl -u kubelet.",
+        r"ControlPlaneNodesReady",
+        "A control plane node is not Ready.",
+        Fix(
+            "Read the node's conditions and its kubelet log.",
+            [on_control_plane("kubectl describe nodes")],
+        ),
     ),
     Refusal(
-        "StaticPodManifest",
-        "Static pods of the control plane are not on the host, so there is nothing to upgrade.",
-        "Look into /etc/kubernetes/manifests; if it is empty, install the cluster (k8n.cluster.deploy) before the"
+        r"StaticPodManifest",
+        "The control plane's static pod manifests are missing.",
+        "If /etc/kubernetes/manifests is empty, install the cluster with k8n.cluster.deploy before you"
         " upgrade.",
     ),
     Refusal(
-        "CoreDNSUnsupportedPlugins|CoreDNSMigration",
-        "kubeadm cannot carry CoreDNS's configuration over to the new version.",
-        "Compare kubectl -n kube-system get configmap coredns -o yaml with the notes of the new CoreDNS, and"
-        f" {_IGNORE} once it fits.",
+        r"CoreDNSUnsupportedPlugins|CoreDNSMigration",
+        "kubeadm cannot migrate the CoreDNS configuration.",
+        Fix(
+            f"Check the Corefile against the release notes of the new CoreDNS. If it is compatible, {_IGNORE}.",
+            [on_control_plane("kubectl -n kube-system get configmap coredns -o yaml")],
+        ),
     ),
-)  # fmt: skip
+)
 # Of a check that is none of the table, as a later Kubernetes may have it.
 _UNKNOWN = (
-    "This collection does not know the check; what kubeadm says of it stands above.",
-    f"Change on the host what it names. If you know that it does not matter, {_IGNORE}.",
+    "See kubeadm's message above.",
+    f"Correct the reported problem. If it is safe to ignore, {_IGNORE}.",
 )
 
 
@@ -260,8 +298,8 @@ def refused(message: str) -> list[tuple[str, str]]:
     found = list(dict.fromkeys(_explained(message)))
     more = len(found) - _MOST
     if more > 0:
-        rest = f"kubeadm refuses the host for {more} more reason{'' if more == 1 else 's'}."
-        return [*found[:_MOST], (rest, "Read the lines [ERROR NAME] above.")]
+        rest = f"kubeadm reported {more} more error{'' if more == 1 else 's'}."
+        return [*found[:_MOST], (rest, "Read the [ERROR NAME] lines above.")]
     return found
 
 
@@ -270,7 +308,10 @@ def _explained(message: str) -> Iterator[tuple[str, str]]:
         name = line["name"]
         values = {"name": name, "rest": name.partition("-")[2]}
         meaning, fix = _of(name, line["text"])
-        yield f"kubeadm refuses the host [{name}]: {_filled(meaning, values)}", _filled(fix, values)
+        yield (
+            f"kubeadm preflight error [{name}]: {_filled(meaning, values)}",
+            _filled_fix(Fix(fix), values),
+        )
 
 
 def _of(name: str, text: str) -> tuple[str, str]:
@@ -278,6 +319,13 @@ def _of(name: str, text: str) -> tuple[str, str]:
         if re.fullmatch(each.name, name) and re.search(each.text, text):
             return each.meaning, each.fix
     return _UNKNOWN
+
+
+def _filled_fix(fix: Fix, values: dict[str, str]) -> Fix:
+    return Fix(
+        _filled(fix.text, values),
+        ({**each, "line": _filled(each["line"], values)} for each in fix.commands),
+    )
 
 
 def _filled(sentence: str, values: dict[str, str]) -> str:

@@ -18,7 +18,7 @@ from typing import Any
 from .._text.lines import wrapped
 from .._text.secrets import HIDDEN
 from .._text.words import some
-from .known import NODES_READY
+from .causes.components import NODES_READY
 
 # What a later task may need of an earlier one in the same run.
 _LEAVES = frozenset(

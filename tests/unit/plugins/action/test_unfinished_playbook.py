@@ -13,7 +13,9 @@ from typing import Any
 
 import pytest
 import yaml
-from ansible_collections.k8n.cluster.plugins.plugin_utils._progress.known import NODES_READY
+from ansible_collections.k8n.cluster.plugins.plugin_utils._progress.causes.components import (
+    NODES_READY,
+)
 from ansible_collections.k8n.cluster.plugins.plugin_utils._progress.run import _KNOWS_OF_NETWORK
 from ansible_collections.k8n.cluster.tests.unit import apart, real_kubespray
 

@@ -6,7 +6,11 @@
 
 from __future__ import annotations
 
+import subprocess
+
 import pytest
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix
+from ansible_collections.k8n.cluster.plugins.plugin_utils._progress.failure import means, said
 from ansible_collections.k8n.cluster.plugins.plugin_utils._progress.known import TABLE, explain
 
 KUBESPRAY = "/c/ansible_collections/kubernetes_sigs/kubespray"
@@ -68,42 +72,47 @@ ETCD_HEALTHY = (
     "etcd : Configure | Wait for etcd cluster to be healthy",
     f"{KUBESPRAY}/roles/etcd/tasks/configure.yml:101",
 )
+DRAIN = "Drain node", f"{KUBESPRAY}/roles/upgrade/pre-upgrade/tasks/main.yml:1"
 # The message, the task and its place, and how the sentence that explains it begins.
 REAL = (
     (
         f"{SSH}No ED25519 host key is known for 10.94.1.2 and you have requested strict checking.\n"
         "Host key verification failed.",
         *ANY,
-        "The host shows an SSH key",
+        "The SSH host key",
     ),
     (
         f"{SSH}admin@10.94.1.2: Permission denied (publickey,password).",
         *ANY,
-        "The host is there, but refuses",
+        "The host rejected",
     ),
     (
         f"{SSH}mux_client_request_session: session request failed: Session open refused by peer",
         *ANY,
-        "sshd takes no more sessions",
+        "The SSH connection was dropped",
     ),
     (
         f"{SSH}kex_exchange_identification: Connection closed by remote host",
         *ANY,
-        "sshd takes no more sessions",
+        "The SSH connection was dropped",
     ),
-    (f"{SSH}ssh: connect to host 10.94.1.2 port 22: Connection refused", *ANY, "Nothing answers"),
-    (f"{SSH}ssh: connect to host 10.94.1.2 port 22: No route to host", *ANY, "Nothing answers"),
+    (
+        f"{SSH}ssh: connect to host 10.94.1.2 port 22: Connection refused",
+        *ANY,
+        "SSH cannot connect",
+    ),
+    (f"{SSH}ssh: connect to host 10.94.1.2 port 22: No route to host", *ANY, "SSH cannot connect"),
     (
         f"{SSH}ssh: Could not resolve hostname node7: Name or service not known",
         *ANY,
-        "Nothing answers",
+        "The control node cannot resolve",
     ),
     ("Timeout (12s) waiting for privilege escalation prompt: ", *ANY, "sudo took longer"),
     ("Missing sudo password", *ANY, "sudo asks for a password"),
     ("MODULE FAILURE\nsudo: a password is required", *ANY, "sudo asks for a password"),
-    ("Incorrect sudo password", *ANY, "sudo refuses the password"),
-    ("sudo: sorry, you must have a tty to run sudo", *ANY, "sudo wants a terminal"),
-    ("server is not in the sudoers file.", *ANY, "This login may not use sudo"),
+    ("Incorrect sudo password", *ANY, "sudo rejected the password"),
+    ("sudo: sorry, you must have a tty to run sudo", *ANY, "sudo requires a terminal"),
+    ("server is not in the sudoers file.", *ANY, "The SSH user is not allowed"),
     (
         "groupadd: Permission denied.\ngroupadd: cannot lock /etc/group; try again later.",
         *USER,
@@ -119,7 +128,7 @@ REAL = (
         "Ansible must be between 2.18.0 and 2.19.0 exclusive - you have 2.17.14\n"
         'assertion: ansible_version.string is version(minimal_ansible_version, ">=")',
         *VERSION,
-        "This Kubespray accepts another range",
+        "This Kubespray does not support",
     ),
     (
         "Python netaddr is not present\nassertion: '127.0.0.1' | ansible.utils.ipaddr == '127.0.0.1'",
@@ -129,33 +138,33 @@ REAL = (
     (
         "Unrecognized type <<class 'ansible.template.AnsibleUndefined'>> for ipwrap filter <value>",
         *DEFAULTS,
-        "Kubespray's variables were asked for",
+        "A host address is undefined",
     ),
     (
         "'ansible.vars.hostvars.HostVarsVars object' has no attribute 'ansible_default_ipv4'",
         *ANY,
-        "A task asks for a fact of a host",
+        "A fact is missing",
     ),
     (
         "[Errno 2] No such file or directory: b'/usr/local/bin/etcd'",
         *ETCD_VERSION,
         "etcd is not installed yet.",
     ),
-    ("non-zero return code\nrc: 1", *ETCD_HEALTHY, "The etcd members do not form a cluster"),
+    ("non-zero return code\nrc: 1", *ETCD_HEALTHY, "The etcd health check failed"),
     (
         "Assertion failed\nassertion: groups.get('etcd', groups.kube_control_plane) | length is not divisibleby 2",
         *EVEN,
-        "One of Kubespray's own checks says no.",
+        "A Kubespray assertion failed.",
     ),
     (
         "Swap must be off for the kubelet\nassertion: ansible_swaptotal_mb == 0",
         *SWAP,
-        "One of Kubespray's own checks says no.",
+        "A Kubespray assertion failed.",
     ),
     (
         "non-zero return code\nrc: 1\nstderr: [kubelet-check] The kubelet is not healthy after 4m0.0s",
         *KUBEADM,
-        "The kubelet does not answer",
+        "The kubelet did not start",
     ),
     # What kubeadm prints in every run is no reason: that it has asked the kubelet, that the unit is not enabled.
     (
@@ -164,59 +173,63 @@ REAL = (
         " the control plane to start: kube-apiserver check failed at https://10.0.0.1:6443/livez\n"
         "stdout: [kubelet-check] The kubelet is healthy after 501.3ms",
         *KUBEADM,
-        "The Kubernetes API server did not come up",
+        "The Kubernetes API server did not become ready",
     ),
-    ("non-zero return code\nrc: 124", *KUBEADM, "The Kubernetes API server did not come up"),
-    ("non-zero return code\nrc: 124", *JOIN, "The host cannot join"),
+    ("non-zero return code\nrc: 124", *KUBEADM, "The Kubernetes API server did not become ready"),
+    ("non-zero return code\nrc: 124", *JOIN, "The host timed out while joining"),
     # A mirror on the host's own port.
-    ("HTTP Error 404: Not Found http://localhost:8080/x", *DOWNLOAD, "A download failed"),
+    ("HTTP Error 404: Not Found http://localhost:8080/x", *DOWNLOAD, "The server responded"),
     (
         f"Status code was -1 and not [200]: Request failed: <{OPENING} error [Errno 111] Connection refused>",
         *APISERVER,
-        "The Kubernetes API server did not come up",
+        "The Kubernetes API server did not become ready",
     ),
     (
         "non-zero return code\nrc: 1\nstderr: error: error execution phase upload-certs: cannot encrypt the secret",
         *KUBEADM,
-        "kubeadm stopped in the phase",
+        "kubeadm failed in the phase",
     ),
     (
         'error execution phase kubelet-start: a Node with name "node2" and status "Ready" already exists in the'
         " cluster. You must delete the existing Node or change the name of this new joining Node",
         *JOIN,
-        "There is a Ready node with this host's name",
+        "A Ready node with this name",
     ),
     (
         "error execution phase preflight: couldn't validate the identity of the API Server: failed to request the"
         " cluster-info ConfigMap: client rate limiter Wait returned an error: context deadline exceeded",
         *JOIN,
-        "The host cannot join",
+        "The host timed out while joining",
     ),
     (
         'error: error validating "/etc/kubernetes/cni-flannel-rbac.yml": error validating data: failed to'
         ' download openapi: Get "http://localhost:8080/openapi/v2?timeout=32s": dial tcp [::1]:8080:'
         " connect: connection refused",
         *FLANNEL,
-        "kubectl was called where root has no kubeconfig",
+        "kubectl found no kubeconfig",
     ),
     (
         "error: error validating data: failed to download openapi: Get"
         ' "https://127.0.0.1:6443/openapi/v2?timeout=32s": dial tcp 127.0.0.1:6443: i/o timeout',
         *FLANNEL,
-        "The Kubernetes API server does not answer",
+        "The Kubernetes API server is unreachable",
     ),
     (
         "The connection to the server 127.0.0.1:6443 was refused - did you specify the right host or port?",
         *FLANNEL,
-        "The Kubernetes API server does not answer",
+        "The Kubernetes API server is unreachable",
     ),
-    ('["False"]\nrc: 0', *NODES_READY, "Not every node of the control plane became Ready"),
+    ('["False"]\nrc: 0', *NODES_READY, "Not all control plane nodes became Ready"),
     (
         f"Request failed: <{OPENING} error [Errno -3] Temporary failure in name resolution>",
         *DOWNLOAD,
-        "A download failed",
+        "The host cannot resolve",
     ),
-    ("Request failed\nstatus_code: 404 HTTP Error 404: Not Found", *DOWNLOAD, "A download failed"),
+    (
+        "Request failed\nstatus_code: 404 HTTP Error 404: Not Found",
+        *DOWNLOAD,
+        "The server responded",
+    ),
     (
         "E: Could not get lock /var/lib/dpkg/lock-frontend. It is held by process 812 (unattended-upgr)",
         *ANY,
@@ -230,22 +243,116 @@ REAL = (
     (
         "failed to create fsnotify watcher: inotify_init: too many open files",
         *ANY,
-        "The host may watch no more files",
+        "The host has reached an inotify limit",
     ),
     (
         "Task failed: Conditional result (True) was derived from value of type 'str' at \"<CLI option '-e'>\". "
         "Conditionals must have a boolean result.",
         *ANY,
-        "A condition came to a text",
+        "A condition did not evaluate",
     ),
-    ("inotify_add_watch: No space left on device", *ANY, "The host may watch no more files"),
-    ("write error: No space left on device", *ANY, "A disk of the host is full."),
+    ("inotify_add_watch: No space left on device", *ANY, "The host has reached an inotify limit"),
+    ("write error: No space left on device", *ANY, "A file system on the host is full."),
     ("/bin/sh: 1: /usr/bin/python3: not found", *ANY, "The host has no Python"),
     (
         "the output has been hidden due to the fact that 'no_log: true' was specified for this result",
         *DOWNLOAD,
-        "A download failed, most often since the host has no way to that server.",
+        "A download task failed, and Kubespray hides",
     ),
+    # Shortened to the part that identifies the cause.
+    ("WARNING: UNPROTECTED PRIVATE KEY FILE!\nPermission denied (publickey).", *ANY, "SSH ignored"),
+    ("you must install the sshpass program", *ANY, "SSH password"),
+    ("'dict object' has no attribute '1.99.0'", *DEFAULTS, "This Kubespray has no checksum"),
+    ("Source '/tmp/releases/cni.tgz' does not exist", *CALICO, "A file from"),
+    ("Failed to download: No space left on device", *DOWNLOAD, "A file system"),
+    ("[Errno 30] Read-only file system", *ANY, "The task tried to write"),
+    ("SyntaxError: future feature annotations is not defined", *ANY, "The host's Python"),
+    ("modprobe: FATAL: Module ip_vs not found in directory", *ANY, "A kernel module"),
+    ("modprobe: ERROR: could not insert 'dummy'", *ANY, "The kernel refused"),
+    ("[Errno 8] Exec format error", *ANY, "A binary"),
+    ("E: dpkg was interrupted", *ANY, "An earlier package"),
+    ("Failed to update apt cache: E:Release file for x is not valid yet", *ANY, "The host's clock"),
+    ("Failed to update apt cache: NO_PUBKEY 1234", *ANY, "The signing key"),
+    ("Failed to update apt cache: unknown reason", *ANY, "apt cannot"),
+    ("Failed to download metadata for repo 'baseos'", *ANY, "dnf cannot"),
+    ("No package matching 'socat' is available", *ANY, "A required package"),
+    ("you have held broken packages", *ANY, "The package manager"),
+    ("429 Too Many Requests", *DOWNLOAD, "The server refused"),
+    (
+        "certificate verify failed: certificate has expired",
+        *DOWNLOAD,
+        "The download server's certificate has",
+    ),
+    (
+        "certificate verify failed: Hostname mismatch",
+        *DOWNLOAD,
+        "The download server's certificate does",
+    ),
+    ("[SSL: CERTIFICATE_VERIFY_FAILED]", *DOWNLOAD, "The host does not trust"),
+    (
+        "failed to pull image x: certificate signed by unknown authority",
+        *KUBEADM,
+        "The host does not trust",
+    ),
+    ("server gave HTTP response to HTTPS client", *DOWNLOAD, "The client used HTTPS"),
+    ("Tunnel connection failed: 407", *DOWNLOAD, "The proxy requires"),
+    ("proxyconnect tcp: dial tcp 10.0.0.1:3128: i/o timeout", *DOWNLOAD, "The connection through"),
+    ("unauthorized: authentication failed", *DOWNLOAD, "The server requires"),
+    ("HTTP Error 403: Forbidden", *DOWNLOAD, "The server or a proxy denied"),
+    ("no match for platform in manifest: not found", *DOWNLOAD, "The image is not"),
+    ("HTTP Error 502: Bad Gateway", *DOWNLOAD, "The server or a proxy reported"),
+    ("The checksum for /tmp/x did not match 12; it was 34.", *DOWNLOAD, "The download does not"),
+    ("net/http: TLS handshake timeout", *DOWNLOAD, "The connection was"),
+    ("dial tcp 192.0.2.1:443: i/o timeout", *DOWNLOAD, "The host cannot connect"),
+    (
+        'failed calling webhook "a": x509: certificate has expired',
+        *FLANNEL,
+        "The API server is running",
+    ),
+    ('admission webhook "a" denied the request', *FLANNEL, "An admission policy"),
+    (
+        "certificate has expired or is not yet valid: current time 1 is before 2",
+        *JOIN,
+        "A cluster certificate is not",
+    ),
+    (
+        "Unable to connect to the server: x509: certificate has expired",
+        *FLANNEL,
+        "A cluster certificate has",
+    ),
+    (
+        "x509: certificate is valid for 10.0.0.1, not 10.0.0.2",
+        *ETCD_HEALTHY,
+        "The server's certificate",
+    ),
+    ("x509: certificate signed by unknown authority", *JOIN, "The client and the server"),
+    ("You must be logged in to the server (Unauthorized)", *FLANNEL, "The API server rejected"),
+    ("Unable to connect to the server: Forbidden", *FLANNEL, "A request to the cluster"),
+    (
+        "would violate the pod's disruption budget.\nglobal timeout reached",
+        *DRAIN,
+        "A PodDisruptionBudget",
+    ),
+    ("global timeout reached: 6m0s", *DRAIN, "Pods did not terminate"),
+    ("etcdserver: mvcc: database space exceeded", *FLANNEL, "etcd has reached"),
+    ("etcdserver: request timed out", *FLANNEL, "etcd cannot process"),
+    ("invalid ownership metadata; label validation error", *FLANNEL, "Helm found"),
+    ("spec.selector: field is immutable", *FLANNEL, "The manifest changes"),
+    ("Job for etcd.service failed", *ANY, "etcd did not start"),
+    ("Unable to start service containerd", *ANY, "The container runtime"),
+    ("could not find a JWS signature in the cluster-info ConfigMap", *JOIN, "The bootstrap token"),
+    ('configmaps "cluster-info" is forbidden', *JOIN, "The API server denies"),
+    (
+        "could not bootstrap the admin user: context deadline exceeded",
+        *KUBEADM,
+        "kubeadm got no response",
+    ),
+    ("Timeout when waiting for file /etc/cni/net.d/calico-kubeconfig", *CALICO, "The calico-node"),
+    ("Timeout when waiting for file /run/flannel/subnet.env", *FLANNEL, "The kube-flannel"),
+    ("", "Cilium | Wait for pods to run", KUBESPRAY, "The Cilium pods"),
+    ("", "Kube-router | Wait for kube-router pods to be ready", KUBESPRAY, "The kube-router"),
+    ("", "Control plane | wait for kube-scheduler", KUBESPRAY, "The scheduler"),
+    ("", "Remove-node | Wait until Volumes will be detached from the node", KUBESPRAY, "Volumes"),
 )
 
 
@@ -276,7 +383,11 @@ def test_every_entry_has_a_real_text() -> None:
         ("HTTP Error 404: Not Found", "Fetch mine", "/home/me/site.yml:9"),
         # Words of a table's entry that stand for something else there.
         (f"Request failed: <{OPENING} error [Errno 111] Connection refused>", *CALICO),
-        ("unauthorized: authentication failed", *DOWNLOAD),
+        ("Request failed", *DOWNLOAD),
+        ("rc: 1\ncmd: nerdctl pull registry.test/toomanyrequests", *DOWNLOAD),
+        ("dial tcp 10.0.0.1:2379: connect: connection refused", *CALICO),
+        ("'etcd_access_addresses' is undefined", *ETCD_HEALTHY),
+        ("rc: 1\nstderr: W0101 10:00:00.1 x509: certificate signed by unknown authority", *KUBEADM),
         ("cp: cannot open '/x': Permission denied (13)", *ANY),
         ("[Errno 13] Permission denied: b'/usr/local/bin/etcd'", *ETCD_VERSION),
         ("captured the adaptable block", *ANY),
@@ -299,22 +410,32 @@ REFUSED = (
 def test_each_refusal_of_kubeadms_preflight_comes_with_its_own_cure() -> None:
     found = explain(REFUSED, *KUBEADM)
     assert [known.meaning for known in found] == [
-        "kubeadm refuses the host [SystemVerification]: The host has cgroups version 1, with which neither kubeadm nor "
-        "kubelet starts from Kubernetes 1.35 on.",
-        "kubeadm refuses the host [Port-10250]: Port 10250 of the host is taken.",
-        "kubeadm refuses the host [Whatever-New.1]: This collection does not know the check; what kubeadm says of it "
-        "stands above.",
+        "kubeadm preflight error [SystemVerification]: The host uses cgroup v1, which Kubernetes 1.35 and later reject "
+        "by default.",
+        "kubeadm preflight error [Port-10250]: Port 10250 is in use.",
+        "kubeadm preflight error [Whatever-New.1]: See kubeadm's message above.",
     ]
-    assert [known.fix for known in found] == [
-        "Boot the host with systemd.unified_cgroup_hierarchy=1 on the kernel's command line. To stay with version 1 "
-        "set kubelet_fail_cgroup_v1: false and set kubeadm_ignore_preflight_errors: [SystemVerification].",
-        "See by whom: ss -lntp 'sport = :10250'. End that program if it is none of Kubernetes; else an earlier kubeadm "
-        "has started it. If this host is not to keep anything of Kubernetes but etcd's data, run on it: "
-        "/usr/local/bin/kubeadm reset -f --skip-phases=remove-etcd-member --cert-dir /etc/kubernetes/ssl (the folders "
-        "are Kubespray's bin_dir and kube_cert_dir), then go on.",
-        "Change on the host what it names. If you know that it does not matter, set "
-        "kubeadm_ignore_preflight_errors: [Whatever-New.1].",
+    assert "kubelet_fail_cgroup_v1: false" in found[0].fix
+    assert [each["line"] for each in Fix(found[1].fix).commands] == [
+        "ss -lntp 'sport = :10250'",
+        "/usr/local/bin/kubeadm reset -f --skip-phases=remove-etcd-member --cert-dir /etc/kubernetes/ssl",
     ]
+    assert found[2].fix.endswith("set kubeadm_ignore_preflight_errors: [Whatever-New.1].")
+
+
+def test_commands_are_valid_shell_and_never_wrapped() -> None:
+    commands = [each["line"] for known in TABLE for each in Fix(known.fix).commands]
+    assert set(commands) <= {line.strip() for known in TABLE for line in means(known, 30)}
+    subprocess.run(["sh", "-n"], input="\n".join(commands), text=True, check=True)
+
+
+def test_the_http_status_of_get_url_is_shown_and_explained() -> None:
+    lines = said(
+        {"msg": "Request failed", "response": "HTTP Error 404: Not Found", "status_code": 404}
+    )
+    assert lines == ("Request failed", "response: HTTP Error 404: Not Found")
+    (known,) = explain("\n".join(lines), *DOWNLOAD)
+    assert known.meaning.startswith("The server responded")
 
 
 def test_only_a_missing_etcd_is_normal() -> None:
@@ -323,7 +444,4 @@ def test_only_a_missing_etcd_is_normal() -> None:
 
 def test_a_cluster_directory_has_a_known_hosts_of_its_own() -> None:
     (known,) = explain(REAL[0][0], *ANY)
-    assert known.fix.startswith(
-        "In a cluster's directory run k8n.cluster.init with -e k8n_dir=. -e k8n_trust_host_keys=true, which adds a new "
-        "host's key and names one that has changed. Elsewhere compare its fingerprint"
-    )
+    assert known.fix.endswith("k8n.cluster.init -e k8n_dir=. -e k8n_trust_host_keys=true")

@@ -49,9 +49,9 @@ NAMES = {
 }
 # One check with more than one reason.
 REASONS = (
-    ("SystemVerification", "cgroups v1 support is deprecated", "cgroups version 1"),
-    ("SystemVerification", "missing required cgroups: memory", "a controller of cgroups"),
-    ("SystemVerification", "failed to parse kernel config: no config path", "how the running kernel was built"),
+    ("SystemVerification", "cgroups v1 support is deprecated", "cgroup v1"),
+    ("SystemVerification", "missing required cgroups: memory", "cgroup controller"),
+    ("SystemVerification", "failed to parse kernel config: no config path", "configuration of the running kernel"),
 )  # fmt: skip
 
 
@@ -62,8 +62,8 @@ def printed(*lines: str) -> str:
 @pytest.mark.parametrize(("name", "text"), NAMES.items())
 def test_every_name_is_in_the_table(name: str, text: str) -> None:
     ((meaning, fix),) = refused(printed(f"\t[ERROR {name}]: {text}"))
-    assert meaning.startswith(f"kubeadm refuses the host [{name}]: ")
-    assert "does not know" not in meaning
+    assert meaning.startswith(f"kubeadm preflight error [{name}]: ")
+    assert "See kubeadm" not in meaning
     assert not re.search(r"[{}]", meaning + fix)
 
 
@@ -90,7 +90,7 @@ def test_every_entry_is_met() -> None:
 def test_where_a_line_begins_and_that_it_comes_once() -> None:
     twice = printed("[ERROR Mem]: a", "\t[ERROR Mem]: b", "cmd: kubeadm init # [ERROR Swap]: c")
     assert [meaning.partition("]")[0] for meaning, _fix in refused(twice)] == [
-        "kubeadm refuses the host [Mem"
+        "kubeadm preflight error [Mem"
     ]
 
 
@@ -112,9 +112,9 @@ def test_a_host_that_prints_a_thousand() -> None:
     found = refused(printed(*(f"[ERROR N{number}]: x" for number in range(1000))))
     assert len(found) == 13
     assert found[-1] == (
-        "kubeadm refuses the host for 988 more reasons.",
-        "Read the lines [ERROR NAME] above.",
+        "kubeadm reported 988 more errors.",
+        "Read the [ERROR NAME] lines above.",
     )
     assert refused(printed(*(f"[ERROR N{number}]: x" for number in range(13))))[-1][0] == (
-        "kubeadm refuses the host for 1 more reason."
+        "kubeadm reported 1 more error."
     )

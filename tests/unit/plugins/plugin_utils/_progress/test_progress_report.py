@@ -90,10 +90,10 @@ def test_what_it_means_is_said_once_for_a_task(report: Report, out: Said) -> Non
         )
     assert out[1] == (
         "plain",
-        "        means: Nothing answers at this address and port.\n"
-        "        fix: Try ssh to it by hand; look at the address in\n"
-        "        the inventory, the machine, its sshd and any\n"
-        "        firewall on the way.",
+        "        means: SSH cannot connect to this address and port.\n"
+        "        fix: Check ansible_host and ansible_port, that the\n"
+        "        host and its sshd are running, and any firewall in\n"
+        "        between.",
     )
     assert [color for color, _text in out] == ["unreachable", "plain", "unreachable"]
 
@@ -104,9 +104,9 @@ def test_each_refusal_of_kubeadm_is_said_once_for_all_hosts(report: Report, out:
         report.failed(result(host, {"msg": "non-zero return code", "stderr": stderr}), host, False)
     means = [text.splitlines()[0].strip() for color, text in out if color == "plain"]
     assert means == [
-        "means: kubeadm refuses the host [Mem]: The host has",
-        "means: kubeadm refuses the host [Swap]: Swap is on.",
-        "means: kubeadm refuses the host [NumCPU]: The host",
+        "means: kubeadm preflight error [Mem]: A control",
+        "means: kubeadm preflight error [Swap]: Swap is on.",
+        "means: kubeadm preflight error [NumCPU]: A control",
     ]
     assert "\x1b" not in str(out)
 
