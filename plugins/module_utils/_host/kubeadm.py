@@ -63,6 +63,7 @@ def collect(wants: Mapping[str, Any], root: Path = Path("/")) -> dict[str, Any]:
             if not any(os.access(str(root / folder / name), os.X_OK) for folder in _FOLDERS)
         ],
         "controllers": _controllers(root),
+        "cgroup_version": 2 if there(root / _UNIFIED) else 1,
     }
 
 
@@ -169,4 +170,5 @@ def _controllers(root: Path) -> list[str] | None:
     if listed is None:
         return None
     words = [each.split() for each in listed.splitlines() if not each.startswith("#")]
-    return sorted(each[0] for each in words if len(each) > 3 and each[3] != "0")
+    # The columns are name, hierarchy (0 if not mounted as v1), number of cgroups and enabled.
+    return sorted(each[0] for each in words if len(each) > 3 and "0" not in (each[1], each[3]))

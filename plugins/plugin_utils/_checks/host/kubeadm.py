@@ -15,7 +15,7 @@ from typing import Any
 
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import block, warn
 
-from ..._progress.kubeadm import KEEP_ETCD, REINSTALL
+from ..._progress.kubeadm import ENABLE_CONTROLLERS, KEEP_ETCD, REINSTALL
 from ..isolation import isolated, timed_out
 from ..model import Check, Finding, Host, Skipped, Stage, Unknown
 from ..reasons import NO_SETTINGS, NOT_READ
@@ -45,7 +45,7 @@ CHECKS = (
     ),
     Check(
         _CONTROLLER,
-        "the kernel has the controllers of cgroups that Kubernetes needs",
+        "the required cgroup controllers are enabled",
         "block",
         Stage.SYSTEM,
     ),
@@ -61,6 +61,9 @@ _FILES = {
 }
 # https://github.com/kubernetes/system-validators/blob/v1.12.1/validators/types_unix.go
 _CONTROLLERS = ("cpu", "cpuset", "devices", "freezer", "memory", "pids")
+# By cgroup version, what a node needs even if kubeadm does not check. With v1 the kubelet does not start without
+# them (validateSystemRequirements); with v2 the runtime cannot apply the requests and limits of the system pods.
+_ESSENTIAL = {1: ("cpu", "cpuacct", "cpuset", "memory"), 2: ("cpu", "memory")}
 
 
 def wants(host: Host) -> dict[str, Any]:
@@ -81,15 +84,15 @@ def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
         return
     yield from isolated((_INIT, _JOIN, _NETWORK), _broken_off, found, host)
     if not refusals.runs(found, host):
-        for name in (_FORWARDING, _PROGRAM, _CONTROLLER):
+        for name in (_FORWARDING, _PROGRAM):
             yield Skipped(name, refusals.RUN_ALREADY)
     elif host.settings.get("kubeadm") is None:
-        for name in (_FORWARDING, _PROGRAM, _CONTROLLER):
+        for name in (_FORWARDING, _PROGRAM):
             yield Unknown(name, NO_SETTINGS)
     else:
         yield from isolated(_FORWARDING, _forwarding, found, host)
         yield from isolated(_PROGRAM, _programs, found, host)
-        yield from isolated(_CONTROLLER, _controllers, found, host)
+    yield from isolated(_CONTROLLER, _controllers, found, host)
 
 
 def _broken_off(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
@@ -214,20 +217,27 @@ def _programs(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
         yield block(
             _PROGRAM,
             f"The host has no {', '.join(missing)}, without which kubeadm refuses it (FileExisting).",
-            f"Install them again: {REINSTALL}.",
+            REINSTALL,
         )
 
 
 def _controllers(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
-    if refusals.ignored(host, _SYSTEM):
-        yield Skipped(_CONTROLLER, f"kubeadm_ignore_preflight_errors has {_SYSTEM}.")
-    elif found["controllers"] is None:
+    if found["controllers"] is None:
         yield Unknown(_CONTROLLER, NOT_READ)
-    elif missing := [name for name in _CONTROLLERS if name not in found["controllers"]]:
+        return
+    essential = set(_ESSENTIAL[found.get("cgroup_version", 2)])
+    required = essential.union(_CONTROLLERS if refusals.count(found, host, _SYSTEM) else ())
+    if missing := required.difference(found["controllers"]):
+        effect = (
+            "The kubelet cannot run pods"
+            if missing & essential
+            else f"kubeadm rejects the host ({_SYSTEM})"
+        )
         yield block(
             _CONTROLLER,
-            f"The kernel has no controller {', '.join(missing)} of cgroups, without which kubeadm refuses the host "
-            f"({_SYSTEM}) and pods have no limits.",
-            "Take cgroup_disable=... off the kernel's command line (on a Raspberry Pi add cgroup_enable=memory) and "
-            "reboot the host.",
+            f"Required cgroup controllers are disabled or not mounted: {', '.join(sorted(missing))}. "
+            f"{effect} without them.",
+            ENABLE_CONTROLLERS,
         )
+    elif host.settings.get("kubeadm") is None and refusals.runs(found, host):
+        yield Unknown(_CONTROLLER, NO_SETTINGS)

@@ -216,9 +216,15 @@ def test_a_proc_that_nobody_can_write_to(tmp_path, monkeypatch):
 
 def test_the_controllers_of_both_versions_of_cgroups(tmp_path):
     heading = "#subsys_name\thierarchy\tnum_cgroups\tenabled\n"
-    make(tmp_path, "/proc/cgroups", text=f"{heading}cpu\t1\t1\t1\nmemory\t0\t1\t0\npids\t8\t1\t1\n")
+    unmounted = "cpuset\t0\t1\t1\n"
+    make(
+        tmp_path,
+        "/proc/cgroups",
+        text=f"{heading}{unmounted}cpu\t1\t1\t1\nmemory\t0\t1\t0\npids\t8\t1\t1\n",
+    )
 
     assert kubeadm.collect({}, tmp_path)["controllers"] == ["cpu", "pids"]
+    assert kubeadm.collect({}, tmp_path)["cgroup_version"] == 1
     make(tmp_path, "/sys/fs/cgroup/cgroup.controllers", text="cpuset cpu io memory pids\n")
     assert kubeadm.collect({}, tmp_path)["controllers"] == [
         "cpu", "cpuset", "devices", "freezer", "io", "memory", "pids",

@@ -80,7 +80,7 @@ def test_a_fresh_host():
 def test_a_host_at_work_is_not_looked_at_with_the_eyes_of_kubeadm(groups):
     """It need not be as kubeadm wants a fresh one, and nothing of its own is in its way."""
     forwarding = {"ipv4": {"value": "0", "read_only": True}}
-    strange = {"missing": ["cp"], "controllers": [], "forwarding": forwarding}
+    strange = {"missing": ["cp"], "controllers": ["cpu", "memory"], "forwarding": forwarding}
 
     result = judged({**RUNS, **strange}, groups)
 
@@ -194,8 +194,7 @@ def test_programs_that_are_missing():
         block(
             "kubeadm_program_missing",
             "The host has no losetup, cp, without which kubeadm refuses it (FileExisting).",
-            "Install them again: apt-get install --reinstall mount util-linux coreutils, or dnf reinstall util-linux "
-            "util-linux-core coreutils.",
+            kubeadm.REINSTALL,
         )
     ]
     assert judged({"missing": ["cp"]}, ignored=["fileexisting-cp"]).problems == []
@@ -206,19 +205,40 @@ def test_controllers_of_cgroups_that_are_missing():
     assert judged({"controllers": less}).problems == [
         block(
             "cgroup_controller_missing",
-            "The kernel has no controller memory, pids of cgroups, without which kubeadm refuses the host "
-            "(SystemVerification) and pods have no limits.",
-            "Take cgroup_disable=... off the kernel's command line (on a Raspberry Pi add cgroup_enable=memory) and "
-            "reboot the host.",
+            "Required cgroup controllers are disabled or not mounted: memory, pids. The kubelet cannot run pods "
+            "without them.",
+            kubeadm.ENABLE_CONTROLLERS,
         )
     ]
-    assert judged({"controllers": less}, ignored=["systemverification"]).skipped[-1] == (
-        "cgroup_controller_missing",
-        "kubeadm_ignore_preflight_errors has SystemVerification.",
-    )
     assert judged({"controllers": None}).unknown == [
         ("cgroup_controller_missing", "The host does not say.")
     ]
+
+
+@pytest.mark.parametrize(
+    ("version", "missing", "with_kubeadm", "without_kubeadm"),
+    [
+        (1, "hugetlb", False, False),
+        (1, "memory", True, True),
+        (1, "cpuacct", True, True),
+        (1, "cpuset", True, True),
+        (1, "freezer", True, False),
+        (2, "memory", True, True),
+        (2, "cpuacct", False, False),
+        (2, "cpuset", True, False),
+    ],
+)
+def test_which_controllers_block(version, missing, with_kubeadm, without_kubeadm):
+    found = {
+        "cgroup_version": version,
+        "controllers": {*WELL["controllers"], "cpuacct"} - {missing},
+    }
+    for result, blocks in (
+        (judged(found), with_kubeadm),
+        (judged(found, ignored=["systemverification"]), without_kubeadm),
+        (judged({**RUNS, **found}), without_kubeadm),
+    ):
+        assert [each["id"] for each in result.problems] == ["cgroup_controller_missing"] * blocks
 
 
 def test_what_is_not_known_does_not_pass():
