@@ -422,7 +422,7 @@ class InventoryModule(BaseInventoryPlugin, Constructable):
         except OSError as e:
             raise IpListError([f"it cannot be read: {e.strerror}"]) from e
         except OutsideError as e:
-            raise IpListError([f"{e}; wanted a file with a mapping of options"]) from e
+            raise IpListError([f"{e}; expected a file with a mapping of options"]) from e
         load = self.loader.load_from_file
         # Since core 2.19 only text that is marked as trusted may hold templates (compose, vars).
         trust = (
@@ -433,9 +433,11 @@ class InventoryModule(BaseInventoryPlugin, Constructable):
         # unsafe only means that the loader gives its data away instead of a deep copy.
         written = load(path, cache="none", unsafe=True, **trust)
         if not isinstance(written, Mapping):
-            raise IpListError([f"the file holds {describe(written)}; wanted a mapping of options"])
+            raise IpListError(
+                [f"the file holds {describe(written)}; expected a mapping of options"]
+            )
         if written.get("plugin") != self.NAME:
-            raise IpListError([f"plugin: {show(written.get('plugin'))}; wanted {self.NAME}"])
+            raise IpListError([f"plugin: {show(written.get('plugin'))}; expected {self.NAME}"])
         return written
 
     def _fill(self, cluster: Cluster) -> None:

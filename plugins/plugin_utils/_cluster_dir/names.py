@@ -66,14 +66,14 @@ def _host(name: str, ask: LookUp) -> dict[str, str]:
         addresses = ask(name)
     except OSError as exc:
         raise InitError(
-            f"{VARIABLE}: {name!r} is no address, and this machine cannot look the name up: "
-            f"{exc.strerror or exc}. Give the address with it, as an item of a list, {item}."
+            f"{VARIABLE}: {name!r} is not an address, and the control node cannot resolve it: "
+            f"{exc.strerror or exc}. Pass the name and address as a list item, {item}."
         ) from exc
     first = [address for address in addresses if (":" in address) == (":" in addresses[0])]
     if len(first) != 1:
         raise InitError(
-            f"{VARIABLE}: the name {name!r} has the addresses {', '.join(first)}. Say which one the host has, as "
-            f"an item of a list, {item}."
+            f"{VARIABLE}: the name {name!r} has the addresses {', '.join(first)}. Choose one and pass it "
+            f"as a list item, {item}."
         )
     key = "ip6" if ":" in first[0] else "ip"
     return {"name": name.lower(), key: first[0], "ansible_host": name}

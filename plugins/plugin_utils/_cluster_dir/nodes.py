@@ -96,8 +96,8 @@ def entries(value: object, warn: Callable[[str], object] = lambda _message: None
         )
     if len(words) > 1:
         raise InitError(
-            f"{VARIABLE}: {bound!r} can mean one host with its access address, or {len(parts)} hosts, since "
-            f"blanks separate the nodes here. For one host write a list, {item}; for {len(parts)} write a blank "
+            f"{VARIABLE}: {bound!r} can mean one host with its access address, or {len(parts)} hosts, because "
+            f"spaces separate the nodes here. For one host write a list, {item}; for {len(parts)} add a space "
             f"after the comma."
         )
     return parts
@@ -183,7 +183,7 @@ def renamed(hosts: Iterable[Target], there: Iterable[Target], file: str) -> str:
     if not found:
         return ""
     new, old, address = found[0]
-    more = f" ({len(found) - 1} more likewise)" if found[1:] else ""
+    more = f" ({len(found) - 1} more like this)" if found[1:] else ""
     return (
         f"{VARIABLE}: {file}, which is in the directory, calls {address} {old}, and {FILE} would call it {new}{more}. "
         f"A node of a cluster that runs cannot be renamed. Give the names, as items of a list, "

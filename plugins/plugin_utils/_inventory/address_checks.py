@@ -46,8 +46,8 @@ def check_families(nodes: Sequence[Node], mistakes: Mistakes) -> None:
         mistakes.add(
             only6.place,
             f"{only6.primary} is the address of a host with IPv6 only, but {only4.primary}"
-            f" ({only4.place}) is one of a host with IPv4 only; give all of them one family in"
-            " common",
+            f" ({only4.place}) is one of a host with IPv4 only; all hosts must share an address"
+            " family",
         )
 
 

@@ -28,8 +28,8 @@ from .sources import read_list, read_nodes_file
 from .zones import Zones, read_zones
 
 _NO_NODES = (
-    "no nodes are given; write nodes: with a list of addresses, or nodes_file: with the name of a"
-    " file of them, or set the environment variable K8N_NODES"
+    "no nodes are given; set nodes to a list of addresses, or nodes_file to the path of"
+    " such a list, or set the environment variable K8N_NODES"
 )
 _NO_OCTETS = "is IPv6, which has no octets for naming; use {ip} there or give the host a name"
 
@@ -63,7 +63,7 @@ def build_cluster(
     excluded = find_all(options.exclude, "exclude", directory, mistakes) if nodes else {}
     kept = [position for position in range(len(nodes)) if position not in excluded]
     if nodes and not kept:
-        mistakes.add("exclude", f"all {len(nodes)} nodes are left out; leave at least one")
+        mistakes.add("exclude", f"all {len(nodes)} nodes are excluded; keep at least one")
     hosts = [nodes[position] for position in kept]
     doubled = find_duplicates(hosts, mistakes)
     check_families(hosts, mistakes)

@@ -156,7 +156,7 @@ def _deployed(data: Mapping[str, object]) -> Deployed:
     def members(key: str) -> tuple[Member, ...]:
         found = data[key]
         if not isinstance(found, list) or not found:
-            raise ValueError(f"{key} is {show(found)}, wanted a list of hosts")
+            raise ValueError(f"{key} is {show(found)}, expected a list of hosts")
         return tuple(
             Member(_plain(each["name"], key), _plain(each["address"], key)) for each in found
         )
@@ -164,7 +164,7 @@ def _deployed(data: Mapping[str, object]) -> Deployed:
     def words(key: str) -> dict[str, str]:
         found = data.get(key, {})
         if not isinstance(found, dict):
-            raise ValueError(f"{key} is {show(found)}, wanted a mapping")
+            raise ValueError(f"{key} is {show(found)}, expected a mapping")
         return {
             name: each if each in (True, False) else _word(each) for name, each in found.items()
         }
@@ -174,7 +174,7 @@ def _deployed(data: Mapping[str, object]) -> Deployed:
 
     control_plane, etcd, workers = members("control_plane"), members("etcd"), data["workers"]
     if workers is not None and workers not in WORKERS:
-        raise ValueError(f"workers is {show(workers)}, wanted one of {', '.join(WORKERS)}")
+        raise ValueError(f"workers is {show(workers)}, expected one of {', '.join(WORKERS)}")
     return Deployed(
         control_plane,
         etcd,

@@ -87,12 +87,12 @@ def parse_network(text: str) -> Network:
         whole = ip_network(text, strict=False)
     except ValueError as e:
         raise EntryError(
-            f"{show(text)} is not a network ({e}); wanted for example 10.10.1.0/24"
+            f"{show(text)} is not a network ({e}); expected for example 10.10.1.0/24"
         ) from None
     host = text.partition("/")[0]
     raise EntryError(
-        f"{show(text)} has host bits set; write {whole} for the network, or {host} for the"
-        " one address"
+        f"{show(text)} has host bits set; write {whole} for the network, or {host} for a"
+        " single address"
     )
 
 
@@ -105,37 +105,37 @@ def explain_bare_name(word: str) -> str:
     """Why a word without an address is no node, and what to write."""
     if word == "-":
         return (
-            "a '-' alone is no entry; a range is written without blanks, 10.10.1.2-10.10.1.9, and in"
-            " a text no '-' stands before an entry"
+            "'-' is not an entry; write a range without spaces (10.10.1.2-10.10.1.9), and do not"
+            " put '-' before the entries of a string"
         )
     if word.startswith("#"):
-        return "a text takes no comment; write a list with one entry a line, or use nodes_file"
+        return "this string cannot contain comments; use a list with one entry per line, or use nodes_file"
     if word.startswith("-"):
         return f"{show(word)} would remove a host; list {word[1:]} under exclude instead"
     if "@" in word:
         return (
-            f"{show(word)} holds a login name; write {word.partition('@')[2]} here and give"
+            f"{show(word)} contains an SSH user; write {word.partition('@')[2]} here and set"
             " ansible_user as a variable"
         )
     if port := _PORT.fullmatch(word):
         return (
-            f"{show(word)} holds a port; write a mapping:"
+            f"{show(word)} contains a port; write a mapping:"
             f" {{ip: {port[1]}, vars: {{ansible_port: ...}}}}"
         )
     if word.startswith("["):
         return f"{show(word)} is in brackets; write the IPv6 address without them"
     if re.fullmatch(r"[A-Za-z0-9][A-Za-z0-9.-]*", word):
         return f"{show(word)} is a name without an address; write for example {word},10.10.1.2"
-    return f"{show(word)} is not an entry; wanted {FORMS}"
+    return f"{show(word)} is not an entry; expected {FORMS}"
 
 
 def _check_notation(address: Address, text: str) -> None:
     if isinstance(address, IPv6Address):
         if address.ipv4_mapped is not None:
-            raise EntryError(f"{show(text)} is IPv4 inside IPv6; write {address.ipv4_mapped}")
+            raise EntryError(f"{show(text)} is an IPv4-mapped address; write {address.ipv4_mapped}")
         if address.scope_id is not None:
             raise EntryError(
-                f"{show(text)} is bound to the interface {address.scope_id}; wanted an address"
+                f"{show(text)} is bound to the interface {address.scope_id}; expected an address"
                 " that every host of the cluster can reach"
             )
 
@@ -174,7 +174,7 @@ def _parse_range(word: str) -> Entry:
     if first.version != last.version:
         raise EntryError(f"{show(word)} mixes IPv4 and IPv6; write two ranges")
     if int(first) > int(last):
-        raise EntryError(f"{show(word)} runs backwards; write {last}-{first}")
+        raise EntryError(f"{show(word)} is a descending range; write {last}-{first}")
     return Entry(None, first, last)
 
 
@@ -182,23 +182,23 @@ def _parse_comma(word: str) -> Entry:
     parts = word.split(",")
     if "" in parts:
         raise EntryError(
-            f"{show(word)} has nothing before or after a comma; a comma binds ip,access_ip,"
-            " between entries goes a blank"
+            f"{show(word)} has an empty field; a comma joins ip,access_ip of one"
+            " host, and spaces separate hosts"
         )
     addresses = [is_address_like(part) for part in parts]
     if all(addresses) and len(parts) > 2:
         raise EntryError(
-            f"{show(word)} joins {len(parts)} addresses with commas, but a comma binds"
-            f" ip,access_ip of one host; use blanks: {show(' '.join(parts))}"
+            f"{show(word)} joins {len(parts)} addresses with commas, but a comma means"
+            f" ip,access_ip of one host; use spaces: {show(' '.join(parts))}"
         )
     if any("/" in part or _RANGE.match(part) for part in parts):
         raise EntryError(
-            f"{show(word)}: a range or network takes no name and no access_ip; write one"
+            f"{show(word)}: a range or network cannot have a name or access_ip; write one"
             " entry for each host"
         )
     name = None if addresses[0] else parts.pop(0)
     if not 1 <= len(parts) <= 2 or not all(map(is_address_like, parts)):
-        raise EntryError(f"{show(word)} is not an entry; wanted {FORMS}")
+        raise EntryError(f"{show(word)} is not an entry; expected {FORMS}")
     first = parse_address(parts[0])
     access = parse_address(parts[1]) if len(parts) == 2 else None
     if access is not None and access.version != first.version:

@@ -25,7 +25,7 @@ from .references import Directory, find_all
 EVERYBODY = "all"
 # Kubespray's name for the host that all others are reached through.
 BASTION = "bastion"
-_BASTION_FORMS = "wanted user@address or user@address:port"
+_BASTION_FORMS = "expected user@address or user@address:port"
 HIGHEST_PORT = 65535
 
 
@@ -58,7 +58,7 @@ def read_given(
     if not isinstance(value, Mapping):
         mistakes.add(
             "vars",
-            f"this is {describe(value)}; wanted a mapping such as {{10.10.1.2-9: {{ansible_port: 2222}}}}",
+            f"this is {describe(value)}; expected a mapping such as {{10.10.1.2-9: {{ansible_port: 2222}}}}",
         )
         return Given(of_all, found)
     for key, written in value.items():
@@ -80,17 +80,17 @@ def _numbers(
     if not isinstance(key, str):
         mistakes.add(
             place,
-            f"{show(key)} is {describe(key)}; wanted all, a zone, or addresses, ranges, networks or names, as a text",
+            f"{show(key)} is {describe(key)}; expected all, a zone, or a string of addresses, ranges or names",
         )
         return ()
     if key in known_zones or key in hosts.zones:
         numbers = [number for number, zone in enumerate(hosts.zones) if zone == key]
         if not numbers:
-            mistakes.add(place, f"no host of the list is in the zone {show(key)}; take it out")
+            mistakes.add(place, f"no host in the list is in the zone {show(key)}; remove it")
         return numbers
     hint = did_you_mean(key, known_zones)
     if hint and not _known(key, hosts.directory):
-        mistakes.add(place, f"{show(key)} is no zone, and no host has this name{hint}")
+        mistakes.add(place, f"{show(key)} is not a zone, and no host has this name{hint}")
         return ()
     number_of = {position: number for number, position in enumerate(hosts.kept)}
     return [
@@ -124,14 +124,14 @@ def read_bastion(value: object, mistakes: Mistakes) -> Mapping[str, object]:
     try:
         if port is not None:
             if not port.isascii() or not port.isdigit() or not 0 < int(port) <= HIGHEST_PORT:
-                raise EntryError(f"{show(port)} is not a port; wanted 1 to {HIGHEST_PORT}")
+                raise EntryError(f"{show(port)} is not a port; expected 1 to {HIGHEST_PORT}")
             variables["ansible_port"] = int(port)
         if is_address_like(address):
             parse_address(address)
         elif not is_dns_name(address):
-            raise EntryError(f"{show(address)} is not an address or a name to connect to")
+            raise EntryError(f"{show(address)} is not an IP address or a DNS name")
         if not is_login(user):
-            raise EntryError(f"{show(user)} is not a login; {_BASTION_FORMS}")
+            raise EntryError(f"{show(user)} is not a valid SSH user; {_BASTION_FORMS}")
     except EntryError as e:
         mistakes.add("bastion", str(e))
     return variables

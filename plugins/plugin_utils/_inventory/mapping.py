@@ -45,7 +45,7 @@ def read_mapping(
         if isinstance(access, IPv6Address) and access6 is None:
             access, access6 = None, access
     if ip is None and ip6 is None:
-        mistakes.add(place, "this mapping has no address; write ip: (or ip6:) with the host's own")
+        mistakes.add(place, "this mapping has no address; set ip or ip6")
     for key, found, family, own in (
         ("ip", ip, 4, ip), ("access_ip", access, 4, ip),
         ("ip6", ip6, 6, ip6), ("access_ip6", access6, 6, ip6),
@@ -71,7 +71,7 @@ def _unknown_key(key: object, value: object) -> str:
     if not hint and isinstance(value, str) and is_address_like(value):
         hint = f"; for a host with this name write {{name: {key}, ip: {value}}}"
     return (
-        f"{show(key)} is not a key of an entry; wanted {', '.join(_KEYS)} (host variables go under"
+        f"{show(key)} is not a supported key; expected {', '.join(_KEYS)} (host variables go under"
         f" vars){hint}"
     )
 
@@ -84,7 +84,7 @@ def _mapping_address(
         return None
     try:
         if not isinstance(value, str):
-            raise EntryError(f"this is {describe(value)}; wanted one address")
+            raise EntryError(f"this is {describe(value)}; expected one address")
         address = parse_address(value)
         check_usable(address, address)
     except EntryError as e:
@@ -97,7 +97,7 @@ def _mapping_name(value: object, place: str, mistakes: Mistakes) -> str | None:
     if value is None:
         return None
     if not isinstance(value, str):
-        mistakes.add(f"{place}, name", f"this is {describe(value)}; wanted a text")
+        mistakes.add(f"{place}, name", f"this is {describe(value)}; expected a string")
     elif mistake := name_mistake(value):
         mistakes.add(f"{place}, name", mistake)
     else:
@@ -113,7 +113,7 @@ def _mapping_target(value: object, place: str, mistakes: Mistakes) -> str | None
             return str(parse_address(value))
         if isinstance(value, str) and is_dns_name(value):
             return str(value)
-        raise EntryError(f"{show(value)} is not an address or a name to connect to")
+        raise EntryError(f"{show(value)} is not an IP address or a DNS name")
     except EntryError as e:
         mistakes.add(f"{place}, ansible_host", str(e))
     return None
@@ -131,19 +131,21 @@ def read_variables(
     if value is None:
         return {}
     if not isinstance(value, Mapping):
-        mistakes.add(place, f"this is {describe(value)}; wanted a mapping name: value")
+        mistakes.add(place, f"this is {describe(value)}; expected a mapping name: value")
         return {}
     try:
         bounded(value)
     except OutsideError as e:
-        mistakes.add(place, f"{e}; wanted values that a host can be given")
+        mistakes.add(place, f"{e}; expected valid host variable values")
     for key in value:
         if not isinstance(key, str) or not _VARIABLE.fullmatch(key):
-            mistakes.add(place, f"{show(key)} is not a variable name; wanted letters, digits and _")
+            mistakes.add(
+                place, f"{show(key)} is not a variable name; expected letters, digits and _"
+            )
         elif key in _KEYS and key not in ("name", "vars"):
             mistakes.add(
                 place,
-                f"{key} is of one host; write it in the host's entry in nodes"
+                f"{key} is host-specific; set it in the host's entry in nodes"
                 if of_many
                 else f"write {key} beside vars, not inside it",
             )

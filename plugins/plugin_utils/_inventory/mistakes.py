@@ -26,7 +26,7 @@ class IpListError(Exception):
         if len(self.mistakes) == 1:
             return self.mistakes[0]
         numbered = [f"\n  {number}. {text}" for number, text in enumerate(self.mistakes, 1)]
-        return f"{len(self.mistakes)} mistakes:" + "".join(numbered)
+        return f"{len(self.mistakes)} errors:" + "".join(numbered)
 
 
 class Mistakes:
@@ -68,5 +68,5 @@ class AddressMistakes:
     def report(self) -> None:
         for place, messages in self._found.items():
             more = len(messages) - 1
-            rest = f" ({more} more of this entry likewise)" if more else ""
+            rest = f" ({more} more in this entry)" if more else ""
             self._mistakes.add(place, messages[0] + rest)

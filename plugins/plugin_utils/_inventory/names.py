@@ -31,9 +31,9 @@ def is_login(text: str) -> bool:
 def name_mistake(name: str) -> str:
     """Why this cannot be a host's name and what to write; an empty text if it can."""
     if name in _RESERVED:
-        return f"'{name}' is a name that Ansible keeps for itself; choose another"
+        return f"'{name}' is a reserved name in the inventory; choose another"
     if _NUMBERS.fullmatch(name):
-        return f"'{name}' reads as an address, not as a name; write for example node-{name}"
+        return f"'{name}' looks like an address, not a name; write for example node-{name}"
     if len(name) > MAX_NAME:
         return (
             f"{show(name)} has {len(name)} characters, but the name of a node has at most"
@@ -43,10 +43,10 @@ def name_mistake(name: str) -> str:
         return ""
     wanted = (
         "RFC 1123 in lower case: labels of letters, digits and '-', with no '-' at either end;"
-        f" at most {MAX_NAME} characters in all"
+        f" at most {MAX_NAME} characters in total"
     )
     better = nearest_name(name)
-    remedy = f"write {better} ({wanted})" if better else f"wanted {wanted}"
+    remedy = f"write {better} ({wanted})" if better else f"expected {wanted}"
     return f"{show(name)} is not a valid host name; {remedy}"
 
 

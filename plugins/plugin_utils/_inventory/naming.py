@@ -75,13 +75,13 @@ def read_naming(pattern: object, role_names: object, mistakes: Mistakes) -> Nami
     before = len(mistakes)
     roles = _read_role_names(role_names, mistakes)
     if not isinstance(pattern, str):
-        mistakes.add("naming", f"this is {describe(pattern)}; wanted a text")
+        mistakes.add("naming", f"this is {describe(pattern)}; expected a string")
         return None
     parts: list[tuple[str, str | None]] = []
     try:
         for literal, field, spec, conversion in Formatter().parse(pattern):
             if spec or conversion:
-                raise ValueError("placeholders take no format")
+                raise ValueError("format specifiers are unsupported")
             parts.append((literal, field))
     except ValueError as e:
         mistakes.add("naming", f"{show(pattern)} is not a pattern ({e}); {_ALLOWED}")
@@ -96,7 +96,7 @@ def _check_parts(parts: Sequence[tuple[str, str | None]], mistakes: Mistakes) ->
             better = re.sub(r"[^a-z0-9.-]", "-", literal.lower())
             mistakes.add(
                 "naming",
-                f"{show(literal)} cannot stand in a host name; write {better!r}"
+                f"{show(literal)} is not allowed in a hostname; write {better!r}"
                 " (RFC 1123 in lower case: letters, digits, '-' and '.')",
             )
         if field is not None and field not in PLACEHOLDERS:
@@ -105,7 +105,7 @@ def _check_parts(parts: Sequence[tuple[str, str | None]], mistakes: Mistakes) ->
                 f"{{{field}}} is not a placeholder; {_ALLOWED}{did_you_mean(field, PLACEHOLDERS)}",
             )
     if all(field is None for _literal, field in parts):
-        mistakes.add("naming", f"without a placeholder all hosts get one name; {_ALLOWED}")
+        mistakes.add("naming", f"without a placeholder all hosts get the same name; {_ALLOWED}")
 
 
 def _read_role_names(value: object, mistakes: Mistakes) -> dict[str, str]:
@@ -113,7 +113,7 @@ def _read_role_names(value: object, mistakes: Mistakes) -> dict[str, str]:
     if not isinstance(value, Mapping):
         mistakes.add(
             "role_names",
-            f"this is {describe(value)}; wanted a mapping such as"
+            f"this is {describe(value)}; expected a mapping such as"
             " {control_plane: master, worker: node}",
         )
         return roles
@@ -121,16 +121,16 @@ def _read_role_names(value: object, mistakes: Mistakes) -> dict[str, str]:
         if role not in ROLES:
             mistakes.add(
                 "role_names",
-                f"{show(role)} is not a role; wanted {', '.join(ROLES)}"
+                f"{show(role)} is not a role; expected {', '.join(ROLES)}"
                 f"{did_you_mean(str(role), ROLES)}",
             )
         elif not isinstance(text, str):
-            mistakes.add(f"role_names, {role}", f"this is {describe(text)}; wanted a text")
+            mistakes.add(f"role_names, {role}", f"this is {describe(text)}; expected a string")
         elif not _LITERAL.fullmatch(text) or not text:
             better = nearest_name(text) or "node"
             mistakes.add(
                 f"role_names, {role}",
-                f"{show(text)} cannot stand in a host name; write for example {better}",
+                f"{show(text)} is not allowed in a hostname; write for example {better}",
             )
         else:
             roles[role] = str(text)
@@ -160,5 +160,5 @@ class Names:
         """Report the pattern's invalid names once, however many hosts they hit."""
         if self._invalid:
             count = len(self._invalid) - 1
-            more = f" ({count} more likewise)" if count else ""
+            more = f" ({count} more like this)" if count else ""
             self._mistakes.add("naming", f"{self._invalid[0]}{more}")

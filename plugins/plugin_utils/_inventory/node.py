@@ -78,5 +78,5 @@ def check_usable(first: Address, last: Address) -> None:
         if low <= end and high >= begin:
             bad = first if low >= begin else type(first)(begin)
             raise EntryError(
-                f"'{bad}' is {label}; wanted an address that every host of the cluster can reach"
+                f"'{bad}' is {label}; expected an address that every host of the cluster can reach"
             )

@@ -60,7 +60,7 @@ def _from_word(word: str, place: str, start: int) -> Iterator[Node]:
     if count > MAX_ADDRESSES:
         raise EntryError(
             f"{show(word)} is {count:,} addresses, more than the {MAX_ADDRESSES:,} that one entry"
-            " may hold; write only the addresses that are machines, or several smaller entries"
+            " may hold; list only the addresses of actual hosts, or several smaller entries"
         )
     check_usable(first, last)
     make, inside = type(first), entry.network is not None

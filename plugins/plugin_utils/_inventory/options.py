@@ -89,14 +89,14 @@ def read_options(
             try:
                 bounded(given[key])
             except OutsideError as e:
-                mistakes.add(key, f"{e}; wanted {text}")
+                mistakes.add(key, f"{e}; expected {text}")
     _check_groups(given.get("groups"), mistakes)
     values = {**defaults, **given}
     names = values["role_names"]
     if isinstance(names, Mapping) and isinstance(defaults["role_names"], Mapping):
         names = {**defaults["role_names"], **names}
     if "nodes" in given and "nodes_file" in given:
-        mistakes.add("nodes_file", "nodes is given too; keep one of the two")
+        mistakes.add("nodes_file", "nodes is also set; keep one of the two")
     return Options(
         # The environment only speaks where the file does not.
         nodes=given.get("nodes") if "nodes_file" in given else values["nodes"],
@@ -142,7 +142,7 @@ def _check_groups(groups: object, mistakes: Mistakes) -> None:
 
 
 def _not(value: object, wanted: str) -> str:
-    return f"this is {describe(value)}; wanted {wanted}"
+    return f"this is {describe(value)}; expected {wanted}"
 
 
 def _text(option: str, value: object, mistakes: Mistakes) -> str | None:
@@ -159,10 +159,12 @@ def _count_or_list(option: str, value: object, mistakes: Mistakes) -> int | Entr
         mistakes.add(option, _not(value, "a count, or a list of addresses or names"))
         return None
     if isinstance(value, int) and value < 1:
-        mistakes.add(option, f"{show(value)} is too few; wanted 1 or more")
+        mistakes.add(option, f"{show(value)} is too few; expected 1 or more")
         return None
     if isinstance(value, int) and value > _MOST_HOSTS:
-        mistakes.add(option, f"{show(value)} is more than any cluster has; wanted a count of hosts")
+        mistakes.add(
+            option, f"{show(value)} is more than any cluster has; expected a count of hosts"
+        )
         return None
     return value if value is None or isinstance(value, int) else Entries(value)
 
@@ -180,7 +182,7 @@ def _workers(value: object, mistakes: Mistakes) -> str | Entries | None:
             return Entries(value)
         mistakes.add(
             "workers",
-            f"{show(value)} is not a choice; wanted {', '.join(WORKERS)}, or a list of addresses"
+            f"{show(value)} is not a valid choice; expected {', '.join(WORKERS)}, or a list of addresses"
             f" or names{did_you_mean(value, WORKERS)}",
         )
         return None
@@ -195,7 +197,9 @@ def _choice(
     if value in choices:
         return str(value)
     hint = did_you_mean(value, choices)
-    mistakes.add(option, f"{show(value)} is not a choice; wanted {' or '.join(choices)}{hint}")
+    mistakes.add(
+        option, f"{show(value)} is not a valid choice; expected {' or '.join(choices)}{hint}"
+    )
     return choices[0]
 
 

@@ -49,7 +49,7 @@ class Directory:
                 positions,
                 [entry.name] if entry.name is not None else [],
                 [entry.access] if entry.access is not None else [],
-                f"{show(item.value)}: a comma binds name and addresses of one host; use a blank"
+                f"{show(item.value)}: a comma joins the fields of one host; use a space"
                 " between two hosts",
             )
             return positions
@@ -76,11 +76,11 @@ class Directory:
                         for other in map(value.get, _OTHER_ADDRESSES)
                         if isinstance(other, str)
                     ],
-                    f"{show(dict(value))}: a mapping binds name and addresses of one host; use two"
+                    f"{show(dict(value))}: a mapping describes only one host; use two"
                     " items for two hosts",
                 )
                 return positions
-        raise EntryError(f"{show(dict(value))} has no ip and no name to tell the host by")
+        raise EntryError(f"{show(dict(value))} needs ip or name to identify the host")
 
     def _check_binding(
         self,
@@ -145,19 +145,19 @@ def find_all(
             positions = directory.find(item)
             if not positions:
                 raise EntryError(
-                    f"no host of the list has the address or name {show(item.value)}"
+                    f"no host in the list has the address or name {show(item.value)}"
                     f"{directory.suggest(item)}"
                 )
             left = [position for position in positions if position not in excluded]
             if not left:
                 raise EntryError(
-                    f"{show(item.value)} is left out by {excluded[positions[0]]}; delete it there"
+                    f"{show(item.value)} is excluded by {excluded[positions[0]]}; delete it there"
                     " or here"
                 )
             for position in left:
                 if position in found and option != "exclude":
                     raise EntryError(
-                        f"{show(item.value)} is the host of {found[position]}; name it once"
+                        f"{show(item.value)} is the host of {found[position]}; list it once"
                     )
                 found.setdefault(position, item.place)
         except EntryError as e:

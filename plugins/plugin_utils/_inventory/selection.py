@@ -130,7 +130,7 @@ def _etcd_count(wishes: Wishes, total: int) -> int:
 def _too_many(wanted: int, what: str, option: str, total: int, fits: int) -> str:
     nodes = "1 node" if total == 1 else f"{total} nodes"
     return (
-        f"{wanted} {what} are wanted, but the list has only {nodes}; add nodes or write"
+        f"{wanted} {what} are requested, but the list has only {nodes}; add nodes or write"
         f" {option}: {fits}"
     )
 

@@ -52,8 +52,8 @@ def read_items(value: object, place: str, mistakes: Mistakes) -> Iterator[Item]:
     else:
         mistakes.add(
             place,
-            f"this is {describe(value)}; wanted a list of entries, or one text"
-            " with blanks between them",
+            f"this is {describe(value)}; expected a list of entries, or a"
+            " space-separated string of entries",
         )
 
 
@@ -66,11 +66,11 @@ def _read_item(item: object, place: str, mistakes: Mistakes) -> Iterator[Item]:
         if words := split_words(item):
             yield from numbered(place, words)
         else:
-            mistakes.add(place, "this entry is empty; write an address or delete the item")
+            mistakes.add(place, "this entry is empty; add an address or remove the item")
     else:
         mistakes.add(
             place,
-            f"this is {describe(item)}; wanted a text such as 10.10.1.2, or a mapping",
+            f"this is {describe(item)}; expected a string such as 10.10.1.2, or a mapping",
         )
 
 

@@ -25,8 +25,8 @@ from .roles import ETCD
 
 _GROUPS = {"control_plane": "a control plane host", "etcd": "an etcd member"}
 _LEAVES = {
-    "control_plane": "To have it leave the cluster, run k8n.cluster.plan after you have named those that stay",
-    "etcd": "To have it leave, run k8n.cluster.plan after you have named those that stay, then who takes its place",
+    "control_plane": "To remove it from the cluster, run k8n.cluster.plan after listing the remaining hosts",
+    "etcd": "To remove it, run k8n.cluster.plan after listing the remaining members, followed by its replacement",
 }
 
 
@@ -52,7 +52,7 @@ def settle(
             mistakes.add(
                 option,
                 f"it is {value}, and the cluster was deployed with {len(members)} ({FILE}); to change that, "
-                f"name the hosts: those that stay, in this order, are {option}: [{', '.join(addresses)}]",
+                f"list the hosts; the current ones, in order, are {option}: [{', '.join(addresses)}]",
             )
             continue
         missing = [address for address in addresses if address not in known]
@@ -60,7 +60,7 @@ def settle(
         for address in missing:
             mistakes.add(
                 "nodes",
-                f"{address} is {what} of the deployed cluster ({FILE}) and no longer in the list; write it back. "
+                f"{address} is {what} of the deployed cluster ({FILE}) and no longer in the list; add it back. "
                 f"{_LEAVES[option]}: {option}: [{stay}]; if the whole cluster is gone, delete {FILE}",
             )
         if not missing:

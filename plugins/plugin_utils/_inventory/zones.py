@@ -89,7 +89,7 @@ def read_zones(value: object, mistakes: Mistakes) -> Zones:
     if not isinstance(value, Mapping):
         mistakes.add(
             "zones",
-            f"this is {describe(value)}; wanted a mapping such as {{rack1: [10.10.1.0/24]}}",
+            f"this is {describe(value)}; expected a mapping such as {{rack1: [10.10.1.0/24]}}",
         )
         return Zones({})
     before = len(mistakes)
@@ -99,7 +99,7 @@ def read_zones(value: object, mistakes: Mistakes) -> Zones:
         if not _ZONE_NAME.fullmatch(name):
             mistakes.add(
                 "zones",
-                f"{show(key)} is not a zone name; wanted letters, digits and . _ : / -",
+                f"{show(key)} is not a zone name; expected letters, digits and . _ : / -",
             )
             continue
         items = written if isinstance(written, (list, tuple)) else [written]
@@ -117,5 +117,5 @@ def read_zones(value: object, mistakes: Mistakes) -> Zones:
 
 def _read_network(item: object) -> Network:
     if not isinstance(item, str) or "/" not in item:
-        raise EntryError(f"{show(item)} is not a network; wanted for example 10.10.1.0/24")
+        raise EntryError(f"{show(item)} is not a network; expected for example 10.10.1.0/24")
     return parse_network(item)

@@ -296,9 +296,9 @@ def test_an_expression_that_fails_is_skipped(tmp_path: Path) -> None:
         ),
         (
             "nodes: [10.1.1.1, 7]\netcd: 2\nworkerz: all",
-            "3 mistakes:\n"
+            "3 errors:\n"
             "  1. workerz: there is no such option; did you mean workers?\n"
-            "  2. nodes, item 2: this is a number (7); wanted a text such as 10.10.1.2, or a"
+            "  2. nodes, item 2: this is a number (7); expected a string such as 10.10.1.2, or a"
             " mapping\n"
             "  3. etcd: 2 etcd members are an even number: the majority is 2, so they survive the"
             " loss of 0; 1 with a majority of 1 survives the loss of 0 just as well. The extra member adds no safety, "
@@ -315,10 +315,10 @@ def test_mistakes_are_one_parser_error(tmp_path: Path, text: str, message: str) 
 @pytest.mark.parametrize(
     ("text", "message"),
     [
-        ("- 10.1.1.1\n", "the file holds a list (['10.1.1.1']); wanted a mapping of options"),
-        ("nodes: 10.1.1.1\n", "plugin: nothing; wanted k8n.cluster.ip_list"),
-        ("plugin: other.one\n", "plugin: 'other.one'; wanted k8n.cluster.ip_list"),
-        ("", "the file holds nothing; wanted a mapping of options"),
+        ("- 10.1.1.1\n", "the file holds a list (['10.1.1.1']); expected a mapping of options"),
+        ("nodes: 10.1.1.1\n", "plugin: nothing; expected k8n.cluster.ip_list"),
+        ("plugin: other.one\n", "plugin: 'other.one'; expected k8n.cluster.ip_list"),
+        ("", "the file holds nothing; expected a mapping of options"),
     ],
 )
 def test_a_file_that_is_no_source(tmp_path: Path, text: str, message: str) -> None:
@@ -341,11 +341,11 @@ BOMB = "".join(
         ("nodes: {x: *j}", "nodes: this is a mapping ({'x': [[[[[[[[["),
         ("nodes: [{*j : 1}]", None),
         ("nodes: [{ip: *j}]", "nodes, item 1, ip: this is a list ([[[[[[[[["),
-        ("nodes: [{ip: 10.1.1.1, colour: *j}]", "nodes, item 1: 'colour' is not a key of an entry"),
+        ("nodes: [{ip: 10.1.1.1, colour: *j}]", "nodes, item 1: 'colour' is not a supported key"),
         (
             "nodes: [{ip: 10.1.1.1, vars: {x: *j}}]",
-            "nodes, item 1, vars: more than 1000000 values, counting each as often as it is named (*NAME); wanted "
-            "values that a host can be given",
+            "nodes, item 1, vars: more than 1000000 values, counting each as often as it is named (*NAME); expected "
+            "valid host variable values",
         ),
         ("etcd: *j", "etcd, item 1: this is a list ([[[[[[[["),
         ("layout: *j", "layout: [[[[[[[[["),
@@ -376,7 +376,7 @@ def test_a_source_without_an_end(tmp_path: Path) -> None:
     os.mkfifo(pipe)
 
     assert refusal(zero) == (
-        "Cannot build the inventory from zero.k8n.yml: it is a device or a pipe, not a regular file; wanted a file "
+        "Cannot build the inventory from zero.k8n.yml: it is a device or a pipe, not a regular file; expected a file "
         "with a mapping of options"
     )
     # Looking whether it is meant for this plugin does not wait for somebody to write into it either.
@@ -417,7 +417,7 @@ def test_the_user_sees_each_mistake_on_a_line_of_its_own(tmp_path: Path, ansible
     path = source(tmp_path, "nodes: [10.1.1.1, x, 10.1.1.1]\nworkerz: all")
     result = ansible("inventory", "-i", path, "--list")
     assert (
-        "Cannot build the inventory from test.k8n.yml: 3 mistakes:\n"
+        "Cannot build the inventory from test.k8n.yml: 3 errors:\n"
         "  1. workerz: there is no such option; did you mean workers?\n"
         "  2. nodes, item 2: 'x' is a name without an address; write for example x,10.10.1.2\n"
         "  3. nodes, item 3: 10.1.1.1 is the address of the host at nodes, item 1 already; keep one"

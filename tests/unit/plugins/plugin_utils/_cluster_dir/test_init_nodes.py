@@ -70,9 +70,9 @@ def test_entries(given, entries):
         ),
         (
             "10.10.1.2,192.168.1.2 10.10.1.3",
-            "- k8n_nodes: '10.10.1.2,192.168.1.2' can mean one host with its access address, or 2 hosts, since blanks "
+            "- k8n_nodes: '10.10.1.2,192.168.1.2' can mean one host with its access address, or 2 hosts, because spaces "
             """separate the nodes here. For one host write a list, -e '{"k8n_nodes": ["10.10.1.2,192.168.1.2"]}'; """
-            "for 2 write a blank after the comma.",
+            "for 2 add a space after the comma.",
         ),
     ],
 )
@@ -187,7 +187,7 @@ def test_a_name_that_another_inventory_of_the_directory_has() -> None:
     assert nodes.renamed(new(n1=1, n3=3, other=4), there, "hosts.yaml") == ""
     assert nodes.renamed(new(n1=1, b=2, c=3), there, "hosts.yaml") == (
         "k8n_nodes: hosts.yaml, which is in the directory, calls 10.1.1.2 n2, and cluster.k8n.yml would call it b (1 "
-        "more likewise). A node of a cluster that runs cannot be renamed. Give the names, as items of a list, "
+        "more like this). A node of a cluster that runs cannot be renamed. Give the names, as items of a list, "
         """-e '{"k8n_nodes": ["n2,10.1.1.2"]}', or go on with -i hosts.yaml and without init; if that cluster is """
         "gone, delete hosts.yaml."
     )

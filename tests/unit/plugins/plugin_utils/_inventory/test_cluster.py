@@ -155,7 +155,7 @@ def test_a_family_in_common(build: Build) -> None:
     dual = {"ip": "10.1.1.2", "ip6": "2001:db8::2"}
     assert refusal(build, nodes=["10.1.1.1", dual, "2001:db8::1"]) == (
         "nodes, item 3: 2001:db8::1 is the address of a host with IPv6 only, but 10.1.1.1 (nodes,"
-        " item 1) is one of a host with IPv4 only; give all of them one family in common",
+        " item 1) is one of a host with IPv4 only; all hosts must share an address family",
     )
     assert build(nodes=["10.1.1.1", dual]).hosts
     assert build(nodes=[dual, "2001:db8::1"]).hosts
@@ -177,8 +177,8 @@ def test_a_long_name_is_a_mistake_with_its_place(build: Build) -> None:
 @pytest.mark.parametrize("option", ["exclude", "control_plane", "etcd", "workers"])
 def test_a_comma_between_two_hosts(build: Build, option: str) -> None:
     assert refusal(build, nodes="10.1.1.1-3", **{option: "10.1.1.1,10.1.1.2"}) == (
-        f"{option}, word 1: '10.1.1.1,10.1.1.2': a comma binds name and addresses of one host; use a"
-        " blank between two hosts",
+        f"{option}, word 1: '10.1.1.1,10.1.1.2': a comma joins the fields of one host; use a"
+        " space between two hosts",
     )
 
 
@@ -305,8 +305,8 @@ def test_nodes_file_and_environment(build: Build, tmp_path: Path) -> None:
 @pytest.mark.parametrize("options", [{}, {"nodes": []}, {"nodes": ""}, {"nodes": None}])
 def test_no_nodes(build: Build, options: dict[str, object]) -> None:
     assert refusal(build, **options) == (
-        "nodes: no nodes are given; write nodes: with a list of addresses, or nodes_file: with the"
-        " name of a file of them, or set the environment variable K8N_NODES",
+        "nodes: no nodes are given; set nodes to a list of addresses, or nodes_file to"
+        " the path of such a list, or set the environment variable K8N_NODES",
     )
 
 
@@ -318,14 +318,14 @@ def test_mistakes_in_the_environment_name_it(build: Build) -> None:
 
 def test_all_excluded(build: Build) -> None:
     assert refusal(build, nodes="10.1.1.1-4", exclude="10.0.0.0/8") == (
-        "exclude: all 4 nodes are left out; leave at least one",
+        "exclude: all 4 nodes are excluded; keep at least one",
     )
 
 
 def test_ipv6_without_octets(build: Build) -> None:
     assert refusal(build, nodes="2001:db8::1-2001:db8::3", naming="n{octet4}") == (
         "nodes, word 1: 2001:db8::1 is IPv6, which has no octets for naming; use {ip} there or give"
-        " the host a name (2 more of this entry likewise)",
+        " the host a name (2 more in this entry)",
     )
 
 
@@ -351,22 +351,22 @@ def test_every_kind_of_mistake_at_once(build: Build, tmp_path: Path) -> None:
         " dedicated_control_plane_from, dedicated_etcd_from, etcd, etcd_placement, exclude, groups,"
         " keyed_groups, layout, leading_separator, local_connection, naming, nodes, nodes_file,"
         " plugin, role_names, strict, use_extra_vars, vars, workers, zones",
-        "strict: this is a text ('no'); wanted true or false",
-        "etcd_placement: 'far' is not a choice; wanted near_control_plane or spread or first",
+        "strict: this is a text ('no'); expected true or false",
+        "etcd_placement: 'far' is not a valid choice; expected near_control_plane or spread or first",
         "nodes.txt, line 1, word 2: '10.1.1.300' is not an IP address"
         " (Octet 300 (> 255) not permitted in '10.1.1.300')",
-        "nodes.txt, line 2: '10.1.1.9-2' runs backwards; write 10.1.1.2-10.1.1.9",
+        "nodes.txt, line 2: '10.1.1.9-2' is a descending range; write 10.1.1.2-10.1.1.9",
         "nodes.txt, line 5: 'Node1' is not a valid host name; write node1 (RFC 1123 in lower case:"
         " labels of letters, digits and '-', with no '-' at either end; at most 63 characters in"
-        " all)",
-        "exclude, item 1: no host of the list has the address or name '10.1.1.77'; did you mean"
+        " total)",
+        "exclude, item 1: no host in the list has the address or name '10.1.1.77'; did you mean"
         " 10.1.1.7?",
         "nodes.txt, line 4: 10.1.1.1 is the address of the host at nodes.txt, line 1, word 1"
         " already; keep one of the two",
         "nodes.txt, line 3: 10.1.1.255 is the broadcast address of 10.1.1.0/24, which no host can"
         " have; leave it out or, if the subnet is larger than that, write for example zones:"
         " {site: [10.1.0.0/16]}",
-        "control_plane, item 1: no host of the list has the address or name '10.1.1.99'; did you"
+        "control_plane, item 1: no host in the list has the address or name '10.1.1.99'; did you"
         " mean 10.1.1.7?",
         "etcd: 4 etcd members are an even number: the majority is 3, so they survive the loss of 1;"
         " 3 with a majority of 2 survive the loss of 1 just as well. The extra member adds no safety, "

@@ -83,9 +83,9 @@ def test_another_count_does_not_say_which(build: Build, tmp_path: Path) -> None:
 
     assert refusal(build, nodes=GROWN, folder=tmp_path, control_plane=3, etcd=5) == (
         "control_plane: it is 3, and the cluster was deployed with 1 (.k8n/deployed.json); to change that, "
-        "name the hosts: those that stay, in this order, are control_plane: [10.0.1.11]",
-        "etcd: it is 5, and the cluster was deployed with 3 (.k8n/deployed.json); to change that, name the "
-        "hosts: those that stay, in this order, are etcd: [10.0.1.11, 10.0.1.12, 10.0.2.11]",
+        "list the hosts; the current ones, in order, are control_plane: [10.0.1.11]",
+        "etcd: it is 5, and the cluster was deployed with 3 (.k8n/deployed.json); to change that, list "
+        "the hosts; the current ones, in order, are etcd: [10.0.1.11, 10.0.1.12, 10.0.2.11]",
     )
 
 
@@ -94,8 +94,8 @@ def test_a_member_that_leaves_the_list(build: Build, tmp_path: Path) -> None:
 
     assert refusal(build, nodes=GROWN, exclude="10.0.1.12", folder=tmp_path) == (
         "nodes: 10.0.1.12 is an etcd member of the deployed cluster (.k8n/deployed.json) and no longer in the list; "
-        "write it back. To have it leave, run k8n.cluster.plan after you have named those that stay, then who takes "
-        "its place: etcd: [10.0.1.11, 10.0.2.11]; "
+        "add it back. To remove it, run k8n.cluster.plan after listing the remaining members, followed by "
+        "its replacement: etcd: [10.0.1.11, 10.0.2.11]; "
         "if the whole cluster is gone, delete .k8n/deployed.json",
     )
 
@@ -105,7 +105,7 @@ def test_a_control_plane_host_that_leaves_the_list(build: Build, tmp_path: Path)
 
     assert refusal(build, nodes=FIRST[:2], folder=tmp_path) == (
         "nodes: 10.0.2.11 is a control plane host of the deployed cluster (.k8n/deployed.json) and no longer in the "
-        "list; write it back. To have it leave the cluster, run k8n.cluster.plan after you have named those that stay: "
+        "list; add it back. To remove it from the cluster, run k8n.cluster.plan after listing the remaining hosts: "
         "control_plane: [10.0.1.11]; if the whole cluster is gone, delete .k8n/deployed.json",
     )
 
@@ -157,7 +157,7 @@ def test_workers_that_are_listed_are_no_choice(build: Build, tmp_path: Path) -> 
         (
             '{"version": 1, "control_plane": [{"name": "a", "address": "b"}], "etcd": [{"name": "a", "address": "b"}], '
             '"workers": "none"}',
-            "workers is 'none', wanted one of all, exclude_control_plane, exclude_etcd, exclude_both",
+            "workers is 'none', expected one of all, exclude_control_plane, exclude_etcd, exclude_both",
         ),
         (
             '{"version": 1, "control_plane": [{"name": "a", "address": "b"}], "etcd": [{"name": "a", "address": "b"}], '

@@ -84,14 +84,14 @@ FORMS = (
             "2001:db8:::1",
             "'2001:db8:::1' is not an IP address (At most one '::' permitted in '2001:db8:::1')",
         ),
-        ("::ffff:10.1.1.1", "'::ffff:10.1.1.1' is IPv4 inside IPv6; write 10.1.1.1"),
+        ("::ffff:10.1.1.1", "'::ffff:10.1.1.1' is an IPv4-mapped address; write 10.1.1.1"),
         (
             "fe80::1%eth0",
-            "'fe80::1%eth0' is bound to the interface eth0; wanted an address that every host of"
+            "'fe80::1%eth0' is bound to the interface eth0; expected an address that every host of"
             " the cluster can reach",
         ),
-        ("10.1.1.9-10.1.1.2", "'10.1.1.9-10.1.1.2' runs backwards; write 10.1.1.2-10.1.1.9"),
-        ("10.1.1.9-2", "'10.1.1.9-2' runs backwards; write 10.1.1.2-10.1.1.9"),
+        ("10.1.1.9-10.1.1.2", "'10.1.1.9-10.1.1.2' is a descending range; write 10.1.1.2-10.1.1.9"),
+        ("10.1.1.9-2", "'10.1.1.9-2' is a descending range; write 10.1.1.2-10.1.1.9"),
         ("10.1.1.9-256", "'10.1.1.9-256': the last octet 256 is above 255"),
         (
             "10.1.1.9-",
@@ -105,22 +105,22 @@ FORMS = (
         (
             "10.1.1.5/24",
             "'10.1.1.5/24' has host bits set; write 10.1.1.0/24 for the network, or 10.1.1.5 for"
-            " the one address",
+            " a single address",
         ),
         (
             "10.1.1.0/33",
             "'10.1.1.0/33' is not a network ('10.1.1.0/33' does not appear to be an IPv4 or IPv6"
-            " network); wanted for example 10.10.1.0/24",
+            " network); expected for example 10.10.1.0/24",
         ),
         (
             "10.1.1.1,10.1.1.2,10.1.1.3",
-            "'10.1.1.1,10.1.1.2,10.1.1.3' joins 3 addresses with commas, but a comma binds"
-            " ip,access_ip of one host; use blanks: '10.1.1.1 10.1.1.2 10.1.1.3'",
+            "'10.1.1.1,10.1.1.2,10.1.1.3' joins 3 addresses with commas, but a comma means"
+            " ip,access_ip of one host; use spaces: '10.1.1.1 10.1.1.2 10.1.1.3'",
         ),
         (
             ",10.1.1.1",
-            "',10.1.1.1' has nothing before or after a comma; a comma binds ip,access_ip, between"
-            " entries goes a blank",
+            "',10.1.1.1' has an empty field; a comma joins ip,access_ip of one host,"
+            " and spaces separate hosts",
         ),
         (
             "10.1.1.1,2001:db8::1",
@@ -129,20 +129,20 @@ FORMS = (
         ),
         (
             "n,10.1.1.1-3",
-            "'n,10.1.1.1-3': a range or network takes no name and no access_ip; write one entry"
+            "'n,10.1.1.1-3': a range or network cannot have a name or access_ip; write one entry"
             " for each host",
         ),
         (
             "10.1.1.0/24,10.1.2.1",
-            "'10.1.1.0/24,10.1.2.1': a range or network takes no name and no access_ip; write one"
+            "'10.1.1.0/24,10.1.2.1': a range or network cannot have a name or access_ip; write one"
             " entry for each host",
         ),
-        ("a,b", f"'a,b' is not an entry; wanted {FORMS}"),
-        ("10.1.1.1,b", f"'10.1.1.1,b' is not an entry; wanted {FORMS}"),
-        ("a,10.1.1.1,b", f"'a,10.1.1.1,b' is not an entry; wanted {FORMS}"),
+        ("a,b", f"'a,b' is not an entry; expected {FORMS}"),
+        ("10.1.1.1,b", f"'10.1.1.1,b' is not an entry; expected {FORMS}"),
+        ("a,10.1.1.1,b", f"'a,10.1.1.1,b' is not an entry; expected {FORMS}"),
         (
             "a,10.1.1.1,10.1.1.2,10.1.1.3",
-            f"'a,10.1.1.1,10.1.1.2,10.1.1.3' is not an entry; wanted {FORMS}",
+            f"'a,10.1.1.1,10.1.1.2,10.1.1.3' is not an entry; expected {FORMS}",
         ),
     ],
 )
@@ -157,19 +157,22 @@ def test_parse_entry_refuses(word: str, message: str) -> None:
     [
         (
             "-",
-            "a '-' alone is no entry; a range is written without blanks, 10.10.1.2-10.10.1.9, and in"
-            " a text no '-' stands before an entry",
+            "'-' is not an entry; write a range without spaces (10.10.1.2-10.10.1.9), and do not"
+            " put '-' before the entries of a string",
         ),
-        ("#db", "a text takes no comment; write a list with one entry a line, or use nodes_file"),
+        (
+            "#db",
+            "this string cannot contain comments; use a list with one entry per line, or use nodes_file",
+        ),
         ("-node1", "'-node1' would remove a host; list node1 under exclude instead"),
         (
             "admin@10.1.1.1",
-            "'admin@10.1.1.1' holds a login name; write 10.1.1.1 here and give ansible_user as a"
+            "'admin@10.1.1.1' contains an SSH user; write 10.1.1.1 here and set ansible_user as a"
             " variable",
         ),
         (
             "10.1.1.1:22",
-            "'10.1.1.1:22' holds a port; write a mapping:"
+            "'10.1.1.1:22' contains a port; write a mapping:"
             " {ip: 10.1.1.1, vars: {ansible_port: ...}}",
         ),
         ("[2001:db8::1]", "'[2001:db8::1]' is in brackets; write the IPv6 address without them"),
@@ -178,7 +181,7 @@ def test_parse_entry_refuses(word: str, message: str) -> None:
             "'node1.example.com' is a name without an address; write for example"
             " node1.example.com,10.10.1.2",
         ),
-        ("10.1.1.1;", f"'10.1.1.1;' is not an entry; wanted {FORMS}"),
+        ("10.1.1.1;", f"'10.1.1.1;' is not an entry; expected {FORMS}"),
     ],
 )
 def test_explain_bare_name(word: str, message: str) -> None:

@@ -97,18 +97,18 @@ def test_every_mistake(build: Build) -> None:
             "10.1.1.300": {},
         },
     ) == (
-        "vars, 10.1.9.9, word 1: no host of the list has the address or name '10.1.9.9'; did you mean 10.1.2.4?",
-        "vars, rack2: 'rack2' is no zone, and no host has this name; did you mean rack1?",
-        "vars, empty: no host of the list is in the zone 'empty'; take it out",
-        "vars, 10.1.1.2, word 1: '10.1.1.2' is left out by exclude, word 1; delete it there or here",
-        "vars, 7: 7 is a number (7); wanted all, a zone, or addresses, ranges, networks or names, as a text",
-        "vars, 10.1.1.3: this is a list (['a']); wanted a mapping name: value",
-        "vars, all: ip is of one host; write it in the host's entry in nodes",
-        "vars, all: 'b-c' is not a variable name; wanted letters, digits and _",
+        "vars, 10.1.9.9, word 1: no host in the list has the address or name '10.1.9.9'; did you mean 10.1.2.4?",
+        "vars, rack2: 'rack2' is not a zone, and no host has this name; did you mean rack1?",
+        "vars, empty: no host in the list is in the zone 'empty'; remove it",
+        "vars, 10.1.1.2, word 1: '10.1.1.2' is excluded by exclude, word 1; delete it there or here",
+        "vars, 7: 7 is a number (7); expected all, a zone, or addresses, ranges, networks or names, as a string",
+        "vars, 10.1.1.3: this is a list (['a']); expected a mapping name: value",
+        "vars, all: ip is host-specific; set it in the host's entry in nodes",
+        "vars, all: 'b-c' is not a variable name; expected letters, digits and _",
         "vars, 10.1.1.300, word 1: '10.1.1.300' is not an IP address (Octet 300 (> 255) not permitted in '10.1.1.300')",
     )
     assert mistakes(build, vars=["a"]) == (
-        "vars: this is a list (['a']); wanted a mapping such as {10.10.1.2-9: {ansible_port: 2222}}",
+        "vars: this is a list (['a']); expected a mapping such as {10.10.1.2-9: {ansible_port: 2222}}",
     )
 
 
@@ -146,15 +146,15 @@ def test_a_host_that_is_called_like_it(build: Build) -> None:
 @pytest.mark.parametrize(
     ("value", "mistake"),
     [
-        ("198.51.100.7", "this is a text ('198.51.100.7'); wanted user@address or user@address:port"),
-        (["a@b"], "this is a list (['a@b']); wanted user@address or user@address:port"),
-        ("a@b c", "this is a text ('a@b c'); wanted user@address or user@address:port"),
-        ("a@b:70000", "'70000' is not a port; wanted 1 to 65535"),
-        ("a@[::1]x", "'x' is not a port; wanted 1 to 65535"),
+        ("198.51.100.7", "this is a text ('198.51.100.7'); expected user@address or user@address:port"),
+        (["a@b"], "this is a list (['a@b']); expected user@address or user@address:port"),
+        ("a@b c", "this is a text ('a@b c'); expected user@address or user@address:port"),
+        ("a@b:70000", "'70000' is not a port; expected 1 to 65535"),
+        ("a@[::1]x", "'x' is not a port; expected 1 to 65535"),
         ("a@1.2.3.400", "'1.2.3.400' is not an IP address (Octet 400 (> 255) not permitted in '1.2.3.400')"),
-        ("a@-oProxyCommand=x", "'-oProxyCommand=x' is not an address or a name to connect to"),
-        ("a$b@c", "'a$b' is not a login; wanted user@address or user@address:port"),
-        ("-x@b", "'-x' is not a login; wanted user@address or user@address:port"),
+        ("a@-oProxyCommand=x", "'-oProxyCommand=x' is not an IP address or a DNS name"),
+        ("a$b@c", "'a$b' is not a valid SSH user; expected user@address or user@address:port"),
+        ("-x@b", "'-x' is not a valid SSH user; expected user@address or user@address:port"),
     ],
 )  # fmt: skip
 def test_what_is_no_bastion(build: Build, value: object, mistake: str) -> None:

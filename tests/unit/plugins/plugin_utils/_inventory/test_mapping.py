@@ -73,34 +73,34 @@ def test_ansible_host(target: str) -> None:
 @pytest.mark.parametrize(
     ("data", "messages"),
     [
-        ({}, ["item 1: this mapping has no address; write ip: (or ip6:) with the host's own"]),
+        ({}, ["item 1: this mapping has no address; set ip or ip6"]),
         (
             {"ip": "10.1.1.1", "acces_ip": "10.1.1.2"},
             [
-                f"item 1: 'acces_ip' is not a key of an entry; wanted {KEYS} (host variables go"
+                f"item 1: 'acces_ip' is not a supported key; expected {KEYS} (host variables go"
                 " under vars); did you mean access_ip?"
             ],
         ),
         (
             {"node1": "10.1.1.1"},
             [
-                f"item 1: 'node1' is not a key of an entry; wanted {KEYS} (host variables go under"
+                f"item 1: 'node1' is not a supported key; expected {KEYS} (host variables go under"
                 " vars); for a host with this name write {name: node1, ip: 10.1.1.1}"
             ],
         ),
         (
             {"ip": "10.1.1.1", 5: "x"},
-            [f"item 1: 5 is not a key of an entry; wanted {KEYS} (host variables go under vars)"],
+            [f"item 1: 5 is not a supported key; expected {KEYS} (host variables go under vars)"],
         ),
         (
             {"ip": 10.1, "name": 5, "ansible_host": "a b", "vars": [1], "access_ip": "127.0.0.1"},
             [
-                "item 1, ip: this is a number (10.1); wanted one address",
-                "item 1, access_ip: '127.0.0.1' is a loopback address; wanted an address that"
+                "item 1, ip: this is a number (10.1); expected one address",
+                "item 1, access_ip: '127.0.0.1' is a loopback address; expected an address that"
                 " every host of the cluster can reach",
-                "item 1, name: this is a number (5); wanted a text",
-                "item 1, ansible_host: 'a b' is not an address or a name to connect to",
-                "item 1, vars: this is a list ([1]); wanted a mapping name: value",
+                "item 1, name: this is a number (5); expected a string",
+                "item 1, ansible_host: 'a b' is not an IP address or a DNS name",
+                "item 1, vars: this is a list ([1]); expected a mapping name: value",
             ],
         ),
         (
@@ -118,8 +118,8 @@ def test_ansible_host(target: str) -> None:
             {"ip": "10.1.1.1", "vars": {"ip": 1, "a-b": 2, 3: 4}},
             [
                 "item 1, vars: write ip beside vars, not inside it",
-                "item 1, vars: 'a-b' is not a variable name; wanted letters, digits and _",
-                "item 1, vars: 3 is not a variable name; wanted letters, digits and _",
+                "item 1, vars: 'a-b' is not a variable name; expected letters, digits and _",
+                "item 1, vars: 3 is not a variable name; expected letters, digits and _",
             ],
         ),
         (

@@ -29,7 +29,7 @@ def test_several_mistakes_are_numbered_lines() -> None:
     assert len(mistakes) == 2
     with pytest.raises(IpListError) as caught:
         mistakes.raise_if_any()
-    assert str(caught.value) == "2 mistakes:\n  1. nodes, item 2: no\n  2. etcd: never"
+    assert str(caught.value) == "2 errors:\n  1. nodes, item 2: no\n  2. etcd: never"
     assert caught.value.mistakes == ("nodes, item 2: no", "etcd: never")
 
 
@@ -49,7 +49,7 @@ def test_address_mistakes_are_reported_once_for_each_entry() -> None:
     with pytest.raises(IpListError) as caught:
         mistakes.raise_if_any()
     assert caught.value.mistakes == (
-        "nodes, item 1: 10.1.1.1 is bad (2 more of this entry likewise)",
+        "nodes, item 1: 10.1.1.1 is bad (2 more in this entry)",
         "nodes, item 2: 10.1.1.4 is bad",
     )
 

@@ -12,7 +12,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory.names impor
 
 RULE = (
     "RFC 1123 in lower case: labels of letters, digits and '-', with no '-' at either end;"
-    " at most 63 characters in all"
+    " at most 63 characters in total"
 )
 
 
@@ -40,7 +40,7 @@ def test_valid_names(name: str) -> None:
         ("-a-", f"'-a-' is not a valid host name; write a ({RULE})"),
         ("a..b", f"'a..b' is not a valid host name; write a.b ({RULE})"),
         ("a\n", f"'a\\n' is not a valid host name; write a ({RULE})"),
-        ("_", f"'_' is not a valid host name; wanted {RULE}"),
+        ("_", f"'_' is not a valid host name; expected {RULE}"),
         (
             "x" * 64,
             f"{'x' * 64!r:.60}... has 64 characters, but the name of a node has at most 63; write a"
@@ -51,9 +51,9 @@ def test_valid_names(name: str) -> None:
             f"'{'x' * 31}.{'y' * 27}... has 64 characters, but the name of a node has at most 63;"
             " write a shorter one",
         ),
-        ("etcd", "'etcd' is a name that Ansible keeps for itself; choose another"),
-        ("localhost", "'localhost' is a name that Ansible keeps for itself; choose another"),
-        ("12", "'12' reads as an address, not as a name; write for example node-12"),
+        ("etcd", "'etcd' is a reserved name in the inventory; choose another"),
+        ("localhost", "'localhost' is a reserved name in the inventory; choose another"),
+        ("12", "'12' looks like an address, not a name; write for example node-12"),
     ],
 )
 def test_invalid_names(name: str, message: str) -> None:

@@ -79,7 +79,7 @@ def test_uses_role() -> None:
 @pytest.mark.parametrize(
     ("pattern", "role_names", "messages"),
     [
-        (5, ROLE_NAMES, ["naming: this is a number (5); wanted a text"]),
+        (5, ROLE_NAMES, ["naming: this is a number (5); expected a string"]),
         (
             "{",
             ROLE_NAMES,
@@ -91,18 +91,20 @@ def test_uses_role() -> None:
         (
             "{index:03}",
             ROLE_NAMES,
-            [f"naming: '{{index:03}}' is not a pattern (placeholders take no format); {ALLOWED}"],
+            [
+                f"naming: '{{index:03}}' is not a pattern (format specifiers are unsupported); {ALLOWED}"
+            ],
         ),
         (
             "{ip!r}",
             ROLE_NAMES,
-            [f"naming: '{{ip!r}}' is not a pattern (placeholders take no format); {ALLOWED}"],
+            [f"naming: '{{ip!r}}' is not a pattern (format specifiers are unsupported); {ALLOWED}"],
         ),
         (
             "Node_{rol}",
             ROLE_NAMES,
             [
-                "naming: 'Node_' cannot stand in a host name; write 'node-'"
+                "naming: 'Node_' is not allowed in a hostname; write 'node-'"
                 " (RFC 1123 in lower case: letters, digits, '-' and '.')",
                 f"naming: {{rol}} is not a placeholder; {ALLOWED}; did you mean role?",
             ],
@@ -112,24 +114,24 @@ def test_uses_role() -> None:
         (
             "node",
             ROLE_NAMES,
-            [f"naming: without a placeholder all hosts get one name; {ALLOWED}"],
+            [f"naming: without a placeholder all hosts get the same name; {ALLOWED}"],
         ),
         (
             "{role}{ip}",
             {"controlplane": "x", "worker": "Node", "etcd": 5, "control_plane": ""},
             [
-                "role_names: 'controlplane' is not a role; wanted control_plane, etcd, worker;"
+                "role_names: 'controlplane' is not a role; expected control_plane, etcd, worker;"
                 " did you mean control_plane?",
-                "role_names, worker: 'Node' cannot stand in a host name; write for example node",
-                "role_names, etcd: this is a number (5); wanted a text",
-                "role_names, control_plane: '' cannot stand in a host name; write for example node",
+                "role_names, worker: 'Node' is not allowed in a hostname; write for example node",
+                "role_names, etcd: this is a number (5); expected a string",
+                "role_names, control_plane: '' is not allowed in a hostname; write for example node",
             ],
         ),
         (
             "{ip}x",
             "master",
             [
-                "role_names: this is a text ('master'); wanted a mapping such as"
+                "role_names: this is a text ('master'); expected a mapping such as"
                 " {control_plane: master, worker: node}"
             ],
         ),
@@ -167,6 +169,6 @@ def test_invalid_names_of_a_pattern_are_reported_once() -> None:
         mistakes.raise_if_any()
     assert str(caught.value) == (
         "naming: '-0x' is not a valid host name; write 0x (RFC 1123 in lower case: labels of"
-        " letters, digits and '-', with no '-' at either end; at most 63 characters in all)"
-        " (2 more likewise)"
+        " letters, digits and '-', with no '-' at either end; at most 63 characters in total)"
+        " (2 more like this)"
     )

@@ -86,14 +86,14 @@ def test_the_largest_range() -> None:
     assert len(read("10.1.0.1-10.2.0.0")) == 65_536
     assert refusal("10.1.0.0-10.2.0.0") == (
         "item 1: '10.1.0.0-10.2.0.0' is 65,537 addresses, more than the 65,536 that one entry may"
-        " hold; write only the addresses that are machines, or several smaller entries",
+        " hold; list only the addresses of actual hosts, or several smaller entries",
     )
 
 
 def test_a_huge_network_is_refused_at_once() -> None:
     assert refusal("10.0.0.0/8", "2001:db8::/32")[0] == (
         "item 1: '10.0.0.0/8' is 16,777,214 addresses, more than the 65,536 that one entry may"
-        " hold; write only the addresses that are machines, or several smaller entries"
+        " hold; list only the addresses of actual hosts, or several smaller entries"
     )
 
 
@@ -117,7 +117,7 @@ def test_a_huge_network_is_refused_at_once() -> None:
 )
 def test_addresses_that_no_host_can_have(word: str, address: str, label: str) -> None:
     assert refusal(word) == (
-        f"item 1: '{address}' is {label}; wanted an address that every host of the cluster can"
+        f"item 1: '{address}' is {label}; expected an address that every host of the cluster can"
         " reach",
     )
 

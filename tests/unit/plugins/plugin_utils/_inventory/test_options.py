@@ -117,37 +117,37 @@ def test_the_environment_speaks_where_the_file_does_not(defaults: dict[str, obje
         ({"workerz": 1}, ["workerz: there is no such option; did you mean workers?"]),
         (
             {"nodes": "a", "nodes_file": "b"},
-            ["nodes_file: nodes is given too; keep one of the two"],
+            ["nodes_file: nodes is also set; keep one of the two"],
         ),
-        ({"nodes_file": 5}, ["nodes_file: this is a number (5); wanted a path"]),
+        ({"nodes_file": 5}, ["nodes_file: this is a number (5); expected a path"]),
         (
             {"control_plane": True, "etcd": 1.5},
             [
-                "control_plane: this is a boolean (True); wanted a count, or a list of addresses or"
+                "control_plane: this is a boolean (True); expected a count, or a list of addresses or"
                 " names",
-                "etcd: this is a number (1.5); wanted a count, or a list of addresses or names",
+                "etcd: this is a number (1.5); expected a count, or a list of addresses or names",
             ],
         ),
         (
             {"control_plane": 0, "etcd": -1},
             [
-                "control_plane: 0 is too few; wanted 1 or more",
-                "etcd: -1 is too few; wanted 1 or more",
+                "control_plane: 0 is too few; expected 1 or more",
+                "etcd: -1 is too few; expected 1 or more",
             ],
         ),
         (
             {"etcd_placement": "sprad", "layout": ["auto"], "local_connection": "yes"},
             [
-                "etcd_placement: 'sprad' is not a choice; wanted near_control_plane or spread or"
+                "etcd_placement: 'sprad' is not a valid choice; expected near_control_plane or spread or"
                 " first; did you mean spread?",
-                "layout: ['auto'] is not a choice; wanted stacked or auto",
-                "local_connection: 'yes' is not a choice; wanted never or auto",
+                "layout: ['auto'] is not a valid choice; expected stacked or auto",
+                "local_connection: 'yes' is not a valid choice; expected never or auto",
             ],
         ),
         (
             {"workers": "exclude_controlplane"},
             [
-                "workers: 'exclude_controlplane' is not a choice; wanted all,"
+                "workers: 'exclude_controlplane' is not a valid choice; expected all,"
                 " exclude_control_plane, exclude_etcd, exclude_both, or a list of addresses or"
                 " names; did you mean exclude_control_plane?"
             ],
@@ -155,29 +155,29 @@ def test_the_environment_speaks_where_the_file_does_not(defaults: dict[str, obje
         (
             {"workers": 3},
             [
-                "workers: this is a number (3); wanted all, exclude_control_plane, exclude_etcd,"
+                "workers: this is a number (3); expected all, exclude_control_plane, exclude_etcd,"
                 " exclude_both, or a list"
             ],
         ),
         (
             {"dedicated_etcd_from": "50", "dedicated_control_plane_from": 0},
             [
-                "dedicated_etcd_from: this is a text ('50'); wanted a number of hosts, 1 or more",
-                "dedicated_control_plane_from: this is a number (0); wanted a number of hosts, 1 or"
+                "dedicated_etcd_from: this is a text ('50'); expected a number of hosts, 1 or more",
+                "dedicated_control_plane_from: this is a number (0); expected a number of hosts, 1 or"
                 " more",
             ],
         ),
         (
             {"allow_even_etcd": "yes"},
-            ["allow_even_etcd: this is a text ('yes'); wanted true or false, without quotes"],
+            ["allow_even_etcd: this is a text ('yes'); expected true or false, without quotes"],
         ),
         (
             {"strict": 1, "compose": [], "groups": "x", "keyed_groups": {}},
             [
-                "strict: this is a number (1); wanted true or false",
-                "compose: this is a list ([]); wanted a mapping of variable names to expressions",
-                "groups: this is a text ('x'); wanted a mapping of group names to conditions",
-                "keyed_groups: this is a mapping ({}); wanted a list of mappings",
+                "strict: this is a number (1); expected true or false",
+                "compose: this is a list ([]); expected a mapping of variable names to expressions",
+                "groups: this is a text ('x'); expected a mapping of group names to conditions",
+                "keyed_groups: this is a mapping ({}); expected a list of mappings",
             ],
         ),
     ],

@@ -69,24 +69,24 @@ def test_find(value: object, positions: list[int]) -> None:
     [
         (
             ["10.1.1.44"],
-            "etcd, item 1: no host of the list has the address or name '10.1.1.44'; did you mean"
+            "etcd, item 1: no host in the list has the address or name '10.1.1.44'; did you mean"
             " 10.1.1.4?",
         ),
         (
             ["dbl"],
-            "etcd, item 1: no host of the list has the address or name 'dbl'",
+            "etcd, item 1: no host in the list has the address or name 'dbl'",
         ),
         (
             ["nod2"],
-            "etcd, item 1: no host of the list has the address or name 'nod2'; did you mean node2?",
+            "etcd, item 1: no host in the list has the address or name 'nod2'; did you mean node2?",
         ),
         (
             ["10.1.1.1", "node2"],
-            "etcd, item 2: 'node2' is the host of etcd, item 1; name it once",
+            "etcd, item 2: 'node2' is the host of etcd, item 1; list it once",
         ),
         (
             ["10.1.1.1", "10.1.1.0/24"],
-            "etcd, item 2: '10.1.1.0/24' is the host of etcd, item 1; name it once",
+            "etcd, item 2: '10.1.1.0/24' is the host of etcd, item 1; list it once",
         ),
         (
             ["10.1.1.300"],
@@ -95,30 +95,30 @@ def test_find(value: object, positions: list[int]) -> None:
         ),
         (
             ["10.1.1.1,10.1.1.2"],
-            "etcd, item 1: '10.1.1.1,10.1.1.2': a comma binds name and addresses of one host; use a"
-            " blank between two hosts",
+            "etcd, item 1: '10.1.1.1,10.1.1.2': a comma joins the fields of one host; use a"
+            " space between two hosts",
         ),
         (
             ["db1,10.1.1.1"],
-            "etcd, item 1: 'db1,10.1.1.1': a comma binds name and addresses of one host; use a"
-            " blank between two hosts",
+            "etcd, item 1: 'db1,10.1.1.1': a comma joins the fields of one host; use a"
+            " space between two hosts",
         ),
         (
             ["10.1.1.77,10.1.1.2"],
-            "etcd, item 1: no host of the list has the address or name '10.1.1.77,10.1.1.2'",
+            "etcd, item 1: no host in the list has the address or name '10.1.1.77,10.1.1.2'",
         ),
         (
             [{"ip": "10.1.1.1", "access_ip": "10.1.1.2"}],
-            "etcd, item 1: {'ip': '10.1.1.1', 'access_ip': '10.1.1.2'}: a mapping binds name and"
-            " addresses of one host; use two items for two hosts",
+            "etcd, item 1: {'ip': '10.1.1.1', 'access_ip': '10.1.1.2'}: a mapping describes"
+            " only one host; use two items for two hosts",
         ),
         (
             [{"ip": "10.1.1.1", "name": "db1"}],
-            "etcd, item 1: {'ip': '10.1.1.1', 'name': 'db1'}: a mapping binds name and addresses of"
+            "etcd, item 1: {'ip': '10.1.1.1', 'name': 'db1'}: a mapping describes only"
             " one host; use two items for two hosts",
         ),
         ([], "etcd: the list is empty; write at least one host, or a count"),
-        ([{"vars": {}}], "etcd, item 1: {'vars': {}} has no ip and no name to tell the host by"),
+        ([{"vars": {}}], "etcd, item 1: {'vars': {}} needs ip or name to identify the host"),
     ],
 )
 def test_find_refuses(value: object, message: str) -> None:
@@ -131,7 +131,7 @@ def test_a_host_that_is_left_out() -> None:
     with pytest.raises(IpListError) as caught:
         find(["10.1.1.1"], excluded={1: "exclude, item 3"})
     assert str(caught.value) == (
-        "etcd, item 1: '10.1.1.1' is left out by exclude, item 3; delete it there or here"
+        "etcd, item 1: '10.1.1.1' is excluded by exclude, item 3; delete it there or here"
     )
 
 

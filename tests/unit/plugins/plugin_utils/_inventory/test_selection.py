@@ -218,9 +218,9 @@ def test_auto_is_not_settled_if_growth_would_move_members() -> None:
             3,
             1,
             [
-                "control_plane: 2 control plane hosts are wanted, but the list has only 1 node;"
+                "control_plane: 2 control plane hosts are requested, but the list has only 1 node;"
                 " add nodes or write control_plane: 1",
-                "etcd: 3 etcd members are wanted, but the list has only 1 node; add nodes or write"
+                "etcd: 3 etcd members are requested, but the list has only 1 node; add nodes or write"
                 " etcd: 1",
             ],
         ),
@@ -229,7 +229,7 @@ def test_auto_is_not_settled_if_growth_would_move_members() -> None:
             7,
             4,
             [
-                "etcd: 7 etcd members are wanted, but the list has only 4 nodes; add nodes or write"
+                "etcd: 7 etcd members are requested, but the list has only 4 nodes; add nodes or write"
                 " etcd: 3"
             ],
         ),

@@ -67,12 +67,12 @@ def test_items_of_the_wrong_type_are_mistakes() -> None:
     assert list(read_items([7, None, ["x"], " ", "{{ x }}", "ok"], "nodes", mistakes)) == [
         Item("nodes, item 6", "ok")
     ]
-    wanted = "wanted a text such as 10.10.1.2, or a mapping"
+    wanted = "expected a string such as 10.10.1.2, or a mapping"
     assert mistakes_of(mistakes) == (
         f"nodes, item 1: this is a number (7); {wanted}",
         f"nodes, item 2: this is nothing; {wanted}",
         f"nodes, item 3: this is a list (['x']); {wanted}",
-        "nodes, item 4: this entry is empty; write an address or delete the item",
+        "nodes, item 4: this entry is empty; add an address or remove the item",
         "nodes, item 5: templates are not evaluated here; write the addresses themselves, or give"
         " them in nodes_file or the environment variable K8N_NODES",
     )
@@ -83,8 +83,8 @@ def test_items_of_the_wrong_type_are_mistakes() -> None:
     [
         (
             {"a": 1},
-            "nodes: this is a mapping ({'a': 1}); wanted a list of entries, or one text with"
-            " blanks between them",
+            "nodes: this is a mapping ({'a': 1}); expected a list of entries, or a space-separated"
+            " string of entries",
         ),
         (
             "{{ groups }}",

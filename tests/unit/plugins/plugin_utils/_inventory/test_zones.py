@@ -80,19 +80,19 @@ def test_edges(network: str, edges: list[str]) -> None:
         (
             ["10.1.1.0/24"],
             [
-                "zones: this is a list (['10.1.1.0/24']); wanted a mapping such as"
+                "zones: this is a list (['10.1.1.0/24']); expected a mapping such as"
                 " {rack1: [10.10.1.0/24]}"
             ],
         ),
         (
             {"a b": "10.1.1.0/24", "c": [], "d": ["10.1.1.1", "10.1.1.1/24"], "e": {"x": 1}},
             [
-                "zones: 'a b' is not a zone name; wanted letters, digits and . _ : / -",
+                "zones: 'a b' is not a zone name; expected letters, digits and . _ : / -",
                 "zones, c: no network is given; write at least one",
-                "zones, d: '10.1.1.1' is not a network; wanted for example 10.10.1.0/24",
+                "zones, d: '10.1.1.1' is not a network; expected for example 10.10.1.0/24",
                 "zones, d: '10.1.1.1/24' has host bits set; write 10.1.1.0/24 for the network, or"
-                " 10.1.1.1 for the one address",
-                "zones, e: {'x': 1} is not a network; wanted for example 10.10.1.0/24",
+                " 10.1.1.1 for a single address",
+                "zones, e: {'x': 1} is not a network; expected for example 10.10.1.0/24",
             ],
         ),
         (
