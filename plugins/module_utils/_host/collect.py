@@ -24,6 +24,7 @@ from typing import Any, Callable, Mapping, NamedTuple, TypedDict
 
 from . import (
     clock,
+    cloud_init,
     downloads,
     etcd_disk,
     firewall,
@@ -73,6 +74,7 @@ class Answer(TypedDict):
 # By the name of their judge in plugin_utils/_checks/host.
 PARTS: dict[str, Part] = {
     "clock": Part(clock.collect),
+    "cloud_init": Part(cloud_init.collect),
     "downloads": Part(downloads.collect),
     "etcd_disk": Part(etcd_disk.collect, seconds=15.0, last=True),
     "firewall": Part(firewall.collect),

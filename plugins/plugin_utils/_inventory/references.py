@@ -151,7 +151,7 @@ def find_all(
             left = [position for position in positions if position not in excluded]
             if not left:
                 raise EntryError(
-                    f"{show(item.value)} is excluded by {excluded[positions[0]]}; delete it there"
+                    f"{show(item.value)} is removed by {excluded[positions[0]]}; delete it there"
                     " or here"
                 )
             for position in left:

@@ -23,6 +23,8 @@ from .mistakes import Mistakes
 _LINE_END = re.compile(r"\r\n|\r|\n")
 # Byte order marks, zero-width spaces from web pages, and the end-of-file mark of DOS.
 _INVISIBLE = re.compile("[\ufeff\u200b\x1a]")
+# Markdown code fences, and comment lines of JSONC and HCL.
+_MARKUP = re.compile(r"\s*(```\w*\s*|//.*)")
 _NO_TEMPLATES = (
     "templates are not evaluated here; write the addresses themselves, or give them in nodes_file"
     " or the environment variable K8N_NODES"
@@ -108,6 +110,7 @@ def _read_text(text: str, source: str, mistakes: Mistakes, strict: bool) -> list
     items = None
     # A valid plain list is never read as another format.
     if not all(map(is_plain, lines)):
+        lines = ["" if _MARKUP.fullmatch(line) else line for line in lines]
         items = read_literal("\n".join(lines), source, mistakes)
         if items is None:
             items = read_table(lines, source, mistakes)

@@ -28,6 +28,7 @@ argument_specs:
           - The machines, as the option O(k8n.cluster.ip_list#inventory:nodes) of the inventory plugin takes them.
           - In a text, a comma separates like a blank, unless that could mean one host with its access address; then the
             text is refused. A list's items are as they are there.
+          - The path of a file is read like O(k8n.cluster.ip_list#inventory:nodes_file), and its hosts are copied.
           - Only the first run needs it. Later the inventory in the directory counts.
           - In the playbook, C(k8n_nodes).
         type: raw

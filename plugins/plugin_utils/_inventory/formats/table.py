@@ -35,6 +35,10 @@ def read_table(lines: Sequence[str], source: str, mistakes: Mistakes) -> list[It
     """The hosts of a table, or None if the lines have no header row."""
     table = _detect(["" if _COMMENT.match(line) else line for line in lines], source)
     if table is None:
+        cells = re.split(r"[,;\t]", text := "\n".join(lines).strip())
+        if len(cells) > 1 and any(map(is_heading, cells)) and not re.search(r"\n|\d[.:]", text):
+            mistakes.add(source, "the table has a header row but no hosts; add one row per host")
+            return []
         return None
     for row in table.titles:
         if any(mentions_address(_NETWORK_IN_TITLE.sub("", cell)) for cell in row.cells):

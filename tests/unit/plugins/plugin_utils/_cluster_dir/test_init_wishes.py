@@ -150,10 +150,10 @@ def test_names_that_are_no_host():
     with pytest.raises(InitError) as raised:
         names.resolved(["two", "none", "10.1.1.300"], look_up)
     assert raised.value.mistakes == (
-        "k8n_nodes: the name 'two' has the addresses 10.1.1.2, 10.1.1.3. Say which one the host has, as an item of a "
-        """list, -e '{"k8n_nodes": ["two,10.10.1.2"]}'.""",
-        "k8n_nodes: 'none' is no address, and this machine cannot look the name up: Name or service not known. Give "
-        """the address with it, as an item of a list, -e '{"k8n_nodes": ["none,10.10.1.2"]}'.""",
+        "k8n_nodes: the name 'two' has the addresses 10.1.1.2, 10.1.1.3. Choose one and pass it as a "
+        """list item, -e '{"k8n_nodes": ["two,10.10.1.2"]}'.""",
+        "k8n_nodes: 'none' is not an address, and the control node cannot resolve it: Name or service not known. "
+        """Pass the name and address as a list item, -e '{"k8n_nodes": ["none,10.10.1.2"]}'.""",
     )
 
 

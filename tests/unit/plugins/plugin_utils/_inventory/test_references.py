@@ -131,7 +131,7 @@ def test_a_host_that_is_left_out() -> None:
     with pytest.raises(IpListError) as caught:
         find(["10.1.1.1"], excluded={1: "exclude, item 3"})
     assert str(caught.value) == (
-        "etcd, item 1: '10.1.1.1' is excluded by exclude, item 3; delete it there or here"
+        "etcd, item 1: '10.1.1.1' is removed by exclude, item 3; delete it there or here"
     )
 
 
