@@ -70,8 +70,9 @@ def test_entries(given, entries):
         ),
         (
             "10.10.1.2,192.168.1.2 10.10.1.3",
-            "- k8n_nodes: '10.10.1.2,192.168.1.2' can mean one host with its access address, or 2 hosts, because spaces "
-            """separate the nodes here. For one host write a list, -e '{"k8n_nodes": ["10.10.1.2,192.168.1.2"]}'; """
+            "- k8n_nodes: '10.10.1.2,192.168.1.2' can mean one host with its access address, or 2 hosts, because "
+            "spaces separate the nodes here. "
+            """For one host write a list, -e '{"k8n_nodes": ["10.10.1.2,192.168.1.2"]}'; """
             "for 2 add a space after the comma.",
         ),
     ],
