@@ -25,6 +25,8 @@ import yaml
 ROOT = Path(__file__).resolve().parent.parent
 REFERENCE = ROOT / "docs" / "reference.md"
 SCHEMA = ROOT / "docs" / "preflight.schema.json"
+# All other modules, and all lookups, are building blocks.
+USER_MODULES = ("hostname_check", "node_probe", "quorum", "ssh_latency", "sudo_check")
 _PLACES = re.compile(r'(?<="place": \{"enum": )\[.*?\]')
 
 
@@ -73,12 +75,24 @@ def thresholds() -> str:
 
 
 def plugins() -> str:
-    rows = [
-        (f"`{path.stem}`", kind.rstrip("s"), _short_description(path))
-        for kind in ("inventory", "callback", "lookup", "modules")
-        for path in sorted((ROOT / "plugins" / kind).glob("[!_]*.py"))
-    ]
-    return _table(("Name", "Type", "Purpose"), rows)
+    """The plugins for users, then the building blocks."""
+    public: list[Sequence[str]] = []
+    blocks: list[Sequence[str]] = []
+    for kind in ("inventory", "callback", "lookup", "modules"):
+        for path in sorted((ROOT / "plugins" / kind).glob("[!_]*.py")):
+            purpose = _short_description(path).removesuffix(" (building block)")
+            rows = public if is_for_users(path) else blocks
+            rows.append((f"`{path.stem}`", kind.rstrip("s"), purpose))
+    header = ("Name", "Type", "Purpose")
+    return (
+        f"{_table(header, public)}\n\n### Building blocks\n\n"
+        "The playbooks call these, and supply their inputs and safety checks. You should not need to call them.\n\n"
+        f"{_table(header, blocks)}"
+    )
+
+
+def is_for_users(plugin: Path) -> bool:
+    return plugin.parent.name in ("inventory", "callback") or plugin.stem in USER_MODULES
 
 
 def _short_description(path: Path) -> str:

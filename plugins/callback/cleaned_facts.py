@@ -9,21 +9,20 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 name: cleaned_facts
 type: aggregate
-short_description: Make a host's facts into variables once, not for each of its tasks
+short_description: Convert facts to variables only when they change
 version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
 description:
-  - For each task of each host, and for each look at another host's C(hostvars), Ansible copies all facts of the host
-    several times, marks each text in them as not to be templated and takes out names that facts must not have.
-    Kubespray keeps the list of all services as a fact.
-  - From ansible-core 2.19 on it marks nothing, but reads them from JSON each time.
-  - With this callback that is done once, and again when a host's facts have changed. The variables are the same.
-  - It prints nothing, except for one warning where a later ansible-core has changed what it works on. Then it does
-    nothing.
+  - For every task and host, and every access to C(hostvars), Ansible copies the host's facts several times, marks
+    their strings as unsafe and removes reserved names. ansible-core 2.19 and later decode them from JSON instead of
+    marking them. Kubespray's facts are large, because they list all services.
+  - This callback caches the resulting variables until the host's facts change.
+  - It prints nothing. If it detects that the ansible-core internals it relies on have changed, it warns once and
+    disables itself.
 options:
   enabled:
-    description: Whether it does anything; V(false) switches it off for a run without a change of C(callbacks_enabled).
+    description: Set to V(false) to disable the callback without editing C(callbacks_enabled).
     type: bool
     default: true
     ini:
@@ -33,25 +32,23 @@ options:
       - name: K8N_CLEANED_FACTS
 requirements:
   - enabled with C(callbacks_enabled) in the configuration
-  - from ansible-core 2.19 on a cache that keeps facts after the run, such as C(fact_caching = jsonfile); with another
-    it does nothing
+  - on ansible-core 2.19 and later, a persistent fact cache such as C(fact_caching = jsonfile); otherwise it has no
+    effect
 notes:
-  - The control node needs more memory, about four times the size of the facts. In a run of Kubespray that is 0.4 MB for
-    each host.
-  - A callback or a strategy from elsewhere that changes what lies within a fact, in what Ansible gave to it, changes it
-    for the tasks to come.
-  - The facts of hosts that are in no play of the run so far, as with C(--limit), are made again for each look at them.
+  - The cache takes about four times the size of the facts in memory, or 0.4 MB per host in a Kubespray run.
+  - If a third-party callback or strategy modifies a nested fact in place, later tasks see the change.
+  - Facts are not cached for hosts that have not been in a play yet, such as those excluded by C(--limit).
 seealso:
   - plugin: k8n.cluster.compiled_templates
     plugin_type: callback
-  - name: What it saves
+  - name: Performance
     description: The measurements in the collection's repository.
     link: https://github.com/k8n/cluster/blob/main/docs/support.md
 """
 
 EXAMPLES = r"""
 ansible.cfg: |
-  # Enable it for all runs from this folder.
+  # Enable it for all runs from this directory.
   [defaults]
   callbacks_enabled = k8n.cluster.cleaned_facts
 """

@@ -9,21 +9,21 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 name: compiled_modules
 type: aggregate
-short_description: Let hosts compile the files of a module once for a task, not twice
+short_description: Compile module files once per task on the hosts
 version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
 description:
-  - Ansible sends a Python module to its host as a zip file of sources, and Python compiles each file in it twice.
-  - This callback adds eight lines to the program that unpacks the module. With them Python compiles each file once, and
-    its garbage collector leaves alone the part of Ansible that every module loads.
-  - From ansible-core 2.19 on the control node loads the code for a module's JSON once, not in each task of each host.
-  - Nothing stays on a host, and it needs nothing more than before.
-  - All results are the same. It prints nothing, except for one warning where a later ansible-core has changed what it
-    works on. Then it does nothing.
+  - Ansible sends a Python module to the host as a zip file of sources, and Python compiles each of them twice.
+  - This callback adds eight lines to the module wrapper, so that each file is compiled once and the garbage collector
+    skips the Ansible code that every module imports.
+  - On ansible-core 2.19 and later, it also preloads the JSON serialisation code for modules on the control node.
+  - It leaves no files on the hosts and adds no requirements.
+  - It prints nothing. If it detects that the ansible-core internals it relies on have changed, it warns once and
+    disables itself.
 options:
   enabled:
-    description: Whether it does anything; V(false) switches it off for a run without a change of C(callbacks_enabled).
+    description: Set to V(false) to disable the callback without editing C(callbacks_enabled).
     type: bool
     default: true
     ini:
@@ -36,14 +36,14 @@ requirements:
 seealso:
   - plugin: k8n.cluster.compiled_templates
     plugin_type: callback
-  - name: What it saves
+  - name: Performance
     description: The measurements in the collection's repository.
     link: https://github.com/k8n/cluster/blob/main/docs/support.md
 """
 
 EXAMPLES = r"""
 ansible.cfg: |
-  # Enable it for all runs from this folder.
+  # Enable it for all runs from this directory.
   [defaults]
   callbacks_enabled = k8n.cluster.compiled_modules
 

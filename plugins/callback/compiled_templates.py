@@ -9,29 +9,27 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 name: compiled_templates
 type: aggregate
-short_description: Compile each template once in a run, not in each task of each host
+short_description: Compile each template once per run
 version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
 description:
-  - Ansible evaluates each task in a process of its own for each host, and whatever templates that process compiles are
-    compiled again by the next one. In a run of Kubespray that is more than half of what the control node computes.
-  - With this callback the first process that compiles a template leaves the code in the temporary directory of the run,
-    from which the others read it, most of them with what they are forked from.
-  - Before ansible-core 2.19 a variable such as Kubespray's C(downloads) is evaluated once for all arguments of a task,
-    and once for its conditions, unless it uses a lookup or a filter that may give another result next time.
-  - From ansible-core 2.19 on it also spares two more things that each template repeats. All variables of the host are
-    wrapped for it, and all are copied where a filter copies its arguments, as those of C(ansible.utils) 5.1 do.
-  - From ansible-core 2.19 on it finds the plugin behind a deprecation warning without a search of all loaded files.
-  - The texts of a role's files are not copied each time that the role is loaded.
-  - All values are the same. Before ansible-core 2.19 a template in which Jinja2 evaluates a filter or a test while it
-    compiles, such as C({{ '%H:%M' | strftime }}), is compiled each time, and a variable that refers to itself is
-    reported in other words, as C(maximum recursion depth exceeded).
-  - It prints nothing, except for one warning where a later ansible-core has changed what it works on. Then it does
-    nothing.
+  - Ansible forks a worker for each task and host, and each worker compiles its templates again. In a Kubespray run,
+    this takes more than half of the control node's CPU time.
+  - This callback caches compiled templates in the run's temporary directory and shares them between workers. It also
+    avoids copying the strings of a role each time the role is loaded.
+  - Before ansible-core 2.19, a variable such as Kubespray's C(downloads) is evaluated once for a task's arguments and
+    once for its conditions, unless it uses a lookup or filter whose result can vary.
+  - Before ansible-core 2.19, templates that Jinja2 evaluates at compile time, such as C({{ '%H:%M' | strftime }}),
+    are not cached, and a self-referencing variable is reported as C(maximum recursion depth exceeded).
+  - On ansible-core 2.19 and later, it avoids wrapping all host variables for each template, copying them when a
+    filter copies its arguments (as in C(ansible.utils) 5.1), and searching all loaded files for the source of a
+    deprecation warning.
+  - It prints nothing. If it detects that the ansible-core internals it relies on have changed, it warns once and
+    disables itself.
 options:
   enabled:
-    description: Whether it does anything; V(false) switches it off for a run without a change of C(callbacks_enabled).
+    description: Set to V(false) to disable the callback without editing C(callbacks_enabled).
     type: bool
     default: true
     ini:
@@ -42,19 +40,18 @@ options:
 requirements:
   - enabled with C(callbacks_enabled) in the configuration
 notes:
-  - The code of a template holds its text, which may be a secret in the arguments of a task with C(no_log), in a
-    template file or in a vaulted variable that is a template. The directory is the one that Ansible makes for each run
-    in C(local_tmp), for this user alone, and removes at the end. It stays where Ansible is killed or loses its
-    terminal (SIGKILL, SIGTERM, SIGHUP), as do the other files that Ansible has in it.
+  - Compiled code contains the template's text, which can include secrets from C(no_log) tasks, template files or
+    vaulted templates. It is stored in the private per-run directory under C(local_tmp). Ansible removes that
+    directory on exit, but not after SIGKILL, SIGTERM or SIGHUP.
 seealso:
-  - name: What it saves
+  - name: Performance
     description: The measurements in the collection's repository.
     link: https://github.com/k8n/cluster/blob/main/docs/support.md
 """
 
 EXAMPLES = r"""
 ansible.cfg: |
-  # Enable it for all runs from this folder.
+  # Enable it for all runs from this directory.
   [defaults]
   callbacks_enabled = k8n.cluster.compiled_templates
 

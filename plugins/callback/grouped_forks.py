@@ -9,22 +9,22 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 name: grouped_forks
 type: aggregate
-short_description: Start the processes of a task together, so that the system copies less memory
+short_description: Fork a task's workers together to reduce memory copying
 version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
 description:
-  - Ansible evaluates each task in a process of its own for each host. After it has started one, the system copies each
-    page of memory that either of the two touches, and the main process touches many for the next host's variables.
-  - With this callback it collects the variables of as many hosts as C(forks) has room for, and then starts their
-    processes one right after the other. The more hosts, the more that saves.
-  - Python's garbage collector in those processes leaves alone what they have from the main process. It would look
-    through it in each of them, and so make the system copy that, too.
-  - All results are the same, and hosts start in the same order. It prints nothing, except for one warning where a
-    later ansible-core has changed what it works on. Then it does nothing.
+  - Ansible forks a worker for each task and host. Between forks it collects the next host's variables, which causes
+    many copy-on-write page faults.
+  - This callback collects the variables of up to C(forks) hosts first, then forks their workers in the same order.
+  - It delays a worker only while no other result is outstanding, so each worker starts from the state in which it was
+    queued. The gain is largest if C(forks) is at least the number of hosts.
+  - It also makes the workers' garbage collector skip inherited objects, which would cause more copying.
+  - It prints nothing. If it detects that the ansible-core internals it relies on have changed, it warns once and
+    disables itself.
 options:
   enabled:
-    description: Whether it does anything; V(false) switches it off for a run without a change of C(callbacks_enabled).
+    description: Set to V(false) to disable the callback without editing C(callbacks_enabled).
     type: bool
     default: true
     ini:
@@ -35,20 +35,20 @@ options:
 requirements:
   - enabled with C(callbacks_enabled) in the configuration
 notes:
-  - Only the strategy C(linear), which is Ansible's default and Kubespray's, starts processes together, and not for a
-    task with C(throttle) or an include in a loop.
-  - Where an error in one host's variables ends the run, the hosts before it in its group have not begun that task.
+  - Only the C(linear) strategy, which Kubespray uses, is affected. Tasks with C(throttle) and includes in a loop are
+    not grouped.
+  - If an error in one host's variables aborts the run, earlier hosts in its group have not started the task.
 seealso:
   - plugin: k8n.cluster.compiled_templates
     plugin_type: callback
-  - name: What it saves
+  - name: Performance
     description: The measurements in the collection's repository.
     link: https://github.com/k8n/cluster/blob/main/docs/support.md
 """
 
 EXAMPLES = r"""
 ansible.cfg: |
-  # Enable it for all runs from this folder.
+  # Enable it for all runs from this directory.
   [defaults]
   callbacks_enabled = k8n.cluster.grouped_forks
 

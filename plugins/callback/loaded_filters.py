@@ -9,24 +9,22 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 name: loaded_filters
 type: aggregate
-short_description: Load filter and test plugins once in a run, not in each task of each host
+short_description: Preload the filters and tests of ansible-core and ansible.utils
 version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
 description:
-  - Ansible evaluates each task in a process of its own for each host, and each of them loads all filter and test
-    plugins when its first template needs one. That is a tenth of what the control node computes in a run of Kubespray,
-    and a fifth with ansible-core 2.19.
-  - With this callback the main process loads them before a task starts, and each process has them from there. A role
-    that brings more of them has all loaded once more.
-  - Ansible searches all files of a collection each time that a task uses one of its filters or tests, such as
-    C(ansible.utils.ipwrap). With this callback the main process searches after the first such task, and later tasks
-    have its answer.
-  - All values are the same. It prints nothing, except for one warning where a later ansible-core has changed what it
-    works on. Then it does nothing.
+  - Ansible forks a worker for each task and host, and each worker loads the filter and test plugins again. In a
+    Kubespray run, this takes a tenth of the control node's CPU time, or a fifth with ansible-core 2.19.
+  - This callback loads the plugins of ansible-core in the main process, and those of C(ansible.utils) after their
+    first use. If a Python package is installed or removed on the control node, they are reloaded before the next
+    task.
+  - Other plugins can keep state, such as a random generator, so each worker still imports them itself.
+  - It prints nothing. If it detects that the ansible-core internals it relies on have changed, it warns once and
+    disables itself.
 options:
   enabled:
-    description: Whether it does anything; V(false) switches it off for a run without a change of C(callbacks_enabled).
+    description: Set to V(false) to disable the callback without editing C(callbacks_enabled).
     type: bool
     default: true
     ini:
@@ -37,20 +35,19 @@ options:
 requirements:
   - enabled with C(callbacks_enabled) in the configuration
 notes:
-  - The Python code of filter and test plugins beside a playbook and in its roles runs in the main process, even if no
-    template uses them. That of a collection runs there once a template has used one of its filters or tests.
-  - Only the first task that uses a deprecated name of a filter or test gets Ansible's warning.
+  - If there are custom filters outside a collection, such as in C(filter_plugins), no filters are preloaded, because
+    Ansible loads these together with its own. The same applies to tests.
 seealso:
   - plugin: k8n.cluster.compiled_templates
     plugin_type: callback
-  - name: What it saves
+  - name: Performance
     description: The measurements in the collection's repository.
     link: https://github.com/k8n/cluster/blob/main/docs/support.md
 """
 
 EXAMPLES = r"""
 ansible.cfg: |
-  # Enable it for all runs from this folder.
+  # Enable it for all runs from this directory.
   [defaults]
   callbacks_enabled = k8n.cluster.loaded_filters
 

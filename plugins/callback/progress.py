@@ -9,36 +9,33 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 name: progress
 type: stdout
-short_description: How far a long run is, in one line
+short_description: Show the progress of a long run on one line
 version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
 description:
-  - On a terminal, one line lives at the bottom. It shows the tasks that are done and the total of those to come, the
-    time since the start and an estimate of the rest in minutes and seconds, the hosts that are at work and those that
-    wait, the play and the task. The estimate comes from the last run of the same plays that came to its end, with
-    about as many hosts and the same tags and limit. There is none on the first run.
-  - Failures are printed at once and in full, with host, task, file and line. For those that users of Kubespray meet
-    most it says what they mean and what fixes them. Failures that the playbook ignores take one line. What is ok,
-    changed or skipped takes none; a C(debug) task's message is shown once. Values that Kubespray's own tasks show of
-    its variables, and warnings of Ansible about what Kubespray means so, such as a folder that not every host has, are
-    in the log only.
-  - Where there is no terminal, or where the environment variable E(CI) is set, it prints a line for each play and one
-    every 30 seconds.
-  - At the end it says what failed, where and how to go on, which tasks took longest, and where the log is; after a
-    run with C(k8n.cluster.verify) that ended well, also the nodes, where the kubeconfig is and what to do next.
-  - The log holds every result as the callback P(ansible.builtin.default#callback) would print it, with skipped and ok
-    ones, and all warnings. With C(-v) the results are shown on the screen, too.
-  - It works with every playbook, Kubespray's own among them.
+  - On a terminal, a status line shows completed and total tasks, elapsed and estimated remaining time, active and
+    waiting hosts, and the current play and task. The estimate is based on the last completed run with the same plays,
+    tags and limit and a similar number of hosts, so the first run has none.
+  - Failures are printed immediately and in full, with host, task, file and line. Common Kubespray failures come with
+    an explanation and a fix. Ignored failures take one line.
+  - Results that are ok, changed or skipped are not shown, and a C(debug) message is shown once. Kubespray's own debug
+    values and expected warnings go only to the log.
+  - Without a terminal, or if E(CI) is set, it prints one line per play and one every 30 seconds.
+  - The final summary lists failures, how to resume, the slowest tasks and the log path. After a successful
+    C(k8n.cluster.verify), it also shows the nodes, the kubeconfig path and next steps.
+  - The log contains all results and warnings in the format of P(ansible.builtin.default#callback). With C(-v),
+    results are also shown on the screen.
+  - It works with any playbook, including Kubespray's.
 requirements:
   - set as C(stdout_callback) in the configuration
 options:
   log_dir:
     description:
-      - The folder for the logs, a file for each run, and for C(timings.json), from which the rest of a run is
-        estimated. It is made with mode C(0700), the files with C(0600). No log is ever removed from it.
-      - By default it is C(logs) beside the C(ansible.cfg) that is in effect, or C(logs) in the current folder where
-        there is none or nothing can be written there.
+      - Directory for the logs, one per run, and for C(timings.json), which the estimate is based on. It is created
+        with mode C(0700), and the files with C(0600). Logs are never deleted.
+      - Defaults to C(logs) beside the active C(ansible.cfg). If there is none, or that location is not writable,
+        C(logs) in the working directory is used.
     type: path
     ini:
       - section: callback_progress
@@ -46,14 +43,14 @@ options:
     env:
       - name: K8N_PROGRESS_LOG_DIR
 seealso:
-  - name: What it shows, and why
+  - name: Troubleshooting
     description: The guide in the collection's repository.
     link: https://github.com/k8n/cluster/blob/main/docs/troubleshooting.md
 """
 
 EXAMPLES = r"""
 ansible.cfg: |
-  # Enable it for all runs from this folder.
+  # Enable it for all runs from this directory.
   [defaults]
   stdout_callback = k8n.cluster.progress
 

@@ -20,12 +20,12 @@ attributes:
 """
 _ACTION = r"""
   action:
-    description: Has an action plugin of the same name, which works on the control node.
+    description: Has an action plugin of the same name, which runs on the control node.
     support: full
 """
 _PLATFORM = r"""
   platform:
-    description: The operating systems of the hosts that it works on.
+    description: Supported operating systems of the target hosts.
     support: full
     platforms: """
 # Of what changes a host; how far it goes in check mode is each module's own.
@@ -44,7 +44,7 @@ _OF_CHECKS = r"""
     support: full
     details: It changes nothing.
   action_group:
-    description: The names for C(module_defaults) under which defaults can be set for it.
+    description: Action groups for use in C(module_defaults).
     support: full
     membership: k8n.cluster.checks
 """

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: kubespray_groups
-short_description: The groups that Kubespray adds hosts to at run time
+short_description: List the groups that Kubespray adds hosts to at run time (building block)
 version_added: 0.2.0
 author:
   - The k8n maintainers (@k8n)
@@ -15,6 +15,8 @@ description:
     the current ones. This lookup lists the resulting memberships that the inventory lacks, regardless of C(--limit).
   - An old name of a node group is not mapped for a host that Kubespray would leave out of C(k8s_cluster).
     M(k8n.cluster.inventory_check) reports such hosts.
+extends_documentation_fragment:
+  - k8n.cluster.building_block
 """
 
 EXAMPLES = r"""

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: kubespray_playbook
-short_description: Name of a playbook of the installed Kubespray, for import_playbook
+short_description: Resolve a Kubespray playbook name for import_playbook (building block)
 version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
@@ -21,6 +21,8 @@ options:
     type: list
     elements: string
     required: true
+extends_documentation_fragment:
+  - k8n.cluster.building_block
 """
 
 EXAMPLES = r"""

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: kubespray_ssh_args
-short_description: The arguments of ssh with which Kubespray's plays go through a bastion
+short_description: Get Kubespray's SSH arguments for a bastion (building block)
 version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
@@ -21,6 +21,8 @@ options:
     type: list
     elements: string
     default: []
+extends_documentation_fragment:
+  - k8n.cluster.building_block
 """
 
 EXAMPLES = r"""

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: admin_kubeconfig
-short_description: Write the administrator's kubeconfig beside the inventory, built from what a host has
+short_description: Write the admin kubeconfig beside the inventory (building block)
 version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
@@ -20,6 +20,7 @@ description:
   - Runs on the control node and contacts no host.
 extends_documentation_fragment:
   - k8n.cluster.attributes
+  - k8n.cluster.building_block
 options:
   slurped:
     description: The result of M(ansible.builtin.slurp), or the name of the variable that it is registered in.

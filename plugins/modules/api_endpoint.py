@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: api_endpoint
-short_description: Let a control plane host do without the first one
+short_description: Point kubeconfigs away from the first control plane host (building block)
 version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
@@ -21,6 +21,7 @@ description:
 extends_documentation_fragment:
   - k8n.cluster.attributes.changes
   - k8n.cluster.places.login
+  - k8n.cluster.building_block
 options:
   first:
     description:

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: batch_answers
-short_description: Keep what the hosts of a batch have answered
+short_description: Save the check results of a batch (building block)
 version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
@@ -17,6 +17,7 @@ description:
   - Works on the control node and contacts no host. Run it once, with C(run_once).
 extends_documentation_fragment:
   - k8n.cluster.attributes
+  - k8n.cluster.building_block
 attributes:
   check_mode:
     details: It writes no file.

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: batch_runs
-short_description: Run batches of hosts on other machines
+short_description: Run batches on remote runners (building block)
 version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
@@ -21,6 +21,7 @@ description:
   - The guide C(docs/automation.md) says what such a machine needs.
 extends_documentation_fragment:
   - k8n.cluster.attributes
+  - k8n.cluster.building_block
 attributes:
   check_mode:
     support: none

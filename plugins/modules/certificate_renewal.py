@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: certificate_renewal
-short_description: Renew the certificates of Kubernetes that end soon
+short_description: Renew Kubernetes certificates that expire soon (building block)
 version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
@@ -24,6 +24,7 @@ description:
 extends_documentation_fragment:
   - k8n.cluster.attributes.changes
   - k8n.cluster.places
+  - k8n.cluster.building_block
 options:
   days:
     description: How many days a certificate must still be good for, to be left as it is.

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: change_guard
-short_description: Refuse unconfirmed changes on which stored data or access depends
+short_description: Reject unconfirmed changes that affect stored data or access (building block)
 version_added: 0.2.0
 author:
   - The k8n maintainers (@k8n)
@@ -17,6 +17,7 @@ description:
   - Runs on the control node and contacts no host. Run it once, with C(run_once).
 extends_documentation_fragment:
   - k8n.cluster.attributes
+  - k8n.cluster.building_block
 seealso:
   - module: k8n.cluster.cluster_plan
 options:

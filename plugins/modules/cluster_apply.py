@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: cluster_apply
-short_description: Run the steps of a saved plan
+short_description: Run the steps of a saved plan (building block)
 version_added: 0.2.0
 author:
   - The k8n maintainers (@k8n)
@@ -17,6 +17,7 @@ description:
     It stops if this run is interrupted or killed.
 extends_documentation_fragment:
   - k8n.cluster.attributes
+  - k8n.cluster.building_block
 attributes:
   check_mode:
     details: No step runs.

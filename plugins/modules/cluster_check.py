@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: cluster_check
-short_description: Judge a deployed cluster against the inventory
+short_description: Check a running cluster against the inventory (building block)
 version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
@@ -21,6 +21,7 @@ description:
   - Works on the control node and contacts no host.
 extends_documentation_fragment:
   - k8n.cluster.attributes
+  - k8n.cluster.building_block
 seealso:
   - module: k8n.cluster.cluster_probe
   - module: k8n.cluster.preflight_report

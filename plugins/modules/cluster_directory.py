@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: cluster_directory
-short_description: Make a cluster directory and bring it up to date
+short_description: Create or update a cluster directory (building block)
 version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
@@ -22,6 +22,7 @@ description:
   - The role P(k8n.cluster.init#role) is the way to use it. It runs on the control node.
 extends_documentation_fragment:
   - k8n.cluster.attributes
+  - k8n.cluster.building_block
 attributes:
   check_mode:
     details: []

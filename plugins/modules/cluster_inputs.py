@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: cluster_inputs
-short_description: Check the inputs for a cluster directory
+short_description: Validate the inputs for a cluster directory (building block)
 version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
@@ -17,6 +17,7 @@ description:
     control node, contacts no host and writes nothing.
 extends_documentation_fragment:
   - k8n.cluster.attributes
+  - k8n.cluster.building_block
 options:
   path:
     description: The cluster directory. A relative path starts where ansible-playbook was started.

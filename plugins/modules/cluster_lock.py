@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: cluster_lock
-short_description: Allow one change at a time per cluster
+short_description: Allow one change at a time per cluster (building block)
 version_added: 0.2.0
 author:
   - The k8n maintainers (@k8n)
@@ -18,6 +18,7 @@ description:
     share the lock of their parent run.
 extends_documentation_fragment:
   - k8n.cluster.attributes
+  - k8n.cluster.building_block
 attributes:
   check_mode:
     details: No lock is taken.

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: cluster_names
-short_description: Make the lines for the hosts file by which the hosts of a cluster find each other
+short_description: Generate /etc/hosts entries for the cluster's hosts (building block)
 version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
@@ -18,6 +18,7 @@ description:
   - Runs on the control node, contacts no host and changes nothing.
 extends_documentation_fragment:
   - k8n.cluster.attributes
+  - k8n.cluster.building_block
 options: {}
 """
 

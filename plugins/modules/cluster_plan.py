@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: cluster_plan
-short_description: Plan what brings a live cluster and its inventory together
+short_description: Plan the steps that make a cluster match its inventory (building block)
 version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
@@ -30,6 +30,7 @@ description:
   - Works on the control node and contacts no host. Run it once, with C(run_once).
 extends_documentation_fragment:
   - k8n.cluster.attributes
+  - k8n.cluster.building_block
 seealso:
   - module: k8n.cluster.cluster_probe
   - module: k8n.cluster.deployed_check

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: cluster_probe
-short_description: Ask one host of a deployed cluster what it says of the cluster
+short_description: Collect cluster state from one host (building block)
 version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
@@ -24,6 +24,7 @@ description:
 extends_documentation_fragment:
   - k8n.cluster.attributes.host
   - k8n.cluster.places
+  - k8n.cluster.building_block
 seealso:
   - module: k8n.cluster.cluster_check
 options:

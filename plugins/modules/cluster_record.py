@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: cluster_record
-short_description: Remember what a cluster that was verified was made with
+short_description: Record a verified cluster in the state files (building block)
 version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
@@ -27,6 +27,7 @@ description:
   - Runs on the control node and contacts no host.
 extends_documentation_fragment:
   - k8n.cluster.attributes
+  - k8n.cluster.building_block
 options:
   settings:
     description: The result of M(k8n.cluster.kubespray_settings), or the name that a task has registered it by.

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: cluster_reset
-short_description: Have somebody name the cluster that is about to be reset
+short_description: Confirm a reset by cluster name (building block)
 version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
@@ -19,6 +19,7 @@ description:
   - Works on the control node and contacts no host. Run it once, with C(run_once).
 extends_documentation_fragment:
   - k8n.cluster.attributes
+  - k8n.cluster.building_block
 options:
   settings:
     description: The result of M(k8n.cluster.kubespray_settings), or the name that a task has registered it by.

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: cluster_summary
-short_description: Say what there is when a cluster was verified
+short_description: Print the nodes and access details of a verified cluster (building block)
 version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
@@ -16,6 +16,7 @@ description:
   - Runs on the control node and contacts no host.
 extends_documentation_fragment:
   - k8n.cluster.attributes
+  - k8n.cluster.building_block
 options:
   nodes:
     description: The nodes, as RV(k8n.cluster.cluster_check#module:nodes) has them.

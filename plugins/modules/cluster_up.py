@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: cluster_up
-short_description: Say in which directory, and with which Kubespray, a list of addresses becomes a cluster
+short_description: Select the cluster directory and Kubespray version for up (building block)
 version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
@@ -17,6 +17,7 @@ description:
   - Runs on the control node, contacts no host and writes nothing.
 extends_documentation_fragment:
   - k8n.cluster.attributes
+  - k8n.cluster.building_block
 options:
   path:
     description:

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: controller_check
-short_description: Check the machine that Ansible runs on, and the settings that it runs with
+short_description: Check the control node and its Ansible configuration (building block)
 version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
@@ -25,6 +25,7 @@ notes:
   - A C(stdout_callback) that is not installed stops Ansible before any task.
 extends_documentation_fragment:
   - k8n.cluster.attributes
+  - k8n.cluster.building_block
 seealso:
   - module: k8n.cluster.node_probe
   - module: k8n.cluster.preflight_report

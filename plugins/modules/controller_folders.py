@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: controller_folders
-short_description: Make the folders of an installation of Kubespray, or remove those that were made
+short_description: Create or clean up the directories of a Kubespray installation (building block)
 version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
@@ -18,6 +18,7 @@ description:
   - Runs on the control node and contacts no host.
 extends_documentation_fragment:
   - k8n.cluster.attributes
+  - k8n.cluster.building_block
 options:
   directory:
     description: The cluster directory.

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: controller_plan
-short_description: Work out what to install into a cluster directory
+short_description: Plan the installation of Kubespray into a cluster directory (building block)
 version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
@@ -19,6 +19,7 @@ description:
     but not for a tag that is already there.
 extends_documentation_fragment:
   - k8n.cluster.attributes
+  - k8n.cluster.building_block
 options:
   directory:
     description: The cluster directory. An empty text is a mistake, which is reported with all others.

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: controller_python
-short_description: Choose a Python of this machine for a Kubespray
+short_description: Select a Python interpreter for a Kubespray release (building block)
 version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
@@ -17,6 +17,7 @@ description:
   - Fails where none fits, and says which were found, which is wanted and what to install. Changes nothing.
 extends_documentation_fragment:
   - k8n.cluster.attributes
+  - k8n.cluster.building_block
 options:
   path:
     description: The folder of the Kubespray, a checkout or an installed collection.

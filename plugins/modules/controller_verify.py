@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: controller_verify
-short_description: Check that an installation has what its Kubespray asks for
+short_description: Check an installation against Kubespray's requirements (building block)
 version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
@@ -17,6 +17,7 @@ description:
   - Fails with all that is missing or of another version. Runs on the control node and changes nothing.
 extends_documentation_fragment:
   - k8n.cluster.attributes
+  - k8n.cluster.building_block
 options:
   path:
     description: The folder of the installation.

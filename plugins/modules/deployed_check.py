@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: deployed_check
-short_description: Compare the inventory with the cluster that is there already
+short_description: Compare the inventory with an existing cluster (building block)
 version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
@@ -20,6 +20,7 @@ description:
   - Works on the control node and contacts no host. Run it once, with C(run_once). It never fails.
 extends_documentation_fragment:
   - k8n.cluster.attributes
+  - k8n.cluster.building_block
 seealso:
   - module: k8n.cluster.cluster_record
   - module: k8n.cluster.kubeadm_state

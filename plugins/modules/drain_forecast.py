@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: drain_forecast
-short_description: Say what goes when nodes are drained, before they are
+short_description: Predict the effect of draining nodes (building block)
 version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
@@ -18,6 +18,7 @@ description:
 extends_documentation_fragment:
   - k8n.cluster.attributes.host
   - k8n.cluster.places.login
+  - k8n.cluster.building_block
 options:
   nodes:
     description: The names of the nodes.

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: etcd_removal
-short_description: Take a member out of etcd
+short_description: Remove an etcd member (building block)
 version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
@@ -20,6 +20,7 @@ description:
 extends_documentation_fragment:
   - k8n.cluster.attributes.changes
   - k8n.cluster.places.programs
+  - k8n.cluster.building_block
 options:
   member:
     description: The id of the member, in hexadecimal, as C(etcdctl member list) has it.

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: etcd_servers
-short_description: Tell an API server who the members of etcd are
+short_description: Update the etcd endpoints of an API server (building block)
 version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
@@ -21,6 +21,7 @@ description:
 extends_documentation_fragment:
   - k8n.cluster.attributes.changes
   - k8n.cluster.places.login
+  - k8n.cluster.building_block
 attributes:
   check_mode:
     support: none

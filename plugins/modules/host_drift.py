@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: host_drift
-short_description: Find where a host is no longer what was deployed
+short_description: Detect configuration drift on hosts (building block)
 version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
@@ -20,6 +20,7 @@ description:
   - Runs on the control node and contacts no host.
 extends_documentation_fragment:
   - k8n.cluster.attributes
+  - k8n.cluster.building_block
 seealso:
   - module: k8n.cluster.cluster_probe
 options:

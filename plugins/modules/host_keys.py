@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: host_keys
-short_description: Say what the known_hosts of a cluster is to hold
+short_description: Compute the content of a cluster's known_hosts file (building block)
 version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
@@ -22,6 +22,7 @@ description:
     environment variable E(CI) is set.
 extends_documentation_fragment:
   - k8n.cluster.attributes
+  - k8n.cluster.building_block
 options:
   path:
     description: The known_hosts, which need not be there yet. Its hashed names and patterns count, too.

@@ -7,16 +7,13 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: hostname_check
-short_description: Check the name of a host and how it is resolved
+short_description: Check a host's hostname and its resolution
 version_added: 0.1.0
 description:
-  - Compares what the host is called with what the inventory calls it, and looks up the expected
-    name on the host.
-  - It finds this trap early. Kubespray renames each host to its name in the inventory and
-    writes no line into C(/etc/hosts). A host that cannot resolve its own name makes each C(sudo)
-    wait for the name servers, 20 seconds for one that is gone, and Ansible then stops with a
-    timeout.
-  - It runs as the login user, whatever C(become) says.
+  - Compares the hostname with the inventory name, and resolves the expected name on the host.
+  - Kubespray renames each host to its inventory name without adding it to C(/etc/hosts). If a host cannot resolve its
+    own name, every C(sudo) waits for DNS, for 20 seconds if a name server is down, and Ansible times out.
+  - Runs as the SSH user, regardless of C(become).
 extends_documentation_fragment:
   - k8n.cluster.attributes.checks
   - k8n.cluster.checks
@@ -29,10 +26,10 @@ author:
 """
 
 EXAMPLES = r"""
-- name: See whether all hosts carry their names from the inventory
+- name: Check that hostnames match the inventory
   k8n.cluster.hostname_check:
 
-- name: Look at another name, and go on whatever is found
+- name: Check another name without failing
   k8n.cluster.hostname_check:
     expected: node10-1-2.example.org
     timeout: 5
@@ -42,12 +39,12 @@ EXAMPLES = r"""
 
 RETURN = r"""
 expected:
-  description: The name that the host should have.
+  description: The expected hostname.
   returned: always
   type: str
   sample: node10-1-2
 kernel:
-  description: The name that the running kernel has.
+  description: The hostname in the running kernel.
   returned: always
   type: str
   sample: node10-1-2
@@ -64,8 +61,8 @@ resolved:
   sample: node10-1-2.example.org
 valid:
   description:
-    - Whether the expected name and the present ones are valid names for a Kubernetes node, which is
-      RFC 1123 in lower case with at most 63 characters.
+    - Whether the expected and current names are valid Kubernetes node names (lower-case RFC 1123, at most 63
+      characters).
   returned: always
   type: bool
   sample: true
@@ -91,22 +88,22 @@ resolve_seconds:
   sample: 0.001
 resolved_by:
   description:
-    - Who knows the expected name.
-    - V(hosts) means that C(/etc/hosts) has it.
-    - V(dns) means that it resolves otherwise, as a rule by a name server.
-    - V(none) means that nobody knows it.
+    - How the expected name is resolved.
+    - V(hosts) means through C(/etc/hosts).
+    - V(dns) means through another source, usually DNS.
+    - V(none) means that it does not resolve.
   returned: always
   type: str
   sample: hosts
 problems:
-  description: What was found that is not as wanted, none if all is well.
+  description: The findings. Empty if there are none.
   returned: always
   type: list
   elements: dict
   contains:
     id:
       description:
-        - The name of the problem, one of V(hostname_invalid), V(hostname_mismatch),
+        - The check id, one of V(hostname_invalid), V(hostname_mismatch),
           V(hostname_not_in_hosts) and V(hostname_fqdn_differs).
       type: str
       sample: hostname_not_in_hosts
@@ -115,16 +112,16 @@ problems:
       type: str
       sample: warn
     message:
-      description: What was found and what was wanted.
+      description: What was found and what is required.
       type: str
       sample: The name 'node1' is not in /etc/hosts; no name server answered for it within 30.0 s.
     fix:
-      description: What fixes it.
+      description: How to fix it.
       type: str
       sample: Run the playbook k8n.cluster.prepare.
   sample: []
 fix:
-  description: The fixes of all problems in one text, empty if there are none.
+  description: All fixes in one string, empty if there are none.
   returned: always
   type: str
   sample: ""

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: inventory_check
-short_description: Check that an inventory is read as it is meant
+short_description: Check an inventory for errors (building block)
 version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
@@ -17,6 +17,7 @@ description:
   - All mistakes are said at once. Runs on the control node and contacts no host.
 extends_documentation_fragment:
   - k8n.cluster.attributes
+  - k8n.cluster.building_block
 seealso:
   - module: k8n.cluster.kubespray_check
 options:

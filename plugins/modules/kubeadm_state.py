@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: kubeadm_state
-short_description: Say how far kubeadm has come on a host, and whether a network plugin is there
+short_description: Report the state of kubeadm and the network plugin on a host (building block)
 version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
@@ -23,6 +23,7 @@ description:
 extends_documentation_fragment:
   - k8n.cluster.attributes.host
   - k8n.cluster.places
+  - k8n.cluster.building_block
 seealso:
   - module: k8n.cluster.node_probe
 """

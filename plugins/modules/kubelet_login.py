@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: kubelet_login
-short_description: Let a kubelet in again whose certificate has ended
+short_description: Replace an expired kubelet client certificate (building block)
 version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
@@ -19,6 +19,7 @@ description:
   - It must run as root, so with C(become).
 extends_documentation_fragment:
   - k8n.cluster.attributes.changes
+  - k8n.cluster.building_block
 options:
   kubeconfig:
     description: What C(kubeadm kubeconfig user) has printed for this node on a control plane host.

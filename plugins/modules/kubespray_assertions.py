@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: kubespray_assertions
-short_description: Evaluate Kubespray's own checks on every host before Kubespray runs
+short_description: Evaluate Kubespray's assertions before it runs (building block)
 version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
@@ -22,6 +22,7 @@ description:
   - Works for all hosts at once and contacts none. The playbook C(k8n.cluster.audit) has the whole order.
 extends_documentation_fragment:
   - k8n.cluster.attributes
+  - k8n.cluster.building_block
 options:
   playbook:
     description:

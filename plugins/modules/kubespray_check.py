@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: kubespray_check
-short_description: Check that the installed Kubespray can run here as it is going to be called
+short_description: Check that the installed Kubespray can run with this command line (building block)
 version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
@@ -23,6 +23,7 @@ description:
   - Fails with all mistakes at once and the commands that fix them. Runs on the control node and contacts no host.
 extends_documentation_fragment:
   - k8n.cluster.attributes
+  - k8n.cluster.building_block
 """
 
 EXAMPLES = r"""

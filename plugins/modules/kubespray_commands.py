@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: kubespray_commands
-short_description: Run those of Kubespray's checks that are commands, in one round trip
+short_description: Run Kubespray's command-based checks in one round trip (building block)
 version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
@@ -18,6 +18,7 @@ description:
   - A command that fails is a result, not a failure of this module.
 extends_documentation_fragment:
   - k8n.cluster.attributes.host
+  - k8n.cluster.building_block
 options:
   requests:
     description: What RV(k8n.cluster.kubespray_assertions#module:requests) holds for the host.

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: kubespray_decision
-short_description: Decide Kubespray's ignore_assert_errors from an audit and the waivers
+short_description: Derive ignore_assert_errors from an audit and the waivers (building block)
 version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
@@ -27,6 +27,7 @@ description:
   - Runs on the control node and contacts no host.
 extends_documentation_fragment:
   - k8n.cluster.attributes
+  - k8n.cluster.building_block
 options:
   audit:
     description: The registered result of M(k8n.cluster.kubespray_assertions).

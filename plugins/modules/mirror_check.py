@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: mirror_check
-short_description: Prove that a closed place has all that Kubespray downloads
+short_description: Check that offline mirrors provide Kubespray's downloads (building block)
 version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
@@ -22,6 +22,7 @@ description:
   - It never fails. It changes nothing.
 extends_documentation_fragment:
   - k8n.cluster.attributes.host
+  - k8n.cluster.building_block
 options:
   probes:
     description:

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: preflight_report
-short_description: Show what the checks found on all hosts as one table, and as HTML, JSON and JUnit
+short_description: Report findings as a table, HTML, JSON and JUnit (building block)
 version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
@@ -19,6 +19,7 @@ description:
     tells whether a play should go on.
 extends_documentation_fragment:
   - k8n.cluster.attributes
+  - k8n.cluster.building_block
 attributes:
   check_mode:
     details: It prints the table and writes no file.

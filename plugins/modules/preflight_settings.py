@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: preflight_settings
-short_description: Read the variables of the checks, and refuse wrong ones before any host is touched
+short_description: Read and validate the variables that configure checks (building block)
 version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
@@ -22,6 +22,7 @@ description:
   - Runs on the control node and contacts no host.
 extends_documentation_fragment:
   - k8n.cluster.attributes
+  - k8n.cluster.building_block
 options:
   hosts:
     description: The hosts whose variables are read.

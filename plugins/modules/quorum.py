@@ -6,17 +6,17 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: quorum
-short_description: Say what a set of etcd members survives
+short_description: Report the fault tolerance of the etcd members
 version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
 description:
-  - Tells of the inventory's etcd members how many may be lost, and what happens when a zone or a pair of members is
-    lost or cut off from the others, and proposes the best placement on the same hosts.
-  - An even number of members survives no more losses than one member fewer, and adds network splits in which no side
-    has a majority. It does not by itself cause a split brain. It is a problem that blocks unless C(allow_even_etcd) of
-    the inventory, or C(even_etcd) in C(k8n_waivers) or C(k8n_checks), explains it.
-  - Works on the control node and contacts no host.
+  - Reports how many etcd members can fail, and whether quorum survives the loss or network partition of each zone and
+    each pair of members. Proposes the best placement on the same hosts.
+  - An even number of members tolerates no more failures than one member fewer, and allows partitions in which neither
+    side has quorum. It does not cause split brain. It is a blocking finding unless accepted by C(allow_even_etcd) in
+    the inventory, or by C(even_etcd) in C(k8n_waivers) or C(k8n_checks).
+  - Runs on the control node and contacts no host.
 extends_documentation_fragment:
   - k8n.cluster.attributes
 options:
@@ -26,14 +26,14 @@ options:
     elements: str
   zones:
     description:
-      - For each host the name of the zone that fails as a whole.
-      - The default is the host's variable C(k8n_zone), else the subnet of its C(ip) or C(ansible_host), a /24 or /64.
+      - Maps each host to its zone (failure domain).
+      - Defaults to the host's C(k8n_zone), otherwise the /24 or /64 subnet of its C(ip) or C(ansible_host).
     type: dict
     default: {}
 """
 
 EXAMPLES = r"""
-- name: Ask what etcd survives
+- name: Compute the fault tolerance of etcd
   k8n.cluster.quorum:
   register: quorum
   run_once: true
@@ -52,17 +52,17 @@ members:
   elements: str
   returned: success
 majority:
-  description: Number of members that must agree before anything is written.
+  description: Quorum, the number of members needed to commit a write.
   type: int
   returned: success
   sample: 2
 losses:
-  description: Number of members that may be lost.
+  description: Number of member failures that etcd tolerates.
   type: int
   returned: success
   sample: 1
 zones:
-  description: What happens with each zone that holds members.
+  description: Effect of a failure of each zone that has members.
   type: list
   elements: dict
   returned: success
@@ -75,11 +75,11 @@ zones:
       type: list
       elements: str
     if_lost: &lost
-      description: What becomes of etcd without them.
+      description: Whether etcd keeps quorum without these members.
       type: str
       choices: [keeps quorum, loses quorum]
     if_cut_off: &cut_off
-      description: Which side of the network goes on, when they are cut off from the others.
+      description: Which side keeps quorum if these members are partitioned from the others.
       type: str
       choices: [the rest has the majority, the cut-off side has the majority, no side has a majority]
 pairs:
@@ -95,16 +95,17 @@ pairs:
     if_lost: *lost
     if_cut_off: *cut_off
 even:
-  description: What the last of an even number of members costs and gains, or null.
+  description: Explanation of the trade-off if the number of members is even, otherwise null.
   type: str
   returned: success
 best:
-  description: The line for the inventory that places the members best on the same hosts, or null where they are.
+  description:
+    - Inventory setting with the best placement on the same hosts, or null if the placement is already the best.
   type: str
   returned: success
   sample: "etcd: [node-10-10-1-3, node-10-10-2-3, node-10-10-3-3]"
 problems:
-  description: What a preflight has to say.
+  description: Findings for the preflight report.
   type: list
   elements: dict
   returned: success
@@ -117,19 +118,19 @@ problems:
       type: str
       choices: [block, warn]
     message:
-      description: What was found and what was wanted.
+      description: What was found and what is required.
       type: str
     fix:
       description: What to do about it.
       type: str
 passed:
-  description: The ids of the checks by which all is as wanted.
+  description: Ids of the checks that passed.
   returned: success
   type: list
   elements: str
   sample: [etcd_members, even_etcd]
 unknown:
-  description: The checks that could not be made.
+  description: The checks that could not be evaluated.
   returned: success
   type: list
   elements: dict

@@ -7,23 +7,20 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: ssh_latency
-short_description: Measure the connection that Ansible uses for a host
+short_description: Measure connection time and round-trip time to a host
 version_added: 0.1.0
 description:
-  - Measures how long a new connection takes and how long a round trip over the open connection
-    takes, and says which timeouts are in force and which one to set.
-  - It measures through the connection plugin and with the settings that Ansible really uses for the
-    host. Neither C(sudo) nor Python on the host is in the figures.
-  - To measure a new connection it closes the open one first, as C(meta=reset_connection) does.
-  - An unreachable host is unreachable here as in any task. M(k8n.cluster.node_probe) returns it as
-    a problem instead.
+  - Measures the time to open a connection and the round-trip time over it. Reports the effective timeouts and
+    recommends one.
+  - Uses the host's actual connection plugin and settings. The figures exclude C(sudo) and Python startup.
+  - To measure a new connection, it first closes the open one, as C(meta=reset_connection) does.
+  - An unreachable host is handled as in any other task. M(k8n.cluster.node_probe) returns it as a finding instead.
 extends_documentation_fragment:
   - k8n.cluster.attributes.checks
   - k8n.cluster.checks
   - k8n.cluster.checks.latency
 notes:
-  - There is no bound of its own on the first command. Where a host may let the login in and then
-    hang, set the task's C(timeout).
+  - The first command has no timeout of its own. If a host might hang after authentication, set the task's C(timeout).
 seealso:
   - module: k8n.cluster.node_probe
 author:
@@ -57,8 +54,7 @@ local:
   sample: false
 connect_seconds:
   description:
-    - The time from nothing to the end of a first command that does nothing, in seconds. That is
-      connection, key exchange, login and shell.
+    - Time to connect and run a no-op command, in seconds, including key exchange, authentication and shell startup.
     - V(null) if RV(local).
   returned: when the login shell works
   type: float
@@ -94,18 +90,16 @@ samples:
   sample: 10
 method:
   description:
-    - V(channel) means that single bytes went to the host and back through a channel of the SSH
-      connection, which is the true round trip.
-    - V(command) means that whole commands that do nothing were timed, because the connection plugin
-      is not C(ssh), or because SSH logs in with a password and keeps no connection open. Such a
-      figure holds several round trips, a whole login where no connection is kept, and is not
-      judged.
+    - V(channel) means that single bytes were echoed over an SSH channel, which gives the true round-trip time.
+    - V(command) means that no-op commands were timed, because the connection plugin is not C(ssh), or SSH uses a
+      password without a persistent connection. This includes several round trips, and possibly authentication, so no
+      threshold applies.
     - V(null) if RV(local).
   returned: when the login shell works
   type: str
   sample: channel
 timeouts:
-  description: The timeouts in force for the host.
+  description: The host's effective timeouts.
   returned: when the login shell works
   type: dict
   contains:
@@ -134,15 +128,15 @@ recommended_timeout:
   type: int
   sample: 30
 problems:
-  description: What was found that is not as wanted, none if all is well.
+  description: The findings. Empty if there are none.
   returned: always
   type: list
   elements: dict
   contains:
     id:
       description:
-        - The name of the problem, one of V(ssh_slow_connect), V(ssh_high_rtt), V(ssh_timeout_short)
-          (three logins take longer than the timeout in force) and V(probe_failed) (the login shell
+        - The check id, one of V(ssh_slow_connect), V(ssh_high_rtt), V(ssh_timeout_short)
+          (three logins take longer than the effective timeout) and V(probe_failed) (the login shell
           runs no command).
       type: str
       sample: ssh_slow_connect
@@ -151,16 +145,16 @@ problems:
       type: str
       sample: warn
     message:
-      description: What was found and what was wanted.
+      description: What was found and what is required.
       type: str
       sample: A new SSH connection takes 16.2 s until its first command has run.
     fix:
-      description: What fixes it.
+      description: How to fix it.
       type: str
       sample: See with 'ssh -vvv' where it waits.
   sample: []
 fix:
-  description: The fixes of all problems in one text, empty if there are none.
+  description: All fixes in one string, empty if there are none.
   returned: always
   type: str
   sample: ""

@@ -7,34 +7,30 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: sudo_check
-short_description: Check whether the login may use sudo, and how long sudo takes
+short_description: Check that the SSH user can use sudo, and how long it takes
 version_added: 0.1.0
 description:
-  - Runs C(sudo true) on the host a few times and says whether Ansible's C(become) will work there,
-    with a password or without, and how long each sudo takes.
-  - It always runs as the login user, whatever C(become) says.
-  - The time is measured on the host, so it holds nothing of the network. A sudo that waits for a
-    dead name server, because the host does not know its own name, is told apart from a slow
-    connection.
-  - The become password in force for the host, wherever Ansible takes it from, is given to sudo on
-    its standard input and to nothing else. It is used only where sudo asks for one, and a wrong one
-    is tried once.
-  - Credentials that sudo has cached are neither used nor spent.
+  - Runs C(sudo true) a few times and reports whether C(become) will work, whether it needs a password, and how long
+    sudo takes.
+  - Runs as the SSH user, regardless of C(become).
+  - The time is measured on the host, which distinguishes a sudo that waits for DNS from a slow connection.
+  - The host's become password is passed only to sudo's standard input, and only if sudo prompts for it. A wrong
+    password is tried once.
+  - Cached sudo credentials are neither used nor invalidated.
 extends_documentation_fragment:
   - k8n.cluster.attributes.checks
   - k8n.cluster.checks
   - k8n.cluster.checks.sudo
   - k8n.cluster.checks.control
 notes:
-  - A sudo that does not end within O(timeout) has become root, so its login cannot end it. It is
-    left alone, without terminal and pipes, and ends when what it waits for does.
-  - sudo goes by the groups that the session got when it logged in. After adding the login to a
-    group, use the task C(meta=reset_connection) before this check.
-  - The module, which holds the become password, is piped into Python on the host even where
-    C(pipelining) is off, if the connection plugin can do that and C(ANSIBLE_KEEP_REMOTE_FILES) is
-    not set. Nothing of it remains there if the run is killed.
-  - A refused sudo is recorded in the host's log by sudo itself, as it is for every failed
-    C(become).
+  - A sudo process that exceeds O(timeout) runs as root, so the SSH user cannot kill it. It is left detached and exits
+    when its wait ends.
+  - Group membership is fixed when the session starts. After adding the user to a group, run C(meta=reset_connection)
+    before this check.
+  - The module payload contains the become password, so it is piped to Python even if C(pipelining) is off, and a
+    killed run leaves no file. This requires a connection plugin that supports pipelining, and
+    C(ANSIBLE_KEEP_REMOTE_FILES) to be unset.
+  - sudo logs a denied attempt on the host, as for any failed C(become).
 seealso:
   - module: k8n.cluster.hostname_check
   - module: k8n.cluster.node_probe
@@ -46,7 +42,7 @@ EXAMPLES = r"""
 - name: See whether become works on all hosts
   k8n.cluster.sudo_check:
 
-- name: See how long sudo takes, and go on whatever it is
+- name: Time sudo without failing
   k8n.cluster.sudo_check:
     samples: 10
     fail: false
@@ -59,28 +55,25 @@ EXAMPLES = r"""
 RETURN = r"""
 status:
   description:
-    - What sudo does for the login user.
-    - V(root) means that the login is root and needs no sudo.
+    - Result of sudo for the SSH user.
+    - V(root) means that the user is root and needs no sudo.
     - V(passwordless) means that sudo works without a password.
-    - V(password_ok) means that sudo works with the become password in force.
-    - V(password_required) means that sudo asks for a password and there is none.
-    - V(prompt_unknown) means that it works with that password, but asks for it in words in which this
-      ansible-core does not find its prompt.
-    - V(password_wrong) means that sudo refuses the become password in force.
-    - V(not_permitted) means that sudo does not let the user run commands as root.
-    - V(requires_tty) means that sudo wants a terminal, which Ansible does not have with pipelining.
-      What sudo does with a terminal is then found out too, and returned in RV(problems) and
-      RV(seconds).
-    - V(sudo_missing) means that there is no sudo on the host.
+    - V(password_ok) means that sudo accepts the become password.
+    - V(password_required) means that sudo needs a password and none is set.
+    - V(prompt_unknown) means that the password works, but this ansible-core does not recognise the prompt.
+    - V(password_wrong) means that sudo rejects the become password.
+    - V(not_permitted) means that the user may not run commands as root.
+    - V(requires_tty) means that sudo requires a terminal, which pipelining does not provide. RV(problems) and
+      RV(seconds) then include the result with a terminal.
+    - V(sudo_missing) means that sudo is not installed.
     - V(timed_out) means that sudo was still running after O(timeout).
   returned: always
   type: str
   sample: passwordless
 seconds:
   description:
-    - How long one sudo takes on the host itself. Where sudo refuses, this is how long it takes to
-      say so.
-    - V(null) where sudo was not run.
+    - Duration of one sudo call on the host, whether it succeeds or is denied.
+    - V(null) if sudo was not run.
   returned: always
   type: dict
   contains:
@@ -94,12 +87,12 @@ seconds:
     min: 0.008
     median: 0.009
 user:
-  description: The login user.
+  description: The SSH user.
   returned: always
   type: str
   sample: server
 groups:
-  description: The groups of the login user in this session.
+  description: The SSH user's groups in this session.
   returned: always
   type: list
   elements: str
@@ -115,42 +108,41 @@ in_sudo_group:
   sample: true
 hostname_resolves:
   description:
-    - Whether the host can resolve its own present name. Where it cannot, sudo waits for the name
-      servers.
+    - Whether the host can resolve its current hostname. If not, sudo waits for DNS.
   returned: always
   type: bool
   sample: true
 problems:
-  description: What was found that is not as wanted, none if all is well.
+  description: The findings. Empty if there are none.
   returned: always
   type: list
   elements: dict
   contains:
     id:
       description:
-        - The name of the problem, one of V(sudo_password_required), V(sudo_password_wrong),
+        - The check id, one of V(sudo_password_required), V(sudo_password_wrong),
           V(sudo_not_permitted), V(sudo_requires_tty), V(sudo_missing), V(sudo_prompt_unknown),
           V(sudo_timed_out) and V(sudo_slow).
       type: str
       sample: sudo_password_required
     severity:
       description:
-        - V(block) if Kubespray would fail, else V(warn).
-        - V(sudo_requires_tty) blocks where pipelining is on for the connection. V(sudo_slow) blocks
-          where the median reaches the timeout of the connection, after which Ansible gives up.
+        - V(block) if Kubespray would fail, otherwise V(warn).
+        - V(sudo_requires_tty) blocks if pipelining is enabled. V(sudo_slow) blocks if the median reaches the
+          connection timeout.
       type: str
       sample: block
     message:
-      description: What was found and what was wanted.
+      description: What was found and what is required.
       type: str
       sample: sudo asks the user server for a password and Ansible was given none.
     fix:
-      description: What fixes it.
+      description: How to fix it.
       type: str
       sample: Run ansible-playbook with -K (--ask-become-pass).
   sample: []
 fix:
-  description: The fixes of all problems in one text, empty if there are none.
+  description: All fixes in one string, empty if there are none.
   returned: always
   type: str
   sample: ""

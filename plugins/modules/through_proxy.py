@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: through_proxy
-short_description: Run a module on the control node through a proxy that nobody sees
+short_description: Run a local module through a proxy without exposing credentials (building block)
 version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
@@ -16,6 +16,7 @@ description:
     it. Here it is in the environment of the module's process only, and in no output.
 extends_documentation_fragment:
   - k8n.cluster.attributes
+  - k8n.cluster.building_block
 attributes:
   check_mode:
     support: full

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: upgrade_path
-short_description: Say through which releases of Kubespray a cluster is upgraded
+short_description: List the Kubespray releases of an upgrade (building block)
 version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
@@ -16,6 +16,7 @@ description:
   - Works on the control node and contacts no host. Each release is fetched into a folder that is removed in the end.
 extends_documentation_fragment:
   - k8n.cluster.attributes
+  - k8n.cluster.building_block
 seealso:
   - module: k8n.cluster.controller_plan
 options:

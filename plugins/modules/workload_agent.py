@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: workload_agent
-short_description: Run the host's part of the workload test
+short_description: Run the host's part of the workload test (building block)
 version_added: 0.2.0
 author:
   - The k8n maintainers (@k8n)
@@ -18,6 +18,7 @@ description:
 extends_documentation_fragment:
   - k8n.cluster.attributes.changes
   - k8n.cluster.places.login
+  - k8n.cluster.building_block
 attributes:
   check_mode:
     support: none

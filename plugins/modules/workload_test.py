@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: workload_test
-short_description: Run one step of the workload test of verify
+short_description: Run one step of the workload test of verify (building block)
 version_added: 0.2.0
 author:
   - The k8n maintainers (@k8n)
@@ -18,6 +18,7 @@ description:
   - Options that take the result of an earlier step also take the name under which it was registered.
 extends_documentation_fragment:
   - k8n.cluster.attributes
+  - k8n.cluster.building_block
 attributes:
   check_mode:
     details: The test does not run in check mode.

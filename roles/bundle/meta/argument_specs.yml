@@ -3,34 +3,33 @@
 ---
 argument_specs:
   main:
-    short_description: All that a cluster needs in a place without internet, in one folder
+    short_description: Collect everything for an air-gapped installation in one directory
     version_added: 0.1.0
     description:
-      - Puts into one folder what a place without internet needs for a cluster of this inventory. The files and images
-        that Kubespray downloads (M(k8n.cluster.bundle)), Kubespray itself, the Python packages that it runs with as
-        wheels, this collection, and the list of the system's packages.
-      - Runs on C(localhost), where there is internet, with C(curl), C(git) and C(skopeo), and with a Python and a
-        system like those of the control node there.
-      - A second run fetches only what is missing or wrong.
+      - Collects the files and images that Kubespray downloads for this inventory (M(k8n.cluster.bundle)), Kubespray
+        itself, wheels of its Python requirements, this collection, and a list of the required OS packages.
+      - Runs on C(localhost), which needs internet access, C(curl), C(git) and C(skopeo). Its OS and Python version
+        must match those of the air-gapped control node.
+      - A second run downloads only what is missing or corrupt.
     author:
       - k8n contributors
     options:
       bundle_dir:
         description:
-          - The folder. It is made where it is not there.
+          - Bundle directory. It is created if missing.
         type: str
         required: true
         version_added: 0.1.0
       bundle_machines:
         description:
-          - The machines of the cluster's hosts, as C(uname -m) names them. That of the control node must be among them.
+          - CPU architectures of the hosts, as printed by C(uname -m). Include that of the control node.
         type: list
         elements: str
         default: [x86_64]
         version_added: 0.1.0
       bundle_kubespray_source:
         description:
-          - URL or path of Kubespray's git repository. Empty is the one on GitHub.
+          - URL or path of Kubespray's git repository. If empty, GitHub is used.
         type: str
         default: ""
         version_added: 0.1.0

@@ -3,28 +3,27 @@
 ---
 argument_specs:
   main:
-    short_description: A web server and a registry for a place without internet
+    short_description: Serve a bundle's files and images in an air-gapped environment
     version_added: 0.1.0
     description:
-      - Serves what the role C(bundle) has put into a folder. The files with nginx out of that folder, the images with
-        docker-registry, into which they are copied. Both are Debian's packages and speak plain HTTP.
-      - Writes the variables by which Kubespray finds them.
-      - Runs as root on the machine that has the folder, Debian or Ubuntu, whose package mirror has C(nginx),
+      - Serves a directory created by the C(bundle) role. nginx serves the files in place, and the images are copied
+        into docker-registry. Both are installed from OS packages and use plain HTTP.
+      - Writes the variables that point Kubespray to them.
+      - Runs as root on the Debian or Ubuntu host that holds the bundle. Its package mirror must provide C(nginx),
         C(docker-registry) and C(skopeo).
     author:
       - k8n contributors
     options:
       bundle_serve_dir:
         description:
-          - The folder of the bundle, an absolute path. Every login must be able to read it, since nginx has one of its
-            own.
+          - Absolute path of the bundle. It must be world-readable, because nginx runs as its own user.
         type: str
         required: true
         version_added: 0.1.0
       bundle_serve_address:
         description:
-          - The address or name at which the cluster's hosts reach this machine. Without it, the one that its default
-            route has, where there is one.
+          - Address or DNS name at which the cluster's hosts reach this server. Defaults to the source address of its
+            default route.
         type: str
         version_added: 0.1.0
       bundle_serve_files_port:
@@ -41,8 +40,8 @@ argument_specs:
         version_added: 0.1.0
       bundle_serve_group_vars:
         description:
-          - The file on the control node that gets the variables, in C(group_vars/all) of the cluster's inventory, since
-            hosts that only have etcd download, too. Its folder must be there. Empty writes none.
+          - File on the control node to write the variables to. Put it in C(group_vars/all), because dedicated etcd
+            hosts also download files. Its directory must exist. If empty, no file is written.
         type: str
         default: ""
         version_added: 0.1.0

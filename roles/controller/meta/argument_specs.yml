@@ -3,71 +3,72 @@
 ---
 argument_specs:
   main:
-    short_description: What a Kubespray runs with, in a cluster directory
+    short_description: Install Kubespray and its requirements into a cluster directory
     version_added: 0.1.0
     description:
-      - Makes in a cluster directory all that one Kubespray runs with. A venv with the packages that this Kubespray
-        names in its C(requirements.txt), Kubespray itself as a collection, and this collection as it is running.
-      - What a Kubespray wants is read from its own files. The venv gets a Python of this machine that runs the
-        ansible-core it wants, the system's own before others.
-      - Every installation is a folder of its own in C(.k8n/controller). The link C(current) is moved to it at the
-        end; after a failure everything is as it was before. The one that was current stays, so that going back takes
-        seconds.
+      - Installs Kubespray as a collection, a virtual environment with the packages from its C(requirements.txt), and
+        a copy of the running version of this collection.
+      - Requirements are read from Kubespray's files. The virtual environment uses a local Python that supports the
+        required ansible-core, preferably the system Python.
+      - Each installation has its own directory in C(.k8n/controller). The C(current) link is switched last, so a
+        failure changes nothing. The previous installation is kept, so switching back takes seconds.
       - Runs on C(localhost) and needs no other collection. Check mode and diff mode are supported.
-      - Says at the end which command takes the installation into use, C(. NAME/activate).
+      - Prints the command that activates the installation, C(. NAME/activate).
     author:
       - k8n contributors
     options:
       controller_dir:
         description:
-          - The cluster directory. It is made where it is not there.
+          - Cluster directory. It is created if missing.
         type: str
         required: true
         version_added: 0.1.0
       controller_kubespray_version:
         description:
-          - A tag or a branch of Kubespray's repository, the path of a folder that holds a Kubespray (it begins with
-            C(/), C(./), C(../) or C(~)), or V(installed) for the collection that Ansible finds now.
-          - Empty is the newest release that this collection was tested with.
+          - A Kubespray tag or branch, the path of a checkout (starting with C(/), C(./), C(../) or C(~)), or
+            V(installed) for the collection that Ansible currently finds.
+          - If empty, the newest tested release is installed.
         type: str
         default: ""
         version_added: 0.1.0
       controller_kubespray_source:
         description:
-          - URL or path of Kubespray's git repository. Empty is the one on GitHub.
+          - URL or path of Kubespray's git repository. If empty, GitHub is used.
         type: str
         default: ""
         version_added: 0.1.0
       controller_python:
         description:
-          - The Python for the venv, as a path or a name in E(PATH). Empty is the best one of this machine.
+          - Python for the virtual environment, as a path or a name in E(PATH). If empty, a compatible one is
+            selected.
         type: str
         default: ""
         version_added: 0.1.0
       controller_lock_file:
         description:
-          - A file of pinned requirements with hashes, for C(pip --require-hashes). It has to hold all that
-            Kubespray's C(requirements.txt) asks for, and C(distlib).
+          - Requirements file with hashes, for C(pip --require-hashes). It must cover Kubespray's C(requirements.txt)
+            and C(distlib).
         type: str
         default: ""
         version_added: 0.1.0
       controller_wheelhouse:
         description:
-          - A folder with all packages as wheels. pip takes them from there and asks no index.
+          - Directory with wheels of all packages. pip installs from it and contacts no index.
         type: str
         default: ""
         version_added: 0.1.0
       controller_proxy:
         description:
-          - The proxy for git and pip, as C(http://[USER:PASSWORD@]HOST:PORT). It is in no command line and no output.
-          - Empty leaves E(https_proxy) and E(no_proxy) of the environment in force.
+          - Proxy for git and pip, as C(http://[USER:PASSWORD@]HOST:PORT). It never appears in command lines or
+            output.
+          - If empty, E(https_proxy) and E(no_proxy) from the environment apply.
         type: str
         no_log: true
         default: ""
         version_added: 0.1.0
       controller_ara:
         description:
-          - Install ARA too, which records what Ansible did and shows it as web pages.
+          - Also install ARA, which records Ansible runs and shows them in a web interface.
         type: bool
         default: false
         version_added: 0.1.0
