@@ -10,13 +10,21 @@ from pathlib import Path
 from typing import Any, ClassVar
 
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.refused import RefusedError
+from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.settings.downloads import (
+    missing_checksums,
+)
 from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import (
     ControllerAction,
     say,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import groups as _groups
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import collection
-from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.bundle import fetch, make
+from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.bundle import (
+    fetch,
+    images,
+    make,
+)
+from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings.values import Values
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings.variables import (
     KubesprayVariables,
 )
@@ -29,6 +37,7 @@ class ActionModule(ControllerAction):
     spec: ClassVar = {
         "path": {"type": "path", "required": True},
         "machines": {"type": "list", "elements": "str", "default": ["x86_64"]},
+        "validate_only": {"type": "bool", "default": False},
     }
 
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
@@ -47,9 +56,13 @@ class ActionModule(ControllerAction):
                 self._loader,
                 self._task.get_play().vars,
             )
-            manifest = make.make(
-                variables.of_host(hosts[0]), root, arguments["machines"], path.parent, say
-            )
+            values = variables.of_host(hosts[0])
+            _validate(values)
+            if arguments["validate_only"]:
+                return {"changed": False}
+            manifest = make.make(values, root, arguments["machines"], path.parent, say)
+            for line in manifest["not_included"]:
+                self._display.warning(line)
             return {"manifest": manifest, "changed": old != path.read_bytes()}
         except fetch.FetchError as exc:
             raise RefusedError(
@@ -58,3 +71,14 @@ class ActionModule(ControllerAction):
             ) from exc
         except (collection.KubesprayError, OSError) as exc:
             raise RefusedError("", str(exc)) from exc
+
+
+def _validate(values: Values) -> None:
+    errors = [f"{each['message']} {each['fix']}" for each in missing_checksums(values)]
+    for require in (images.require_skopeo, lambda: fetch.run("curl", "--version")):
+        try:
+            require()
+        except fetch.FetchError as exc:
+            errors.append(str(exc))
+    if errors:
+        raise RefusedError("\n".join(errors), "Nothing was downloaded. Fix the errors above first.")

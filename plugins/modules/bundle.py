@@ -12,7 +12,7 @@ author:
   - The k8n maintainers (@k8n)
 description:
   - Fetches the files and images that Kubespray is going to download with this inventory and its settings. Which they
-    are is Kubespray's own list C(downloads), and what C(kubeadm) says it pulls.
+    are is Kubespray's own list C(downloads), what the CNI and add-ons fetch besides, and what C(kubeadm) says it pulls.
   - They come from their public addresses, also where the settings are those of a closed place (C(files_repo),
     C(registry_host)). A mirror that the settings name otherwise, such as with C(github_url), is used.
   - Files are fetched with C(curl) and compared with Kubespray's checksums, images with C(skopeo), several at a time.
@@ -39,6 +39,13 @@ options:
     type: list
     elements: str
     default: [x86_64]
+  validate_only:
+    description:
+      - Only check that C(curl) and C(skopeo) 1.6 or later are installed, and that Kubespray has a checksum for each
+        pinned version.
+    type: bool
+    default: false
+    version_added: 0.2.0
 seealso:
   - module: k8n.cluster.mirror_check
   - module: k8n.cluster.kubespray_settings
@@ -54,7 +61,7 @@ RETURN = r"""
 manifest:
   description: What is in the folder, also written there as C(manifest.json).
   type: dict
-  returned: success
+  returned: success, unless O(validate_only=true)
   contains:
     kube_version:
       description: The version of Kubernetes.
@@ -72,6 +79,11 @@ manifest:
     variables:
       description: The variables of Kubespray that name the same below C(files_repo) and C(registry_host).
       type: dict
+    not_included:
+      description: What the cluster needs and the bundle lacks, such as Helm charts. Each is also printed as a warning.
+      type: list
+      elements: str
+      version_added: 0.2.0
     packages:
       description: The packages that Kubespray installs on Debian 12.
       type: list

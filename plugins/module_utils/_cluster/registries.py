@@ -19,7 +19,7 @@ from concurrent.futures import ThreadPoolExecutor
 from typing import Any, Iterable, Mapping
 
 from .._host.files import text
-from .._host.web import client
+from .._host.web import Behavior, client
 from . import ask, images
 
 _MAX_TEXT = 200
@@ -77,7 +77,7 @@ def read(hosts: str) -> list[tuple[str, bool]]:
         (
             # What follows is the place of images, as a proxy of Harbor has it, and answers to no question of its own.
             _BELOW.sub("/v2", url)
-            if values.get("override_path") == "true"
+            if values.get("override_path") == "true" or url.rstrip("/").endswith("/v2")
             else f"{url.rstrip('/')}/v2",
             values.get("skip_verify") != "true" and "ca" not in values,
         )
@@ -86,16 +86,18 @@ def read(hosts: str) -> list[tuple[str, bool]]:
     ]
     if fallback and fallback.rstrip("/") not in [url.rstrip("/") for url, _values in servers]:
         asked.append((f"{fallback.rstrip('/')}/v2", True))
-    return [(f"{url.rstrip('/')}/", verify) for url, verify in asked]
+    return [
+        (f"{'' if '://' in url else 'https://'}{url.rstrip('/')}/", verify) for url, verify in asked
+    ]
 
 
 def _ask(servers: Iterable[tuple[str, bool]], proxies: Mapping[str, str]) -> list[dict[str, Any]]:
     def one(server: tuple[str, bool]) -> dict[str, Any]:
         url, verify = server
-        answer = client(proxies, _SECONDS, verify)("GET", url)
+        answer = client(proxies, _SECONDS, verify, Behavior(go=True))("GET", url)
         error = answer.error
         # Who is not logged in is refused, and that is an answer.
-        if error is None and answer.status not in (200, 206, 401, 403):
+        if error is None and answer.status not in (200, 206, 401, 403, 429):
             error = f"HTTP {answer.status}"
         return {"url": url[:_MAX_TEXT], "error": error and " ".join(error.split())[:_MAX_TEXT]}
 

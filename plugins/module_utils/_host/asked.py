@@ -19,4 +19,8 @@ class Answer(NamedTuple):
     error: str | None
 
 
+RATE_LIMITED = 429
+# In OpenSSL's message for an unknown CA, a wrong name and an expired certificate.
+UNTRUSTED = "CERTIFICATE_VERIFY_FAILED"
+
 Ask = Callable[[str, str], Answer]

@@ -12,11 +12,12 @@ from __future__ import annotations
 import hashlib
 import json
 from concurrent.futures import ThreadPoolExecutor
-from typing import Any, Callable, Mapping
+from functools import partial
+from typing import Any, Callable, Iterator, Mapping
 
-from . import web
-from .asked import Answer
-from .downloads import origins, without_passwords
+from . import reference, registry, web
+from .asked import RATE_LIMITED, Answer
+from .downloads import without_passwords
 
 _SECONDS_EACH_STEP = 30.0
 _AT_ONCE = 4
@@ -42,9 +43,10 @@ class _WrongError(Exception):
 
 def collect(wants: Mapping[str, Any]) -> dict[str, Any]:
     """What is wrong with the files and images of wants, as the module mirror_check has them: {name, status, error}."""
-    opened = web.opener(wants["proxies"], _SECONDS_EACH_STEP, wants["verify_certificates"])
-    # As in downloads.py: that of a registry is for the container engine's own settings to say.
-    registry = web.opener(wants["proxies"], _SECONDS_EACH_STEP, verify=False)
+    proxies = wants["proxies"]
+    opened = web.opener(
+        proxies, _SECONDS_EACH_STEP, wants["verify_certificates"], web.get_url(proxies)
+    )
 
     def found(what: Callable[..., None], ask: Any, wanted: Mapping[str, Any]) -> dict[str, Any]:
         try:
@@ -62,7 +64,7 @@ def collect(wants: Mapping[str, Any]) -> dict[str, Any]:
 
     with ThreadPoolExecutor(_AT_ONCE) as pool:
         files = [pool.submit(found, _file, opened, each) for each in wants["files"]]
-        images = [pool.submit(found, _image, registry, each) for each in wants["images"]]
+        images = [pool.submit(found, _image, proxies, each) for each in wants["images"]]
         return {
             "files": [each.result() for each in files if each.result()],
             "images": [each.result() for each in images if each.result()],
@@ -82,27 +84,61 @@ def _file(opened: Any, file: Mapping[str, Any]) -> None:
         raise _WrongError(f"{size:,} bytes with {found}, wanted is {file['checksum']}")
 
 
-def _image(opened: Any, image: Mapping[str, Any]) -> None:
+def _sources(
+    proxies: Mapping[str, str], entry: Mapping[str, Any], image: reference.Reference
+) -> Iterator[tuple[web.Open, str]]:
+    """For each endpoint that serves the image, an opener and the URL of its repository."""
+    listed = registry.endpoints(entry)
+    # Certificates and plain HTTP have their own checks; this one compares the content.
+    plain = f"http://{image.registry}/v2"
+    if ":" in image.registry and plain not in [each["url"] for each in listed]:
+        listed.append({"url": plain})
+    for endpoint in listed:
+        prefix = endpoint.get("replaces", "")
+        if f"/{image.path}/".startswith(f"{prefix}/"):
+            opened = registry.opener({**endpoint, "verify": False}, proxies, _SECONDS_EACH_STEP)
+            if (
+                entry.get("runtime") == "containerd"
+                and f"//{image.registry}/" not in endpoint["url"]
+            ):
+                opened = partial(_with_namespace, opened, image.registry)
+            yield opened, endpoint["url"] + f"/{image.path}"[len(prefix) :]
+
+
+def _with_namespace(
+    opened: web.Open, namespace: str, method: str, url: str, headers: Mapping[str, str]
+) -> Any:
+    """containerd tells a mirror which registry it stands in for."""
+    return opened(method, f"{url}?ns={namespace}", headers)
+
+
+def _image(proxies: Mapping[str, str], image: Mapping[str, Any]) -> None:
     """Its manifest, and for each architecture all that belongs to it."""
-    repository, _colon, tag = image["name"].partition("/")[2].rpartition(":")
-    first = None
-    for origin in origins(image["registry"]):
-        base = f"{origin}/v2/{repository}"
+    name = reference.parse(image["name"])
+    if name is None:
+        raise _WrongError("its name is not a valid image reference")
+    errors = []
+    for opened, base in _sources(proxies, image["registry"], name):
         try:
-            manifest = _manifest(opened, base, tag, image["digest"])
+            manifest = _manifest(
+                opened, base, name.digest or name.tag, name.digest or image["digest"]
+            )
         except web.ERRORS as exc:
-            first = first or exc
+            errors.append(exc)
             continue
         for architecture in image["architectures"]:
             _whole(opened, base, manifest, architecture)
         return
-    raise first or _WrongError("it has no registry")
+    # An endpoint that withheld its answer may have the image. Otherwise, a 404 tells more than no connection.
+    errors.sort(key=lambda exc: {401: 0, RATE_LIMITED: 0, 404: 1}.get(web.said(exc).status or 0, 2))
+    raise errors[0] if errors else _WrongError("it has no registry")
 
 
 def _manifest(opened: Any, base: str, name: str, digest: str | None) -> Any:
     with opened("GET", f"{base}/manifests/{name}", {"Accept": _ACCEPT}) as answer:
         body = answer.read(_MOST_MANIFEST)
-    found = f"sha256:{hashlib.sha256(body).hexdigest()}"
+    algorithm = digest[:6] if digest and digest.startswith(("sha384", "sha512")) else "sha256"
+    found = f"{algorithm}:{hashlib.new(algorithm, body).hexdigest()}"
     if digest and found != digest:
         raise _WrongError(f"its digest is {found}, wanted is {digest}")
     return _json(body)
@@ -134,6 +170,8 @@ def _whole(opened: Any, base: str, manifest: Any, architecture: str) -> None:
                 size = answer.headers.get("Content-Length")
         except web.ERRORS as exc:
             answer = web.said(exc)
+            if answer.status == RATE_LIMITED:
+                raise
             why = answer.error or f"status {answer.status}"
             raise _WrongError(f"its layer {layer['digest']} is missing ({why})") from exc
         if size != str(layer["size"]):

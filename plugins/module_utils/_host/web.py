@@ -9,13 +9,47 @@
 
 from __future__ import annotations
 
+import contextlib
+import functools
 import http.client
 import ssl
+import threading
+import time
 import urllib.error
 import urllib.request
-from typing import Any, Callable, Mapping
+from typing import Any, Callable, Mapping, NamedTuple
 
-from .asked import Answer, Ask
+from . import no_proxy
+from .asked import RATE_LIMITED, Answer, Ask
+
+# What opening an address or reading from it can raise; said() puts it into words.
+ERRORS = (OSError, http.client.HTTPException, ValueError)
+Open = Callable[[str, str, Mapping[str, str]], Any]
+
+_TRANSIENT = (RATE_LIMITED, 502, 503, 504)
+_WAIT_SECONDS, _MAX_WAIT_SECONDS = 0.25, 2.0
+_CONTEXT_LOCK = threading.Lock()
+
+
+class Behavior(NamedTuple):
+    """How the real client behaves.
+
+    go: it follows Go's rules for no_proxy and certificates. ca: files that it trusts besides the system's CAs.
+    client: its certificate and key files. retries: how often it repeats a request after HTTP 429, 502, 503 or 504.
+    """
+
+    go: bool = False
+    ca: tuple[str, ...] = ()
+    client: tuple[str, ...] = ()
+    retries: int = 0
+
+
+_PLAIN = Behavior()
+
+
+def get_url(proxies: Mapping[str, str]) -> Behavior:
+    """Ansible's get_url with Kubespray's proxy_env."""
+    return Behavior(ca=tuple(filter(None, [proxies.get("ssl_cert_file")])), retries=3)
 
 
 class _Redirected(urllib.request.HTTPRedirectHandler):
@@ -25,54 +59,102 @@ class _Redirected(urllib.request.HTTPRedirectHandler):
         asked = super().redirect_request(req, *others)
         if asked is not None:
             asked.method = req.get_method()
+            # The next server may be reached without the proxy.
+            asked.remove_header("Proxy-authorization")
         return asked
 
+    def http_error_308(self, req: Any, fp: Any, _code: int, *others: Any) -> Any:
+        """Python follows this status only from 3.11 on."""
+        return self.http_error_307(req, fp, 307, *others)
 
-# What opening an address or reading from it can raise; said() puts it into words.
-ERRORS = (OSError, http.client.HTTPException, ValueError)
+
+class _Proxied(urllib.request.ProxyHandler):
+    """Applies no_proxy to each request, since a redirect can lead to another host."""
+
+    def __init__(self, proxies: Mapping[str, str], go: bool) -> None:
+        schemes = [each for each in ("http", "https") if proxies.get(f"{each}_proxy")]
+        super().__init__({each: proxies[f"{each}_proxy"] for each in schemes})
+        self._no_proxy, self._go = proxies.get("no_proxy", ""), go
+
+    def proxy_open(self, req: urllib.request.Request, *others: Any) -> Any:
+        if self._go:
+            direct = no_proxy.bypassed(req.full_url, self._no_proxy)
+        else:
+            # typeshed does not know it.
+            bypass = urllib.request.proxy_bypass_environment  # type: ignore[attr-defined]
+            direct = bypass(req.host, {"no": self._no_proxy})
+        return None if direct else super().proxy_open(req, *others)
+
+
+# Loading the system's CAs costs more CPU time than a request.
+@functools.lru_cache(maxsize=None)
+def _context(verify: bool, behavior: Behavior) -> ssl.SSLContext:
+    context = ssl.create_default_context() if verify else ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    if not verify:
+        context.check_hostname = False
+        context.verify_mode = ssl.CERT_NONE
+    elif behavior.go:
+        context.verify_flags &= ~ssl.VERIFY_X509_STRICT
+        # VERIFY_X509_PARTIAL_CHAIN, which has no name before Python 3.10.
+        context.verify_flags |= 0x80000
+        if ssl.HAS_NEVER_CHECK_COMMON_NAME:
+            context.hostname_checks_common_name = False
+    # An unusable file shows as a failed handshake.
+    for path in behavior.ca:
+        with contextlib.suppress(OSError):
+            context.load_verify_locations(path)
+    if behavior.client:
+        with contextlib.suppress(OSError):
+            context.load_cert_chain(behavior.client[0], behavior.client[-1] or None, "")
+    return context
 
 
 def opener(
-    proxies: Mapping[str, str], seconds: float, verify: bool
-) -> Callable[[str, str, Mapping[str, str]], Any]:
+    proxies: Mapping[str, str], seconds: float, verify: bool, behavior: Behavior = _PLAIN
+) -> Open:
     """What opens a URL, given a method, the URL and headers, within so many seconds for each step; raises ERRORS.
 
     proxies: http_proxy, https_proxy, no_proxy, those that there are. verify: whether certificates must be valid.
     """
-    context = ssl.create_default_context()
-    if not verify:
-        context.check_hostname = False
-        context.verify_mode = ssl.CERT_NONE
-    through = {
-        scheme: proxies[f"{scheme}_proxy"]
-        for scheme in ("http", "https")
-        if f"{scheme}_proxy" in proxies
-    }
-    proxied, direct = [
-        urllib.request.build_opener(
-            urllib.request.ProxyHandler(given),
-            urllib.request.HTTPSHandler(context=context),
-            _Redirected,
-        )
-        for given in (through, {})
-    ]
-    # typeshed does not know it.
-    bypass = urllib.request.proxy_bypass_environment  # type: ignore[attr-defined]
-    no_proxy = {"no": proxies.get("no_proxy", "")}
+    with _CONTEXT_LOCK:
+        context = _context(verify, behavior)
+    director = urllib.request.build_opener(
+        _Proxied(proxies, behavior.go), urllib.request.HTTPSHandler(context=context), _Redirected
+    )
+
+    def once(method: str, url: str, headers: Mapping[str, str]) -> Any:
+        request = urllib.request.Request(url, method=method, headers={"User-Agent": "k8n.cluster"})
+        for name, value in headers.items():
+            # A registry redirects to object storage, which rejects its token.
+            add = request.add_unredirected_header if name == "Authorization" else request.add_header
+            add(name, value)
+        return director.open(request, timeout=seconds)
 
     def opened(method: str, url: str, headers: Mapping[str, str]) -> Any:
-        request = urllib.request.Request(
-            url, method=method, headers={"User-Agent": "k8n.cluster", **headers}
-        )
-        way = direct if bypass(request.host, no_proxy) else proxied
-        return way.open(request, timeout=seconds)
+        for attempt in range(behavior.retries):
+            try:
+                return once(method, url, headers)
+            except urllib.error.HTTPError as exc:
+                if exc.code not in _TRANSIENT:
+                    raise
+                exc.close()
+                after = exc.headers.get("Retry-After", "")
+            wait = float(after) if after.isdecimal() else _WAIT_SECONDS * 2**attempt
+            time.sleep(min(wait, _MAX_WAIT_SECONDS))
+        return once(method, url, headers)
 
     return opened
 
 
-def client(proxies: Mapping[str, str], seconds: float, verify: bool) -> Ask:
+def client(
+    proxies: Mapping[str, str], seconds: float, verify: bool, behavior: Behavior = _PLAIN
+) -> Ask:
     """What asks for a method and a URL; the arguments are those of opener()."""
-    opened = opener(proxies, seconds, verify)
+    return asking(opener(proxies, seconds, verify, behavior))
+
+
+def asking(opened: Open) -> Ask:
+    """Turn an opener into a function that returns only the status or the error."""
 
     def ask(method: str, url: str) -> Answer:
         try:

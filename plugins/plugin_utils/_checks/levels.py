@@ -59,6 +59,9 @@ def read(checks: object, thresholds: object) -> Wishes:
                 f"k8n_checks: {names[check]} and {name} are one check and have two levels; keep {check}."
             )
         levels[check], names[check] = level, name
+    # One request serves both checks, and whoever turns the first off expects no request.
+    if levels.get("registry_unreachable") == OFF:
+        levels.setdefault("registry_plain_http", OFF)
     wanted = dict(THRESHOLDS)
     for name, value in _entries("k8n_thresholds", thresholds, "etcd_fsync_p99_ms: 20", mistakes):
         if (number := _number(name, value, mistakes)) is not None:

@@ -28,6 +28,11 @@
       . ./activate - elsewhere: ansible-playbook k8n.cluster.controller -e k8n_dir=FOLDER && . FOLDER/activate
     quiet: true
 
+- name: Check the tools and the pinned versions
+  k8n.cluster.bundle:
+    path: "{{ _bundle_dir }}"
+    validate_only: true
+
 - name: Make the folder
   ansible.builtin.file:
     path: "{{ _bundle_dir }}/{{ item }}"

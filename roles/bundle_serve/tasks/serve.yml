@@ -1,6 +1,20 @@
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
+- name: Read the version of skopeo
+  ansible.builtin.command: skopeo --version
+  register: __bundle_serve_skopeo
+  changed_when: false
+  check_mode: false
+
+- name: Check that skopeo can preserve digests
+  ansible.builtin.assert:
+    that: __bundle_serve_skopeo.stdout is not search('version (0|1[.][0-5])[.]')
+    fail_msg: >-
+      {{ __bundle_serve_skopeo.stdout }} is too old: a bundle needs --preserve-digests. Install skopeo 1.6 or later,
+      which Debian 12 and Ubuntu 24.04 include.
+    quiet: true
+
 - name: Serve the files
   ansible.builtin.template:
     src: nginx.conf.j2

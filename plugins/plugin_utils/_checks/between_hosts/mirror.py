@@ -14,7 +14,8 @@ import json
 from collections.abc import Container, Iterable, Iterator, Mapping
 from typing import Any
 
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import block
+from ansible_collections.k8n.cluster.plugins.module_utils._host.asked import RATE_LIMITED
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import block, warn
 
 from ..._text.outside import printable
 from ..._text.words import some
@@ -54,12 +55,15 @@ def wants(downloads: Mapping[str, Any], machines: Iterable[str]) -> dict[str, An
             for each in downloads["urls"]
             if each["url"].startswith(files_repo)
             and each["checksum"]
+            # get_url also accepts the URL of a checksum file.
+            and "://" not in each["checksum"]
             and set(machines) & set(each["machines"])
         ],
         "images": [
             {
                 "name": each["name"],
                 "digest": each["digest"],
+                **({"optional": True} if each.get("optional") else {}),
                 "registry": registries[each["name"].partition("/")[0]],
                 "architectures": [_ARCHITECTURES.get(machine, machine) for machine in machines],
             }
@@ -123,19 +127,20 @@ def judge(
         yield Skipped("mirror_file_wrong", "No file with a checksum comes from files_repo.")
     if not wants["images"]:
         yield Skipped("mirror_image_missing", "No image comes from registry_host.")
+    optional = {each["name"] for each in wants["images"] if each.get("optional")}
     # Each host that needs it says itself where nothing answers, or where a file is not there at all:
     # download_unreachable, registry_unreachable.
     for check, entries, silent, wrong in (
         (
             "mirror_file_wrong",
             found["files"],
-            (None,) if elsewhere else (None, _MISSING),
+            (None, RATE_LIMITED) if elsewhere else (None, RATE_LIMITED, _MISSING),
             "{} is not what Kubespray wants",
         ),
         (
             "mirror_image_missing",
             found["images"],
-            (None,),
+            (None, RATE_LIMITED),
             "The image {} is not there as it should be",
         ),
     ):
@@ -147,7 +152,8 @@ def judge(
         for entry in entries:
             if entry["status"] not in (*silent, _WANTS_LOGIN):
                 said = wrong.format(entry["name"])
-                yield block(check, f"{said}, as {host} sees it: {_why(entry)}.", BUNDLE)
+                report = warn if entry["name"] in optional else block
+                yield report(check, f"{said}, as {host} sees it: {_why(entry)}.", BUNDLE)
 
 
 def _names(entries: Iterable[Mapping[str, Any]]) -> str:

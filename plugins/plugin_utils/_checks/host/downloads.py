@@ -13,11 +13,18 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 from urllib.parse import urlsplit
 
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import block
+from ansible_collections.k8n.cluster.plugins.module_utils._host.asked import RATE_LIMITED
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
+    Fix,
+    block,
+    on_control_node,
+    warn,
+)
 
 from ..._text.words import some
 from ..isolation import isolated
 from ..model import Check, Finding, Host, Skipped, Stage, Unknown
+from . import download_causes as causes
 
 CHECKS: tuple[Check, ...] = (
     Check(
@@ -32,28 +39,54 @@ CHECKS: tuple[Check, ...] = (
         "block",
         Stage.DOWNLOADS,
     ),
+    Check(
+        "registry_plain_http",
+        "the runtime accepts each registry that has no TLS",
+        "block",
+        Stage.DOWNLOADS,
+    ),
 )
 _MAX_LISTED = 5
+_UNAUTHORIZED = 401
+_OF_RUNTIME = ("runtime", "configured", "endpoints")
 _REACH = (
     "Let the host reach it (route, firewall, name server), set http_proxy and https_proxy, "
     "or mirror it with files_repo and registry_host as in Kubespray's offline.yml."
 )
 # What adds a file or an image to a closed place.
-BUNDLE = (
-    "Where there is internet: ansible-playbook k8n.cluster.bundle -e k8n_bundle=FOLDER (it fetches what is missing); "
-    "then here: ansible-playbook k8n.cluster.bundle_serve -e k8n_bundle=FOLDER"
+BUNDLE = Fix(
+    "If you use a bundle, set the shell variable BUNDLE to its directory and update it.",
+    [
+        on_control_node(
+            'ansible-playbook k8n.cluster.bundle -e k8n_bundle="$BUNDLE"',
+            purpose="With internet access",
+        ),
+        on_control_node(
+            'ansible-playbook k8n.cluster.bundle_serve -e k8n_bundle="$BUNDLE"',
+            purpose="In the offline environment",
+        ),
+    ],
 )
 
 
 def wants(host: Host) -> dict[str, Any]:
     """What the collector is to ask for: of a public origin one URL, of a mirror of one's own each file."""
     downloads = _downloads(host)
+    # Charts and packages are not downloaded by a delegate.
+    own = host.settings.get("downloads") or {}
+    charts = [each for each in own.get("charts", ()) if each["host"] == host.name]
     return {
+        **({"charts": charts} if charts else {}),
+        **({"repositories": {"proxy": own["package_proxy"]}} if "package_proxy" in own else {}),
         "urls": _asked(_on(host, downloads.get("urls")), bool(downloads.get("offline"))),
         # Kubespray's download_validate_certs
         "verify_certificates": downloads.get("validate_certs") is not False,
         "registries": [
-            {"host": entry["host"], "mirrors": entry.get("mirrors", [])}
+            {
+                "host": entry["host"],
+                "mirrors": entry.get("mirrors", []),
+                **{key: entry[key] for key in _OF_RUNTIME if key in entry},
+            }
             for entry in _on(host, downloads.get("registries"))
         ],
     }
@@ -69,14 +102,20 @@ def _asked(entries: Sequence[Mapping[str, Any]], offline: bool) -> list[dict[str
     machines: dict[str, list[str]] = {}
     for (machine, _what), url in chosen.items():
         machines.setdefault(url, []).append(machine)
-    return [{"url": url, "machines": each} for url, each in machines.items()]
+    private = {entry["url"]: {"credentials": True} for entry in entries if entry.get("credentials")}
+    return [
+        {"url": url, "machines": each, **private.get(url, {})} for url, each in machines.items()
+    ]
 
 
 def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
     """The findings for what module_utils/_host/downloads.py collected."""
     through = f" through {', '.join(found['proxies'])}" if found["proxies"] else ""
     yield from isolated("download_unreachable", _files, found, host, through)
-    yield from isolated("registry_unreachable", _registries, found, host, through)
+    yield from isolated("download_unreachable", _proxy_scheme, found, host)
+    yield from isolated("download_unreachable", _charts, found, host)
+    yield from isolated("download_unreachable", _packages, found)
+    yield from isolated(CHECKS[1:], _registries, found, host, through)
 
 
 def _files(found: Mapping[str, Any], host: Host, through: str) -> Iterator[Finding]:
@@ -95,9 +134,68 @@ def _files(found: Mapping[str, Any], host: Host, through: str) -> Iterator[Findi
     by_origin: dict[str, list[Mapping[str, Any]]] = {}
     for entry in found["failed"]:
         by_origin.setdefault(_origin(entry["url"]), []).append(entry)
-    for origin, failed in by_origin.items():
-        yield _unreachable(
-            origin, failed, through, bool(downloads.get("offline")), _named(host, origin)
+    trust = (
+        "https_proxy_cert_file is set, but this host lacks that file, and Kubespray does not copy it."
+        if found.get("ca_missing")
+        else "Or copy it to the host and set https_proxy_cert_file to its path."
+    )
+    for origin, entries in by_origin.items():
+        failed = [each for each in entries if each["status"] != RATE_LIMITED]
+        first, named = (failed or entries)[0], _named(host, origin)
+        fix = causes.fix(first, trust)
+        if first["status"] == _UNAUTHORIZED:
+            fix = f"The server requires credentials. Add USER:PASSWORD@ to the URL in {named}."
+        if fix:
+            message = f"Downloads from {origin} fail{through}: {_why(first)}."
+            yield (block if failed else warn)("download_unreachable", message, fix)
+        else:
+            yield _unreachable(origin, failed, through, bool(downloads.get("offline")), named)
+
+
+def _proxy_scheme(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
+    """For a host with its own proxy; proxy_invalid covers the cluster's."""
+    if "proxy_invalid" in host.settings.get("passed", ()):
+        for proxy in found["proxies"]:
+            if "://" not in proxy:
+                yield block(
+                    "download_unreachable",
+                    f"This host's proxy, {proxy}, has no scheme, and apt rejects a proxy that is not a URL.",
+                    "Put http:// before the values of http_proxy and https_proxy.",
+                )
+
+
+def _charts(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
+    failures = {each["url"]: each for each in found.get("failed_charts", ())}
+    for chart in wants(host).get("charts", ()) if failures else ():
+        if failure := failures.get(chart["url"]):
+            # The Cilium CLI may have the chart in its cache.
+            helm = chart["client"] == "helm"
+            own = "set" if helm else "add --repository URL or --chart-directory PATH to"
+            yield (block if helm and failure["status"] != RATE_LIMITED else warn)(
+                "download_unreachable",
+                f"The Helm chart of {chart['what']} cannot be downloaded from {chart['url']}: {_why(failure)}.",
+                causes.fix(failure)
+                or f"Allow access to this repository, or mirror the chart and {own} {chart['variable']}.",
+            )
+
+
+def _packages(found: Mapping[str, Any]) -> Iterator[Finding]:
+    for each in {each["url"]: each for each in found.get("failed_packages", ())}.values():
+        through, fix = (
+            "",
+            "Allow access to this repository, replace it with a mirror, or remove it.",
+        )
+        if each["proxy"]:
+            through = f" through {each['proxy']}"
+            fix += (
+                " no_proxy does not apply to the package manager. To keep Kubespray from configuring a proxy for it, "
+                "set skip_http_proxy_on_os_packages: true."
+            )
+        yield warn(
+            "download_unreachable",
+            f"The package repository {each['url']} in {each['file']} is not available{through}: {_why(each)}. "
+            "Installing packages may stall or fail.",
+            causes.fix(each) or fix,
         )
 
 
@@ -111,15 +209,45 @@ def _registries(found: Mapping[str, Any], host: Host, through: str) -> Iterator[
             if downloads
             else "It is not known which images this host needs."
         )
-        yield Skipped("registry_unreachable", where or reason)
-    for entry in found["failed_registries"]:
-        what = [each["what"] for each in downloads["registries"] if each["host"] == entry["host"]]
-        yield block(
-            "registry_unreachable",
-            f"The registry {entry['host']} cannot be reached{through}: {_why(entry)}. "
-            f"Images from there: {', '.join(what)}.",
-            _REACH,
+        yield from (Skipped(check.id, where or reason) for check in CHECKS[1:])
+    failures = {each["host"]: each for each in found["failed_registries"]}
+    causes_found = {each.get("works_with") for each in failures.values()}
+    if None in causes_found and "http" not in causes_found:
+        yield Skipped("registry_plain_http", "A registry is not reachable.")
+    for registry in downloads.get("registries") or ():
+        if registry["host"] in failures:
+            yield _registry(registry, failures[registry["host"]], host, through)
+
+
+def _registry(
+    registry: Mapping[str, Any], failure: Mapping[str, Any], host: Host, through: str
+) -> Finding:
+    name, runtime = registry["host"], registry.get("runtime", "containerd")
+    if " socks" in through:
+        return Unknown("registry_unreachable", f"Cannot test {name} through a SOCKS proxy.")
+    if failure.get("works_with") == "http":
+        urls = [each["url"] for each in registry["endpoints"] if each["url"] == failure["url"]]
+        server = urls[0].split("/")[2] if urls else name
+        return block(
+            "registry_plain_http",
+            f"The registry {server} serves plain HTTP, but {runtime} is configured to pull from it over HTTPS.",
+            f"Enable TLS on the registry, or {causes.plain_http(runtime, name, server)}",
         )
+    if failure.get("works_with") == "ssl_cert_file":
+        # Kubespray runs nerdctl with that file, and nerdctl pulls by itself.
+        return (warn if _downloads(host).get("image_tool") == "nerdctl" else block)(
+            "registry_unreachable",
+            f"The certificate of the registry {name} is trusted only through https_proxy_cert_file. The {runtime} "
+            "service does not read that file, so it cannot pull images from there.",
+            causes.TRUST_STORE,
+        )
+    groups = host.groups.intersection(registry.get("on") or ())
+    only_addons = groups and groups.issubset(registry.get("optional_on", ()))
+    return (warn if only_addons or failure["status"] == RATE_LIMITED else block)(
+        "registry_unreachable",
+        f"The registry {name} cannot be reached{through}: {_why(failure)}. Images from there: {registry['what']}.",
+        causes.fix(failure, causes.REGISTRY_TRUST.get(runtime, "")) or _REACH,
+    )
 
 
 def _unreachable(
@@ -138,7 +266,10 @@ def _unreachable(
     return block(
         "download_unreachable",
         f"{origin} answers{through}, but does not give what Kubespray downloads: {urls}.",
-        f"Put these files onto {origin}, or correct the variables that name them: {named}. {BUNDLE}"
+        Fix(
+            f"Put these files onto {origin}, or correct the variables that name them: {named}. {BUNDLE.text}",
+            BUNDLE.commands,
+        )
         if offline
         else f"Let the proxy or firewall in between pass {origin}, or mirror what Kubespray downloads from there.",
     )
@@ -168,6 +299,12 @@ def _elsewhere(host: Host) -> str:
     downloads = host.settings.get("downloads") or {}
     if downloads.get("localhost"):
         return "Kubespray downloads on the control node (download_localhost)."
+    if downloads.get("once") and (delegate := downloads.get("delegate")):
+        return (
+            ""
+            if delegate == host.name
+            else f"Kubespray downloads on {delegate} (download_run_once)."
+        )
     # Kubespray takes one host of the control plane for it, which is not known here.
     if downloads.get("once") and not host.is_control_plane:
         return "Kubespray downloads on a host of the control plane (download_run_once)."
@@ -176,6 +313,9 @@ def _elsewhere(host: Host) -> str:
 
 def _on(host: Host, entries: Sequence[Mapping[str, Any]] | None) -> list[Mapping[str, Any]]:
     """Those of the entries that a host of these groups needs; without groups, every host does."""
+    downloads = _downloads(host)
+    if downloads.get("once") and downloads.get("delegate") == host.name:
+        return list(entries or ())
     return [
         entry
         for entry in entries or ()

@@ -10,15 +10,30 @@
 from __future__ import annotations
 
 import json
+import re
 import shutil
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any, NamedTuple
 
+from ansible_collections.k8n.cluster.plugins.module_utils._host import reference
+
 from .fetch import FetchError, run
 from .files import checksum
 
 FOLDER = "images"
+# The first release with --preserve-digests.
+_MIN_SKOPEO = (1, 6)
+
+
+def require_skopeo() -> None:
+    """Raises FetchError if skopeo is missing or too old."""
+    found = re.search(r"(\d+)\.(\d+)\S*", run("skopeo", "--version"))
+    if found and (int(found[1]), int(found[2])) < _MIN_SKOPEO:
+        raise FetchError(
+            f"skopeo {found[0]} is too old: a bundle needs --preserve-digests. Install skopeo 1.6 or later, "
+            "which Debian 12 and Ubuntu 24.04 include."
+        )
 
 
 class Image(NamedTuple):
@@ -26,6 +41,19 @@ class Image(NamedTuple):
 
     name: str
     architectures: tuple[str, ...]
+    # Set if the cluster pulls it by digest.
+    digest: str = ""
+    # The cluster can be installed without it.
+    optional: bool = False
+
+    @classmethod
+    def of(cls, name: str, architectures: tuple[str, ...], optional: bool = False) -> Image:
+        """From any image reference. Raises FetchError for an invalid one."""
+        image = reference.parse(name)
+        if image is None:
+            raise FetchError(f"{name!r} is not a valid image reference.")
+        tag = image.tag or image.digest.replace(":", "-")[:128]
+        return cls(f"{image.repository}:{tag}", architectures, image.digest, optional)
 
     @property
     def path(self) -> str:
@@ -40,6 +68,8 @@ class Image(NamedTuple):
             found = _architectures(place)
         except (OSError, ValueError, KeyError, TypeError) as exc:
             raise FetchError(f"it is not there, or not whole ({exc})") from exc
+        if self.digest and checksum(place / "manifest.json", self.digest[:6]) != self.digest:
+            raise FetchError(f"its digest is not {self.digest}")
         if lacking := set(self.architectures) - found:
             raise FetchError(f"there is none for {', '.join(sorted(lacking))}")
         return {
@@ -54,11 +84,13 @@ class Image(NamedTuple):
         part = place.with_name(f"{place.name}.part")
         shutil.rmtree(part, ignore_errors=True)
         part.mkdir(parents=True)
+        # skopeo rejects a tag together with a digest.
+        source = f"{self.name.rpartition(':')[0]}@{self.digest}" if self.digest else self.name
         run(
             "skopeo", "--override-os", "linux", "--override-arch", self.architectures[0],
             "copy", "--quiet", "--preserve-digests", "--retry-times", "3",
-            *(["--all"] if len(self.architectures) > 1 else []),
-            f"docker://{self.name}", f"dir:{part}",
+            *(["--all"] if self.digest or len(self.architectures) > 1 else []),
+            f"docker://{source}", f"dir:{part}",
         )  # fmt: skip
         # Only now: it may be whole for fewer machines.
         shutil.rmtree(place, ignore_errors=True)

@@ -16,7 +16,7 @@ from typing import Any
 from ..._files.state.store import StateFile
 from ..settings.public import closed, public
 from ..settings.values import Values
-from . import fetch, wanted
+from . import fetch, offline, wanted
 from .files import checksum
 
 MANIFEST = "manifest.json"
@@ -36,14 +36,29 @@ def make(
     values = public(values, root)
     # kubeadm, which is among the files, says which images it pulls.
     files = _fetched("files", wanted.files(values, machines), folder, say)
-    images = _fetched("images", wanted.images(values, machines, folder), folder, say)
+    listed = wanted.images(values, machines, folder, root)
+    images = _fetched("images", [each for each in listed if not each.optional], folder, say)
+    not_included = list(offline.not_included(values, root))
+    if optional := [each for each in listed if each.optional]:
+        try:
+            images.update(_fetched("add-on images", optional, folder, say))
+        except fetch.FetchError as exc:
+            # Some exist for one architecture only, which must not rule out the whole bundle.
+            images.update(fetch.missing(optional, folder)[0])
+            not_included += [
+                f"The bundle lacks the add-on image {line}" for line in str(exc).splitlines()
+            ]
     manifest = {
         "version": STATE.version,
         "kube_version": values.text("kube_version"),
         "machines": list(machines),
         "files": files,
         "images": images,
-        "variables": closed(values, root),
+        "variables": {
+            **closed(values, root),
+            **offline.variables(values, [each.name for each in optional]),
+        },
+        "not_included": not_included,
         "packages": wanted.packages(values),
         WHEELS: {
             path.name: {"size": path.stat().st_size, "checksum": checksum(path, "sha256")}

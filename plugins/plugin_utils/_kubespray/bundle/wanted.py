@@ -17,7 +17,7 @@ from pathlib import Path
 
 from ansible import constants as C
 
-from ..settings import downloads
+from ..settings import addons, downloads
 from ..settings.values import Values
 from .fetch import FetchError, run
 from .files import FOLDER, File
@@ -35,10 +35,12 @@ def files(values: Values, machines: Sequence[str]) -> list[File]:
     ]
 
 
-def images(values: Values, machines: Sequence[str], folder: Path) -> list[Image]:
+def images(
+    values: Values, machines: Sequence[str], folder: Path, root: Path | None = None
+) -> list[Image]:
     """The images for these machines. Raises FetchError where kubeadm, which is in the folder by then, does not run."""
     here = os.uname().machine
-    wanted = downloads.read(values, machines)
+    wanted = downloads.read(values, machines, root)
     # Of its own images kubeadm itself says below which they are.
     names = [each["name"] for each in wanted["images"] if each["what"] != downloads.KUBEADM]
     kubeadm = [
@@ -62,7 +64,14 @@ def images(values: Values, machines: Sequence[str], folder: Path) -> list[Image]
         ).split()  # fmt: skip
     names += [name for name in listed if name.rpartition("/")[2].partition(":")[0] not in _LISTED]
     architectures = tuple(str(values.on(machine).text("image_arch")) for machine in machines)
-    return [Image(name, architectures) for name in dict.fromkeys(names)]
+    optional = [each["name"] for each in wanted["images"] if each.get("optional")]
+    for entry in wanted["urls"]:
+        if entry["what"] == "argocd_install":
+            manifest = folder / FOLDER / entry["url"].partition("://")[2]
+            lines = addons.IMAGE_LINE.findall(manifest.read_text(encoding="utf-8"))
+            optional += [each.strip("\"'") for each in lines]
+    found = [Image.of(name, architectures, name in optional) for name in names + optional]
+    return list({each.name: each for each in found}.values())
 
 
 def packages(values: Values) -> list[str]:

@@ -10,12 +10,16 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping, Sequence
-from typing import Any
+from collections.abc import Iterator, Mapping, Sequence
+from pathlib import Path
+from typing import Any, NamedTuple
 from urllib.parse import SplitResult, urlsplit, urlunsplit
 
+from ansible_collections.k8n.cluster.plugins.module_utils._host import reference
+
 from ..._text import secrets
-from . import images
+from . import addons, images
+from .endpoints import Runtime
 from .values import Values
 
 # The variable that a download's address stands in.
@@ -26,16 +30,31 @@ _KUBEADM_IMAGES = ("kube-apiserver", "kube-controller-manager", "kube-scheduler"
 KUBEADM = "kubeadm"
 
 
-def read(values: Values, machines: Sequence[str] | None) -> dict[str, Any]:
-    """The downloads as kubespray_settings returns them; machines are those that a host of the cluster may be."""
+class _Pull(NamedTuple):
+    what: str
+    name: str
+    groups: list[str]
+    optional: bool = False
+
+
+def read(
+    values: Values, machines: Sequence[str] | None, root: Path | None = None
+) -> dict[str, Any]:
+    """The downloads as kubespray_settings returns them; machines are those that a host of the cluster may be.
+
+    root is the installed Kubespray. Without it, charts and the images in manifests are left out.
+    """
     urls: dict[str, dict[str, Any]] = {}
-    registries: dict[str, dict[str, Any]] = {}
+    enabled = _enabled(values)
+    defaults = values.raw("download_defaults")
+    username = isinstance(defaults, Mapping) and "username" in defaults
     by_machine = {machine: values.on(machine) for machine in machines or [values.machine]}
-    for name, download in _enabled(values):
+    for name, download in enabled:
         groups = [str(group) for group in download.get("groups") or []]
         if values.truth(download.get("file")):
             for machine, its in by_machine.items():
-                url = without_login(its.evaluate(download.get("url")))
+                given = its.evaluate(download.get("url"))
+                url = without_login(given)
                 if url:
                     variable = _variable(download.get("url"))
                     found = {
@@ -46,25 +65,25 @@ def read(values: Values, machines: Sequence[str] | None) -> dict[str, Any]:
                         "on": groups,
                         "machines": [],
                     }
+                    if username or "username" in download or url != str(given).strip():
+                        found["credentials"] = True
                     for_machines = urls.setdefault(url, found)["machines"]
                     if machine not in for_machines:
                         for_machines.append(machine)
-        if values.truth(download.get("container")):
-            _add(registries, values.evaluate(download.get("repo")), name, groups)
-    _add(registries, values.text("kubeadm_image_repo"), _KUBEADM_IMAGES[0], ["kube_control_plane"])
-    mirrors = _mirrors(values)
+    pulls = list(_pulls(values, enabled, root))
+    control_plane = (values.raw("groups") or {}).get("kube_control_plane") or [""]
     return {
         "urls": list(urls.values()),
-        "registries": [
-            {
-                "host": host,
-                "what": ", ".join(found["what"]),
-                "on": found["on"],
-                "mirrors": mirrors.get(host, []),
-            }
-            for host, found in registries.items()
+        "registries": _registries(values, pulls),
+        "images": _images(values, pulls),
+        "charts": [
+            {**chart._asdict(), "url": url, "host": control_plane[0]}
+            for chart in (addons.charts(values, root) if root else ())
+            if (url := without_login(chart.url))
         ],
-        "images": _images(values),
+        "image_tool": values.text("image_command_tool") or "",
+        "package_proxy": not values.flag("skip_http_proxy_on_os_packages"),
+        "delegate": values.text("download_delegate") or "",
         "files_repo": without_login(values.text("files_repo")),
         "registry_host": values.text("registry_host"),
         "offline": any(values.text(name) for name in ("files_repo", "registry_host")),
@@ -88,21 +107,42 @@ def _enabled(values: Values) -> list[tuple[str, Mapping[str, Any]]]:
         (str(name), download)
         for name, download in listed.items()
         if isinstance(download, Mapping) and values.truth(download.get("enabled"))
+    ] + [
+        (name, {**listed[name], **changes})
+        for name, changes in addons.archives(values).items()
+        if isinstance(listed.get(name), Mapping)
     ]
 
 
-def _images(values: Values) -> list[dict[str, Any]]:
+def _pulls(
+    values: Values, enabled: Sequence[tuple[str, Mapping[str, Any]]], root: Path | None
+) -> Iterator[_Pull]:
+    names = set()
+    for what, download in enabled:
+        repository = values.evaluate(download.get("repo"))
+        if values.truth(download.get("container")) and images.registry(repository):
+            digest = values.evaluate(download.get("sha256"))
+            version = f"@sha256:{digest}" if digest else f":{values.evaluate(download.get('tag'))}"
+            names.add(name := f"{repository}{version}")
+            yield _Pull(what, name, [str(group) for group in download.get("groups") or []])
+    for image in addons.images(values, root) if root and enabled else ():
+        if image.name not in names and reference.parse(image.name):
+            names.add(image.name)
+            yield _Pull(image.what, image.name, ["k8s_cluster"], image.optional)
+
+
+def _images(values: Values, pulls: Sequence[_Pull]) -> list[dict[str, Any]]:
     """The images by their full names, with the digests that bundle_serve has written down."""
     bundled, registry = values.get("k8n_images"), values.text("registry_host")
     found = {
         f"{registry}/{name}": {"name": f"{registry}/{name}", "what": KUBEADM, "digest": digest}
         for name, digest in (bundled.items() if registry and isinstance(bundled, Mapping) else ())
     }
-    for name, download in _enabled(values):
-        repository = values.evaluate(download.get("repo"))
-        if values.truth(download.get("container")) and images.registry(repository):
-            image = f"{repository}:{values.evaluate(download.get('tag'))}"
-            found.setdefault(image, {"name": image, "digest": None})["what"] = name
+    for pull in pulls:
+        image = str(reference.parse(pull.name) or pull.name)
+        found.setdefault(image, {"name": image, "digest": None})["what"] = pull.what
+        if pull.optional:
+            found[image]["optional"] = True
     # A registry that bundle_serve did not fill has to have them, too.
     repository, version = values.text("kubeadm_image_repo"), values.text("kube_version")
     if images.registry(repository) and version and not values.flag("skip_downloads"):
@@ -112,12 +152,33 @@ def _images(values: Values) -> list[dict[str, Any]]:
     return list(found.values())
 
 
-def _add(registries: dict[str, dict[str, Any]], image: Any, name: str, groups: list[str]) -> None:
-    host = images.registry(image)
-    if host:
-        found = registries.setdefault(host, {"what": [], "on": []})
-        found["what"].append(name)
-        found["on"] += [group for group in groups if group not in found["on"]]
+def _registries(values: Values, pulls: Sequence[_Pull]) -> list[dict[str, Any]]:
+    by_host: dict[str, list[tuple[_Pull, reference.Reference]]] = {}
+    first, repository = _KUBEADM_IMAGES[0], values.text("kubeadm_image_repo") or ""
+    for pull in [*pulls, _Pull(first, f"{repository}/{first}", ["kube_control_plane"])]:
+        if image := reference.parse(pull.name):
+            by_host.setdefault(image.registry, []).append((pull, image))
+    runtime, mirrors = Runtime(values), _mirrors(values)
+    return [
+        {
+            "host": host,
+            "what": ", ".join(dict.fromkeys(pull.what for pull, _image in listed)),
+            "on": list(dict.fromkeys(group for pull, _image in listed for group in pull.groups)),
+            "optional_on": sorted(
+                {group for pull, _image in listed for group in pull.groups}
+                - {group for pull, _image in listed for group in pull.groups if not pull.optional}
+            ),
+            "mirrors": mirrors.get(host, mirrors.get("_default", [])),
+            "runtime": runtime.name,
+            "configured": runtime.configures(host),
+            "endpoints": list(
+                {
+                    str(each): each for _pull, image in listed for each in runtime.endpoints(image)
+                }.values()
+            ),
+        }
+        for host, listed in by_host.items()
+    ]
 
 
 def wrong(values: Values) -> dict[str, str]:

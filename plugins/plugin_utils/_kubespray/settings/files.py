@@ -25,6 +25,12 @@ def tasks(path: Path) -> list[dict[str, Any]]:
     return [task for task in content if isinstance(task, dict)] if isinstance(content, list) else []
 
 
+def variables(path: Path) -> dict[str, Any]:
+    """The variables of a file; none if it does not exist."""
+    content = _content(path) if path.is_file() else {}
+    return content if isinstance(content, dict) else {}
+
+
 def _content(path: Path) -> Any:
     try:
         return _trusted(yaml.load(path.read_text(encoding="utf-8"), Loader=Loader))

@@ -13,6 +13,8 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import Any, NamedTuple
 
+from ansible_collections.k8n.cluster.plugins.module_utils._host import reference
+
 from .values import Values
 
 # Where a name without a registry comes from.
@@ -38,7 +40,7 @@ class Wrong(NamedTuple):
 
 def is_name(image: object) -> bool:
     """Whether it can begin an image's name: host[:port][/path]."""
-    return _PREFIX.fullmatch(str(image)) is not None
+    return bool(_PREFIX.fullmatch(str(image)) or reference.parse(f"{image}/x"))
 
 
 def registry(image: Any) -> str | None:
@@ -95,6 +97,8 @@ def misshapen(values: Values) -> str:
             isinstance(each, Mapping) and each.get("host") for each in mirrors
         ):
             return f"{place} has no list of mirrors, each with a host"
+        if not all(each.get("capabilities") for each in mirrors):
+            return f"{place} has a mirror without capabilities"
     return ""
 
 

@@ -33,9 +33,15 @@ def public(values: Values, root: Path) -> Values:
         if (values.text(name) or "").startswith(places)
     ]
     defaults = {name: role_default_text(root, name) for name in names}
+    # addons.py then takes the default of the add-on's own role.
+    unset = {name: None for name in names if name.endswith("_image_repo")}
     # Without the digests of a bundle, too, which name images of the closed place.
     return values.beside(
-        {"k8n_images": {}, **{name: trusted(text) for name, text in defaults.items() if text}}
+        {
+            "k8n_images": {},
+            **unset,
+            **{name: trusted(text) for name, text in defaults.items() if text},
+        }
     )
 
 

@@ -13,7 +13,6 @@ import time
 import urllib.request
 
 import pytest
-from ansible_collections.k8n.cluster.plugins.module_utils._host import asked as _asked
 from ansible_collections.k8n.cluster.plugins.module_utils._host import downloads, web
 
 
@@ -40,7 +39,7 @@ class _Handler(http.server.BaseHTTPRequestHandler):
         self.server.asked.append((self.command, self.path, self.headers.get("Range")))
         status = self.server.statuses.get((self.command, self.path), 200)
         self.send_response(status)
-        if status == 302:
+        if status == 308:
             self.send_header("Location", "/there")
         self.end_headers()
 
@@ -93,7 +92,7 @@ def test_what_is_there(server):
 
 
 def test_nothing_wanted_asks_for_nothing(monkeypatch):
-    monkeypatch.setattr(downloads, "_client", lambda _proxies, **_how: pytest.fail("it asked"))
+    monkeypatch.setattr(web, "opener", lambda *_arguments: pytest.fail("it asked"))
 
     assert collect(urls=[]) == {"failed": [], "failed_registries": [], "proxies": []}
 
@@ -108,14 +107,13 @@ def test_where_the_head_is_refused_the_first_byte_is_fetched(server, status):
 
 def test_what_is_missing_or_behind_a_redirection(server):
     server.statuses.update(
-        {("HEAD", "/x"): 404, ("HEAD", "/y"): 302, ("HEAD", "/there"): 503, ("HEAD", "/z"): 401}
+        {("HEAD", "/x"): 404, ("GET", "/x"): 404, ("HEAD", "/y"): 308, ("HEAD", "/there"): 500}
     )
-    urls = [f"{server.address}/{path}" for path in "xyz"]
+    urls = [f"{server.address}/{path}" for path in "xy"]
 
-    # 401 wants a login, which Kubespray has and this question has not.
     assert collect(urls=urls)["failed"] == [
         {"url": urls[0], "status": 404, "error": None},
-        {"url": urls[1], "status": 503, "error": None},
+        {"url": urls[1], "status": 500, "error": None},
     ]
 
 
@@ -150,47 +148,6 @@ def test_a_registry_that_is_not_there(closed):
     assert collect(registries=[{"host": closed}])["failed_registries"] == [
         {"host": closed, "status": None, "error": "Connection refused"}
     ]
-
-
-def test_the_registry_of_docker_hub_has_another_name(monkeypatch):
-    asked = []
-
-    def client(_proxies, **_how):
-        def ask(method, url):
-            asked.append((method, url))
-            return _asked.Answer(401, None)
-
-        return ask
-
-    monkeypatch.setattr(downloads, "_client", client)
-    collect(registries=[{"host": "docker.io"}, {"host": "quay.io"}])
-
-    assert sorted(asked) == [
-        ("GET", "https://quay.io/v2/"),
-        ("GET", "https://registry-1.docker.io/v2/"),
-    ]
-
-
-def test_certificates_are_verified_for_files_alone(monkeypatch):
-    asked = {}
-
-    def client(_proxies, _seconds, verify):
-        def ask(_method, url):
-            asked[url] = verify
-            return _asked.Answer(200, None)
-
-        return ask
-
-    monkeypatch.setattr(web, "client", client)
-    collect(urls=["https://mirror/x"], registries=[{"host": "mirror"}])
-    collect(urls=["https://mirror/y"], verify_certificates=False)
-
-    # Which one a registry may have is for the container engine's own settings to say.
-    assert asked == {
-        "https://mirror/x": True,
-        "https://mirror/v2/": False,
-        "https://mirror/y": False,
-    }
 
 
 @pytest.mark.parametrize(("verify", "mode"), [(True, ssl.CERT_REQUIRED), (False, ssl.CERT_NONE)])

@@ -117,6 +117,7 @@ def test_nothing_known():
     assert list(downloads.judge(found(), nobody)) == [
         Skipped("download_unreachable", "It is not known what Kubespray downloads on this host."),
         Skipped("registry_unreachable", "It is not known which images this host needs."),
+        Skipped("registry_plain_http", "It is not known which images this host needs."),
     ]
 
 
@@ -146,6 +147,7 @@ def test_downloads_made_elsewhere(groups, more, reason):
     assert list(downloads.judge(found(), elsewhere)) == [
         Skipped("download_unreachable", reason),
         Skipped("registry_unreachable", reason),
+        Skipped("registry_plain_http", reason),
     ]
 
 
@@ -203,13 +205,15 @@ def test_a_mirror_without_a_file():
         "download_unreachable",
         f"http://mirror answers, but does not give what Kubespray downloads: {listed} and 2 more.",
         "Put these files onto http://mirror, or correct the variables that name them: "
-        f"v0, v1, v2, v3, v4 and 2 more. {downloads.BUNDLE}",
+        f"v0, v1, v2, v3, v4 and 2 more. {downloads.BUNDLE.text}",
+        downloads.BUNDLE.commands,
     )
 
 
 def test_images_without_a_name_are_not_asked_for():
     assert list(downloads.judge(found(), host("k8s_cluster", registries=[]))) == [
-        Skipped("registry_unreachable", "No image has a name that a host could ask for.")
+        Skipped(check, "No image has a name that a host could ask for.")
+        for check in ("registry_unreachable", "registry_plain_http")
     ]
 
 
@@ -217,10 +221,11 @@ def test_a_registry():
     entry = {"host": "quay.io", "status": None, "error": "Network is unreachable"}
 
     assert list(downloads.judge(found(registries=[entry]), NODE)) == [
+        Skipped("registry_plain_http", "A registry is not reachable."),
         block(
             "registry_unreachable",
             "The registry quay.io cannot be reached: Network is unreachable. "
             "Images from there: calico_node, calico_cni.",
             REACH,
-        )
+        ),
     ]

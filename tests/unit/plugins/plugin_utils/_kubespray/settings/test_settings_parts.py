@@ -347,9 +347,21 @@ def test_downloads_are_those_that_are_enabled(write: Callable[..., Path], values
         ),
         None,
     )  # fmt: skip
+    for registry in found["registries"]:
+        assert registry.pop("endpoints")[-1] == {
+            "url": f"https://{registry['host']}/v2",
+            "verify": True,
+        }
+        assert registry.pop("configured") is (registry["host"] == "quay.io")
+        assert (registry.pop("runtime"), registry.pop("optional_on")) == ("containerd", [])
     assert found == {
+        "charts": [],
+        "image_tool": "",
+        "package_proxy": True,
+        "delegate": "",
         "urls": [
             {
+                "credentials": True,
                 "url": "https://files.example.com/kubelet",
                 "what": "kubelet",
                 "variable": "",
