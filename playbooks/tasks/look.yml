@@ -15,6 +15,7 @@
       http_proxy: "{{ http_proxy | default('') }}"
       https_proxy: "{{ https_proxy | default('') }}"
       no_proxy: "{{ no_proxy | default(__k8n_settings.no_proxy | default('', true)) }}"
+      ssl_cert_file: "{{ https_proxy_cert_file | default('') }}"
   # More than all waits together that have a bound of their own. A host that lets the login in and then hangs, or
   # dies, would hold up all others for ever.
   timeout: "{{ __k8n_wanted.run.probe_timeout }}"

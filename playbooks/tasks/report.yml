@@ -54,6 +54,7 @@
       http_proxy: "{{ hostvars[_k8n_looks].http_proxy | default('') }}"
       https_proxy: "{{ hostvars[_k8n_looks].https_proxy | default('') }}"
       no_proxy: "{{ hostvars[_k8n_looks].no_proxy | default(__k8n_settings.no_proxy | default('', true)) }}"
+      ssl_cert_file: "{{ hostvars[_k8n_looks].https_proxy_cert_file | default('') }}"
     before: __k8n_mirror
   vars:
     _k8n_looks: "{{ __k8n_compared.hosts | first | default(inventory_hostname) }}"

@@ -95,7 +95,7 @@ checks:
 proxies:
   description:
     - The proxies through which the host reaches the web, with the keys C(http_proxy),
-      C(https_proxy) and C(no_proxy).
+      C(https_proxy) and C(no_proxy). The key C(ssl_cert_file) takes Kubespray's C(https_proxy_cert_file).
     - They reach nothing but the standard input of the process that uses them.
   type: dict
   default: {}

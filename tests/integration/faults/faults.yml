@@ -1068,6 +1068,9 @@ faults:
 # Checks that no lab host can be made to fail, why, and where they are tested instead: with values that were written by
 # hand, or with what a real system said where recorded names the test of that.
 seams:
+  - check: registry_plain_http
+    why: All hosts of the lab share one registry and its settings.
+    test: tests/unit/plugins/plugin_utils/_checks/host/test_download_clients.py
   - check: cluster_member_moved
     why: There has to be a cluster first, or what verify has written of one.
     test: tests/unit/plugins/plugin_utils/_checks/settings/test_kept.py

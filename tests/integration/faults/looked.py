@@ -30,6 +30,11 @@ gcr_image_repo: "{{{{ registry_host }}}}"
 github_image_repo: "{{{{ registry_host }}}}"
 docker_image_repo: "{{{{ registry_host }}}}"
 quay_image_repo: "{{{{ registry_host }}}}"
+containerd_registries_mirrors:
+  - prefix: {table.MIRROR}:5000
+    mirrors:
+      - host: http://{table.MIRROR}:5000
+        capabilities: [pull, resolve]
 k8n_probe_timeout: 60
 {table.RELAXED}"""
 CONFIG = """\

@@ -636,7 +636,10 @@ def test_what_is_said_of_wrong_settings() -> None:
     ]
 
 
-GOOD_MIRROR = {"prefix": "docker.io", "mirrors": [{"host": "http://10.0.0.1:5000"}]}
+GOOD_MIRROR = {
+    "prefix": "docker.io",
+    "mirrors": [{"host": "http://10.0.0.1:5000", "capabilities": ["pull", "resolve"]}],
+}
 
 
 @pytest.mark.parametrize(
@@ -644,6 +647,10 @@ GOOD_MIRROR = {"prefix": "docker.io", "mirrors": [{"host": "http://10.0.0.1:5000
     [
         ([GOOD_MIRROR], ""),
         ([], ""),
+        (
+            [{"prefix": "a", "mirrors": [{"host": "b"}]}],
+            "containerd_registries_mirrors[0] has a mirror without capabilities",
+        ),
         ({"repo:5000": "http://repo:5000"}, "containerd_registries_mirrors is a mapping"),
         ("repo:5000", "containerd_registries_mirrors is a text"),
         ([GOOD_MIRROR, {"mirrors": []}], "containerd_registries_mirrors[1] has no prefix"),
