@@ -12,6 +12,9 @@ from typing import Any
 from ansible import constants as C
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.model import Unknown
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.reasons import NO_SETTINGS
+from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.settings import (
+    downloads as download_checks,
+)
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.settings import wrong
 from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import ControllerAction
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import groups as _groups
@@ -67,7 +70,9 @@ class ActionModule(ControllerAction):
                 images.misshapen(values),
                 *self._given(root, task_vars),
             )
-            return {**collect.settings(kubespray, cluster), **judged.as_result()}
+            settings = collect.settings(kubespray, cluster)
+            judged.add(download_checks.CHECKS, download_checks.judge(values, settings["downloads"]))
+            return {**settings, **judged.as_result()}
         except collection.KubesprayError:
             # Which controller_check says, with its cure.
             return _nothing()
@@ -97,4 +102,5 @@ def _first(task_vars: dict[str, Any], *groups: str) -> str:
 
 
 def _nothing(why: str = NO_SETTINGS) -> dict[str, Any]:
-    return {**collect.NOTHING, **wrong.unknown(why).as_result()}
+    judged = wrong.unknown(why).add((), [Unknown(each.id, why) for each in download_checks.CHECKS])
+    return {**collect.NOTHING, **judged.as_result()}

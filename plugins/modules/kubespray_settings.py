@@ -368,6 +368,10 @@ downloads:
         checksum:
           description: Its checksum as C(ALGORITHM:DIGEST), V(null) where Kubespray has none.
           type: str
+        credentials:
+          description: Present if Kubespray sends credentials, which are not returned.
+          type: bool
+          version_added: 0.2.0
         "on":
           description: The groups whose hosts get it.
           type: list
@@ -391,6 +395,24 @@ downloads:
           description: The groups whose hosts pull them.
           type: list
           elements: str
+        optional_on:
+          description: The groups that need it only for optional images.
+          type: list
+          elements: str
+          version_added: 0.2.0
+        runtime:
+          description: The value of C(container_manager).
+          type: str
+          version_added: 0.2.0
+        configured:
+          description: Whether Kubespray writes runtime settings for this registry.
+          type: bool
+          version_added: 0.2.0
+        endpoints:
+          description: Each C(url) that the runtime tries, in order, with its TLS settings.
+          type: list
+          elements: dict
+          version_added: 0.2.0
         mirrors:
           description: The addresses that containerd is told to ask instead, in their order.
           type: list
@@ -406,9 +428,30 @@ downloads:
         what:
           description: Its name in Kubespray's list of downloads, or V(kubeadm), which pulls some on its own.
           type: str
+        optional:
+          description: Present if only an add-on needs it, and Kubespray does not pull it in advance.
+          type: bool
+          version_added: 0.2.0
         digest:
           description: Its digest, where C(k8n_images) has it, which the playbook C(k8n.cluster.bundle_serve) writes.
           type: str
+    charts:
+      description: The Helm repositories, each with its C(url) and the C(host) that contacts it.
+      type: list
+      elements: dict
+      version_added: 0.2.0
+    image_tool:
+      description: The value of C(image_command_tool).
+      type: str
+      version_added: 0.2.0
+    package_proxy:
+      description: Whether Kubespray configures the package manager's proxy.
+      type: bool
+      version_added: 0.2.0
+    delegate:
+      description: The value of C(download_delegate).
+      type: str
+      version_added: 0.2.0
     files_repo:
       description: Where a closed place has its files, Kubespray's variable of that name.
       type: str
@@ -466,7 +509,8 @@ problems:
   contains:
     id:
       description:
-        - V(kube_version_unknown), V(registry_invalid), V(download_url_invalid), V(variable_unread) or
+        - V(proxy_invalid), V(checksum_missing), V(image_reference_invalid),
+          V(kube_version_unknown), V(registry_invalid), V(download_url_invalid), V(variable_unread) or
           V(boolean_as_text).
       type: str
     severity:

@@ -32,6 +32,9 @@ def bad_settings(folder: Path) -> Cluster:
         "runc_download_url": "{{ files_repo }}/runc",
         "kube_netwrk_plugin": "calico",
         "calico_zzz_of_mine": "x",
+        "http_proxy": "127.0.0.1:3128",
+        "helm_version": "0.0.1",
+        "nginx_image_tag": "1+x",
         "drain_nodes": "false",
         "kube_pods_subnet": "10.233.0.0/26",
         "kube_service_addresses": "10.233.0.0/29",
@@ -55,6 +58,21 @@ def address(cluster: Cluster, found: Found) -> None:
     assert begins
     name = "files_repo" if "files_repo" in str(cluster.variables[begins[1]]) else begins[1]
     cluster.variables[name] = f"https://{cluster.variables[name]}"
+
+
+def scheme(cluster: Cluster, found: Found) -> None:
+    prefix, name = parts(re.compile(r"Put (\S+) before the value of (\w+)"), found.fix)
+    cluster.variables[name] = prefix + cluster.variables[name]
+
+
+def known_version(cluster: Cluster, found: Found) -> None:
+    name, version = parts(re.compile(r"Remove (\w+) .* these versions: ([\d.]+\d)"), found.fix)
+    cluster.variables[name] = version
+
+
+def valid_tag(cluster: Cluster, found: Found) -> None:
+    (name,) = parts(re.compile(r"The image of (\w+)"), found.message)
+    cluster.variables[f"{name}_image_tag"] = "1-x"
 
 
 def meant(cluster: Cluster, found: Found) -> None:
@@ -90,6 +108,9 @@ SCENES: dict[str, Scene] = {
                 "registry_invalid": registry,
                 "download_url_invalid": address,
                 "kube_version_unknown": assignment,
+                "proxy_invalid": scheme,
+                "checksum_missing": known_version,
+                "image_reference_invalid": valid_tag,
                 "variable_unread": meant,
                 "boolean_as_text": boolean,
                 "pod_service_overlap": another_network,

@@ -1276,6 +1276,15 @@ seams:
   - check: registry_invalid
     why: Of the variables and not of a host, and a run has one Kubespray.
     test: tests/unit/plugins/plugin_utils/_kubespray/settings/test_settings_parts.py
+  - check: proxy_invalid
+    why: The fault is in the variables of the whole cluster.
+    test: tests/unit/plugins/plugin_utils/_kubespray/settings/test_addon_downloads.py
+  - check: checksum_missing
+    why: The fault is in the variables of the whole cluster.
+    test: tests/unit/plugins/plugin_utils/_kubespray/settings/test_addon_downloads.py
+  - check: image_reference_invalid
+    why: The fault is in the variables of the whole cluster.
+    test: tests/unit/plugins/plugin_utils/_kubespray/settings/test_addon_downloads.py
   - check: download_url_invalid
     why: Of the variables and not of a host, and a run has one Kubespray.
     test: tests/unit/plugins/plugin_utils/_kubespray/settings/test_settings_parts.py

@@ -83,7 +83,7 @@ def settings(kubespray: Kubespray, cluster: Cluster) -> dict[str, Any]:
             "election_ms": etcd.number("etcd_election_timeout"),
         },
         "ports": ports.read(kubespray.path, values, etcd),
-        "downloads": downloads.read(values, architectures),
+        "downloads": downloads.read(values, architectures, kubespray.path),
         "no_proxy": proxy.no_proxy(kubespray.path, values, cluster.hostvars),
     }
 

@@ -165,7 +165,7 @@ def test_a_registry_behind_a_private_ca(check, serve, ca, tmp_path):
 def test_the_printed_setting_allows_plain_http(check, serve, runtime):
     host = serve()
     found = check(images=host, container_manager=runtime)
-    assert found.startswith("block registry_plain_http")
+    assert found.partition(":")[0].split() == ["block", "registry_plain_http"]
     fix = {name: [entry] for name, entry in yaml.safe_load(found.partition("add to ")[2]).items()}
     assert check(images=host, container_manager=runtime, **fix) == ""
 

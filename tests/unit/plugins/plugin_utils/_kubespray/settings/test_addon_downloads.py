@@ -137,20 +137,41 @@ def download(**entry):
 @pytest.mark.parametrize(
     ("variables", "expected"),
     [
-        ({"http_proxy": "me:secret@proxy:3128"}, "http_proxy has no scheme"),
-        ({"https_proxy": "http://me:secret#@proxy:3128"}, "https_proxy is not a valid"),
-        ({"http_proxy": "http://p", "no_proxy": ["a"]}, "no_proxy is a list"),
+        (
+            {"http_proxy": "me:secret@proxy:3128"},
+            ("block", "proxy_invalid", "http_proxy has no scheme"),
+        ),
+        (
+            {"https_proxy": "http://me:secret#@proxy:3128"},
+            ("block", "proxy_invalid", "https_proxy is not a valid"),
+        ),
+        (
+            {"http_proxy": "http://p", "no_proxy": ["a"]},
+            ("warn", "proxy_invalid", "no_proxy is a list"),
+        ),
         ({"http_proxy": "", "https_proxy": "http://me:secret%23@[fd00::1]:3128/"}, None),
-        (download(file=True, url="http://a/b", checksum="ab12"), "names no algorithm"),
-        (download(container=True, repo="a.io/b", tag="1+x"), "not a valid reference"),
+        (
+            download(file=True, url="http://a/b", checksum="ab12"),
+            ("block", "checksum_missing", "names no algorithm"),
+        ),
+        (
+            download(container=True, repo="a.io/b", tag="1+x"),
+            ("block", "image_reference_invalid", "not a valid reference"),
+        ),
         (download(container=True, repo="a.io/b", tag=f"1@{DIGEST}"), None),
-        ({"kube_network_plugin": "cilium", "k8n_images": {"a:1": DIGEST}}, "by digest"),
+        (
+            {"kube_network_plugin": "cilium", "k8n_images": {"a:1": DIGEST}},
+            ("warn", "image_reference_invalid", "by digest"),
+        ),
     ],
 )
 def test_settings(tmp_path, variables, expected):
     values = host_values(tmp_path, variables)
     found = list(checks.judge(values, downloads.read(values, None)))
-    assert [expected in str(each) for each in found] == ([True] if expected else [])
+    assert [(each["severity"], each["id"]) for each in found] == (
+        [expected[:2]] if expected else []
+    )
+    assert all(expected[2] in each["message"] for each in found)
     assert "secret" not in str(found)
 
 
