@@ -820,9 +820,8 @@ faults:
         message: >-
           The host has no losetup, without which kubeadm refuses it (FileExisting).
         fix: >-
-          Install them again: apt-get install --reinstall mount util-linux coreutils, or dnf reinstall util-linux
-          util-linux-core coreutils.
-        cure: {take: 'Install them again: (.+?), or', run: \1}
+          Reinstall the base packages...
+        cure: {take: '(apt-get install .+)', run: \1}
   - fault: k3s_runs
     finds:
       - id: remains_of_cluster
