@@ -116,14 +116,36 @@ EXCHANGE = """\
     - set_fact: {value: "{{ inventory_hostname }}"}
     # The first host runs until the second is queued.
     - set_fact: {value: "{{ lookup('pipe', 'until test -e queued; do sleep 0.05; done') }}{{ hostvars[other].value }}"}
-      run_once: "{{ inventory_hostname == 'node2' and lookup('pipe', 'touch queued') == 'never' }}"
+      timeout: 300
       vars: {other: "{{ 'node2' if inventory_hostname == 'node1' else 'node1' }}"}
     - debug: {msg: "{{ inventory_hostname }}={{ value }}"}
+"""
+SIGNAL = """\
+from pathlib import Path
+
+from ansible.plugins.callback import CallbackBase
+from ansible.plugins.strategy import StrategyBase
+
+
+class CallbackModule(CallbackBase):
+    CALLBACK_VERSION = 2.0
+    CALLBACK_TYPE = "aggregate"
+    CALLBACK_NAME = "witness"
+
+    def v2_playbook_on_play_start(self, play):
+        queue = StrategyBase._queue_task
+
+        def signal(strategy, host, task, *rest):
+            if host.name == "node2" and "other" in task.vars:
+                Path("queued").touch()
+            queue(strategy, host, task, *rest)
+
+        StrategyBase._queue_task = signal
 """
 
 
 def test_a_worker_starts_from_the_state_in_which_it_was_queued(tmp_path: Path) -> None:
-    output = play(tmp_path, EXCHANGE, HOSTS, {**ENABLED, "ANSIBLE_FORKS": "1"})
+    output = play(tmp_path, EXCHANGE, HOSTS, {**ENABLED, "ANSIBLE_FORKS": "1"}, SIGNAL)
     assert re.findall(r'"msg": "(.*)"', output) == ["node1=node2", "node2=node1"]
 
 
