@@ -10,6 +10,7 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any, ClassVar
 
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, on_host
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.refused import RefusedError
 from ansible_collections.k8n.cluster.plugins.plugin_utils._cluster_dir import kubeconfig
 from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import ControllerAction
@@ -52,10 +53,12 @@ class ActionModule(ControllerAction):
             )
         except kubeconfig.KubeconfigError as exc:
             raise RefusedError(
-                "",
+                Fix(
+                    "To replace admin.conf, move it away first.",
+                    [on_host("kubeadm init phase kubeconfig admin", str(host), purpose="Then")],
+                ),
                 f"The administrator's kubeconfig of {host} is not one that kubeadm has made, and nothing of it is "
-                f"written: {exc}. Look on {host} who has changed admin.conf; kubeadm init phase kubeconfig admin makes "
-                "a new one once the old one is moved away.",
+                f"written: {exc}. Find out who changed admin.conf on {host}.",
             ) from exc
         path = Path(str(variables["inventory_dir"])) / _FOLDER / _FILE
         before = self.update(path, text)

@@ -12,11 +12,15 @@ from functools import partial
 from typing import Any, ClassVar
 
 from ansible_collections.k8n.cluster.plugins.module_utils._arguments import LOGIN
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix
 from ansible_collections.k8n.cluster.plugins.module_utils._workload import states
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.settled import Settled
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed.gather import gather
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.workload import plan, runs, steps
-from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import ControllerAction
+from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import (
+    ControllerAction,
+    say,
+)
 
 
 class ActionModule(ControllerAction):
@@ -50,7 +54,11 @@ class ActionModule(ControllerAction):
             return steps.create(planned, execute)
         if step == "delete":
             warning = steps.delete(planned, workload, execute)
-            return {"warnings": [warning]} if warning else {}
+            if not warning:
+                return {}
+            # Ansible wraps warnings, so the command is printed separately.
+            say(warning)
+            return {"warnings": [Fix(warning).text]}
         if step == "probe":
             return steps.probe(
                 host, planned, workload, arguments["listener"], arguments["reference"], execute

@@ -18,6 +18,7 @@ from typing import Any, ClassVar
 from ansible import constants as C
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix
 
 from ._ansible import registered, without_facts
 from ._ansible.refused import RefusedError
@@ -84,6 +85,8 @@ class ControllerAction(ActionBase):
             self._read_results(arguments, variables)
             found = self.act(arguments, variables)
         except StateError as exc:
+            if isinstance(exc.fix, Fix):
+                say(str(exc), C.COLOR_ERROR)
             return {**result, "failed": True, "msg": printable_lines(str(exc))}
         except RefusedError as exc:
             if str(exc):

@@ -194,7 +194,7 @@ def test_host_keys_on_first_use(made: tuple[Path, Ran], boot: Callable[[str], Pa
     assert (
         "- node-10-91-1-2 (10.91.1.2) has another key than the one known: ssh-ed25519" in ran.output
     )
-    assert f"ssh-keygen -R '10.91.1.2' -f '{known_hosts}', and run this again." in ran.output
+    assert f"  ssh-keygen -R 10.91.1.2 -f '{known_hosts}'\n" in ran.output
     assert contents(directory) == before
 
     # Given instead: the lab's own file.

@@ -18,6 +18,8 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from pathlib import Path
 
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, on_control_node
+
 from .._text.outside import printable
 from .._text.words import some
 from .mistakes import InitError
@@ -246,8 +248,8 @@ def _refusal(known_hosts: Path, target: Target, known: Key, shown: Key) -> str:
     if known.marker:
         return f"{target.name} ({target.address}) shows a key that {known_hosts} revokes: {shown.fingerprint}."
     return (
-        f"{target.name} ({target.address}) has another key than the one known: {shown.kind} {shown.fingerprint}, "
-        f"and {known_hosts} has {known.kind} {known.fingerprint}. If the host was reinstalled, and nothing else was "
-        f"put in its place, run: ssh-keygen -R '{target.known_as}' -f {shlex.quote(str(known_hosts))}, and run "
-        "this again."
+        f"{target.name} ({target.address}) has another key than the one known: {shown.kind} {shown.fingerprint}, and "
+        f"{known_hosts} has {known.kind} {known.fingerprint}. If the host was reinstalled, and nothing else was put "
+        "in its place, remove the old key and run this again."
+        + Fix("", [on_control_node(["ssh-keygen", "-R", target.known_as, "-f", str(known_hosts)])])
     )

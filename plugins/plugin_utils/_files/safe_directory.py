@@ -22,6 +22,8 @@ import stat
 from collections.abc import Collection, Iterator
 from pathlib import Path
 
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, on_control_node
+
 _ROOT = 0
 # Of a user of the machine around a container or a user namespace, who is none here.
 _UNMAPPED = 65534
@@ -74,17 +76,20 @@ def _mistakes(directory: Path, variable: str, sticky_helps: bool) -> Iterator[st
     if found.st_uid not in _trusted() and found.st_uid != _UNMAPPED:
         name = _user(found.st_uid)
         yield (
-            f"{variable}: {directory} belongs to {name}, who may write into it and replace what is kept there. Work as "
-            f"{name}, choose another directory, or run: chown {_user(os.geteuid())} {shown}"
+            f"{variable}: {directory} belongs to {name}, who may write into it and replace what is kept there. Work "
+            f"as {name}, choose another directory, or change its owner."
+            + _run(f"chown {shlex.quote(_user(os.geteuid()))} {shown}", "root")
         )
     if mode & stat.S_ISVTX and sticky_helps:
         return
     if mode & stat.S_IWOTH:
-        yield f"{variable}: everyone may write into {directory}: {theirs}. Run: chmod o-w {shown}"
+        yield f"{variable}: everyone may write into {directory}: {theirs}." + _run(
+            f"chmod o-w {shown}"
+        )
     elif mode & stat.S_IWGRP and (others := _others(found.st_gid)):
         yield (
             f"{variable}: {', '.join(sorted(others)[:3])} of the group {_group(found.st_gid)} may write into "
-            f"{directory}: {theirs}. Run: chmod g-w {shown}"
+            f"{directory}: {theirs}." + _run(f"chmod g-w {shown}")
         )
 
 
@@ -97,6 +102,10 @@ def _others(gid: int) -> Collection[str]:
         names.update(grp.getgrgid(gid).gr_mem)
     ours = {user.pw_name for user in users if user.pw_uid in trusted}
     return names - ours
+
+
+def _run(line: str, user: str = "") -> str:
+    return Fix("", [on_control_node(line, user=user)])
 
 
 def _user(uid: int) -> str:

@@ -17,7 +17,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-from .._files.state.store import StateError, StateFile
+from .._files.state.store import StateError, StateFile, deleting
 
 FILE = "timings.json"
 # Runs of version 1 have other keys: they match no run, and age out.
@@ -25,7 +25,7 @@ STATE = StateFile(
     Path(FILE),
     2,
     lambda data: {**data["runs"]},
-    "It holds only durations. Delete it: rm {path}",
+    deleting("It holds only durations. Delete it."),
     indent=None,
 )
 # Playbooks, sizes and options that are kept, the newest; one of Kubespray's needs some 30 kB.

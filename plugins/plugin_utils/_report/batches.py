@@ -16,8 +16,10 @@ from datetime import datetime, timedelta
 from pathlib import Path
 from typing import Any, NamedTuple
 
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, on_control_node
+
 from .._files import private_file
-from .._files.state.store import StateError, StateFile
+from .._files.state.store import StateError, StateFile, deleting
 from .._text.words import MistakesError, some
 from . import answers
 
@@ -67,7 +69,7 @@ def _parse(data: Mapping[str, Any]) -> tuple[str, list[tuple[list[str], list[str
 
 
 STATE = StateFile(
-    Path(PLAN), 1, _parse, "Delete it, then run k8n.cluster.batches again: rm {path}", oldest=0
+    Path(PLAN), 1, _parse, deleting("Delete it, then run k8n.cluster.batches again."), oldest=0
 )
 
 
@@ -205,7 +207,7 @@ def read(
             began[number] = batch.started
             longest = max(longest, batch.took)
         if left := [host for host in hosts if host in wanted and host not in found]:
-            missing.append(f"Batch {number} has no report of {some(left)}. Run: {command}")
+            missing.append(f"Batch {number} has no report of {some(left)}." + _run(command))
     in_any = set().union(*(wanted for wanted, _command in batches))
     if new := [host for host in hosts if host not in in_any]:
         missing.append(f"No batch has {some(new)}. {again}, and then the batches.")
@@ -272,7 +274,7 @@ def _usable(
     if others:
         why.append(
             f"Batch {number} looked at {some(others)} at another address than this inventory has. If the folder is "
-            f"another cluster's, give another k8n_batches_dir; else run: {command}"
+            f"another cluster's, give another k8n_batches_dir." + _run(command, "Otherwise")
         )
     if stale:
         why.append(
@@ -287,6 +289,10 @@ def _old(began: Mapping[int, datetime], now: datetime, runs: Sequence[str]) -> I
         seconds = (now - start).total_seconds()
         if seconds > _OLD_SECONDS:
             yield (
-                f"Batch {number} ran {seconds / 3600:.0f} h ago, and its hosts may have changed since. "
-                f"Run: {runs[number - 1]}"
+                f"Batch {number} ran {seconds / 3600:.0f} h ago, and its hosts may have changed since."
+                + _run(runs[number - 1])
             )
+
+
+def _run(line: str, purpose: str = "") -> str:
+    return Fix("", [on_control_node(line, purpose=purpose)])

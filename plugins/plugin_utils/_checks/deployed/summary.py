@@ -53,14 +53,15 @@ def text(
         return "\n".join(
             [
                 *lines,
-                f"Root on {host} has access: kubectl get pods -A",
+                f"To use the cluster, run on {host} as root:",
+                "  kubectl get pods -A",
                 "To get its kubeconfig onto this machine, readable only by you:",
                 "  ansible-playbook k8n.cluster.verify -b -e k8n_fetch_kubeconfig=true",
             ]
         )
     lines += [
-        f"The kubeconfig is {kubeconfig}: an administrator's login, readable only by you.",
-        "It is merged into no other kubeconfig. Next:",
+        f"The kubeconfig is {kubeconfig}: cluster admin credentials, readable only by you.",
+        "It is not merged into any other kubeconfig. Next:",
         f"  export KUBECONFIG={shlex.quote(kubeconfig)}",
         "  kubectl get pods -A",
     ]

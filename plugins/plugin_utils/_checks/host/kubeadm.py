@@ -13,7 +13,7 @@ import shlex
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import block, warn
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import block, on_host, warn
 
 from ..._progress.kubeadm import ENABLE_CONTROLLERS, KEEP_ETCD, REINSTALL
 from ..isolation import isolated, timed_out
@@ -26,8 +26,8 @@ _NETWORK = "network_plugin_unfinished"
 _FORWARDING, _PROGRAM = "kernel_forwarding_off", "kubeadm_program_missing"
 _CONTROLLER = "cgroup_controller_missing"
 CHECKS = (
-    Check(_INIT, "no earlier run ended within kubeadm init", "block", Stage.REMAINS),
-    Check(_JOIN, "no earlier run ended within kubeadm join", "block", Stage.REMAINS),
+    Check(_INIT, "no earlier run stopped during kubeadm init", "block", Stage.REMAINS),
+    Check(_JOIN, "no earlier run stopped during kubeadm join", "block", Stage.REMAINS),
     Check(
         _NETWORK,
         "no earlier run ended between kubeadm and the network plugin",
@@ -36,12 +36,12 @@ CHECKS = (
     ),
     Check(
         _FORWARDING,
-        "the kernel forwards packets, or lets itself be told to",
+        "IP forwarding is on or can be enabled",
         "block",
         Stage.SOFTWARE,
     ),
     Check(
-        _PROGRAM, "the programs of the system that kubeadm calls are there", "block", Stage.SOFTWARE
+        _PROGRAM, "the system binaries that kubeadm needs are installed", "block", Stage.SOFTWARE
     ),
     Check(
         _CONTROLLER,
@@ -50,7 +50,7 @@ CHECKS = (
         Stage.SYSTEM,
     ),
 )
-_NO_CONTROL_PLANE = "The host is none of the control plane."
+_NO_CONTROL_PLANE = "The host is not a control plane node."
 _NEEDS_ROOT = "Only root may look into all folders."
 _SYSTEM = "SystemVerification"
 _ETCD_DATA = "/var/lib/etcd"
@@ -109,10 +109,11 @@ def _broken_off(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
     elif found["without_network"] and found["initialized"] is False:
         yield block(
             _INIT,
-            "An earlier run ended within kubeadm init, and Kubespray does not run that again: "
+            "An earlier run stopped during kubeadm init, and Kubespray does not run that again: "
             "/var/lib/kubelet/config.yaml is there already, but no host can join (the API server has no ConfigMap "
             "cluster-info).",
-            f"Run on the host: {reset}; then the same command again.",
+            "Reset the host with kubeadm, then run the playbook again.",
+            [on_host(reset)],
         )
         yield Skipped(_NETWORK, "kubeadm init comes first.")
     elif found["without_network"]:
@@ -120,16 +121,17 @@ def _broken_off(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
             _NETWORK,
             "An earlier run ended after kubeadm and before the network plugin: there is nothing in /etc/cni/net.d yet. "
             "Kubespray by itself would first wait for Ready nodes, which only the plugin makes.",
-            "Nothing to do: k8n.cluster.deploy and k8n.cluster.kubespray go on without that wait.",
+            "Nothing to do: k8n.cluster.deploy and k8n.cluster.kubespray skip that wait.",
         )
     if not host.is_control_plane:
         yield from _join(found, host, reset)
     elif found["control_plane"] and not found["ran"] and _loses_etcd(host):
         yield block(
             _JOIN,
-            "An earlier run ended within kubeadm join. Kubespray would reset this host with kubeadm before it joins "
-            f"again, and that empties {_ETCD_DATA} below the member of etcd that runs here.",
-            f"Run on the host: {reset}; then the same command again.",
+            "An earlier run stopped during kubeadm join. Kubespray would reset this host with kubeadm before it "
+            f"joins again, and that empties {_ETCD_DATA} while the etcd member on this host uses it.",
+            "Reset the host with kubeadm, then run the playbook again.",
+            [on_host(reset)],
         )
     else:
         yield Skipped(
@@ -153,11 +155,11 @@ def _join(found: Mapping[str, Any], host: Host, reset: str) -> Iterator[Finding]
     if refused:
         yield block(
             _JOIN,
-            f"An earlier run ended within kubeadm join and left {' and '.join(refused)}: kubeadm would refuse to join "
-            "the host once more (FileAvailable).",
-            "Look again in a minute, since a kubelet that runs may still join by itself. If it stays like this, run "
-            "on the "
-            f"host: {reset}; then the same command again.",
+            f"An earlier run stopped during kubeadm join and left {' and '.join(refused)}: kubeadm would refuse to "
+            "join the host once more (FileAvailable).",
+            "Check again in a minute: a running kubelet may still join. If it does not, reset the host with kubeadm "
+            "and run the playbook again.",
+            [on_host(reset)],
         )
 
 
@@ -204,8 +206,8 @@ def _forwarding(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
                 _FORWARDING,
                 f"{_FILES[family]} is {own['value']}, kubeadm wants 1 (FileContent), and it cannot be set on this "
                 "host: /proc/sys is read-only.",
-                f"Set it where the host's kernel is, with: sysctl -w {setting}=1; a container needs --privileged, or "
-                f"--sysctl {setting}=1.",
+                f"Set it outside the container, or start the container with --privileged or --sysctl {setting}=1.",
+                [on_host(f"sysctl -w {setting}=1", "the underlying machine")],
             )
 
 

@@ -15,6 +15,7 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 from typing import Any
 
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, on_control_plane
 from ansible_collections.k8n.cluster.plugins.module_utils._workload import states
 
 from ..._ssh.module_failure import one_line
@@ -171,8 +172,13 @@ def delete(plan: Result, workload: Result, execute: Execute) -> str | None:
     try:
         _found(execute("delete", {"namespaces": namespaces}), {}, states.API_FAILED)
     except _StepError as exc:
-        return (
-            f"The test workload could not be deleted: {exc.outcome['reason']}. The next verify tries again. To delete "
-            f"it now, run: kubectl delete namespace --ignore-not-found {plan['namespace']}"
+        return Fix(
+            f"The test workload could not be deleted: {exc.outcome['reason']}. The next verify tries again.",
+            [
+                on_control_plane(
+                    ["kubectl", "delete", "namespace", "--ignore-not-found", plan["namespace"]],
+                    purpose="To delete it now",
+                )
+            ],
         )
     return None

@@ -10,10 +10,11 @@
 from __future__ import annotations
 
 import contextlib
-import shlex
 import subprocess
 from collections.abc import Iterator
 from pathlib import Path
+
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, on_control_node
 
 from .. import private_file
 from .store import DIRECTORY
@@ -54,9 +55,10 @@ def warnings(directory: Path) -> Iterator[str]:
         return
     ignored = done.stdout.decode(errors="replace").splitlines()
     if missing := [name for name in shared if name in ignored]:
-        yield (
+        yield Fix(
             f"git ignores {', '.join(missing)}, so other clones have no record of the cluster. Remove the rule from "
-            f".gitignore, or run: {shlex.join([*git, 'add', '--force', *missing])}"
+            ".gitignore, or add the files anyway.",
+            [on_control_node([*git, "add", "--force", *missing])],
         )
     if exposed := [f"/{name}/" for name in private if name not in ignored]:
         yield (

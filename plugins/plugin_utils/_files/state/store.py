@@ -18,13 +18,23 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, Generic, TypeVar
 
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, on_control_node
+
 from ..._text.outside import MOST_BYTES, OutsideError, printable, read_bytes, show
 from .. import private_file
 
 DIRECTORY = Path(".k8n")
-RESTORE_OR_ADOPT = "Restore it from version control, or record the live cluster: ansible-playbook k8n.cluster.adopt -b"
+RESTORE_OR_ADOPT = Fix(
+    "Restore it from version control, or record the live cluster.",
+    [on_control_node("ansible-playbook k8n.cluster.adopt -b", purpose="To record it")],
+)
 _CONFLICT = re.compile(r"^(?:<{7}|={7}|>{7})(?:\s|$)", re.MULTILINE)
 _T = TypeVar("_T")
+
+
+def deleting(text: str) -> Fix:
+    """The recovery of a file that can be deleted."""
+    return Fix(text, [on_control_node("rm {path}")])
 
 
 class StateError(Exception):
@@ -88,7 +98,11 @@ class StateFile(Generic[_T]):
             OverflowError,
             RecursionError,
         ) as exc:
-            fix = self.recovery.format(path=shlex.quote(str(path)))
+            recovery, quoted = Fix(self.recovery), shlex.quote(printable(str(path)))
+            fix = Fix(
+                recovery.text.format(path=quoted),
+                ({**each, "line": each["line"].format(path=quoted)} for each in recovery.commands),
+            )
             raise DamagedError(path, _cause(exc), fix) from exc
 
     def read(self, directory: Path, adopt: bool = False) -> _T | None:

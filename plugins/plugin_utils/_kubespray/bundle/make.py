@@ -13,7 +13,7 @@ from collections.abc import Callable, Iterable, Sequence
 from pathlib import Path
 from typing import Any
 
-from ..._files.state.store import StateFile
+from ..._files.state.store import StateFile, deleting
 from ..settings.public import closed, public
 from ..settings.values import Values
 from . import fetch, offline, wanted
@@ -21,7 +21,7 @@ from .files import checksum
 
 MANIFEST = "manifest.json"
 WHEELS = "wheels"
-STATE = StateFile(Path(MANIFEST), 1, dict, "Delete it; the downloads are kept: rm {path}", oldest=0)
+STATE = StateFile(Path(MANIFEST), 1, dict, deleting("Delete it; the downloads are kept."), oldest=0)
 
 
 def make(

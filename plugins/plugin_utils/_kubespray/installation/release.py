@@ -20,7 +20,7 @@ from dataclasses import dataclass, fields
 from pathlib import Path
 from typing import Any
 
-from ..._files.state.store import StateFile
+from ..._files.state.store import StateFile, deleting
 from .. import collection as _kubespray
 from .. import needs
 from .origin import Origin
@@ -71,7 +71,7 @@ STATE = StateFile(
     Path(RECORD),
     1,
     _parse,
-    "Delete it, and k8n.cluster.controller installs that release again: rm {path}",
+    deleting("Delete it, and k8n.cluster.controller installs that release again."),
     oldest=0,
 )
 

@@ -15,7 +15,7 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from ..._files.state import git
-from ..._files.state.store import DIRECTORY, RESTORE_OR_ADOPT, StateFile, tables
+from ..._files.state.store import DIRECTORY, RESTORE_OR_ADOPT, StateFile, deleting, tables
 
 Tables = Mapping[str, Mapping[str, str]]
 
@@ -49,7 +49,7 @@ KEY = StateFile(
     DIRECTORY / "key.json",
     1,
     lambda data: bytes.fromhex(data["key"]),
-    "Delete it; secrets are compared again after the next deploy: rm {path}",
+    deleting("Delete it; secrets are compared again after the next deploy."),
 )
 
 

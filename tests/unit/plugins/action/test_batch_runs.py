@@ -68,7 +68,9 @@ def test_the_report_is_that_of_one_run_though_a_machine_is_lost(folder: Path) ->
         "- Batch 2 has not run, since no machine is left.\n- The same command runs what is missing."
         in output
     )
-    assert "- Batch 2 has no report of n1. Run: ansible-playbook -i " in output
+    assert (
+        "- Batch 2 has no report of n1.\nRun on the control node:\n  ansible-playbook -i " in output
+    )
 
 
 def test_the_options_that_say_how_hosts_are_reached_go_along(folder: Path) -> None:

@@ -98,7 +98,9 @@ def test_the_merged_report_is_that_of_one_run(folder: Path) -> None:
     blocking = {each["check"]: "warn" for each in whole["findings"] if each["severity"] == "block"}
     code, output = play(folder, "merge", k8n_checks=blocking)
     assert code == 2
-    assert "- Batch 2 has no report of n1. Run: ansible-playbook -i " in output
+    assert (
+        "- Batch 2 has no report of n1.\nRun on the control node:\n  ansible-playbook -i " in output
+    )
     assert "Left out of this run: n1; nothing is known of it, nor of its connections." in output
     assert "Not every host was looked at. What is missing is said above the report" in output
 
@@ -140,7 +142,9 @@ def test_a_merged_verify_is_that_of_one_run(folder: Path) -> None:
     path.unlink()
     code, output = play(folder, "merge")
     assert code == 2
-    assert "- Batch 1 has no report of cp. Run: ansible-playbook -i " in output
+    assert (
+        "- Batch 1 has no report of cp.\nRun on the control node:\n  ansible-playbook -i " in output
+    )
     left = json.loads((folder / "reports/verify.json").read_text())["left_out"]
     assert left == ["cp"]
 

@@ -159,8 +159,9 @@ def test_another_key_stops_it_and_names_the_host(path, shown):
         find(path, [N1, N3], True, None, Network(n1=shown, n3=[ED1]))
     assert raised.value.mistakes == (
         f"n1 (10.1.1.1) has another key than the one known: {shown[0].kind} {shown[0].fingerprint}, and {path} has "
-        f"ssh-ed25519 {ED1.fingerprint}. If the host was reinstalled, and nothing else was put in its place, run: "
-        f"ssh-keygen -R '10.1.1.1' -f {path}, and run this again.",
+        f"ssh-ed25519 {ED1.fingerprint}. If the host was reinstalled, and nothing else was put in its place, "
+        f"remove the old key and run this again.\nRun on the control node:\n  ssh-keygen -R 10.1.1.1 -f {path}"
+        f"",
     )
 
 

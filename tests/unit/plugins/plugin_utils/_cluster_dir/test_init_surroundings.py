@@ -88,8 +88,8 @@ def test_a_directory_whose_ansible_cfg_would_not_be_read(tmp_path):
     with pytest.raises(InitError) as raised:
         directory.resolve(str(tmp_path))
     assert raised.value.mistakes == (
-        f"k8n_dir: everyone may write into {tmp_path}: its mode is 0777, and what is kept there can be replaced. "
-        f"Run: chmod o-w {tmp_path}",
+        f"k8n_dir: everyone may write into {tmp_path}: its mode is 0777, and what is kept there can be replaced."
+        f"\nRun on the control node:\n  chmod o-w {tmp_path}",
     )
 
 

@@ -83,8 +83,8 @@ def test_one_that_everyone_may_write_into(home: Path, below: str) -> None:
     (home / "open").chmod(0o777)
 
     assert mistakes(home / "open" / below, "k8n_dir") == [
-        f"k8n_dir: everyone may write into {home}/open: its mode is 0777, and what is kept there can be replaced. "
-        f"Run: chmod o-w {home}/open"
+        f"k8n_dir: everyone may write into {home}/open: its mode is 0777, and what is kept there can be replaced."
+        f"\nRun on the control node:\n  chmod o-w {home}/open"
     ]
 
 
@@ -102,7 +102,7 @@ def test_a_sticky_one_is_well_where_the_next_is_ones_own(
     assert [text.split(": ")[1] for text in mistakes(home / "tmp" / "prod", "k8n_dir")] == [
         "everyone may write into " + str(home / "tmp"),
         f"{home}/tmp/prod belongs to other, who may write into it and replace what is kept there. Work as other, "
-        "choose another directory, or run",
+        f"choose another directory, or change its owner.\nRun on the control node as root:\n  chown me {home}/tmp/prod",
     ]
 
 
@@ -115,7 +115,7 @@ def test_a_group(home: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     owned(monkeypatch, home / "shared")
     assert mistakes(home / "shared" / "prod", "k8n_dir") == [
         f"k8n_dir: other of the group staff may write into {home}/shared: its mode is 0770, and what is kept there "
-        f"can be replaced. Run: chmod g-w {home}/shared"
+        f"can be replaced.\nRun on the control node:\n  chmod g-w {home}/shared"
     ]
 
 

@@ -132,15 +132,15 @@ def test_a_batch_that_is_missing_or_old_is_said(folder: Path) -> None:
 
     found = batches.read(folder, {**HOSTS, "new": ""}, NOW)
 
-    run = "Run: ansible-playbook -i /i k8n.cluster.preflight --limit"
+    run = "\nRun on the control node:\n  ansible-playbook -i /i k8n.cluster.preflight --limit"
     assert list(found.results["probes"]) == ["a", "c", "d"]
     missing, new = found.missing
-    assert missing.startswith(f"Batch 1 has no report of b. {run} @{folder}/1/hosts -e ")
+    assert missing.startswith(f"Batch 1 has no report of b.{run} @{folder}/1/hosts -e ")
     assert new == (
         f"No batch has new. Run k8n.cluster.batches with -e k8n_batches_dir={folder}, and then the batches."
     )
     [old] = found.old
-    assert old.startswith(f"Batch 1 ran 7 h ago, and its hosts may have changed since. {run} @")
+    assert old.startswith(f"Batch 1 ran 7 h ago, and its hosts may have changed since.{run} @")
 
 
 def test_hosts_of_the_same_name_in_another_inventory_are_others(folder: Path) -> None:
@@ -151,7 +151,8 @@ def test_hosts_of_the_same_name_in_another_inventory_are_others(folder: Path) ->
     [other] = found.missing
     assert other.startswith(
         "Batch 2 looked at d at another address than this inventory has. If the folder is another cluster's, give "
-        "another k8n_batches_dir; else run: ansible-playbook -i /i k8n.cluster.preflight --limit @"
+        "another k8n_batches_dir.\nOtherwise run on the control node:\n  ansible-playbook -i /i "
+        "k8n.cluster.preflight --limit @"
     )
 
 
@@ -251,7 +252,7 @@ def test_no_report(folder: Path, text: str) -> None:
     (folder / "1" / "preflight.json").write_text(text)
     with pytest.raises(MistakesError) as raised:
         batches.read(folder, HOSTS, NOW)
-    assert [text.partition(". Run: ")[0] for text in raised.value.mistakes] == [
+    assert [text.partition(".\nRun on the control node:\n  ")[0] for text in raised.value.mistakes] == [
         "Batch 1 has no report of a, b", "Batch 2 has no report of c, d",
     ]  # fmt: skip
 
@@ -346,7 +347,7 @@ def test_what_is_no_answer_is_missing(verified: Path, text: str) -> None:
     assert found.left_out == ["c", "new"]
     missing, new = found.missing
     assert missing.startswith(
-        "Batch 2 has no report of c. Run: ansible-playbook -i /i k8n.cluster.verify --limit @"
+        "Batch 2 has no report of c.\nRun on the control node:\n  ansible-playbook -i /i k8n.cluster.verify --limit @"
     )
     assert new == (
         f"No batch has new. Run k8n.cluster.batches with -e k8n_batches_dir={verified} -e "
@@ -367,10 +368,10 @@ def test_an_audit_knows_the_facts_that_all_batches_have_gathered(tmp_path: Path)
         f"export ANSIBLE_CACHE_PLUGIN_CONNECTION='{folder}/facts'",
     ]
     run = f"k8n.cluster.audit --limit '@{folder}/1/hosts' -e "
-    assert lines[2].startswith(f'ansible-playbook "$@" {run}')
+    assert lines[2].startswith(f'ansible-playbook "$@"{run}')
     [batch] = json.loads((folder / "batches.json").read_text())["batches"]
     assert shlex.join(batch["command"]).startswith(
-        f"env ANSIBLE_CACHE_PLUGIN=jsonfile 'ANSIBLE_CACHE_PLUGIN_CONNECTION={folder}/facts' ansible-playbook {run}"
+        f"env ANSIBLE_CACHE_PLUGIN=jsonfile 'ANSIBLE_CACHE_PLUGIN_CONNECTION={folder}/facts' ansible-playbook{run}"
     )
     assert batches.shared_facts(batches.VERIFY, folder) == {}
 

@@ -59,8 +59,8 @@ def test_what_is_said_where_the_kubeconfig_is_here():
         "n2      NotReady  <none>         v1.35.4  10.1.1.3\n"
         "node-1  Ready     control-plane  v1.35.4  10.1.1.2\n"
         "\n"
-        "The kubeconfig is /my prod/artifacts/admin.conf: an administrator's login, readable only by you.\n"
-        "It is merged into no other kubeconfig. Next:\n"
+        "The kubeconfig is /my prod/artifacts/admin.conf: cluster admin credentials, readable only by you.\n"
+        "It is not merged into any other kubeconfig. Next:\n"
         "  export KUBECONFIG='/my prod/artifacts/admin.conf'\n"
         "  kubectl get pods -A"
     )
@@ -73,7 +73,7 @@ def test_what_is_said_where_the_kubeconfig_is_here():
 def test_what_is_said_where_it_is_not():
     assert summary.text(NODES, "node-1", "", True).endswith(
         "\n\n"
-        "Root on node-1 has access: kubectl get pods -A\n"
+        "To use the cluster, run on node-1 as root:\n  kubectl get pods -A\n"
         "To get its kubeconfig onto this machine, readable only by you:\n"
         "  ansible-playbook k8n.cluster.verify -b -e k8n_fetch_kubeconfig=true"
     )

@@ -289,7 +289,7 @@ def test_only_expired_runs_and_dead_runs_of_this_control_node_are_removed():
 
     own, *removed = test.requests[-1][2]["namespaces"]
     assert removed == ["killed", "old"]
-    assert test.warning.endswith(f"run: kubectl delete namespace --ignore-not-found {own}")
+    assert test.warning.endswith(f"\n  kubectl delete namespace --ignore-not-found {own}")
 
 
 @settings(derandomize=True, deadline=None, max_examples=100, database=None)

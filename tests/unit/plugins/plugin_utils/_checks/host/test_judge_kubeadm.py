@@ -7,7 +7,7 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import block, warn
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, block, on_host, warn
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.host import kubeadm
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.model import Host, Judged
 
@@ -101,7 +101,7 @@ def test_a_run_that_ended_before_the_network_plugin(initialized):
             "network_plugin_unfinished",
             "An earlier run ended after kubeadm and before the network plugin: there is nothing in /etc/cni/net.d yet. "
             "Kubespray by itself would first wait for Ready nodes, which only the plugin makes.",
-            "Nothing to do: k8n.cluster.deploy and k8n.cluster.kubespray go on without that wait.",
+            "Nothing to do: k8n.cluster.deploy and k8n.cluster.kubespray skip that wait.",
         )
     ]
 
@@ -110,10 +110,11 @@ def test_a_run_that_ended_within_kubeadm_init():
     assert judged({**UNFINISHED, "initialized": False}).problems == [
         block(
             "kubeadm_init_unfinished",
-            "An earlier run ended within kubeadm init, and Kubespray does not run that again: "
+            "An earlier run stopped during kubeadm init, and Kubespray does not run that again: "
             "/var/lib/kubelet/config.yaml is there already, but no host can join (the API server has no ConfigMap "
             "cluster-info).",
-            f"Run on the host: {RESET}; then the same command again.",
+            "Reset the host with kubeadm, then run the playbook again.",
+            [on_host(RESET)],
         )
     ]
 
@@ -131,11 +132,11 @@ def test_a_run_that_ended_within_kubeadm_join(groups, found, left):
     assert judged(found, groups).problems == [
         block(
             "kubeadm_join_unfinished",
-            f"An earlier run ended within kubeadm join and left {left}: kubeadm would refuse to join the host once "
+            f"An earlier run stopped during kubeadm join and left {left}: kubeadm would refuse to join the host once "
             "more (FileAvailable).",
-            "Look again in a minute, since a kubelet that runs may still join by itself. If it stays like this, run "
-            "on the "
-            f"host: {RESET}; then the same command again.",
+            "Check again in a minute: a running kubelet may still join. If it does not, reset the host with kubeadm "
+            "and run the playbook again.",
+            [on_host(RESET)],
         )
     ]
 
@@ -171,8 +172,11 @@ def test_a_kernel_that_does_not_forward():
             "kernel_forwarding_off",
             "/proc/sys/net/ipv4/ip_forward is 0, kubeadm wants 1 (FileContent), and it cannot be set on this host: "
             "/proc/sys is read-only.",
-            "Set it where the host's kernel is, with: sysctl -w net.ipv4.ip_forward=1; a container needs --privileged, "
-            "or --sysctl net.ipv4.ip_forward=1.",
+            Fix(
+                "Set it outside the container, or start the container with --privileged or --sysctl "
+                "net.ipv4.ip_forward=1.",
+                [on_host("sysctl -w net.ipv4.ip_forward=1", "the underlying machine")],
+            ),
         )
     ]
     assert forwards(ipv6={"value": None, "read_only": False}) == [
@@ -255,7 +259,7 @@ def test_other_folders_are_in_the_command():
     own = {"kubeadm": {"ignored": [], "cert_dir": None}, "directories": settings}
     (problem,) = judged({"joining": True}, NODE, **own).problems
     assert "left /srv/k/bootstrap-kubelet.conf:" in problem["message"]
-    assert f"'/opt/my bin/kubeadm' reset -f {KEEP} --cert-dir /srv/k/ssl;" in problem["fix"]
+    assert problem["fix"].endswith(f"'/opt/my bin/kubeadm' reset -f {KEEP} --cert-dir /srv/k/ssl")
 
 
 @pytest.mark.parametrize(("deployment", "kept"), [("host", True), ("kubeadm", False)])
@@ -272,9 +276,10 @@ def test_kubesprays_own_reset_would_take_the_data_of_etcd():
     (problem,) = judged(HALF_JOINED, kube_version="1.35.4").problems
     assert problem == block(
         "kubeadm_join_unfinished",
-        "An earlier run ended within kubeadm join. Kubespray would reset this host with kubeadm before it joins again, "
-        "and that empties /var/lib/etcd below the member of etcd that runs here.",
-        f"Run on the host: {RESET}; then the same command again.",
+        "An earlier run stopped during kubeadm join. Kubespray would reset this host with kubeadm before it joins "
+        "again, and that empties /var/lib/etcd while the etcd member on this host uses it.",
+        "Reset the host with kubeadm, then run the playbook again.",
+        [on_host(RESET)],
     )
 
 

@@ -154,5 +154,5 @@ def test_an_ignored_state_directory_is_reported_with_a_working_command(tmp_path)
     repository(tmp_path, ".k8n/\n")
     warning = next(git.warnings(tmp_path))
     assert warning.startswith("git ignores .k8n/deployed.json, ")
-    subprocess.run(["sh", "-c", warning.partition("run: ")[2]], check=True)
+    subprocess.run(["sh", "-c", warning.splitlines()[-1]], check=True)
     assert not [*git.warnings(tmp_path)]

@@ -381,6 +381,6 @@ def test_a_directory_that_everyone_may_write_into(tmp_path: Path) -> None:
     (tmp_path / "open").chmod(0o777)
 
     assert mistakes(Wanted(str(tmp_path / "open" / "prod"), "v1")) == [
-        f"k8n_dir: everyone may write into {tmp_path}/open: its mode is 0777, and what is kept there can be replaced. "
-        f"Run: chmod o-w {tmp_path}/open"
+        f"k8n_dir: everyone may write into {tmp_path}/open: its mode is 0777, and what is kept there can be replaced."
+        f"\nRun on the control node:\n  chmod o-w {tmp_path}/open"
     ]
