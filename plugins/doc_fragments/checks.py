@@ -12,9 +12,8 @@ from textwrap import indent
 _SUDO = r"""
 samples:
   description:
-    - How often a working sudo is timed at most.
-    - The first run that takes more than a second is the last one, so that a sudo of 20 seconds
-      costs 20 seconds and not 60. So is the first one that takes less than 0.2 seconds.
+    - Maximum number of sudo calls to time.
+    - Sampling stops after a call that takes more than 1 second or less than 0.2 seconds.
   type: int
   default: 3
 timeout:
@@ -24,7 +23,7 @@ timeout:
   default: 30.0  # sudo_timeout_seconds
 slow_seconds:
   description:
-    - The longest time for one sudo, in seconds, that is not a problem.
+    - Maximum acceptable duration of one sudo call, in seconds.
   type: float
   default: 2.0  # sudo_seconds
 """
@@ -32,13 +31,13 @@ slow_seconds:
 _HOSTNAME = r"""
 expected:
   description:
-    - The name that the host should have.
+    - The expected hostname.
     - The default is the host's name in the inventory, which is what Kubespray renames the host to.
   type: str
 renamed:
   description:
-    - Whether the host gets that name. With V(false) it keeps the one that it has, and that one is looked up.
-    - The default is Kubespray's variable C(override_system_hostname), which is V(true) where nobody sets it.
+    - Whether the host will be renamed. If V(false), its current hostname is resolved instead.
+    - The default is Kubespray's variable C(override_system_hostname), or V(true) if that is unset.
   type: bool
 timeout:
   description: How long to wait until the name is resolved, in seconds.
@@ -53,12 +52,12 @@ samples:
   default: 10
 max_connect_seconds:
   description:
-    - The longest time for a new connection with its first command, in seconds, that is not a problem.
+    - Maximum acceptable time to connect and run a first command, in seconds.
   type: float
   default: 5.0  # ssh_connect_seconds
 max_rtt_ms:
   description:
-    - The longest median of the round trips, in milliseconds, that is not a problem.
+    - Maximum acceptable median round-trip time, in milliseconds.
   type: float
   default: 300.0  # ssh_rtt_ms
 """
@@ -68,7 +67,7 @@ reconnect:
   description:
     - Whether to close an open connection first, as C(meta=reset_connection) does, so as to measure a
       new one.
-    - If V(false), a new connection is only measured where none was open.
+    - If V(false), a new connection is measured only if none was open.
   type: bool
   default: {default}
 """
@@ -76,42 +75,41 @@ reconnect:
 _SETTINGS = r"""
 settings:
   description:
-    - What M(k8n.cluster.kubespray_settings) returned. Checks that need something of it which is not
-      there do not say that all is well.
-    - The dictionary, or the name that a task has registered it by. With a name many hosts take less
-      time, since Ansible has no template to fill in for each.
+    - The result of M(k8n.cluster.kubespray_settings). A check that needs a missing setting does not pass.
+    - Either the dictionary or the name of the registered variable. The name is faster with many hosts, because it
+      avoids templating.
   type: raw
   default: {}
 thresholds:
   description:
-    - Other thresholds than the default ones, by name, as in the variable C(k8n_thresholds).
+    - Threshold overrides by name, as in the variable C(k8n_thresholds).
   type: dict
   default: {}
 checks:
   description:
-    - What becomes of what a check finds, by the check's id. V(block), V(warn) or V(off).
+    - Severity overrides by check id, each V(block), V(warn) or V(off).
   type: dict
   default: {}
 proxies:
   description:
-    - The proxies through which the host reaches the web, with the keys C(http_proxy),
+    - The host's proxy settings, with the keys C(http_proxy),
       C(https_proxy) and C(no_proxy). The key C(ssl_cert_file) takes Kubespray's C(https_proxy_cert_file).
-    - They reach nothing but the standard input of the process that uses them.
+    - They are passed only to the standard input of the process that uses them.
   type: dict
   default: {}
 """
 
 _CONTROL = r"""
 become_password:
-  description: The become password in force for the host, in base64. Never logged.
+  description: The host's become password, in base64. Never logged.
   type: str
 become_command:
-  description: The program of sudo and its options that are in force for the host.
+  description: The host's sudo executable and flags.
   type: list
   elements: str
   default: [sudo]
 wrapped_prompt:
-  description: Whether this ansible-core finds its prompt within that of sudo-rs.
+  description: Whether this ansible-core recognises its password prompt inside that of sudo-rs.
   type: bool
   default: false
 pipelining:
@@ -128,8 +126,8 @@ _PROBE_CONTROL = (
     + r"""
 wants:
   description:
-    - What is to be found out on the host, with O(proxies), as JSON in base64. Never logged, since an
-      address of the web may hold a password.
+    - The data to collect on the host, and O(proxies), as JSON in base64. Never logged, because a URL
+      can contain a password.
   type: str
 program:
   description:
@@ -139,8 +137,8 @@ program:
 )
 
 _CONTROL_TEXT = """
-- What only the control node knows of the connection. The action plugin fills it in.
-- It is refused in a playbook. To give a become password, use Ansible's own ways, such as
+- Internal. Connection settings, supplied by the action plugin.
+- Setting it in a playbook is an error. To provide a become password, use
   C(--ask-become-pass) or the variable C(ansible_become_password).
 """
 

@@ -6,18 +6,16 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: ip_list
-short_description: Makes a Kubespray inventory from a list of IP addresses
+short_description: Build a Kubespray inventory from a list of IP addresses
 version_added: 0.1.0
 author:
   - k8n contributors (@k8n)
 description:
-  - Makes the whole inventory that Kubespray wants (hosts with their variables and the groups
-    C(kube_control_plane), C(kube_node), C(etcd), C(k8s_cluster) and C(calico_rr)) from a list of IP
-    addresses.
-  - The source file is a YAML file whose name ends in C(k8n.yml) or C(k8n.yaml).
-  - All mistakes in the input are reported at once, each with its place. After a mistake there is no
-    inventory at all.
-  - It takes the place of C(inventory_builder), which Kubespray removed after version 2.26.
+  - Builds a complete Kubespray inventory from a list of IP addresses, with host variables and the groups
+    C(kube_control_plane), C(kube_node), C(etcd), C(k8s_cluster) and C(calico_rr).
+  - The source is a YAML file whose name ends in C(k8n.yml) or C(k8n.yaml).
+  - All input errors are reported together, with their locations. If there are any, no hosts are added.
+  - Replaces C(inventory_builder), which Kubespray removed after version 2.26.
 options:
   plugin:
     description: Marks the file as a source of this plugin.
@@ -27,93 +25,83 @@ options:
       - k8n.cluster.ip_list
   nodes:
     description:
-      - The machines of the cluster, as a list of entries or as one text of entries with blanks
-        between them.
-      - An entry is an address (V(10.10.1.2)); a range (V(10.10.1.2-10.10.1.9) or V(10.10.1.2-9)); a
-        network (V(10.10.1.0/28), its usable addresses); V(ip,access_ip); V(name,ip);
-        V(name,ip,access_ip); or a mapping.
-      - A comma inside an entry binds. A comma before a blank separates, like the blank alone. So
-        V(10.10.1.2,10.10.1.3) is one host with its access address, and V(10.10.1.2 10.10.1.3) is
-        two hosts.
-      - A mapping has the keys C(ip), C(name), C(access_ip), C(ip6), C(access_ip6), C(ansible_host)
-        (an address or a DNS name; the default is the access address) and C(vars) (host variables).
-      - C(vars) may hold templates and vaulted values, like the host variables of a YAML inventory.
-        Nothing else in this file is a template, O(vars), O(compose), O(groups) and O(keyed_groups) aside.
-      - The access address is where the other hosts of the cluster, and Ansible, reach the host. The
-        default is its own address.
-      - One entry holds at most 65,536 addresses.
-      - IPv6 addresses become C(ip6) and C(access_ip6), the variables that Kubespray reads for IPv6.
-        If all hosts have IPv6 addresses only, C(ipv4_stack=false) and C(ipv6_stack=true) are set
-        for the group C(all); if all have both, C(ipv6_stack=true) is set. The C(group_vars)
-        override this.
-      - All hosts must have one address family in common.
-      - Mutually exclusive with O(nodes_file). If the source file has neither, the environment
-        variable is read.
+      - The cluster's hosts, as a list of entries or a space-separated string.
+      - An entry is an address (V(10.10.1.2)); a range (V(10.10.1.2-10.10.1.9) or V(10.10.1.2-9)); a network
+        (V(10.10.1.0/28), its usable addresses); V(ip,access_ip); V(name,ip); V(name,ip,access_ip); or a mapping.
+      - A comma joins the fields of one entry, unless a space follows it. V(10.10.1.2,10.10.1.3) is one host with its
+        access address, and V(10.10.1.2 10.10.1.3) is two hosts.
+      - A mapping has the keys C(ip), C(name), C(access_ip), C(ip6), C(access_ip6), C(ansible_host) (an address or DNS
+        name, by default the access address) and C(vars) (host variables).
+      - C(vars) may contain templates and vaulted values, as in a YAML inventory. Otherwise only O(vars), O(compose),
+        O(groups) and O(keyed_groups) are templated.
+      - Ansible and the other hosts reach a host at its access address, which defaults to its own address.
+      - One entry expands to at most 65,536 addresses.
+      - IPv6 addresses become Kubespray's C(ip6) and C(access_ip6). If all hosts are IPv6-only, the group C(all) gets
+        C(ipv4_stack=false) and C(ipv6_stack=true). If all are dual-stack, it gets C(ipv6_stack=true). C(group_vars)
+        override these.
+      - All hosts must share an address family.
+      - Mutually exclusive with O(nodes_file). If neither is set, the environment variable is used.
     type: raw
     env:
       - name: K8N_NODES
   nodes_file:
     description:
-      - A text file with the same entries as O(nodes), one or more per line. V(#) starts a comment.
+      - Text file with entries as in O(nodes), one or more per line. V(#) starts a comment.
       - It can also be a table with a header row (CSV), C(/etc/hosts) lines, JSON, a Terraform list or a shell array.
         The format is detected from the content. A multi-line string in O(nodes) is read in the same way.
-      - A relative path starts at the folder of the source file.
+      - A relative path is resolved from the directory of the source file.
     type: str
   exclude:
     description:
-      - Entries (the same forms as in O(nodes), and names) that are left out.
-      - An address stands for the host that has it as one of its addresses; a range or network for
-        all hosts in it. A comma binds name and addresses of one host here too.
-      - To leave a host out here does not renumber the others, see C({index}) in O(naming).
+      - Hosts to omit, as names or entries in the format of O(nodes).
+      - An address matches the host that has it, and a range or network matches all hosts in it. A comma joins the
+        name and addresses of one host.
+      - Excluding a host does not renumber the others; see C({index}) in O(naming).
     type: raw
     default: []
   control_plane:
     description:
-      - How many hosts are control plane (the first in list order), or a list of their addresses or
-        names (the forms of O(exclude)), wherever they stand in O(nodes). The first one is where
-        Kubespray initialises the cluster.
+      - Number of control plane hosts, taken from the start of O(nodes), or a list in the format of O(exclude).
+        Kubespray initialises the cluster on the first one.
     type: raw
     default: 1
   etcd:
     description:
-      - How many hosts are etcd members, or a list of their addresses or names.
-      - The default is 3 from three hosts on, else 1.
-      - With C(etcd_deployment_type=kubeadm) it has no effect, because kubeadm makes a member of each control plane
-        host. O(control_plane) then needs the odd number.
-      - An even number is refused unless O(allow_even_etcd=true), because it adds no fault
-        tolerance. More than half of the members must agree, so 4 members survive the loss of 1
-        like 3 do, and 2 survive none like 1 does.
+      - Number of etcd members, or a list of their addresses or names.
+      - Defaults to 3, or to 1 with fewer than three hosts.
+      - Ignored with C(etcd_deployment_type=kubeadm), which runs a member on each control plane host. O(control_plane)
+        must then be odd.
+      - An even number is rejected unless O(allow_even_etcd=true), because it adds no fault tolerance. Quorum is a
+        majority, so both 3 and 4 members tolerate one failure, and both 1 and 2 tolerate none.
     type: raw
   allow_even_etcd:
     description:
-      - Accept an even number of etcd members. The group C(all) then has the variable
-        C(k8n_allow_even_etcd), by which C(k8n.cluster.deploy) has Kubespray accept it, too.
-      - A waiver of C(even_etcd) in the variable C(k8n_waivers) is the same decision. It is seen
-        here as an extra variable, or in C(group_vars/all) beside the source file.
+      - Accept an even number of etcd members. Sets C(k8n_allow_even_etcd) on the group C(all), so that
+        C(k8n.cluster.deploy) also waives Kubespray's assertion.
+      - Waiving C(even_etcd) in C(k8n_waivers) has the same effect, if set as an extra variable or in
+        C(group_vars/all) beside the source file.
     type: bool
     default: false
   etcd_placement:
     description:
-      - Where a counted number of etcd members is placed. The zones come from O(zones).
-      - V(near_control_plane) takes the first control plane host, then the other hosts of its zone
-        in list order, then the other hosts in list order.
-      - V(spread) takes one host of each zone in turn; the zones in the order in which the list
-        mentions them.
-      - V(first) takes the first hosts in list order.
-      - Hosts added at the end of the list leave the members as they are with V(first). With
-        V(near_control_plane), a host added to the control plane's zone takes over as long as that
-        zone has fewer hosts than there are members. With V(spread), the same goes for a host in a
-        new or smaller zone as long as there are fewer zones than members. With O(layout=auto),
-        growing to O(dedicated_etcd_from) moves members if O(control_plane) is a list, and the
-        control plane if that is a count. In these cases the group C(all) gets the variable
-        C(k8n_etcd_pin), whose value is the line with O(etcd), or the lines with O(control_plane),
-        O(etcd) and O(workers), that keep the present cluster. Write them into the source file, in
-        place of those of the same name, once the cluster is deployed.
-      - In a directory that the playbook C(k8n.cluster.init) has made, M(k8n.cluster.cluster_record) writes down
-        what was deployed, and then nothing that is counted here moves any more.
-      - The variable is made from the list as it is now. It is right only if no host was added or
-        taken away since the deployment; else write down the members that the cluster has.
-      - Without O(etcd), the third host of a list raises the members from 1 to 3.
+      - How to select etcd members from the O(zones) if O(etcd) is a number.
+      - V(near_control_plane) selects the first control plane host, then other hosts in its zone, then the remaining
+        hosts, in list order.
+      - V(spread) selects one host from each zone in turn, in the order in which the zones appear in the host list.
+      - V(first) selects the first hosts in the list.
+      - Appending hosts can change the selection, except with V(first). With V(near_control_plane), a new host in the
+        control plane's zone replaces a member if that zone has fewer hosts than etcd has members. With V(spread), a
+        host in a new or smaller zone does so if there are fewer zones than members. With O(layout=auto), reaching
+        O(dedicated_etcd_from) moves the members if O(control_plane) is a list, or the control plane if it is a
+        number.
+      - In these cases the group C(all) gets C(k8n_etcd_pin). It contains the O(etcd) setting, or the
+        O(control_plane), O(etcd) and O(workers) settings, that pin the current layout. After deployment, put them in
+        the source file in place of the existing ones.
+      - C(k8n_etcd_pin) is computed from the current list. If hosts were added or removed since deployment, list the
+        cluster's actual members instead.
+      - In a directory created by C(k8n.cluster.init), M(k8n.cluster.cluster_record) records the deployed layout, and
+        the selection no longer changes.
+      - If O(etcd) is unset, adding a third host raises the number of members from 1 to 3.
     type: str
     choices:
       - near_control_plane
@@ -123,70 +111,65 @@ options:
   zones:
     description:
       - >-
-        Zone names and their networks, for example V({rack1: [10.10.1.0/24, 10.10.2.0/24]}). The
-        longest matching network counts.
-      - The default is one zone for each /24 (IPv6 /64), named like the network. If zones are given,
-        each host must be in one.
-      - Each host gets the name of its zone as C(k8n_zone).
-      - The first and last address of the zone's network (IPv6 the first) cannot be a host's. Give
-        the real, larger network here if V(10.10.1.0) or V(10.10.1.255) is a machine. Without zones a range that goes on
-        beyond such an address has it.
+        Zone names and their networks, for example V({rack1: [10.10.1.0/24, 10.10.2.0/24]}). The longest matching
+        prefix wins.
+      - By default, each /24 (IPv6 /64) is a zone named after the network. If zones are set, every host must be in
+        one.
+      - Each host gets its zone name as C(k8n_zone).
+      - A host cannot have the first or last address of its zone's network (for IPv6, the first). If V(10.10.1.0) or
+        V(10.10.1.255) is a host, specify the actual, larger network. Without zones, a range that crosses such an
+        address includes it.
     type: dict
     default: {}
   workers:
     description:
-      - Which hosts are in C(kube_node). V(all), V(exclude_control_plane) (all but those),
-        V(exclude_etcd), V(exclude_both), or a list of addresses or names.
+      - Members of C(kube_node). One of V(all), V(exclude_control_plane), V(exclude_etcd) and V(exclude_both), or a
+        list of addresses or names.
       - With O(layout=auto) the default depends on the number of hosts.
     type: raw
     default: all
   layout:
     description:
-      - V(stacked) puts control plane and etcd members on hosts of O(workers).
-      - V(auto) does what inventory_builder did with large clusters. From O(dedicated_etcd_from)
-        hosts on, the etcd members are no workers, the counted control plane comes after them in the
-        list, and the etcd hosts are C(calico_rr). From O(dedicated_control_plane_from) hosts on,
-        the control plane hosts are no workers either.
-      - If O(control_plane), O(etcd) or O(workers) name hosts, that counts and not V(auto). The same
-        goes for O(workers) with any value that the file gives.
-      - A list that grows to O(dedicated_etcd_from) moves a counted control plane, takes the etcd
-        members out of the workers and so changes names with C({role}). Kubespray cannot move them
-        in a deployed cluster. So as long as a list is shorter and O(control_plane) or O(etcd) is a
-        count, V(auto) sets C(k8n_etcd_pin), see O(etcd_placement), unless nothing but etcd can
-        change and that does not.
-      - With hosts in C(calico_rr) and calico as the network plugin, Kubespray wants the variable
-        C(cluster_id) (an IPv4 address), for example in C(group_vars/all). With C(calico_rr_id) and
-        C(calico_group_id) it binds groups of hosts to route reflectors of their own.
+      - V(stacked) runs the control plane and etcd on hosts that can also be O(workers).
+      - V(auto) follows inventory_builder's layout for large clusters. With at least O(dedicated_etcd_from) hosts,
+        etcd members are in C(calico_rr) and are not workers, and a numeric O(control_plane) selects the hosts after
+        them. With at least O(dedicated_control_plane_from) hosts, control plane hosts are not workers either.
+      - Host lists in O(control_plane) and O(etcd), and any explicit value of O(workers), take precedence over
+        V(auto).
+      - Growing to O(dedicated_etcd_from) hosts moves a numeric control plane, removes etcd members from the workers,
+        and changes names that use C({role}). Kubespray cannot apply this to a deployed cluster. Below that size,
+        V(auto) therefore sets C(k8n_etcd_pin) (see O(etcd_placement)) if O(control_plane) or O(etcd) is a number and
+        growth would change the layout.
+      - If C(calico_rr) has hosts and the network plugin is Calico, Kubespray requires C(cluster_id) (an IPv4
+        address), for example in C(group_vars/all). C(calico_rr_id) and C(calico_group_id) assign groups of hosts to
+        specific route reflectors.
     type: str
     choices:
       - stacked
       - auto
     default: stacked
   dedicated_etcd_from:
-    description: How many hosts make O(layout=auto) give hosts of their own to etcd.
+    description: Minimum number of hosts for which O(layout=auto) uses dedicated etcd hosts.
     type: int
     default: 50
   dedicated_control_plane_from:
-    description: How many hosts make O(layout=auto) give hosts of their own to the control plane.
+    description: Minimum number of hosts for which O(layout=auto) uses dedicated control plane hosts.
     type: int
     default: 200
   naming:
     description:
-      - A pattern for the names of hosts that are given without a name.
-      - C({role}) is the text from O(role_names); C({index}) the place in the list, from 1,
-        exclusions counted; C({ip}) the host's own address with dashes (IPv6 in full length);
-        C({octet1}) to C({octet4}) the parts of its IPv4 address; C({zone}) the zone's name in
-        letters, digits and dashes.
-      - The default gives names that never change when other hosts come or go. This also holds for
-        all placeholders but C({index}) (hosts before it in the list count) and C({role}) (a new
-        role is a new name).
-      - Names must be unique, obey RFC 1123 in lower case and have at most 63 characters.
+      - Name pattern for hosts without an explicit name.
+      - C({role}) is the string from O(role_names); C({index}) the position in the list, starting at 1 and counting
+        excluded hosts; C({ip}) the host's address with dashes (IPv6 fully expanded); C({octet1}) to C({octet4}) its
+        IPv4 octets; C({zone}) the zone name in letters, digits and dashes.
+      - Names are stable when other hosts are added or removed, unless the pattern uses C({index}) or C({role}).
+      - Names must be unique, lower-case RFC 1123 names of at most 63 characters.
     type: str
     default: node-{ip}
   role_names:
     description:
-      - The texts for C({role}) in O(naming). C(control_plane) is for control plane hosts, C(etcd)
-        for the hosts that are etcd members only under O(layout=auto), C(worker) for all others.
+      - Values of C({role}) in O(naming). C(control_plane) applies to control plane hosts, C(etcd) to the dedicated
+        etcd hosts of O(layout=auto), and C(worker) to all others.
     type: dict
     default:
       control_plane: cp
@@ -194,8 +177,7 @@ options:
       worker: node
   local_connection:
     description:
-      - With V(auto), the host that has an address of the machine on which Ansible runs gets
-        C(ansible_connection=local).
+      - V(auto) sets C(ansible_connection=local) for the host that has an address of the control node.
       - V(never) connects to every host in the same way.
     type: str
     choices:
@@ -204,25 +186,24 @@ options:
     default: never
   vars:
     description:
-      - Variables for many hosts at a time. A key says for which, V(all), the name of a zone, or the forms of O(exclude)
-        (addresses, ranges, networks and names, with blanks between them). Its value is a mapping of variables.
-      - Those of V(all) are variables of the group C(all), which the C(group_vars) override. The others are variables of
-        the hosts, which override the C(group_vars); what comes later wins, and the C(vars) of an entry of O(nodes) win
-        over all of them.
-      - The values may hold templates and vaulted values.
+      - Variables for sets of hosts. Each key is V(all), a zone name, or space-separated entries in the format of
+        O(exclude). Each value is a mapping of variables.
+      - Variables under V(all) are set on the group C(all), so C(group_vars) override them. The others are host
+        variables and override C(group_vars). Later keys override earlier ones, and C(vars) in an entry of O(nodes)
+        has the highest precedence.
+      - Values may contain templates and vaulted values.
     type: dict
     default: {}
   bastion:
     description:
-      - The host that the others are reached through, as V(user@address) or V(user@address:port). It becomes the host
-        C(bastion), as Kubespray wants it, and is none of the cluster.
+      - SSH jump host, as V(user@address) or V(user@address:port). It becomes the host C(bastion) that Kubespray
+        expects, and is not part of the cluster.
     type: str
 notes:
-  - O(groups) cannot have the keys C(kube_control_plane), C(kube_node), C(etcd), C(k8s_cluster) and
-    C(calico_rr), for their hosts are chosen and checked here.
-  - Ansible goes on without hosts after a mistake in an inventory source, with warnings and exit
-    status 0. Set C(any_unparsed_is_failed = true) in the section C([inventory]) of C(ansible.cfg)
-    to make it stop.
+  - O(groups) cannot define C(kube_control_plane), C(kube_node), C(etcd), C(k8s_cluster) or C(calico_rr), because this
+    plugin selects and validates their members.
+  - If an inventory source has an error, Ansible by default warns, continues without hosts and exits with status 0. To
+    make it fail, set C(any_unparsed_is_failed = true) in the C([inventory]) section of C(ansible.cfg).
 extends_documentation_fragment:
   - constructed
 """

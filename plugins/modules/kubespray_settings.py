@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: kubespray_settings
-short_description: Say what this cluster's Kubespray configuration asks of its hosts
+short_description: Derive host requirements from the Kubespray configuration (building block)
 version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
@@ -27,6 +27,7 @@ notes:
     download's address.
 extends_documentation_fragment:
   - k8n.cluster.attributes
+  - k8n.cluster.building_block
 seealso:
   - module: k8n.cluster.node_probe
   - module: k8n.cluster.between_check
