@@ -10,7 +10,10 @@ from collections.abc import Iterable, Iterator, Mapping
 from typing import Any, ClassVar
 
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.settled import Settled
-from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.between_hosts import check
+from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.between_hosts import (
+    addresses,
+    check,
+)
 from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import ControllerAction
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import groups as _groups
 
@@ -36,7 +39,17 @@ class ActionModule(ControllerAction):
             arguments["settings"],
             len(_groups.hosts(groups, _groups.NODE_GROUPS)),
             _addresses(task_vars["hostvars"], unknown),
+            {
+                host: _node(task_vars["hostvars"][host], found.get(host))
+                for host in _groups.hosts(groups)
+            },
         )
+
+
+def _node(variables: Mapping[str, Any], probed: Mapping[str, Any] | None) -> addresses.Node:
+    settled = Settled(variables)
+    given = {name: settled.get(name) for name in set(variables).intersection(addresses.VARIABLES)}
+    return addresses.Node(_groups.with_made(variables["group_names"]), given, probed)
 
 
 def _addresses(hostvars: Mapping[str, Any], hosts: Iterable[str]) -> Iterator[str]:

@@ -32,7 +32,11 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.host.answer im
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.model import Host
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import roles
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ssh import program
-from ansible_collections.k8n.cluster.plugins.plugin_utils._ssh.become import Secret
+from ansible_collections.k8n.cluster.plugins.plugin_utils._ssh.become import (
+    Secret,
+    become_plugin,
+    is_sudo,
+)
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ssh.channel import channel_command
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ssh.connection import (
     ShellError,
@@ -115,11 +119,15 @@ class ActionModule(CheckAction):
         )
         values: dict[str, Any] = dict.fromkeys(_VALUES)
         off = {name for name, level in wishes.levels.items() if level == levels.OFF}
-        found, problems = self._look(options, variables, judge.wants(host, off))
+        method = str(self.value(variables, "ansible_become_method") or self._task.become_method)
+        if is_sudo(method):
+            found, problems = self._look(options, variables, judge.wants(host, off))
+        else:
+            found, problems = self._look_with(method, options, variables, judge.wants(host, off))
         answer = take(found.pop("answer", None), _SUBJECTS)
         values.update(found)
         values.update(_summary(answer))
-        judged = access.judge(values, problems, hostname["renamed"])
+        judged = access.judge(values, problems, hostname["renamed"], is_sudo(method))
         judged.join(judge.judge(answer, host))
         said = levels.apply(judged, wishes.levels).as_result()
         problems = said.pop("problems")
@@ -155,6 +163,38 @@ class ActionModule(CheckAction):
         else:
             found, more = self._probe(options, variables, wants)
         return {"latency": latency, **found}, problems + more
+
+    def _look_with(
+        self, method: str, options: dict[str, Any], variables: dict[str, Any], wants: dict[str, Any]
+    ) -> tuple[dict[str, Any], list[Problem]]:
+        """As _look(), for su, doas and others: the probe can only run sudo, so Ansible escalates."""
+        try:
+            latency, problems = self.latency(options["latency"])
+        except ShellError as exc:
+            return {}, [self.shell_problem(exc)]
+        except AnsibleError as exc:
+            return {}, [self._unreachable(exc, variables)]
+        if error := self._escalate(method, self.host_variables(variables)):
+            self._connection.set_become_plugin(None)
+            problems = [*problems, access.become_failed(method, one_line(error))]
+        found, more = self._probe(options, variables, wants)
+        return {"latency": latency, **found}, problems + more
+
+    def _escalate(self, method: str, variables: dict[str, Any]) -> str:
+        """Turn become on for the rest of this check; returns the error if that does not give root."""
+        template = self._templar.copy_with_new_env(available_variables=variables).template
+        password = None
+        try:
+            plugin = become_plugin(method, self._play_context.become_pass, variables, template)
+            password = plugin.get_option("become_pass")
+            self._connection.set_become_plugin(plugin)
+            result = self._low_level_execute_command("id -u")
+            if result["stdout"].split()[-1:] == ["0"]:
+                return ""
+            error = f"id -u returned '{(result['stdout'] + result['stderr']).strip()}'"
+        except AnsibleError as exc:
+            error = str(exc)
+        return error.replace(str(password), "********") if password else error
 
     def _judged(
         self, found: Mapping[str, Any], options: dict[str, Any]

@@ -12,6 +12,7 @@ author:
   - The k8n maintainers (@k8n)
 description:
   - Finds hosts that are copies of each other, by hostname, machine-id, product UUID, MAC addresses and SSH host keys.
+  - Finds node addresses that are ambiguous, of the wrong IP family or shared, and shared node and etcd member names.
   - Finds addresses and routes of hosts that the networks of pods and services overlap with, pod and service networks
     that overlap with each other, and ones that are too small for the cluster. What a live cluster itself has set up on
     its hosts is not an overlap.

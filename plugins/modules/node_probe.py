@@ -108,6 +108,7 @@ latency:
 sudo:
   description:
     - What M(k8n.cluster.sudo_check) returns, under the same names, without problems and fix.
+    - With a working become method other than sudo, the probe runs as root, so the status is V(root).
     - V(null) where it was not run.
   returned: always
   type: dict

@@ -20,6 +20,8 @@ _TIMEOUT_SECONDS = 2.0
 _MAX_INTERFACES, _MAX_ADDRESSES, _MAX_ROUTES = 40, 16, 80
 # On a live cluster: a pair for each pod, and all service addresses on one interface.
 _OF_PODS = re.compile(r"(cali|lxc|veth|tap)[0-9a-f]{6,}$|kube-ipvs0$|nodelocaldns$")
+# Ansible's setup module looks these up in the routing table. No packet is sent.
+_DESTINATIONS = {"ipv4": "8.8.8.8", "ipv6": "2404:6800:400a:800::1012"}
 
 
 class _Default(NamedTuple):
@@ -30,14 +32,24 @@ class _Default(NamedTuple):
 
 
 def collect(_wants: Mapping[str, Any]) -> dict[str, Any]:
-    """interfaces, routes and the default route (of IPv4, else of IPv6); see parse()."""
-    return parse(
+    """interfaces, routes and the default route (of IPv4, else of IPv6); see parse().
+
+    sources has the addresses of the facts ansible_default_ipv4 and ansible_default_ipv6.
+    """
+    found = parse(
         output(["ip", "-j", "address", "show"], _TIMEOUT_SECONDS),
         [
             output(["ip", family, "-j", "route", "show"], _TIMEOUT_SECONDS)
             for family in ("-4", "-6")
         ],
     )
+    return {**found, "sources": {name: _source(to) for name, to in _DESTINATIONS.items()}}
+
+
+def _source(destination: str) -> str | None:
+    route = output(["ip", "route", "get", destination], _TIMEOUT_SECONDS)
+    match = re.search(r" src (\S+)", route or "")
+    return match[1] if match else None
 
 
 def parse(addresses: str | None, routes: list[str | None]) -> dict[str, Any]:

@@ -76,6 +76,24 @@ def sudo_way(
     return Way(str(password) if password not in (None, "") else None, command)
 
 
+def is_sudo(method: str) -> bool:
+    return method.rpartition(".")[2] == "sudo"
+
+
+def become_plugin(
+    method: str, prompted: str | None, variables: Mapping[str, Any], template: Callable[[Any], Any]
+) -> Any:
+    """The become plugin as a task with become would have it. Raises AnsibleError."""
+    plugin = become_loader.get(method)
+    if plugin is None:
+        raise errors.AnsibleError("no such become plugin is installed")
+    plugin.set_options(
+        task_keys={"become_user": "root", **({"become_pass": prompted} if prompted else {})},
+        var_options=option_variables("become", plugin, variables, template),
+    )
+    return plugin
+
+
 def _may_ask(flags: Sequence[str]) -> Iterator[str]:
     """Options of sudo without the one that forbids it to ask, as Ansible does it where it has a password."""
     for flag in flags:

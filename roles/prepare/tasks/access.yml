@@ -25,3 +25,5 @@
       when:
         - prepare_sudo | bool
         - __prepare_host.login_uid != '0'
+        # If su or doas works on a host without sudo, install it only on request.
+        - __prepare_host.sudo | length > 0 or prepare_grant_via != 'none' or prepare_passwordless_sudo | bool

@@ -40,6 +40,7 @@ fact_caching_connection = {folder}/facts
 fact_caching_timout = 86400
 callbacks_enabled = timer, nowhere
 task_timeout = 60
+inject_facts_as_vars = False
 [ssh_connection]
 ssh_args = -C
 ansible_ssh_args = -o ControlMaster=auto
@@ -126,6 +127,7 @@ BAD_FILE: dict[str, Cure] = {
     "config_key_removed": line,
     "config_key_deprecated": line,
     "config_overridden": unset_variables,
+    "facts_not_injected": key,
     "callback_missing": take_callback_out,
     "task_timeout_short": key,
     "fact_cache_public": facts_elsewhere,

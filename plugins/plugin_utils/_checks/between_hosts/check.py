@@ -14,7 +14,7 @@ from typing import Any
 
 from ..isolation import isolated, isolated_by_place
 from ..model import Judged, by_place
-from . import clones, sizes, subnets
+from . import addresses, clones, sizes, subnets
 
 
 def known(probes: Mapping[str, object]) -> dict[str, Mapping[str, Any]]:
@@ -34,11 +34,13 @@ def check(
     settings: Mapping[str, Any],
     nodes: int,
     others: Iterable[str] = (),
+    inventory: Mapping[str, addresses.Node] | None = None,
 ) -> dict[str, Any]:
     """What between_check returns.
 
     found is what known() returned, settings the result of kubespray_settings; nodes is the number of hosts that get a
     part of the pod network, others are the addresses of the cluster's hosts that are not in found.
+    inventory has all hosts of the cluster; the address checks apply only to these.
     """
     network = settings.get("network")
     judged = {host: Judged() for host in found}
@@ -52,9 +54,13 @@ def check(
             dict.fromkeys(found, subnets.CHECKS), subnets.judge, networks, network, others
         )
     )
+    inventory = inventory or {}
+    by_addresses = by_place(addresses.judge(inventory))
     for host, of_host in judged.items():
         of_host.add(clones.CHECKS, by_clones.get(host, ()))
         of_host.add(subnets.CHECKS, by_subnets.get(host, ()))
+        if host in inventory:
+            of_host.add(addresses.CHECKS, by_addresses.get(host, ()))
     cluster = Judged().add(sizes.CHECKS, isolated(sizes.CHECKS, sizes.judge, network, nodes))
     return {
         "hosts": {host: of_host.as_dict() for host, of_host in judged.items()},

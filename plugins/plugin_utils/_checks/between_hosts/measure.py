@@ -188,9 +188,14 @@ class _Run:
         targets: dict[str, list[str]] = {}
         alive = set(self._alive(self.found.addresses))
         for source, target in dict.fromkeys(pairs):
-            if source in alive and target in alive:
+            if source in alive and target in alive and not self._reaches_itself(source, target):
                 targets.setdefault(source, []).append(target)
         await _together(self._ask(source, each) for source, each in targets.items())
+
+    def _reaches_itself(self, source: str, target: str) -> bool:
+        """If the source has the target's address too, its own agent would answer."""
+        own = self.found.peers[source].bind or self.found.greetings[source].address
+        return self.found.addresses[target] == own
 
     async def _ask(self, source: str, targets: list[str]) -> None:
         asked = [self._target(source, target) for target in targets]

@@ -89,6 +89,11 @@ def _items(network: Mapping[str, Any] | None, key: str) -> list[Mapping[str, Any
     ]
 
 
+def host_interfaces(network: Mapping[str, Any] | None) -> list[Mapping[str, Any]]:
+    """The interfaces that the cluster has not created."""
+    return _items(network, "interfaces")
+
+
 def _own_addresses(network: Mapping[str, Any] | None) -> Iterator[str]:
     for interface in _items(network, "interfaces"):
         given = interface.get("addresses")

@@ -53,7 +53,8 @@ def peer(
     # Kubespray's own order, but for the last.
     stack = addresses.get("ipv4_stack")
     version = "" if stack is None or boolean(stack, strict=False) else "6"
-    ip = host_address(addresses.get(f"ip{version}"))
+    default = found(probe, "host", "network", "sources", f"ipv{version or 4}")
+    ip = host_address(addresses.get(f"ip{version}")) or host_address(default)
     return Peer(
         name=name,
         groups=groups,

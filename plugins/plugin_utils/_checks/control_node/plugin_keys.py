@@ -61,11 +61,18 @@ def _collections_keys() -> list[dict[str, set[str]]]:
     found = []
     for path in _plugin_files():
         text = path.read_text(encoding="utf-8", errors="replace")
-        if "section:" not in text:
-            continue
-        keys = {key.lower() for key in re.findall(r"\bkey: *[\"']?([^\s\"',}]+)", text)}
-        sections = re.findall(r"\bsection: *[\"']?([^\s\"',}]+)", text)
-        found.append(dict.fromkeys(sections, keys))
+        if "section:" in text:
+            found.append(documented_keys(text))
+    return found
+
+
+def documented_keys(text: str) -> dict[str, set[str]]:
+    """The ini keys in a plugin's source, by section. A key and its section share one list item."""
+    found: dict[str, set[str]] = {}
+    for item in re.split(r"\n *- |\{", text):
+        for section in re.findall(r"\bsection: *[\"']?([^\s\"',}]+)", item):
+            keys = re.findall(r"\bkey: *[\"']?([^\s\"',}]+)", item)
+            found.setdefault(section, set()).update(map(str.lower, keys))
     return found
 
 

@@ -101,6 +101,9 @@ def _evaluate(
     findings += isolated(
         "callback_missing", run.check_callbacks, callbacks, _missing_callback, sys.executable
     )
+    findings += isolated(
+        "facts_not_injected", run.check_injected_facts, in_force.setting("INJECT_FACTS_AS_VARS")
+    )
     findings += run.check_hosts(variables["groups"], hosts)
     values = {
         **found,

@@ -15,7 +15,7 @@ import stat
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from pathlib import Path
 
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import warn
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import block, warn
 
 from ..._ansible.settings import FILE_CACHES
 from ..._text.words import some
@@ -52,6 +52,17 @@ def _callback_cure(full_name: str, names: Value, python: str) -> str:
     if collection:
         return f"Run: ansible-galaxy collection install {collection}, or take it out."
     return "Install the plugin, or take it out."
+
+
+def check_injected_facts(inject: Value) -> Iterator[Finding]:
+    """Kubespray reads facts as top-level variables."""
+    if not inject.value:
+        yield block(
+            "facts_not_injected",
+            f"inject_facts_as_vars is false ({inject.said}). Kubespray reads facts as variables such as "
+            "ansible_os_family, and fails because they are undefined.",
+            f"{inject.change('true')}.",
+        )
 
 
 def check_fact_cache(

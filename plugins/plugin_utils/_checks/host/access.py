@@ -14,9 +14,9 @@ from itertools import chain
 from typing import Any
 
 from ansible.module_utils.parsing.convert_bool import boolean
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import Problem
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Problem, block
 
-from ..listed import ESSENTIAL, OF_ACCESS
+from ..listed import ESSENTIAL, OF_ACCESS, OF_SUDO
 from ..model import Finding, Judged, Skipped, Stage, Unknown
 from ..reasons import NOT_RUN
 
@@ -32,17 +32,41 @@ def renames(value: object) -> bool:
     return bool(boolean(value, strict=False))
 
 
-def judge(values: Mapping[str, Any], problems: Sequence[Problem], renamed: bool = True) -> Judged:
+def judge(
+    values: Mapping[str, Any], problems: Sequence[Problem], renamed: bool = True, sudo: bool = True
+) -> Judged:
     """What is known of a host's login and names.
 
     values: latency, sudo and hostname as node_probe returns them, None where not known; problems: what was found;
-    renamed: whether Kubespray gives the host its name in the inventory.
+    renamed: whether Kubespray gives the host its name in the inventory; sudo: whether that is the become method.
     """
     findings = _findings(values, problems)
     if not renamed:
         findings = (each for each in findings if _id(each) != _MISMATCH)
         findings = chain(findings, [Skipped(_MISMATCH, _KEEPS)])
+    if not sudo and values["sudo"] is not None:
+        findings = _without_sudo(findings)
     return Judged().add(OF_ACCESS, findings)
+
+
+def become_failed(method: str, error: str) -> Problem:
+    """For a become method other than sudo."""
+    return block(
+        "become_failed",
+        f"Cannot become root with {method}, which Kubespray needs: {error.rstrip('.')}.",
+        "Check ansible_become_method, and give the password with -K or in ansible_become_password. "
+        "su needs the password of root.",
+    )
+
+
+def _without_sudo(findings: Iterator[Finding]) -> Iterator[Finding]:
+    ids = [check.id for check in OF_SUDO]
+    for each in findings:
+        if _id(each) not in ids or (isinstance(each, dict) and each["id"] == "become_failed"):
+            yield each
+    for name in ids:
+        if name != "become_failed":
+            yield Skipped(name, "The become method is not sudo.")
 
 
 def _id(finding: Finding) -> str:

@@ -148,7 +148,7 @@ def _unread(variables: Sequence[unread.Unread]) -> Iterator[Problem]:
         yield warn(
             "variable_unread",
             f"{each.name}{_where(each.places)} is set, and nothing in this Kubespray reads it: it has no effect.",
-            f"{fix} If it is a variable of your own plays: k8n_checks: {{variable_unread: 'off'}}.",
+            f"{fix} If your own plays use it, add its name to the list k8n_own_variables.",
         )
     if len(variables) > _MOST:
         more = variables[_MOST:]

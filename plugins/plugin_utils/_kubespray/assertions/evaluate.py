@@ -23,11 +23,12 @@ from ansible.template import Templar
 
 from ..._ansible.templates import ERRORS
 from ..collection import SWITCH
-from . import facts, names
+from . import facts, names, undefined
+from .catalog import Catalog
 from .flow import Reader
 from .judge import GateOnHost, UnknownError, truth
 from .steps import Flow, Guard, PlayFlow, Step, listed, registered, short_action, target_template
-from .verdict import NO_FACTS, NOT_RUN, UNKNOWN, Findings, Verdict
+from .verdict import FAILS, NO_FACTS, NOT_RUN, UNKNOWN, Findings, Verdict
 
 _DEPENDS = "it depends on what Kubespray does in"
 _SKIPPED = {"changed": False, "skipped": True, "skip_reason": "Conditional result was False"}
@@ -65,22 +66,27 @@ class Evaluator:
                     if step.gate:
                         if step.task.run_once:
                             self.findings.once.add(step.gate.id)
-                        verdict = self._verdict(part, step, host)
+                        verdict = self._verdict(part, step, host, flow.catalog)
                         self.findings.add(step.gate.id, host.name, verdict)
                     if step.sets:
                         self._follow(part, step, host)
         return self.findings
 
-    def _verdict(self, part: PlayFlow, step: Step, host: Any) -> Verdict:
+    def _verdict(self, part: PlayFlow, step: Step, host: Any, catalog: Catalog) -> Verdict:
+        runs = False
         try:
             variables = self._variables(part, step.task, host)
-            if not self._runs(part, step, host, variables):
+            runs = self._runs(part, step, host, variables)
+            if not runs:
                 return Verdict(NOT_RUN)
             return GateOnHost(self, step, host, variables).verdict()
         except UnknownError as exc:
             return Verdict(UNKNOWN, reason=str(exc))
         except ERRORS as exc:
-            return Verdict(UNKNOWN, reason=self._why(exc, host))
+            name = undefined.variable(exc, step, catalog)
+            if name is None:
+                return Verdict(UNKNOWN, reason=self._why(exc, host))
+            return _undefined(name, step, in_condition=not runs)
 
     def _follow(self, part: PlayFlow, step: Step, host: Any) -> None:
         """Do what a task does to variables, or note that what it sets is not known from here on."""
@@ -217,6 +223,22 @@ class Evaluator:
         if not self.reader.variables.get_vars(host=host).get("ansible_facts"):
             return NO_FACTS
         return " ".join(str(error).split()) or type(error).__name__
+
+
+def _undefined(name: str, step: Step, in_condition: bool) -> Verdict:
+    fix = f"Set {name} in group_vars: Kubespray has no default for it in this task."
+    advice = step.task.args.get("fail_msg") or step.task.args.get("msg")
+    if isinstance(advice, str) and not names.is_template(advice):
+        fix += f" The task's message is: {advice.strip()}"
+    return Verdict(
+        FAILS,
+        expression=f"{name} is defined",
+        values=((name, "undefined"),),
+        message=f"'{name}' is undefined",
+        fix=fix,
+        # ignore_assert_errors skips the assertion, but its conditions may still be evaluated.
+        broken=in_condition,
+    )
 
 
 def _request(task: Task, arguments: Mapping[str, Any]) -> dict[str, Any]:

@@ -12,6 +12,7 @@ from __future__ import annotations
 import difflib
 import re
 from collections.abc import Collection, Iterator, Mapping
+from fnmatch import fnmatchcase
 from pathlib import Path
 from typing import Any, NamedTuple
 
@@ -59,10 +60,12 @@ def find(
     if not strange:
         return []
     used = set(words_of_templates(given))
+    own = " ".join(strings(given.get("k8n_own_variables"))).replace(",", " ").split()
     found = {
         name: meant
         for name in strange
         if name not in used
+        and not any(fnmatchcase(name, pattern) for pattern in own)
         and (meant := _meant(name, kubespray.names)) is not None
         # Nothing is what comes of it, and nothing is what is wanted: Kubespray's own sample has such a one.
         and (meant or given[name] not in NOTHING)

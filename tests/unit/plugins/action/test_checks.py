@@ -419,6 +419,7 @@ def test_node_probe(make, monkeypatch):
         "unknown": [],
         "not_applicable": [
             *({"id": name, "reason": "The login is root."} for name in SUDO_CHECKS),
+            {"id": "become_failed", "reason": "The login is root."},
             {"id": "hostname_mismatch", "reason": "switched off by k8n_checks"},
         ],
         "fix": problem["fix"],

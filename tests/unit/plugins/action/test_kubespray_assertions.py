@@ -32,7 +32,7 @@ VALIDATE = """
   assert: {that: false}
   when: [far, not ignore_assert_errors]
 - name: Stop if nothing says so
-  assert: {that: nowhere.at.all}
+  assert: {that: ansible_nowhere.at.all}
   when: not ignore_assert_errors
 - name: Work out
   set_fact:

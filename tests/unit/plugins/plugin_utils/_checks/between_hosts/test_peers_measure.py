@@ -76,6 +76,13 @@ def listens(port):
         return probe.connect_ex(("127.0.8.1", port.number)) == 0
 
 
+def test_a_host_does_not_answer_for_another_with_the_same_address():
+    first = peer(1, "kube_control_plane")
+    second = Peer("n2", first.groups, first.bind, first.address, None, first.command)
+    found, _seconds = run(first, second)
+    assert (found.lost, found.results, found.mtus) == ({}, {}, {})
+
+
 def test_hosts_that_are_well():
     hubs = [peer(number, "kube_control_plane", "etcd") for number in (1, 2)]
     workers = [peer(number, "kube_node") for number in (3, 4)]

@@ -44,14 +44,14 @@ def test_what_is_not_known_of_a_sudo_that_does_not_work(status):
 
     assert {each.reason for each in judged.unknown} == {"sudo does not work for the login."}
     assert [each.id for each in judged.unknown] == [
-        name for name in named("sudo_") if name != f"sudo_{status}"
+        name for name in named(("sudo_", "become_")) if name != f"sudo_{status}"
     ]
 
 
 def test_root_needs_no_sudo():
     judged = judge({**WELL, "sudo": {"status": "root"}}, [])
 
-    assert judged.skipped == [(name, "The login is root.") for name in named("sudo_")]
+    assert judged.skipped == [(name, "The login is root.") for name in named(("sudo_", "become_"))]
 
 
 def test_a_login_is_only_judged_where_there_was_one():

@@ -154,11 +154,30 @@ def test_what_is_made_once_is_made_on_the_first_host_only(tree: Tree) -> None:
     assert result["report"][0]["once"] is True
 
 
-def test_an_undefined_variable_makes_a_gate_unknown_with_the_reason(tree: Tree) -> None:
-    tree.roles(check="- name: Set\n  assert: {that: nobody_sets_it > 1}\n" + ON)
-    found = tree.audit()["verdicts"]["set"]["h1"]
-    assert found["state"] == "unknown"
-    assert "'nobody_sets_it' is undefined" in found["reason"]
+def test_an_undefined_variable_fails_unless_the_run_may_set_it(tree: Tree) -> None:
+    names = ("missing", "indirect", "included", "registered", "ansible_later")
+    tree.write("roles/other/vars/debian.yml", "included: 2\n")
+    tree.roles(
+        "check",
+        check="".join(f"- name: {name}\n  assert: {{that: {name} > 1}}\n{ON}" for name in names)
+        + "- {name: condition, fail: {msg: Enable it.}, when: not missing}\n"
+        + "- {name: guarded, fail: {}, when: [false, not missing]}\n"
+        + "- {name: looped, fail: {}, when: item > 1, loop: [1]}\n",
+        other="- {command: id, register: registered}\n",
+    )
+    verdicts = tree.audit({"h1": {"indirect": "{{ missing }}"}})["verdicts"]
+    found = {name: hosts["h1"] for name, hosts in verdicts.items()}
+    assert {name: each["state"] for name, each in found.items()} == {
+        **dict.fromkeys(("missing", "indirect", "condition"), "fails"),
+        **dict.fromkeys(("included", "registered", "ansible_later", "looped"), "unknown"),
+        "guarded": "not_run",
+    }
+    assert found["indirect"]["values"] == [["missing", "undefined"]]
+    assert found["condition"]["fix"] == (
+        "Set missing in group_vars: Kubespray has no default for it in this task. The task's message is: Enable it."
+    )
+    assert (found["missing"]["broken"], found["condition"]["broken"]) == (False, True)
+    assert "'included' is undefined" in found["included"]["reason"]
 
 
 def test_a_host_without_facts_is_unknown_where_a_gate_reads_them(tree: Tree) -> None:

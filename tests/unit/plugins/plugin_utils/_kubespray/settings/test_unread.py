@@ -107,8 +107,15 @@ def judged(*found: Unread) -> list[Any]:
     ]
 
 
+@pytest.mark.parametrize("own", [["etcd_backup_*", "kube_team"], "etcd_backup_bucket, kube_team"])
+def test_own_variables_are_accepted_by_name(own):
+    given = dict.fromkeys(["etcd_backup_bucket", "kube_team", "kube_teams"], "x")
+    assert len(find(given)) == 3
+    assert [each.name for each in find({**given, "k8n_own_variables": own})] == ["kube_teams"]
+
+
 def test_what_is_said() -> None:
-    own = " If it is a variable of your own plays: k8n_checks: {variable_unread: 'off'}."
+    own = " If your own plays use it, add its name to the list k8n_own_variables."
     assert judged(
         Unread("dowload_run_once", "download_run_once", ("group_vars/all/x.yml:3",)),
         Unread("etcd_kubeadm_enabled", "", ()),

@@ -1,0 +1,47 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""Tell a variable that the user must define from one that Kubespray's run may still set."""
+
+from __future__ import annotations
+
+import re
+from functools import cache
+from pathlib import Path
+
+from ..collection import unreadable
+from .catalog import Catalog
+from .steps import Step
+
+_UNDEFINED = re.compile(r"'(\w+)' is undefined")
+# What modules return as facts.
+_FACT = re.compile(r"(ansible|getent|discovered_interpreter)_\w+|services|packages")
+_KEY = re.compile(r"^(\w+)\s*:", re.MULTILINE)
+
+
+def variable(error: BaseException, step: Step, catalog: Catalog) -> str | None:
+    """The undefined variable behind the error, if the task will fail on it in the real run too."""
+    match = _UNDEFINED.search(str(error))
+    tasks = (step.task, *(guard.include for guard in step.guards))
+    if not match or any(task.loop is not None or task.ignore_errors for task in tasks):
+        return None
+    name = match[1]
+    if _FACT.fullmatch(name) or name in catalog.setters or name in _includable(catalog.root):
+        return None
+    return name
+
+
+@cache
+def _includable(root: Path) -> frozenset[str]:
+    """The variables that include_vars may load."""
+    names: set[str] = set()
+    for path in root.glob("roles/**/vars/**/*.y*ml"):
+        try:
+            names.update(_KEY.findall(path.read_text(encoding="utf-8")))
+        except (OSError, ValueError) as exc:
+            raise unreadable(path, exc) from exc
+    return frozenset(names)

@@ -1,0 +1,114 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Differential test: our groups, variables and addresses against those in Kubespray's own roles, on local hosts."""
+
+from __future__ import annotations
+
+import json
+import sys
+
+import pytest
+import yaml
+from ansible_collections.k8n.cluster.plugins.module_utils._host import network
+from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.between_hosts import addresses
+from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import groups
+from ansible_collections.k8n.cluster.tests.unit import apart
+from ansible_collections.k8n.cluster.tests.unit.real_kubespray import ROOT, needs_kubespray
+
+LAYOUTS = {
+    "sample": """
+        [kube_control_plane]
+        a ip=192.0.2.1 access_ip=203.0.113.1
+        [etcd:children]
+        kube_control_plane
+        [kube_node]
+        b ansible_host=192.0.2.2
+    """,
+    "dedicated etcd, route reflector, IPv6": """
+        [kube_control_plane]
+        a ip=192.0.2.1 ip6=fd00::1 enable_dual_stack_networks=True
+        [etcd]
+        c ip=192.0.2.3 ip6=fd00::3 access_ip6=fd01::3 ipv4_stack=False ipv6_stack=True
+        [calico_rr]
+        b ipv6_stack=True access_ip=203.0.113.2
+    """,
+    "old names, incomplete k8s_cluster": """
+        [kube-master]
+        a ip=192.0.2.1
+        [k8s_cluster:children]
+        kube-master
+        [kube_node]
+        b ip=192.0.2.2
+        [no-floating]
+        b
+    """,
+}
+GROUPS = ("all", "etcd", "kube-master", *groups.DYNAMIC)
+# One variable for each pair of groups shows which of the two has precedence.
+PAIRS = {
+    f"pair_{one}_{other}": {GROUPS[one], GROUPS[other]}
+    for one in range(len(GROUPS))
+    for other in range(one)
+}
+DUMP = """
+- hosts: b
+  gather_facts: false
+  tasks:
+    - copy: {content: "{{ hostvars | to_json }}", dest: "{{ playbook_dir }}/seen.json"}
+"""
+
+
+def seen(folder, first, *options):
+    (folder / "site.yml").write_text(first + DUMP)
+    done = apart.ansible(
+        folder, "playbook", "-i", "hosts.ini", "-c", "local", "site.yml", *options,
+        ANSIBLE_ROLES_PATH=str(ROOT / "roles"), ANSIBLE_PYTHON_INTERPRETER=sys.executable,
+        ANSIBLE_PIPELINING="true",
+    )  # fmt: skip
+    assert done.returncode == 0, done.stdout
+    return json.loads((folder / "seen.json").read_text())
+
+
+def ours(folder, layout):
+    (folder / "hosts.ini").write_text(LAYOUTS[layout])
+    (folder / "group_vars").mkdir()
+    for group in GROUPS:
+        values = {name: group for name, pair in PAIRS.items() if group in pair}
+        (folder / f"group_vars/{group}.yml").write_text(yaml.safe_dump(values))
+    # Twice, as in most playbooks. The limit must not change what we see of the other hosts.
+    return seen(folder, "- import_playbook: k8n.cluster.dynamic_groups\n" * 2, "--limit", "b")
+
+
+@needs_kubespray
+@pytest.mark.parametrize("layout", LAYOUTS)
+def test_we_see_what_kubespray_sees(tmp_path, layout):
+    our = ours(tmp_path, layout)
+    play = "- {hosts: all, gather_facts: false, roles: [dynamic_groups, network_facts]}"
+    their = seen(tmp_path, play)
+    assert our.keys() == their.keys() >= {"a", "b"}
+    probed = {"network": network.collect({})}
+    for host, expected in their.items():
+        for name in ("group_names", *PAIRS):
+            assert our[host].get(name) == expected.get(name), (host, name)
+        node = addresses.Node(variables=our[host], probed=probed)
+        for name, access in (("main_ips", False), ("main_access_ips", True)):
+            assert [node.address(family, access) for family in node.families] == [
+                None if each in ("127.0.0.1", "::1") else each for each in expected[name]
+            ], (host, name)
+
+
+@needs_kubespray
+def test_the_mapping_is_kubesprays():
+    (task,) = yaml.safe_load((ROOT / "roles/dynamic_groups/tasks/main.yml").read_text())
+    assert task["vars"]["group_mappings"] == {key: [*each] for key, each in groups.DYNAMIC.items()}
+
+
+def test_group_vars_apply_outside_the_limit(tmp_path):
+    name = next(name for name, pair in PAIRS.items() if pair == {"all", "k8s_cluster"})
+    assert ours(tmp_path, "sample")["a"][name] == "k8s_cluster"
+
+
+def test_a_host_that_kubespray_would_leave_out_is_not_mapped():
+    assert not groups.missing({"all": ["a"], "kube-node": ["a"]})
