@@ -8,6 +8,7 @@ minor_changes:
   - preflight - ``cloud_init_overwrites`` warns if cloud-init can undo ``prepare`` at the next boot.
   - progress - explains failures of network plugins, package repositories, drains, webhooks and kernel modules.
 bugfixes:
+  - preflight - ``pod_network_overlap`` accepts a pod route that a removed node left behind.
   - ip_list - a comment no longer hides the rest of a file with CR line endings, and a name such as
     ``db1.dc-1.example.com`` is no longer taken for a range.
   - preflight - a disabled memory or cpu cgroup controller also blocks on joined nodes, and if ``SystemVerification``

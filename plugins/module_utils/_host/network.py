@@ -22,6 +22,8 @@ _MAX_INTERFACES, _MAX_ADDRESSES, _MAX_ROUTES = 40, 16, 80
 _OF_PODS = re.compile(r"(cali|lxc|veth|tap)[0-9a-f]{6,}$|kube-ipvs0$|nodelocaldns$")
 # Ansible's setup module looks these up in the routing table. No packet is sent.
 _DESTINATIONS = {"ipv4": "8.8.8.8", "ipv6": "2404:6800:400a:800::1012"}
+# Calico installs routes through BIRD, or through Felix with protocol number 80.
+_CALICO_PROTOCOLS = ("bird", "12", "80")
 
 
 class _Default(NamedTuple):
@@ -137,4 +139,6 @@ def _routes(items: list[Mapping[str, Any]]) -> tuple[list[dict[str, Any]], list[
             defaults.append(_Default(metric if isinstance(metric, int) else 0, to, via, dev))
         elif not _OF_PODS.match(str(dev)) and not to.startswith(("fe80:", "ff00:")):
             found.append({"to": to, "via": via, "dev": dev})
+            if str(item.get("protocol")) in _CALICO_PROTOCOLS:
+                found[-1]["calico_protocol"] = True
     return found, defaults

@@ -62,9 +62,10 @@ def judge(
     """
     wanted = read(settings)
     nodes = _addresses(networks).union(others)
+    calico = isinstance(settings, Mapping) and settings.get("plugin") == "calico"
     conflicts: dict[_Conflict, list[str]] = {}
     for host, network in networks.items():
-        for conflict in dict.fromkeys(_conflicts(network, wanted, nodes)):
+        for conflict in dict.fromkeys(_conflicts(network, wanted, nodes, calico)):
             conflicts.setdefault(conflict, []).append(host)
     told: set[tuple[str, str]] = set()
     for conflict, hosts in conflicts.items():
@@ -122,7 +123,7 @@ def _unknown(network: Mapping[str, Any] | None, wanted: list[Wanted]) -> Iterato
 
 
 def _conflicts(
-    network: Mapping[str, Any] | None, wanted: list[Wanted], nodes: frozenset[str]
+    network: Mapping[str, Any] | None, wanted: list[Wanted], nodes: frozenset[str], calico: bool
 ) -> Iterator[_Conflict]:
     inside = set()
     for text in _own_addresses(network):
@@ -132,12 +133,7 @@ def _conflicts(
                 inside.add(parse(text))
                 yield _Conflict(each, "address", str(address.network_address))
     found = [parse(text) for text in _own_addresses(network)]
-    found += [
-        parse(text)
-        for route in _items(network, "routes")
-        for text in texts([route.get("to")])
-        if not _of_pods(text, route.get("via"), wanted, nodes)
-    ]
+    found += map(parse, _foreign_routes(network, wanted, nodes, calico))
     for other in dict.fromkeys(found):
         for each in wanted:
             # The network of an address that is in it has been said.
@@ -147,13 +143,28 @@ def _conflicts(
                 )
 
 
-def _of_pods(route: str, via: object, wanted: list[Wanted], nodes: frozenset[str]) -> bool:
-    """Whether it is the way to another node's pods, as network plugins without a tunnel set it."""
-    if not isinstance(via, str) or via not in nodes:
-        return False
-    network = parse(route)
+def _foreign_routes(
+    network: Mapping[str, Any] | None, wanted: list[Wanted], nodes: frozenset[str], calico: bool
+) -> Iterator[str]:
+    """The destinations of all routes except those that a CNI plugin without a tunnel sets to other nodes' pods.
+
+    Such a route can outlive its node. It then still has Calico's protocol, or the same device and prefix length as
+    the routes to current nodes.
+    """
     pods = [each.network for each in wanted if each.check == "pod_network_overlap"]
-    return network is not None and any(holds(each, network) for each in pods)
+    current, unexplained = set(), []
+    for route in _items(network, "routes"):
+        for text in texts([route.get("to")]):
+            to, via = parse(text), route.get("via")
+            if to is None or not isinstance(via, str) or not any(holds(each, to) for each in pods):
+                yield text
+                continue
+            shape = str(route.get("dev")), to.prefixlen
+            if via in nodes:
+                current.add(shape)
+            elif to in pods or not (calico and route.get("calico_protocol")):
+                unexplained.append((text, shape))
+    yield from (text for text, shape in unexplained if shape not in current)
 
 
 def _overlap(conflict: _Conflict, hosts: list[str]) -> Problem:
