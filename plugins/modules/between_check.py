@@ -105,6 +105,12 @@ cluster:
         fix:
           description: What fixes it.
           type: str
+        commands:
+          description: The commands at the end of the fix, each with C(line), C(where), C(user) and C(purpose).
+          returned: when the fix has commands
+          type: list
+          elements: dict
+          version_added: 0.2.0
     passed:
       description: The names of the checks that found nothing.
       type: list

@@ -119,6 +119,12 @@ problems:
       description: How to fix it.
       type: str
       sample: Run the playbook k8n.cluster.prepare.
+    commands:
+      description: The commands at the end of the fix, each with C(line), C(where), C(user) and C(purpose).
+      returned: when the fix has commands
+      type: list
+      elements: dict
+      version_added: 0.2.0
   sample: []
 fix:
   description: All fixes in one string, empty if there are none.

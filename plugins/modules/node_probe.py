@@ -197,7 +197,13 @@ problems:
     fix:
       description: What fixes it.
       type: str
-      sample: Start sshd on the host (systemctl enable --now ssh, or sshd where the service is called so).
+      sample: Rename the host in the inventory.
+    commands:
+      description: The commands at the end of the fix, each with C(line), C(where), C(user) and C(purpose).
+      returned: when the fix has commands
+      type: list
+      elements: dict
+      version_added: 0.2.0
   sample: []
 passed:
   description: The ids of the checks by which the host is as wanted.

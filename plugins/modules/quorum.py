@@ -123,6 +123,12 @@ problems:
     fix:
       description: What to do about it.
       type: str
+    commands:
+      description: The commands at the end of the fix, each with C(line), C(where), C(user) and C(purpose).
+      returned: when the fix has commands
+      type: list
+      elements: dict
+      version_added: 0.2.0
 passed:
   description: Ids of the checks that passed.
   returned: success

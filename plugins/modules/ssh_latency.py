@@ -151,7 +151,13 @@ problems:
     fix:
       description: How to fix it.
       type: str
-      sample: See with 'ssh -vvv' where it waits.
+      sample: Run Ansible from a machine nearer to the hosts.
+    commands:
+      description: The commands at the end of the fix, each with C(line), C(where), C(user) and C(purpose).
+      returned: when the fix has commands
+      type: list
+      elements: dict
+      version_added: 0.2.0
   sample: []
 fix:
   description: All fixes in one string, empty if there are none.

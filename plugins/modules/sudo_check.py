@@ -140,6 +140,12 @@ problems:
       description: How to fix it.
       type: str
       sample: Run ansible-playbook with -K (--ask-become-pass).
+    commands:
+      description: The commands at the end of the fix, each with C(line), C(where), C(user) and C(purpose).
+      returned: when the fix has commands
+      type: list
+      elements: dict
+      version_added: 0.2.0
   sample: []
 fix:
   description: All fixes in one string, empty if there are none.

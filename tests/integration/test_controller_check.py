@@ -158,11 +158,10 @@ def test_each_mistake_is_a_row_with_its_cure(cluster: Path) -> None:
         f"host_key_checking_off: The hosts' keys are not verified: host_key_checking is off ({config}). A machine "
         "that impersonates a host would receive the become password. fix: Fill a known_hosts once and check the "
         "fingerprints, as the playbook k8n.cluster.init does, and take the setting out.",
-        f"fact_cache_public: The facts of all hosts are kept in {facts}, into which anybody on this machine may "
-        "write: who puts a file there decides what Ansible takes for a host's facts. fix: Set "
-        f"fact_caching_connection in the section [defaults] of {config} to a directory that you own, such as "
-        ".k8n/facts in the cluster's directory.",
-        f"callback_missing: callbacks_enabled ({config}) names ara_default, which is not installed: Ansible goes on "
+        f"fact_cache_public: The facts of all hosts are kept in {facts}, which is world-writable: any local user can "
+        f"forge the facts of a host. fix: Set fact_caching_connection in the section [defaults] of {config} to a "
+        "directory that you own, such as .k8n/facts in the cluster's directory.",
+        f"callback_missing: callbacks_enabled ({config}) names ara_default, which is not installed: Ansible continues "
         f"without it. fix: Install ara and set callback_plugins in the section [defaults] of {config} to its plugin "
         f"path, or remove it from callbacks_enabled. Run on the control node: {PYTHON} -m pip install ara To print "
         f"the path, run on the control node: {PYTHON} -m ara.setup.callback_plugins",

@@ -10,14 +10,19 @@
 from __future__ import annotations
 
 import os
-import shlex
 import stat
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from pathlib import Path
 
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import block, warn
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
+    Fix,
+    block,
+    on_control_node,
+    warn,
+)
 
 from ..._ansible.settings import FILE_CACHES
+from ..._text.fixes import extended
 from ..._text.words import some
 from ..isolation import isolated
 from ..model import Finding, Skipped, Unknown
@@ -37,7 +42,7 @@ def check_callbacks(
         if full_name is not None:
             yield warn(
                 "callback_missing",
-                f"callbacks_enabled ({names.said}) names {name}, which is not installed: Ansible goes on without it.",
+                f"callbacks_enabled ({names.said}) names {name}, which is not installed: Ansible continues without it.",
                 _callback_cure(full_name, names, python),
             )
 
@@ -45,13 +50,22 @@ def check_callbacks(
 def _callback_cure(full_name: str, names: Value, python: str) -> str:
     collection, _dot, name = full_name.rpartition(".")
     if name == "ara_default":
-        return (
-            f"Run: {shlex.quote(python)} -m pip install ara, and set callback_plugins in the section [defaults] of "
-            f"{names.key.file} to what '{shlex.quote(python)} -m ara.setup.callback_plugins' prints; or take it out."
+        return Fix(
+            f"Install ara and set callback_plugins in the section [defaults] of {names.key.file} to its plugin path, "
+            "or remove it from callbacks_enabled.",
+            [
+                on_control_node([python, "-m", "pip", "install", "ara"]),
+                on_control_node(
+                    [python, "-m", "ara.setup.callback_plugins"], purpose="To print the path"
+                ),
+            ],
         )
     if collection:
-        return f"Run: ansible-galaxy collection install {collection}, or take it out."
-    return "Install the plugin, or take it out."
+        return Fix(
+            "Install its collection, or remove it from callbacks_enabled.",
+            [on_control_node(["ansible-galaxy", "collection", "install", collection])],
+        )
+    return "Install the plugin, or remove it from callbacks_enabled."
 
 
 def check_injected_facts(inject: Value) -> Iterator[Finding]:
@@ -77,18 +91,25 @@ def check_fact_cache(
         yield warn(
             "limit_without_fact_cache",
             f"The run is limited to {limit}, and no fact cache ({plugin.said}) remembers {some(left_out)}, whose "
-            "facts Kubespray asks for: it stops at an undefined variable.",
-            f"{plugin.change('jsonfile')}, and {place.place} to a folder of your own. Then, once without --limit: "
-            "ansible-playbook kubernetes_sigs.kubespray.facts",
+            "facts Kubespray needs: it would fail with an undefined variable.",
+            extended(
+                plugin.change("jsonfile"), f", and {place.place} to a directory that you own."
+            ),
+            [
+                on_control_node(
+                    "ansible-playbook kubernetes_sigs.kubespray.facts",
+                    purpose="To fill the cache for all hosts",
+                )
+            ],
         )
     if name not in FILE_CACHES:
         yield Skipped("fact_cache_public", f"The fact cache {name} keeps no files.")
     elif folder and os.path.isdir(folder) and folder.stat().st_mode & stat.S_IWOTH:
         yield warn(
             "fact_cache_public",
-            f"The facts of all hosts are kept in {folder}, into which anybody on this machine may write: who puts a "
-            "file there decides what Ansible takes for a host's facts.",
-            f"Set {place.place} to a folder of your own, such as .k8n/facts in the cluster's directory.",
+            f"The facts of all hosts are kept in {folder}, which is world-writable: any local user can forge the "
+            "facts of a host.",
+            f"Set {place.place} to a directory that you own, such as .k8n/facts in the cluster's directory.",
         )
 
 
@@ -111,12 +132,13 @@ def _become_password(probes: Mapping[str, object]) -> Iterator[Finding]:
     if asking:
         yield warn(
             "become_password_not_given",
-            f"sudo asks for a password on {some(asking)}, whose logins may use sudo, and this run was given none.",
+            f"sudo asks for a password on {some(asking)}, but no become password was given.",
             "Run ansible-playbook with -K, or keep ansible_become_password in a vault.",
         )
     elif unknown := [host for host, probe in probes.items() if not found(probe, "sudo", "status")]:
         yield Unknown(
-            "become_password_not_given", f"What sudo asks for is not known of {some(unknown)}."
+            "become_password_not_given",
+            f"It is unknown whether sudo needs a password on {some(unknown)}.",
         )
 
 

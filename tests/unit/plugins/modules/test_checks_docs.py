@@ -133,5 +133,5 @@ def test_node_probe_returns_the_limits_of_sshd():
 def test_every_problem_is_documented_alike(module):
     problems, fix = returned(module)["problems"], returned(module)["fix"]
 
-    assert list(problems["contains"]) == ["id", "severity", "message", "fix"]
+    assert list(problems["contains"]) == ["id", "severity", "message", "fix", "commands"]
     assert (problems["returned"], fix["returned"]) == ("always", "always")

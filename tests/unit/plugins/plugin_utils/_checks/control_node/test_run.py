@@ -8,7 +8,11 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import warn
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
+    Fix,
+    on_control_node,
+    warn,
+)
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.control_node import run
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.control_node.values import Value
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.model import (
@@ -37,22 +41,33 @@ def callbacks(*names: str, missing: dict[str, str]) -> list[Finding]:
         (
             "ara_default",
             "ara_default",
-            "Run: /v/bin/python3 -m pip install ara, and set callback_plugins in the section [defaults] of "
-            "/x/ansible.cfg to what '/v/bin/python3 -m ara.setup.callback_plugins' prints; or take it out.",
+            Fix(
+                "Install ara and set callback_plugins in the section [defaults] of /x/ansible.cfg to its plugin "
+                "path, or remove it from callbacks_enabled.",
+                [
+                    on_control_node("/v/bin/python3 -m pip install ara"),
+                    on_control_node(
+                        "/v/bin/python3 -m ara.setup.callback_plugins", purpose="To print the path"
+                    ),
+                ],
+            ),
         ),
         (
             "profile_tasks",
             "ansible.posix.profile_tasks",
-            "Run: ansible-galaxy collection install ansible.posix, or take it out.",
+            Fix(
+                "Install its collection, or remove it from callbacks_enabled.",
+                [on_control_node("ansible-galaxy collection install ansible.posix")],
+            ),
         ),
-        ("mine", "mine", "Install the plugin, or take it out."),
+        ("mine", "mine", "Install the plugin, or remove it from callbacks_enabled."),
     ],
 )
 def test_a_callback_that_is_not_installed(name: str, full_name: str, fix: str) -> None:
     assert callbacks("timer", name, missing={name: full_name}) == [
         warn(
             "callback_missing",
-            f"callbacks_enabled ({CONFIG}) names {name}, which is not installed: Ansible goes on without it.",
+            f"callbacks_enabled ({CONFIG}) names {name}, which is not installed: Ansible continues without it.",
             fix,
         )
     ]
@@ -73,10 +88,17 @@ def test_a_limit_without_a_fact_cache() -> None:
         warn(
             "limit_without_fact_cache",
             "The run is limited to n5, and no fact cache (Ansible's default) remembers n1, n2, n3 and 1 more, whose "
-            "facts Kubespray asks for: it stops at an undefined variable.",
-            "Set fact_caching = jsonfile in the section [defaults] of /x/ansible.cfg, and fact_caching_connection in "
-            "the section [defaults] of /x/ansible.cfg to a folder of your own. Then, once without --limit: "
-            "ansible-playbook kubernetes_sigs.kubespray.facts",
+            "facts Kubespray needs: it would fail with an undefined variable.",
+            Fix(
+                "Set fact_caching = jsonfile in the section [defaults] of /x/ansible.cfg, and "
+                "fact_caching_connection in the section [defaults] of /x/ansible.cfg to a directory that you own.",
+                [
+                    on_control_node(
+                        "ansible-playbook kubernetes_sigs.kubespray.facts",
+                        purpose="To fill the cache for all hosts",
+                    )
+                ],
+            ),
         ),
         NO_FILES,
     ]
@@ -103,10 +125,10 @@ def test_facts_where_anybody_may_write(plugin: str, tmp_path: Path) -> None:
     assert list(run.check_fact_cache(Value(plugin, CONFIG, CACHE), PLACE, tmp_path, None, [])) == [
         warn(
             "fact_cache_public",
-            f"The facts of all hosts are kept in {tmp_path}, into which anybody on this machine may write: who puts a "
-            "file there decides what Ansible takes for a host's facts.",
-            "Set fact_caching_connection in the section [defaults] of /x/ansible.cfg to a folder of your own, such as "
-            ".k8n/facts in the cluster's directory.",
+            f"The facts of all hosts are kept in {tmp_path}, which is world-writable: any local user can forge the "
+            "facts of a host.",
+            "Set fact_caching_connection in the section [defaults] of /x/ansible.cfg to a directory that you own, "
+            "such as .k8n/facts in the cluster's directory.",
         )
     ]
 
@@ -147,7 +169,7 @@ def test_a_become_password_that_nobody_gave() -> None:
     assert list(run.check_hosts({}, probes)) == [
         warn(
             "become_password_not_given",
-            "sudo asks for a password on n1, whose logins may use sudo, and this run was given none.",
+            "sudo asks for a password on n1, but no become password was given.",
             "Run ansible-playbook with -K, or keep ansible_become_password in a vault.",
         )
     ]
@@ -160,7 +182,9 @@ def test_what_sudo_asks_for_is_unknown_of_a_host_that_did_not_say_it() -> None:
         "n3": {"sudo": None},
     }
     assert list(run.check_hosts({}, probes)) == [
-        Unknown("become_password_not_given", "What sudo asks for is not known of n2, n3.")
+        Unknown(
+            "become_password_not_given", "It is unknown whether sudo needs a password on n2, n3."
+        )
     ]
 
 
