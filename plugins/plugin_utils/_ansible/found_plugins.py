@@ -27,7 +27,8 @@ from typing import Any
 
 from ansible import constants as C
 from ansible.plugins.loader import filter_loader, test_loader
-from jinja2.defaults import DEFAULT_FILTERS, DEFAULT_TESTS
+from jinja2.filters import FILTERS
+from jinja2.tests import TESTS
 
 from . import known_hooks
 
@@ -60,7 +61,7 @@ _watched: dict[str, int | None] = {}
 def enable() -> None:
     """Cache searches in this process and in those that it forks from now on."""
     if not _found and known_hooks.are_known("loaded_filters", _HOOKS):
-        _found.extend((_Found(filter_loader, DEFAULT_FILTERS), _Found(test_loader, DEFAULT_TESTS)))
+        _found.extend((_Found(filter_loader, FILTERS), _Found(test_loader, TESTS)))
 
 
 def take_in() -> None:
