@@ -12,6 +12,11 @@
   become: true
   any_errors_fatal: true
   strategy: linear
+  module_defaults:
+    k8n.cluster.etcd_recovery:
+      bin_dir: "{{ bin_dir | default('/usr/local/bin') }}"
+      kube_config_dir: "{{ kube_config_dir | default('/etc/kubernetes') }}"
+      kube_cert_dir: "{{ kube_cert_dir | default(kube_config_dir | default('/etc/kubernetes') ~ '/ssl') }}"
   vars:
     # Where it was left out. Not with default(), since a fact of a host beats that.
     k8n_restore: {}
@@ -20,41 +25,59 @@
       {{ (k8n_restore.sources | zip(k8n_restore.sources | map('extract', hostvars, ['__k8n_stopped', 'revision'])
                                     | map('int'))
           | max(attribute='1'))[0] }}
+    _k8n_unpacks: "{{ k8n_restore.snapshot | length > 0 and inventory_hostname == k8n_restore.sources[0] }}"
+    _k8n_peers: "{{ ansible_play_hosts | map('extract', hostvars, ['__k8n_member', 'peer_url']) | list }}"
     _k8n_archive: /var/lib/k8n-etcd-snapshot.tar.gz
   tasks:
     - name: Know what was planned
       ansible.builtin.import_tasks: tasks/step.yml
 
-    - name: Stop all members
-      k8n.cluster.etcd_recovery:
-        state: stopped
-        bin_dir: "{{ bin_dir | default(omit) }}"
-      register: __k8n_stopped
+    - name: Decrypt and verify the snapshot
+      k8n.cluster.snapshot_store:
+        state: opened
+        name: "{{ k8n_restore.snapshot }}"
+      when: k8n_restore.snapshot | length > 0
+      run_once: true
+      register: __k8n_opened
 
-    # Before the new etcd starts: wherever this is cut off, the next plan finds one host with data.
-    - name: Put aside what the others have
+    - name: Check the snapshot's cluster and the free disk space
       k8n.cluster.etcd_recovery:
-        state: empty
-        bin_dir: "{{ bin_dir | default(omit) }}"
-      when: inventory_hostname != _k8n_source
+        state: checked
+        fingerprints: "{{ __k8n_opened.fingerprints if _k8n_unpacks | bool else omit }}"
+        required_bytes: >-
+          {{ 2 * __k8n_opened.database_bytes + __k8n_opened.bytes if _k8n_unpacks | bool
+             else __k8n_opened.database_bytes | default(omit) }}
+      register: __k8n_member
 
-    - name: Restore the one that knows most
-      when: inventory_hostname == _k8n_source
+    - name: Replace the data
       block:
-        - name: Bring the snapshot there
+        - name: Upload the snapshot
           ansible.builtin.copy:
-            src: "{{ k8n_restore.snapshot }}"
+            src: "{{ __k8n_opened.path }}"
             dest: "{{ _k8n_archive }}"
             mode: "0600"
             decrypt: false
           diff: false
-          when: k8n_restore.snapshot | length > 0
+          when: _k8n_unpacks | bool
 
-        - name: Restore and start it
+        - name: Stop all members
+          k8n.cluster.etcd_recovery:
+            state: stopped
+          register: __k8n_stopped
+
+        # Before the new etcd starts: wherever this is cut off, the next plan finds one host with data.
+        - name: Put aside what the others have
+          k8n.cluster.etcd_recovery:
+            state: empty
+            peers: "{{ _k8n_peers }}"
+          when: inventory_hostname != _k8n_source
+
+        - name: Restore and start the member with the newest data
           k8n.cluster.etcd_recovery:
             state: restored
             archive: "{{ _k8n_archive if k8n_restore.snapshot else omit }}"
-            bin_dir: "{{ bin_dir | default(omit) }}"
+            peers: "{{ _k8n_peers }}"
+          when: inventory_hostname == _k8n_source
       always:
         - name: Leave no snapshot on the host
           ansible.builtin.file:
@@ -64,7 +87,7 @@
     - name: Let the others join, one after another
       k8n.cluster.etcd_recovery:
         state: joined
-        bin_dir: "{{ bin_dir | default(omit) }}"
+        peers: "{{ _k8n_peers }}"
       throttle: 1
       when: inventory_hostname != _k8n_source
 

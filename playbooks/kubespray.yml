@@ -22,7 +22,7 @@
       k8n.cluster.kubeadm_state:
         bin_dir: "{{ bin_dir | default(omit) }}"
         kube_config_dir: "{{ kube_config_dir | default(omit) }}"
-        kube_cert_dir: "{{ kube_cert_dir | default(omit) }}"
+        kube_cert_dir: "{{ kube_cert_dir | default(kube_config_dir | default('/etc/kubernetes') ~ '/ssl') }}"
       when: "'kube_control_plane' in group_names"
       register: __k8n_kubeadm
 
@@ -74,7 +74,7 @@
       k8n.cluster.kubeadm_state:
         bin_dir: "{{ bin_dir | default(omit) }}"
         kube_config_dir: "{{ kube_config_dir | default(omit) }}"
-        kube_cert_dir: "{{ kube_cert_dir | default(omit) }}"
+        kube_cert_dir: "{{ kube_cert_dir | default(kube_config_dir | default('/etc/kubernetes') ~ '/ssl') }}"
       register: __k8n_kubeadm
 
     # Kubespray would not run it again, and fail later at the hosts that are to join. Without --skip-phases kubeadm
@@ -104,6 +104,54 @@
           installs the plugin.
       when: _k8n_without_network | length > 0
       run_once: true
+
+# With kubeadm-managed etcd, a new worker may download etcd's client certificate from a Secret that expires after two
+# hours. scale.yml renews it on the first control plane host, unless --limit excludes that host.
+- name: Provide the certificates that new workers download
+  hosts: "{{ 'kube_node:kube_control_plane' if k8n_playbook | default('cluster') == 'scale' else 'all:!all' }}"
+  gather_facts: false
+  become: true
+  any_errors_fatal: true
+  strategy: linear
+  tags: [kubeadm]
+  vars:
+    _k8n_first: "{{ groups['kube_control_plane'] | first }}"
+  tasks:
+    - name: Upload the control plane certificates
+      ansible.builtin.command:
+        argv:
+          - "{{ hostvars[_k8n_first].bin_dir | default('/usr/local/bin') }}/kubeadm"
+          - init
+          - phase
+          - upload-certs
+          - --upload-certs
+          - "--config={{ hostvars[_k8n_first].kube_config_dir | default('/etc/kubernetes') }}/kubeadm-config.yaml"
+      environment: {http_proxy: "", https_proxy: "", HTTP_PROXY: "", HTTPS_PROXY: ""}
+      when:
+        - hostvars[_k8n_first].etcd_deployment_type | default('host') == 'kubeadm'
+        - _k8n_first not in ansible_play_hosts_all
+      delegate_to: "{{ _k8n_first }}"
+      delegate_facts: true
+      run_once: true
+      changed_when: true
+      failed_when: false
+      no_log: true
+      register: __k8n_uploaded
+
+    - name: Stop if the upload failed
+      ansible.builtin.fail:
+        msg: >-
+          kubeadm could not upload the certificates on {{ _k8n_first }}:
+          {{ __k8n_uploaded.stderr | default(__k8n_uploaded.msg, true) }}
+      when: __k8n_uploaded.rc | default(0) != 0
+      run_once: true
+
+    - name: Pass their key to Kubespray
+      ansible.builtin.set_fact:
+        kubeadm_certificate_key: "{{ __k8n_uploaded.stdout_lines | select('match', '[0-9a-fA-F]{64}$') | last }}"
+      when: __k8n_uploaded is not skipped
+      run_once: true
+      no_log: true
 
 # Resolved before anything runs: where Kubespray is not usable this names check_kubespray, which has then stopped the
 # run above.

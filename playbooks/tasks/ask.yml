@@ -19,8 +19,8 @@
       {{ group_names | intersect(['k8s_cluster', 'kube_control_plane', 'kube_node', 'calico_rr']) | length > 0 }}
     bin_dir: "{{ bin_dir | default(omit) }}"
     kube_config_dir: "{{ kube_config_dir | default(omit) }}"
-    kube_cert_dir: "{{ kube_cert_dir | default(omit) }}"
-    etcd_cert_dir: "{{ etcd_cert_dir | default(omit) }}"
+    kube_cert_dir: "{{ kube_cert_dir | default(kube_config_dir | default('/etc/kubernetes') ~ '/ssl') }}"
+    etcd_cert_dir: "{{ etcd_cert_dir | default(etcd_config_dir | default('/etc/ssl/etcd') ~ '/ssl') }}"
     sysctl_file: "{{ sysctl_file_path | default(omit) }}"
     container_manager: "{{ container_manager | default(omit) }}"
     containerd_cfg_dir: "{{ containerd_cfg_dir | default(omit) }}"
@@ -34,7 +34,7 @@
   k8n.cluster.kubeadm_state:
     bin_dir: "{{ bin_dir | default(omit) }}"
     kube_config_dir: "{{ kube_config_dir | default(omit) }}"
-    kube_cert_dir: "{{ kube_cert_dir | default(omit) }}"
+    kube_cert_dir: "{{ kube_cert_dir | default(kube_config_dir | default('/etc/kubernetes') ~ '/ssl') }}"
   timeout: "{{ __k8n_wanted.run.probe_timeout }}"
   when: "'kube_control_plane' in group_names or 'etcd' in group_names"
   register: __k8n_kubeadm

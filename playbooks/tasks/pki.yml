@@ -34,20 +34,3 @@
         _k8n_config: "{{ hostvars[_k8n_head].kube_config_dir | default('/etc/kubernetes') }}"
       when: _k8n_answering | length > 0
       no_log: true
-
-- name: Let nobody else read them
-  ansible.builtin.file:
-    path: "{{ _k8n_pki }}"
-    state: directory
-    mode: u=rwX,go=
-    recurse: true
-  delegate_to: localhost
-  vars:
-    ansible_become: false
-  when: _k8n_pki is directory
-
-- name: Say where they are
-  ansible.builtin.debug:
-    msg: >-
-      {{ 'The keys of Kubernetes are in ' ~ _k8n_pki if (_k8n_pki ~ '/sa.key') is file
-         else 'The keys of Kubernetes are NOT kept: they could not be read on the control plane' }}.

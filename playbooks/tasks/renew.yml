@@ -12,5 +12,5 @@
     days: "{{ __k8n_wanted.run.thresholds.certificate_days | default(omit) }}"
     bin_dir: "{{ bin_dir | default(omit) }}"
     kube_config_dir: "{{ kube_config_dir | default(omit) }}"
-    kube_cert_dir: "{{ kube_cert_dir | default(omit) }}"
+    kube_cert_dir: "{{ kube_cert_dir | default(kube_config_dir | default('/etc/kubernetes') ~ '/ssl') }}"
   register: __k8n_renewed

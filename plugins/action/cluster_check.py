@@ -13,6 +13,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.refused impor
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks import levels
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.control_node import inventory
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed import (
+    backup,
     check,
     gather,
     summary,
@@ -23,6 +24,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.workload impor
     verdict,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import ControllerAction
+from ansible_collections.k8n.cluster.plugins.plugin_utils._files.snapshots.options import Options
 
 
 class ActionModule(ControllerAction):
@@ -69,6 +71,7 @@ class ActionModule(ControllerAction):
         hosts, whole = check.judge(
             cluster, lost, tested, lambda place: own.get(place, wishes.levels)
         )
+        whole.add(backup.CHECKS, backup.evaluate(Options(groups, task_vars["hostvars"]), now))
         return {
             "hosts": {
                 host: judged.as_dict()

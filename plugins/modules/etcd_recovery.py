@@ -16,7 +16,8 @@ description:
     C(k8n.cluster.apply) runs. C(k8n.cluster.plan) says beforehand which of them is safe.
   - It deletes nothing. What the member had stays in its data folder, as C(member.before-TIME).
   - V(restored) and V(followed) do their work each time.
-  - etcd must be one that Kubespray has installed as a service.
+  - etcd must be one that Kubespray has installed as a service, or a static pod of kubeadm. While that pod is stopped,
+    its manifest is C(etcd.yaml.stopped) in O(kube_config_dir).
   - It must run as root, so with C(become).
 extends_documentation_fragment:
   - k8n.cluster.attributes.changes
@@ -30,6 +31,7 @@ options:
     type: str
     required: true
     choices:
+      checked: Nothing changes. Fails if O(fingerprints) or O(required_bytes) rule out a restore. Added in 0.2.0.
       stopped: It does not run.
       empty: It does not run, and its data is put aside. This fails where another member still runs.
       restored: It is the only member of a new etcd, with its own data or with that of O(archive). This fails where
@@ -40,6 +42,25 @@ options:
   archive:
     description: For V(restored), a file on the host that M(k8n.cluster.etcd_snapshot) has made of this cluster.
     type: path
+  fingerprints:
+    description: For V(checked), the snapshot's CA fingerprints, as M(k8n.cluster.snapshot_store) returns them.
+    type: dict
+    version_added: 0.2.0
+  required_bytes:
+    description: For V(checked), the free space that the data directory needs. The default is the size of its database.
+    type: int
+    version_added: 0.2.0
+  peers:
+    description: The peer URLs of the other members. Required with kubeadm, whose manifest does not list them.
+    type: list
+    elements: str
+    default: []
+    version_added: 0.2.0
+  kube_cert_dir:
+    description: Kubespray's variable C(kube_cert_dir).
+    type: path
+    default: /etc/kubernetes/ssl
+    version_added: 0.2.0
   timeout:
     description: How many seconds each of restoring, starting and joining may take.
     type: float
@@ -60,6 +81,12 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+peer_url:
+  description: The member's peer URL.
+  returned: for O(state=checked)
+  type: str
+  sample: https://192.0.2.11:2380
+  version_added: 0.2.0
 revision:
   description: The last revision in the member's database, V(0) where it has no data.
   returned: for O(state=stopped)
@@ -71,20 +98,33 @@ import signal
 from typing import Any, Mapping
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.k8n.cluster.plugins.module_utils._arguments import LOGIN
-from ansible_collections.k8n.cluster.plugins.module_utils._cluster.recovery import (
-    Member,
+from ansible_collections.k8n.cluster.plugins.module_utils._arguments import PLACES
+from ansible_collections.k8n.cluster.plugins.module_utils._cluster.etcd import Places
+from ansible_collections.k8n.cluster.plugins.module_utils._cluster.etcd_process import (
     RecoveryError,
+    sandboxes,
 )
+from ansible_collections.k8n.cluster.plugins.module_utils._cluster.recovery import Member
 from ansible_collections.k8n.cluster.plugins.module_utils._cluster.restarts import restart
 
 
 def _reach(given: Mapping[str, Any]) -> dict[str, Any]:
     state, bin_dir, timeout = given["state"], given["bin_dir"], given["timeout"]
     if state == "followed":
-        restart(bin_dir, given["kube_config_dir"], "what the old etcd had", timeout, RecoveryError)
+        restart(
+            bin_dir,
+            given["kube_config_dir"],
+            "what the old etcd had",
+            timeout,
+            RecoveryError,
+            keep=sandboxes(bin_dir),
+        )
         return {"changed": True}
-    member = Member(bin_dir, timeout)
+    places = Places.of(bin_dir, given["kube_config_dir"], given["kube_cert_dir"])
+    member = Member(places, timeout, given["peers"])
+    if state == "checked":
+        url = member.check(given["fingerprints"], given["required_bytes"])
+        return {"changed": False, "peer_url": url}
     if state == "stopped":
         return {"changed": member.stop(), "revision": member.revision()}
     if state == "restored":
@@ -97,12 +137,15 @@ def _reach(given: Mapping[str, Any]) -> dict[str, Any]:
 
 def main() -> None:
     """Bring the member into one state."""
-    states = ["stopped", "empty", "restored", "left", "joined", "followed"]
+    states = ["checked", "stopped", "empty", "restored", "left", "joined", "followed"]
     module = AnsibleModule(
         argument_spec={
             "state": {"type": "str", "required": True, "choices": states},
             "archive": {"type": "path"},
-            **LOGIN,
+            "fingerprints": {"type": "dict"},
+            "required_bytes": {"type": "int"},
+            "peers": {"type": "list", "elements": "str", "default": []},
+            **PLACES,
             "timeout": {"type": "float", "default": 300.0},
         },
     )

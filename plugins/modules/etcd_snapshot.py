@@ -16,6 +16,8 @@ description:
     there. It fails where there are fewer than nine tenths of those that etcd has.
   - Nobody but root can reach that second etcd, which is gone when the module ends. The host needs room for the database
     three times below O(path).
+  - With kubeadm-managed etcd, C(etcdutl) restores and checks the database, and no second etcd starts.
+  - The archive has a manifest with checksums, and the certificate directories of etcd and Kubernetes.
   - The playbook C(k8n.cluster.snapshot) fetches the result.
   - It must run as root on a host with an etcd that Kubespray has installed, so with C(become).
 extends_documentation_fragment:
@@ -34,6 +36,21 @@ options:
     type: list
     elements: path
     default: []
+  cluster:
+    description: Strings that describe the cluster in the manifest, such as its name and versions.
+    type: dict
+    default: {}
+    version_added: 0.2.0
+  kube_config_dir:
+    description: Kubespray's variable C(kube_config_dir).
+    type: path
+    default: /etc/kubernetes
+    version_added: 0.2.0
+  kube_cert_dir:
+    description: Kubespray's variable C(kube_cert_dir).
+    type: path
+    default: /etc/kubernetes/ssl
+    version_added: 0.2.0
   timeout:
     description: How many seconds saving, and restoring, may each take.
     type: float
@@ -67,7 +84,8 @@ import shutil
 from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.k8n.cluster.plugins.module_utils._arguments import PROGRAMS
+from ansible_collections.k8n.cluster.plugins.module_utils._arguments import PLACES
+from ansible_collections.k8n.cluster.plugins.module_utils._cluster.etcd import Places
 from ansible_collections.k8n.cluster.plugins.module_utils._cluster.snapshot import (
     SnapshotError,
     save,
@@ -80,21 +98,23 @@ def main() -> None:
         argument_spec={
             "path": {"type": "path", "required": True},
             "certificates": {"type": "list", "elements": "path", "default": []},
-            **PROGRAMS,
+            "cluster": {"type": "dict", "default": {}},
+            **PLACES,
             "timeout": {"type": "float", "default": 600.0},
         },
     )
     given = module.params
+    places = Places.of(given["bin_dir"], given["kube_config_dir"], given["kube_cert_dir"])
     folder = Path(given["path"])
     try:
         folder.mkdir(0o700)
     except OSError as exc:
         module.fail_json(msg=f"{folder} cannot be made: {exc.strerror}.")
     try:
-        found = save(folder, given["certificates"], Path(given["bin_dir"]), given["timeout"])
+        found = save(folder, given["certificates"], places, given["timeout"], given["cluster"])
     except (SnapshotError, OSError) as exc:
         shutil.rmtree(str(folder), ignore_errors=True)
-        module.fail_json(msg=f"There is no snapshot of etcd that could be relied on: {exc}.")
+        module.fail_json(msg=f"Cannot take an etcd snapshot: {exc}.")
     module.exit_json(changed=True, **found)
 
 

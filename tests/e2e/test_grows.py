@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import json
 import os
+import tarfile
 from collections.abc import Callable
 from pathlib import Path
 
@@ -85,11 +86,13 @@ def test_a_member_that_is_no_control_plane_takes_a_snapshot_with_the_keys(
 ) -> None:
     for _twice in range(2):
         well(cluster.run(*SNAPSHOT, "--limit", SECOND, "-e", "k8n_snapshots_kept=1"))
-    keys, archive = sorted((cluster.directory / ".k8n" / "snapshots").iterdir())
-    assert archive.name == f"{keys.stem}.tar.gz"
-    assert [path.stat().st_mode & 0o777 for path in keys.iterdir()] == [0o600] * 6
-    key = cluster.said(FIRST, "sudo cat /etc/kubernetes/ssl/ca.key")
-    assert (keys / "ca.key").read_text().strip() == key
+    (archive,) = (cluster.directory / ".k8n" / "snapshots").iterdir()
+    assert archive.stat().st_mode & 0o777 == 0o600
+    with tarfile.open(archive) as tar:
+        for name in ("etc/kubernetes/ssl/ca.key", "etc/ssl/etcd/ssl/ca-key.pem"):
+            file = tar.extractfile(name)
+            assert file
+            assert file.read().decode().strip() == cluster.said(FIRST, f"sudo cat /{name}")
 
 
 def test_three_workers_come_at_once(cluster: LabCluster) -> None:

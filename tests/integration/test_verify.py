@@ -279,7 +279,10 @@ def test_a_whole_cluster_is_not_worth_a_word(whole: Members, cluster: Path) -> N
     assert {
         place: [name for name, why in checks.items() if why != off]
         for place, checks in said(cluster, "skipped").items()
-    } == {"(cluster)": [], **{host: ["image_registry_silent", "host_changed"] for host in HOSTS}}
+    } == {
+        "(cluster)": ["snapshot_outdated"],
+        **{host: ["image_registry_silent", "host_changed"] for host in HOSTS},
+    }
     # Every other check was made: the control plane's five only on ver1.
     passed = {place: len(checks) for place, checks in said(cluster, "passed").items()}
     of_a_host = 26 - len(NO_KUBESPRAY)

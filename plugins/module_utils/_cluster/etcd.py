@@ -37,6 +37,34 @@ class Places:
     certificates: str = "/etc/kubernetes/ssl/etcd"
     manifest: str = "/etc/kubernetes/manifests/etcd.yaml"
 
+    @property
+    def stopped_manifest(self) -> Path:
+        """Where the manifest is kept while the static pod is stopped."""
+        return Path(self.manifest).parent.with_name("etcd.yaml.stopped")
+
+    @classmethod
+    def of(cls, bin_dir: str, kube_config_dir: str, kube_cert_dir: str) -> Places:
+        manifest = f"{kube_config_dir}/manifests/etcd.yaml"
+        return cls(f"{bin_dir}/etcdctl", ETCD_ENV, f"{kube_cert_dir}/etcd", manifest)
+
+    @property
+    def kubernetes_ca(self) -> Path:
+        return Path(self.certificates).with_name("ca.crt")
+
+
+def pod_settings(places: Places) -> dict[str, str]:
+    """The flags of kubeadm's static pod, named as in /etc/etcd.env. kubeadm mounts host paths under the same names."""
+    given = flags(text(places.manifest) or text(places.stopped_manifest) or "")
+    if not given:
+        return {}
+    return {
+        **{f"ETCD_{name.upper().replace('-', '_')}": value for name, value in given.items()},
+        "ETCDCTL_ENDPOINTS": given.get("listen-client-urls", "").partition(",")[0],
+        "ETCDCTL_CACERT": given.get("trusted-ca-file", ""),
+        "ETCDCTL_CERT": given.get("cert-file", ""),
+        "ETCDCTL_KEY": given.get("key-file", ""),
+    }
+
 
 def collect(places: Places, timeout: float) -> dict[str, Any]:
     """What is set up here, and the answers of etcdctl, each None with its reason in errors where there is none.
@@ -45,6 +73,7 @@ def collect(places: Places, timeout: float) -> dict[str, Any]:
     """
     env = assignments(text(places.env) or "")
     tls = login(env, places.certificates)
+    member = env or pod_settings(places)
     found: dict[str, Any] = {
         "configured": tls is not None,
         "name": env.get("ETCD_NAME"),
@@ -58,7 +87,7 @@ def collect(places: Places, timeout: float) -> dict[str, Any]:
             env.get("ETCD_QUOTA_BACKEND_BYTES")
             or flags(text(places.manifest) or "").get("quota-backend-bytes")
         ),
-        "empty": "ETCD_DATA_DIR" in env and is_empty(database(env)),
+        "empty": "ETCD_DATA_DIR" in member and is_empty(database(member)),
         "service": None,
         "status": None,
         "members": None,

@@ -14,43 +14,51 @@ Source: https://etcd.io/docs/v3.6/op-guide/recovery/ and runtime-configuration/.
 from __future__ import annotations
 
 import shutil
-import tarfile
 import time
-import zlib
 from pathlib import Path
-from typing import Any, Callable, Sequence
+from typing import Any, Callable, Mapping, Sequence
 
-from .._commands import CommandTimeoutError
 from .._host.files import assignments, text
-from . import etcd, service
-from .ask import AskError, ask, do, output
-from .snapshot import DATABASE
+from . import archive, etcd
+from .ask import AskError, ask, output
+from .etcd_process import RecoveryError, Service, StaticPod
 from .waiting import until_well
 
 _ASK_SECONDS = 10.0
 # Whoever has seen a later revision than the restored one must read all again. etcd's guide takes this number.
 _BUMP = 1_000_000_000
-# Below /run, so that a reboot forgets it, and Kubespray's own files stay as they are.
-_DROP_IN = Path("/run/systemd/system/etcd.service.d/k8n-join.conf")
+# etcd preallocates two WAL segments.
+_WAL_BYTES = 128 * 2**20
 _NEEDED = (
     "ETCD_NAME", "ETCD_INITIAL_ADVERTISE_PEER_URLS", "ETCD_INITIAL_CLUSTER", "ETCDCTL_CACERT", "ETCDCTL_CERT",
 )  # fmt: skip
 
 
-class RecoveryError(Exception):
-    """What was not done, and why."""
+def check_space(directory: Path, size: int) -> None:
+    """Raise RecoveryError unless size bytes and a WAL fit into directory, which need not exist yet."""
+    existing = next(each for each in (directory, *directory.parents) if each.exists())
+    free, required = shutil.disk_usage(str(existing)).free, size + _WAL_BYTES
+    if free < required:
+        raise RecoveryError(
+            f"{directory} has {free >> 20} MiB free, but the restore needs {required >> 20} MiB. Free disk space there"
+        )
 
 
 class Member:
-    """The member that Kubespray has installed here as a service. All of it raises RecoveryError and OSError.
+    """The member that Kubespray or kubeadm has installed here. All of it raises RecoveryError and OSError.
 
-    timeout is in seconds, for each thing that it waits for.
+    timeout is in seconds, for each thing that it waits for. peers are the peer URLs of other members, which kubeadm's
+    manifest does not list.
     """
 
-    def __init__(self, bin_dir: str, timeout: float, env: str = etcd.Places.env) -> None:
-        self._bin, self._timeout = bin_dir, timeout
-        self._env = assignments(text(env) or "")
-        missing = [f"{name} in {env}" for name in _NEEDED if not self._env.get(name)]
+    def __init__(self, places: etcd.Places, timeout: float, peers: Sequence[str] = ()) -> None:
+        bin_dir = Path(places.etcdctl).parent
+        self._bin, self._timeout, self._peers = bin_dir, timeout, peers
+        service = assignments(text(places.env) or "")
+        self._env = service or etcd.pod_settings(places)
+        self._process = Service(timeout) if service else StaticPod(places, timeout)
+        where = f"{places.env} or {places.manifest}"
+        missing = [f"{name} in {where}" for name in _NEEDED if not self._env.get(name)]
         programs = (Path(bin_dir, name) for name in ("etcdctl", "etcdutl"))
         missing += (str(program) for program in programs if not program.exists())
         if missing:
@@ -58,15 +66,27 @@ class Member:
         self._name = self._env["ETCD_NAME"]
         self._url = self._env["ETCD_INITIAL_ADVERTISE_PEER_URLS"]
         self._data = etcd.data_dir(self._env)
+        self._cas = {
+            archive.ETCD: Path(self._env["ETCDCTL_CACERT"]),
+            archive.KUBERNETES: places.kubernetes_ca,
+        }
+
+    def check(self, fingerprints: Mapping[str, str] | None, size: int | None) -> str:
+        """Refuse another cluster's snapshot, and a disk without size bytes free. Returns the peer URL."""
+        try:
+            if fingerprints is not None:
+                archive.check_cluster(fingerprints, self._cas)
+        except archive.ArchiveError as exc:
+            raise RecoveryError(f"the snapshot {exc}. Use a snapshot of this cluster") from exc
+        database = etcd.database(self._env)
+        if size is None:
+            size = database.stat().st_size if database.exists() else 0
+        check_space(self._data, size)
+        return self._url
 
     def stop(self) -> bool:
         """Stop it; whether it ran, or tried to."""
-        try:
-            was = service.state("etcd.service", _ASK_SECONDS)
-        except CommandTimeoutError:
-            was = None
-        do(["systemctl", "stop", "etcd"], RecoveryError)
-        return was not in ("inactive", "failed")
+        return self._process.stop()
 
     def revision(self) -> int:
         """How far the data of the stopped member goes; 0 where it has none."""
@@ -87,7 +107,7 @@ class Member:
         self._check_alone()
         return self._put_aside()
 
-    def restore(self, archive: str | None) -> None:
+    def restore(self, snapshot: str | None) -> None:
         """Start an etcd of this one member, from its own data or from an archive of k8n.cluster.snapshot."""
         self.stop()
         self._check_alone()
@@ -98,8 +118,8 @@ class Member:
         work.mkdir(mode=0o700)
         try:
             source = (
-                [self._unpacked(archive, work)]
-                if archive
+                [self._unpacked(snapshot, work)]
+                if snapshot
                 # Only a snapshot ends with a hash.
                 else [str(etcd.database(self._env)), "--skip-hash-check"]
             )
@@ -115,7 +135,7 @@ class Member:
             (work / "new" / "member").rename(self._data / "member")
         finally:
             shutil.rmtree(str(work), ignore_errors=True)
-        self._start()
+        self._process.start()
 
     def leave(self) -> bool:
         """Stop it, and take it out of etcd: one that has forgotten how it voted must not vote under its old id."""
@@ -137,7 +157,7 @@ class Member:
             f"{self._name if self._url in each['urls'] else each['id']}={each['urls'][0]}"
             for each in self._members()
         ]
-        self._start_among(peers)
+        self._process.start_among(peers)
         self._until(self._promote)
         return True
 
@@ -147,31 +167,6 @@ class Member:
             raise RecoveryError("somebody has taken it out of etcd again")
         if own["learner"]:
             self._tell("member", "promote", own["id"])
-
-    def _start_among(self, peers: Sequence[str]) -> None:
-        env = _DROP_IN.with_suffix(".env")
-        env.parent.mkdir(parents=True, exist_ok=True)
-        try:
-            env.write_text(
-                f"ETCD_INITIAL_CLUSTER_STATE=existing\nETCD_INITIAL_CLUSTER={','.join(peers)}\n",
-                encoding="utf-8",
-            )
-            _DROP_IN.write_text(f"[Service]\nEnvironmentFile={env}\n", encoding="utf-8")
-            do(["systemctl", "daemon-reload"], RecoveryError)
-            self._start()
-        finally:
-            _DROP_IN.unlink(missing_ok=True)
-            env.unlink(missing_ok=True)
-            do(["systemctl", "daemon-reload"], RecoveryError)
-
-    def _start(self) -> None:
-        """systemd returns when the member serves."""
-        try:
-            output(["systemctl", "start", "etcd"], self._timeout, "systemctl", RecoveryError)
-        except RecoveryError as exc:
-            raise RecoveryError(
-                "etcd has not started. Fix what 'journalctl -u etcd -n 50' says on this host"
-            ) from exc
 
     def _check_alone(self) -> None:
         """Two etcds would each get a part of what the API servers write."""
@@ -186,24 +181,15 @@ class Member:
             "or switch it off"
         )
 
-    def _unpacked(self, archive: str, folder: Path) -> str:
+    def _unpacked(self, snapshot: str, folder: Path) -> str:
         """The database in it. Snapshots outlive a reset, so it may be that of an earlier cluster."""
-        authority = Path(self._env["ETCDCTL_CACERT"])
+        path = folder / archive.DATABASE
         try:
-            with tarfile.open(archive) as tar:
-                theirs = tar.extractfile(str(authority).lstrip("/"))
-                database = tar.extractfile(DATABASE)
-                if not (theirs and database) or theirs.read() != authority.read_bytes():
-                    raise RecoveryError(
-                        f"the snapshot is of another cluster: its {authority} is not that of this host"
-                    )
-                with (folder / DATABASE).open("wb") as file:
-                    shutil.copyfileobj(database, file)
-        except (EOFError, KeyError, tarfile.TarError, zlib.error) as exc:
-            raise RecoveryError(
-                "the snapshot is damaged. Move it out of .k8n/snapshots, and the next plan takes the one before"
-            ) from exc
-        return str(folder / DATABASE)
+            with path.open("wb") as file:
+                archive.check_cluster(archive.read(Path(snapshot), file).fingerprints, self._cas)
+        except archive.ArchiveError as exc:
+            raise RecoveryError(f"the snapshot {exc}") from exc
+        return str(path)
 
     def _put_aside(self) -> bool:
         folder = self._data / "member"
@@ -214,7 +200,8 @@ class Member:
 
     def _others(self) -> list[str]:
         """Where the other members serve clients. Kubespray has no variable for either port."""
-        urls = (each.partition("=")[2] for each in self._env["ETCD_INITIAL_CLUSTER"].split(","))
+        listed = (each.partition("=")[2] for each in self._env["ETCD_INITIAL_CLUSTER"].split(","))
+        urls = dict.fromkeys([*listed, *self._peers])
         return [f"{url.rpartition(':')[0]}:2379" for url in urls if url != self._url]
 
     def _etcdctl(self) -> list[str]:

@@ -58,10 +58,15 @@ def not_stopped(bin_dir: str, old: Sequence[str], has: str) -> str | None:
 
 
 def restart(
-    bin_dir: str, kube_config_dir: str, has: str, timeout: float, error: type[Exception]
+    bin_dir: str,
+    kube_config_dir: str,
+    has: str,
+    timeout: float,
+    error: type[Exception],
+    keep: Sequence[str] = (),
 ) -> None:
-    """Restart all of them, and wait up to timeout seconds for the API server. Raises error."""
-    old = pods(bin_dir, error)
+    """Restart all of them but the ids in keep, and wait up to timeout seconds for the API server. Raises error."""
+    old = [pod for pod in pods(bin_dir, error) if pod not in keep]
     until_well(lambda: not_stopped(bin_dir, old, has), timeout, error)
     manifest = text(Path(kube_config_dir, API_SERVER)) or ""
     until_well(lambda: api_server_ill(bin_dir, kube_config_dir, manifest), timeout, error)

@@ -13,17 +13,15 @@ import os
 import re
 import shutil
 import subprocess
-import tarfile
 import time
 from pathlib import Path
-from typing import Any, Sequence
+from typing import Any, Mapping, Sequence
 
 from .._host.files import assignments, text
-from .ask import BARE, output
-from .etcd import Places, database, login
+from . import archive
+from .ask import BARE, AskError, ask, output
+from .etcd import Places, database, login, pod_settings
 
-# Its name in the archive.
-DATABASE = "snapshot.db"
 # Each key of Kubernetes lies below /registry/; those of the network plugin do not.
 _COUNT = ["get", "", "--from-key", "--count-only", "--write-out=fields"]
 _FOUND = re.compile(r'"Count"\s*:\s*([0-9]+)')
@@ -38,37 +36,67 @@ class SnapshotError(Exception):
 
 
 def save(
-    folder: Path, certificates: Sequence[str], bin_dir: Path, timeout: float
+    folder: Path,
+    certificates: Sequence[str],
+    places: Places,
+    timeout: float,
+    cluster: Mapping[str, Any],
 ) -> dict[str, Any]:
-    """Put snapshot.db, tried, and these folders into folder/etcd.tar.gz; returns the number of keys and of bytes.
+    """Write folder/etcd.tar.gz with a test-restored database; returns the number of keys and of bytes.
 
-    folder is a new one, for root only, and holds nothing else afterwards. timeout is in seconds, for each of saving and
-    restoring. Raises SnapshotError and OSError.
+    The certificate directories of etcd and Kubernetes are included, and those in certificates. cluster goes into the
+    manifest. folder is a new one, for root only, and holds nothing else afterwards. timeout is in seconds, for each of
+    saving and restoring. Raises SnapshotError and OSError.
     """
-    places = Places()
-    env = assignments(text(places.env) or "")
+    bin_dir = Path(places.etcdctl).parent
+    service = assignments(text(places.env) or "")
+    env = service or pod_settings(places)
     tls = login(env, places.certificates)
-    programs = [bin_dir / name for name in ("etcd", "etcdctl")]
-    missing = [str(program) for program in programs if not os.access(str(program), os.X_OK)]
-    if tls is None or missing:
+    if tls is None or not env.get("ETCDCTL_CACERT"):
         raise SnapshotError(
-            f"there is no etcd of Kubespray on this host: {missing[0] if missing else places.env} is not there"
+            f"this host is not an etcd member: neither {places.env} nor {places.manifest} configures one. Select a "
+            "member with --limit"
         )
+    for name in ("etcdctl", "etcd" if service else "etcdutl"):
+        if not os.access(str(bin_dir / name), os.X_OK):
+            raise SnapshotError(f"{bin_dir / name} is missing. Check bin_dir")
     _check_room(folder, database(env))
-    etcdctl = [str(programs[1]), *tls]
+    etcdctl = [places.etcdctl, *tls]
     before = _count(etcdctl)
-    snapshot = folder / DATABASE
+    snapshot = folder / archive.DATABASE
     _do([*etcdctl, "snapshot", "save", str(snapshot)], timeout)
-    keys = _tried(snapshot, folder / "tried", bin_dir, timeout)
+    keys = (_tried if service else _tried_offline)(snapshot, folder / "tried", bin_dir, timeout)
     if not keys or keys < before * _LEAST:
         raise SnapshotError(f"what was restored of it has {keys} keys, and etcd has {before}")
-    archive = folder / "etcd.tar.gz"
-    with tarfile.open(str(archive), "w:gz", compresslevel=1) as tar:
-        tar.add(str(snapshot), snapshot.name)
-        for each in filter(os.path.isdir, dict.fromkeys(certificates)):
-            tar.add(each, each.lstrip("/"))
+    cas = {archive.ETCD: Path(env["ETCDCTL_CACERT"]), archive.KUBERNETES: places.kubernetes_ca}
+    files = {
+        str(path).lstrip("/"): path.read_bytes()
+        for directory in (*(ca.parent for ca in cas.values()), *map(Path, certificates))
+        for path in sorted(directory.rglob("*"))
+        if path.is_file()
+    }
+    ca_paths = {kind: str(path).lstrip("/") for kind, path in cas.items()}
+    result = folder / "etcd.tar.gz"
+    archive.write(result, snapshot, files, ca_paths, cluster)
     snapshot.unlink()
-    return {"key_count": keys, "bytes": archive.stat().st_size}
+    try:
+        archive.check_cluster(archive.read(result).fingerprints, cas)
+    except archive.ArchiveError as exc:
+        raise SnapshotError(f"the new archive {exc}") from exc
+    return {"key_count": keys, "bytes": result.stat().st_size}
+
+
+def _tried_offline(snapshot: Path, data: Path, bin_dir: Path, timeout: float) -> int:
+    """With kubeadm, the host has no etcd binary. Older versions of etcdutl count revisions as keys."""
+    etcdutl = [str(bin_dir / "etcdutl"), "snapshot"]
+    try:
+        _do([*etcdutl, "restore", str(snapshot), f"--data-dir={data}"], timeout)
+        argv = [*etcdutl, "status", str(data / "member/snap/db"), "--write-out=json"]
+        return int(ask(argv, timeout)["totalKey"])
+    except (AskError, KeyError, TypeError, ValueError) as exc:
+        raise SnapshotError(f"etcdutl cannot read the restored database: {exc}") from exc
+    finally:
+        shutil.rmtree(str(data), ignore_errors=True)
 
 
 def _check_room(folder: Path, file: Path) -> None:

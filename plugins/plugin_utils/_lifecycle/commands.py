@@ -14,7 +14,7 @@ from pathlib import Path
 
 from .._kubespray.collection import COLLECTION
 from .context import RunContext
-from .playbooks import CHECKS, FACTS, KUBESPRAY, SNAPSHOT, extra_vars
+from .playbooks import CHECKS, FACTS, KUBESPRAY, extra_vars
 from .step import Step
 
 
@@ -39,8 +39,3 @@ def commands(
         for run in runs
         if step.verifies or run[0] not in CHECKS
     ]
-
-
-def takes_snapshot(step: Step) -> bool:
-    """Whether a snapshot of etcd is among its runs."""
-    return any(run[0] == SNAPSHOT for run in commands(step, (), Path()))

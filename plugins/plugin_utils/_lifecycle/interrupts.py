@@ -77,7 +77,10 @@ def _etcd(cluster: Cluster, was: str, now: str) -> Iterator[str]:
     is_other = versions.minor(was) != versions.minor(now)
     if is_other:
         yield f"etcd {now} cannot be undone: the snapshot restores only the data."
-    if is_other or (was != now and not quorum.losses(len(cluster.etcd))):
+    if cluster.etcd_state.in_pods:
+        downtime = "" if quorum.losses(len(cluster.etcd)) else " The API is down meanwhile."
+        yield f"kubeadm may restart the etcd pods, one at a time.{downtime}"
+    elif is_other or (was != now and not quorum.losses(len(cluster.etcd))):
         # Before another minor release Kubespray restarts the old one, to empty its store of version 2.
         twice = ", which it does twice" if is_other else ""
         yield f"There is no API for about 25 seconds while etcd restarts{twice}."

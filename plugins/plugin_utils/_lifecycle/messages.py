@@ -28,11 +28,3 @@ MOUNT = "If a disk is only not mounted, mount it instead."
 DATA_KEPT = (
     "Nothing is deleted: what a member has now stays in its data folder, as member.before-TIME."
 )
-
-
-def no_snapshot(title: str, way: str) -> Refusal:
-    """For a step that begins with a snapshot, where etcd is in pods; way is how it is done without a plan."""
-    return (
-        f"{title}: that begins with a snapshot, and k8n.cluster.snapshot takes none of an etcd in pods of kubeadm.",
-        f"Take one yourself, then {way}.",
-    )

@@ -27,7 +27,7 @@ from .._text.fixes import for_host
 from .._text.outside import word
 from .._text.words import some
 from . import drains, members, renewals
-from .messages import NO_NODES, VERIFY, Refusal, no_snapshot
+from .messages import NO_NODES, VERIFY, Refusal
 
 _PATH = "ansible-playbook k8n.cluster.upgrade_path"
 # Half way there is no going back for it.
@@ -75,8 +75,6 @@ def of_cluster(
     else:
         yield NO_NODES
     yield from renewals.ended(cluster, ())
-    if cluster.etcd_state.in_pods:
-        yield no_snapshot("Upgrade the cluster", f"run {BY_HAND}, and then {ADOPT}")
 
 
 def kubernetes_version(cluster: Cluster, record: Deployed) -> str:

@@ -12,21 +12,18 @@ Nothing here contacts a host or changes anything.
 
 from __future__ import annotations
 
-import json
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, Problem, fix_of
 
-from .._checks.deployed.model import ADOPT
 from .._checks.settings.kept import LEFT
 from .._inventory.deployed import Deployed
 from .._live.cluster import Cluster
 from .._text.fixes import for_host
 from . import changes, kinds, members, renewals
-from .commands import takes_snapshot
 from .context import PlanContext
-from .messages import DEPLOY, NO_NODES, NODES_GUIDE, VERIFY, Refusal, no_snapshot
+from .messages import NO_NODES, VERIFY, Refusal
 from .model import Plan
 from .step import Step
 
@@ -80,24 +77,11 @@ def _reconcile(context: PlanContext) -> tuple[list[Step], list[Refusal]]:
         refused += (each for kind in kinds.KINDS for each in kind.conflicts(steps, context))
     if any(step.needs_valid_certificates for step in steps):
         refused += renewals.ended(cluster, new)
-    if not refused and cluster.etcd_state.in_pods:
-        refused += _without_snapshot(steps)
     if refused:
         # After each step verify wants the whole cluster to be well.
         steps = []
     refused += (each for each in planned if not isinstance(each, Step))
     return steps, [*refused, *renewals.manual(cluster, new), *context.changed.refused]
-
-
-def _without_snapshot(steps: Iterable[Step]) -> Iterator[Refusal]:
-    for step in filter(takes_snapshot, steps):
-        given = f" -e '{json.dumps(step.variables)}'" if step.variables else ""
-        way = (
-            f"run {DEPLOY}{given}"
-            if step.is_whole_run
-            else f"follow {NODES_GUIDE}, and run {ADOPT}"
-        )
-        yield no_snapshot(step.title, way)
 
 
 def _new(cluster: Cluster, record: Deployed | None) -> list[str]:

@@ -22,6 +22,9 @@ from .._ansible.settled import Settled
 from .._checks import levels
 from .._checks.deployed import drift, gather
 from .._checks.settings.wanted import Wanted, is_upgrade, wanted_by
+from .._files.snapshots import store
+from .._files.snapshots.options import Options as SnapshotOptions
+from .._files.snapshots.options import StoreError
 from .._inventory import deployed, roles
 from .._kubespray import collection
 from .._kubespray.settings import chosen, recorded
@@ -115,7 +118,7 @@ def propose(
     else:
         made = plan.make(cluster, lost, record, *found)
     made = guard.restrict(made, guard.refusals(settings.risks, given.confirmed))
-    made, advice = _with_recovery(made, cluster, record, groups, folder)
+    made, advice = _with_recovery(made, cluster, record, groups, hostvars)
     optional = offered if findings.drift else None
     return Proposal(made, stored, folder, record, given, settings, findings, optional, advice)
 
@@ -164,11 +167,13 @@ def _with_recovery(
     cluster: Cluster,
     record: deployed.Deployed | None,
     groups: Mapping[str, Sequence[str]],
-    folder: Path,
+    hostvars: Mapping[str, Any],
 ) -> tuple[model.Plan, list[str]]:
     """Lost hosts or data override any other plan. Also returns the advice to print."""
-    # Files of this form only: snapshot keeps what it has not finished under another name.
-    snapshots = sorted((folder / ".k8n" / "snapshots").glob("*Z.tar.gz"))
+    try:
+        snapshots = store.snapshots(SnapshotOptions(groups, hostvars).directory)
+    except (StoreError, OSError) as exc:
+        raise RefusedError("", f"Cannot list the snapshots: {exc}") from exc
     firsts = {name for each in ("etcd", "kube_control_plane") for name in groups.get(each, ())[:1]}
     newest = snapshots[-1] if snapshots else None
     gone = recovery.judge(cluster, record, firsts, newest)

@@ -116,17 +116,22 @@ def judge(
 def _way(cluster: Cluster, found: Left, snapshot: Path | None) -> str:
     """How to say that something is lost for good, so that the next plan has a step for it."""
     parts = [part for host in cluster.etcd if (part := cluster.etcd_reports.get(host))]
-    if cluster.etcd_state.in_pods or not parts or found.lost_heads == cluster.control_plane:
+    if not parts or found.lost_heads == cluster.control_plane:
         kept = [f"etcd's data on {some(found.members)}"] if found.members else []
         what = " and ".join([*kept, *([str(snapshot)] if snapshot else [])])
         return (
-            "A plan has a way back only where etcd is a service, and one of its hosts and one of the control plane "
-            f"are left. Before you try one by hand, save {what or 'what can still be read of their disks'}."
+            "plan can recover a cluster only if an etcd host and a control plane host remain. "
+            f"Before anything else, save {what or 'what can still be read of their disks'}."
         )
     if not snapshot and len(parts) == len(cluster.etcd) and all(each.empty for each in parts):
         return (
-            "No member has data, and .k8n/snapshots has no snapshot. Put one there, or a copy of the folder member "
+            "No member has data, and the snapshot directory is empty. Put a snapshot there, or a copy of member/ "
             "into the data folder of one member, and plan again."
+        )
+    if cluster.etcd_state.in_pods:
+        return (
+            "If a member's data is damaged, stop its pod and move its data away as docs/backup.md describes, then plan "
+            "again. plan does not replace hosts of kubeadm-managed etcd."
         )
     return (
         "The safe way: take a host that is lost out of the inventory, and name another one in its place. Where only "

@@ -25,8 +25,11 @@ from .step import Planned, Step
 
 def planned(cluster: Cluster, record: Deployed | None, snapshot: Path | None) -> Planned | None:
     """None where no data is lost, or where that is not known of each member. snapshot is the newest archive."""
-    if record is None or cluster.etcd_state.in_pods:
+    if record is None:
         return None
+    if cluster.etcd_state.in_pods:
+        # kubeadm ignores the group etcd, whose hosts are recorded.
+        record = record._replace(etcd=record.control_plane)
     hosts = [member.name for member in record.etcd if member.name in cluster.etcd]
     parts = {host: cluster.etcd_reports.get(host) for host in hosts}
     if not hosts or not all(part and part.configured for part in parts.values()):

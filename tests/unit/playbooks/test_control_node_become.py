@@ -7,7 +7,6 @@
 from __future__ import annotations
 
 import importlib
-import sys
 
 import pytest
 import yaml
@@ -69,18 +68,3 @@ def test_plays_on_localhost_set_the_variable_or_run_no_module(name):
         and "delegate_to" not in task
         and variables.get("ansible_become") is not False
     ]
-
-
-def test_the_snapshot_directory_is_made_without_sudo(tmp_path):
-    tasks = (task for task, _variables in entries_of(ROOT / "playbooks/snapshot.yml"))
-    task = next(each for each in tasks if each.get("delegate_to") == "localhost")
-    play = {"hosts": "a", "gather_facts": False, "become": True, "tasks": [task]}
-    (tmp_path / "play.yml").write_text(yaml.safe_dump([play]))
-    (tmp_path / "hosts").write_text(
-        f"a\n[all:vars]\nansible_become=true\nansible_become_exe=/bin/false\n_k8n_kept={tmp_path}/kept\n"
-        f"ansible_python_interpreter={sys.executable}\n"
-    )
-    ran = apart.ansible(
-        tmp_path, "playbook", "-i", "hosts", "play.yml", ANSIBLE_BECOME_ALLOW_SAME_USER="true"
-    )
-    assert (tmp_path / "kept").is_dir(), ran.stdout

@@ -40,13 +40,11 @@ def keep(folder: Path, *heads: str) -> str:
 
 
 def test_they_come_from_the_first_host_that_answers(tmp_path: Path) -> None:
-    said = keep(tmp_path, "dead", "ill", "well")
-    assert f"The keys of Kubernetes are in {tmp_path}/kept." in said
+    keep(tmp_path, "dead", "ill", "well")
     (key,) = (tmp_path / "kept").iterdir()
-    assert (key.read_text(), key.stat().st_mode & 0o777) == ("the key", 0o600)
+    assert key.read_text() == "the key"
 
 
 def test_the_snapshot_goes_on_where_none_does(tmp_path: Path) -> None:
-    said = keep(tmp_path, "ill", "dead")
-    assert "The keys of Kubernetes are NOT kept: they could not be read on the control" in said
+    keep(tmp_path, "ill", "dead")
     assert not (tmp_path / "kept").exists()

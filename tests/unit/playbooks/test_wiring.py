@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import json
 import re
-import subprocess
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
@@ -392,28 +391,7 @@ def test_a_snapshot_is_fetched_by_the_login_and_shown_to_nobody() -> None:
     (fetch,) = (task for task in tasks("snapshot") if "ansible.builtin.fetch" in task)
     assert fetch["no_log"] is True
     assert fetch["vars"] == {"ansible_become": False}
-    # What was cut off is no snapshot.
-    assert fetch["ansible.builtin.fetch"]["dest"].endswith(".part")
-
-
-def test_git_takes_no_snapshot_where_init_has_made_no_gitignore(tmp_path: Path) -> None:
-    (copy,) = (
-        task["ansible.builtin.copy"] for task in tasks("snapshot") if "ansible.builtin.copy" in task
-    )
-    kept = tmp_path / ".k8n"
-    (kept / "snapshots").mkdir(parents=True)
-    for path in ("deployed.json", "hosts.json", "plan.json", "settings.json", "snapshots/x.tar.gz"):
-        (kept / path).touch()
-    (kept / ".gitignore").write_text(copy["content"])
-    subprocess.run(["git", "init", "-q"], cwd=tmp_path, check=True)
-    subprocess.run(["git", "add", "."], cwd=tmp_path, check=True)
-    listed = subprocess.run(["git", "ls-files"], cwd=tmp_path, check=True, capture_output=True)
-    assert listed.stdout.decode().split() == [
-        ".k8n/.gitignore",
-        ".k8n/deployed.json",
-        ".k8n/hosts.json",
-        ".k8n/settings.json",
-    ]
+    assert fetch["ansible.builtin.fetch"]["dest"].startswith("{{ __k8n_store.staging }}/")
 
 
 def test_a_snapshot_leaves_nothing_on_the_host() -> None:

@@ -68,7 +68,7 @@ class Renew(Step):
         heads, kubelets = by.get(KUBEADM, []), by.get(KUBELET, [])
         if hosts := tuple(host for host in cluster.hosts if host in {*heads, *kubelets}):
             step = cls(hosts, "renew", {}, {}, tuple(_effects(cluster, heads, kubelets)))
-            if heads and not cluster.etcd_state.in_pods:
+            if heads:
                 through = min(cluster.etcd, key=lambda host: host not in cluster.control_plane)
                 effects = ("A snapshot of etcd comes first.", *step.effects)
                 step = replace(step, through=through, effects=effects)

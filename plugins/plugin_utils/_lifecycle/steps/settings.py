@@ -30,6 +30,7 @@ _EFFECTS = {
     _ENGINE: "The container engine restarts where its own configuration changes; containers go on, except Docker's.",
     _NODE: "The kubelet restarts where its configuration changes; pods go on.",
 }
+_WITH_ETCD_PODS = "A snapshot of etcd comes first. Kubespray runs on all hosts, and may restart all etcd pods at once."
 _ADDONS = "Pods of add-ons are replaced where their manifests change."
 
 
@@ -94,7 +95,8 @@ def _step(
                 f"The control plane restarts{at_once}, and there is no API for some seconds. "
                 f"Without {UPGRADE_SETUP} it would not change."
             )
-            return replace(step, variables={UPGRADE_SETUP: True}, effects=(WHOLE_RUN, restarts))
+            first = _WITH_ETCD_PODS if cluster.etcd_state.in_pods else WHOLE_RUN
+            return replace(step, variables={UPGRADE_SETUP: True}, effects=(first, restarts))
         return replace(step, effects=(WHOLE_RUN,))
     if drifted:
         # What a part of it leaves as it is would be taken for Kubespray's.

@@ -29,7 +29,8 @@ class UpgradeEtcd(Upgrading):
         cluster, wanted = context.cluster, context.release.etcd
         runs = cluster.etcd_state.versions
         old = tuple(host for host in runs if versions.minor(runs[host]) < versions.minor(wanted))
-        if old and losses(len(runs)):
+        # kubeadm upgrades its members itself, one control plane host at a time.
+        if old and losses(len(runs)) and not cluster.etcd_state.in_pods:
             effects = (
                 f"etcd {runs[old[0]]} to {wanted}. That cannot be undone: "
                 "a snapshot, taken first, restores only the data.",

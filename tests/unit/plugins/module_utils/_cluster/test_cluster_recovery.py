@@ -9,7 +9,7 @@ from __future__ import annotations
 import tarfile
 
 import pytest
-from ansible_collections.k8n.cluster.plugins.module_utils._cluster import recovery
+from ansible_collections.k8n.cluster.plugins.module_utils._cluster import etcd, recovery
 
 RESTORES = """for each; do
   case $each in --data-dir=*) to=${each#*=}/member/snap; mkdir -p $to; cp "$3" $to/db;; esac
@@ -31,7 +31,7 @@ def member(programs, tmp_path):
 
     def make(**texts):
         folder = programs(**{"etcdctl": "false", "etcdutl": RESTORES, "systemctl": "", **texts})
-        return recovery.Member(folder, 60, str(tmp_path / "env"))
+        return recovery.Member(etcd.Places(f"{folder}/etcdctl", str(tmp_path / "env")), 60)
 
     return make
 
@@ -68,7 +68,7 @@ def test_what_was_there_stays_beside_what_is_restored(member, tmp_path):
 
 def test_the_snapshot_of_an_earlier_cluster_is_refused(member, tmp_path):
     assert refusal(member(), archive(tmp_path, "theirs"), tmp_path) == (
-        f"the snapshot is of another cluster: its {tmp_path}/ca.pem is not that of this host"
+        f"the snapshot belongs to another cluster: its CA differs from {tmp_path}/ca.pem"
     )
 
 
@@ -76,7 +76,21 @@ def test_a_snapshot_that_was_cut_off_is_refused(member, tmp_path):
     path = archive(tmp_path, "ours")
     with open(path, "r+b") as file:
         file.truncate(100)
-    assert refusal(member(), path, tmp_path).startswith("the snapshot is damaged. Move it out of ")
+    assert refusal(member(), path, tmp_path).startswith("the snapshot is truncated, ")
+
+
+@pytest.mark.parametrize(
+    ("fingerprints", "size", "reason"),
+    [
+        ({"etcd": "0" * 64}, 0, "belongs to another cluster"),
+        ({}, 0, "has no CA certificate"),
+        (None, 2**60, "MiB free, but the restore needs"),
+    ],
+)
+def test_the_check_refuses_without_running_a_command(member, tmp_path, fingerprints, size, reason):
+    with pytest.raises(recovery.RecoveryError, match=reason):
+        member().check(fingerprints, size)
+    assert not (tmp_path / "ran").exists()
 
 
 def test_no_second_etcd_starts_beside_one_that_runs(member, tmp_path):

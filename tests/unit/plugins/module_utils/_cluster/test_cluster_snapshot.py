@@ -7,11 +7,10 @@
 from __future__ import annotations
 
 import shutil
-import tarfile
 from types import SimpleNamespace
 
 import pytest
-from ansible_collections.k8n.cluster.plugins.module_utils._cluster import snapshot
+from ansible_collections.k8n.cluster.plugins.module_utils._cluster import archive, etcd, snapshot
 
 # What etcd's own print: seen with etcd 3.6.10.
 ETCDCTL = """\
@@ -27,10 +26,21 @@ ETCD = '#!/bin/sh\ntouch "${1#--data-dir=}/client"\nexec sleep 60\n'
 SAVE = "echo saved > $file"
 
 
+def save(folder, programs):
+    root = programs.parent
+    places = etcd.Places(f"{programs}/etcdctl", f"{root}/env", f"{root}/kube/etcd", f"{root}/m/pod")
+    return snapshot.save(folder, ["/nowhere"], places, 30, {})
+
+
 @pytest.fixture
-def host(tmp_path, monkeypatch):
+def host(tmp_path):
     """A function that puts the programs there; returns the folder of the snapshot, and that of the programs."""
-    monkeypatch.setattr(snapshot, "login", lambda _env, _certificates: ["--endpoints=https://x"])
+    (tmp_path / "elsewhere").mkdir()
+    (tmp_path / "ssl").symlink_to("elsewhere")
+    (tmp_path / "ssl/ca.pem").write_text("x")
+    (tmp_path / "env").write_text(
+        f"ETCDCTL_CERT=x\nETCDCTL_CACERT={tmp_path}/ssl/ca.pem\nETCD_DATA_DIR={tmp_path}/data\n"
+    )
 
     def make(restored=99, save=SAVE):
         programs, folder = tmp_path / "bin", tmp_path / "out"
@@ -49,22 +59,19 @@ def host(tmp_path, monkeypatch):
     return make
 
 
-def test_what_comes_back_is_kept_with_its_certificates(host, tmp_path):
+def test_the_certificates_come_from_the_directory_that_etcd_uses(host):
     folder, programs = host()
-    (tmp_path / "ssl").mkdir()
-    (tmp_path / "ssl" / "ca.pem").write_text("x")
+    found = save(folder, programs)
+    (path,) = folder.iterdir()
+    assert found == {"key_count": 99, "bytes": path.stat().st_size}
+    content = archive.read(path)
+    assert (content.key_files("etcd"), content.database_bytes) == ({"ca.pem": b"x"}, len("saved\n"))
 
-    found = snapshot.save(folder, [str(tmp_path / "ssl"), "/nowhere"], programs, 30)
 
-    archive = folder / "etcd.tar.gz"
-    assert found == {"key_count": 99, "bytes": archive.stat().st_size}
-    assert [path.name for path in folder.iterdir()] == ["etcd.tar.gz"]
-    with tarfile.open(str(archive)) as tar:
-        names = tar.getnames()
-        tar.extract("snapshot.db", str(tmp_path))
-    assert (tmp_path / "snapshot.db").read_text() == "saved\n"
-    ssl = str(tmp_path / "ssl").lstrip("/")
-    assert names == ["snapshot.db", ssl, f"{ssl}/ca.pem"]
+def test_a_snapshot_that_a_restore_would_reject_fails(host, tmp_path):
+    (tmp_path / "ssl/ca.pem").unlink()
+    with pytest.raises(snapshot.SnapshotError, match="the new archive has no CA certificate"):
+        save(*host())
 
 
 def test_an_etcd_that_still_reads_its_database_is_waited_for(host, tmp_path):
@@ -73,7 +80,7 @@ def test_an_etcd_that_still_reads_its_database_is_waited_for(host, tmp_path):
     late = f"--endpoints=unix*) [ -e {asked} ] || {{ touch {asked}; exit 1; }};"
     tool.write_text(tool.read_text().replace("--endpoints=unix*)", late))
 
-    assert snapshot.save(folder, [], programs, 30)["key_count"] == 99
+    assert save(folder, programs)["key_count"] == 99
 
 
 @pytest.mark.parametrize(
@@ -87,7 +94,7 @@ def test_an_etcd_that_still_reads_its_database_is_waited_for(host, tmp_path):
 def test_what_cannot_be_relied_on_is_none(host, given, why):
     folder, programs = host(**given)
     with pytest.raises(snapshot.SnapshotError) as caught:
-        snapshot.save(folder, [], programs, 30)
+        save(folder, programs)
     assert str(caught.value) == why
     assert not (folder / "etcd.tar.gz").exists()
 
@@ -98,16 +105,13 @@ def test_the_disk_of_etcd_is_not_filled(host, tmp_path, monkeypatch):
     database.parent.mkdir(parents=True)
     database.write_bytes(bytes(2**20))
     monkeypatch.setattr(shutil, "disk_usage", lambda _path: SimpleNamespace(free=2**21))
-    monkeypatch.setattr(
-        snapshot, "assignments", lambda _text: {"ETCD_DATA_DIR": str(tmp_path / "data")}
-    )
     with pytest.raises(
         snapshot.SnapshotError, match=r"has 2 MiB free, and three times .* are 3 MiB"
     ):
-        snapshot.save(folder, [], programs, 30)
+        save(folder, programs)
     assert not list(folder.iterdir())
 
 
 def test_a_host_without_etcd(tmp_path):
-    with pytest.raises(snapshot.SnapshotError, match="there is no etcd of Kubespray on this host"):
-        snapshot.save(tmp_path, [], tmp_path, 1)
+    with pytest.raises(snapshot.SnapshotError, match="this host is not an etcd member"):
+        save(tmp_path, tmp_path / "bin")

@@ -425,19 +425,11 @@ def test_a_plan_that_was_carried_out_is_no_longer_there(tmp_path: Path) -> None:
     assert sorted(run.times(tmp_path)) == ["Add the worker", "Remove the worker"]
 
 
-def test_with_etcd_in_pods_no_step_is_planned_whose_snapshot_would_fail() -> None:
+def test_with_etcd_in_pods_settings_are_applied() -> None:
     def with_gates(reach: Reach) -> model.Plan:
         changed = changes.Changes({"gates": reach}, {"gates": HOSTS}, (), ())
         return planned(with_etcd(urls=[]), changed=changed)
 
     assert with_gates(Reach(frozenset({"node"}), False)).refused == ()
     made = with_gates(Reach(None, True))
-    assert made.steps == ()
-    assert made.refused == (
-        (
-            "Apply the settings gates: that begins with a snapshot, and k8n.cluster.snapshot takes none of an etcd in "
-            "pods of kubeadm.",
-            "Take one yourself, then run ansible-playbook k8n.cluster.deploy -b "
-            """-e '{"upgrade_cluster_setup": true}'.""",
-        ),
-    )
+    assert ([step.title for step in made.steps], made.refused) == (["Apply the settings gates"], ())

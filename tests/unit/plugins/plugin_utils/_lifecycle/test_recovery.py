@@ -41,8 +41,8 @@ ARCHIVE = Path("/home/me/prod/.k8n/snapshots/2026-12-19T01-00-00Z.tar.gz")
 FIRSTS = {ETCD[0], HEAD}
 PLAYBOOK = "Kubespray's recover_control_plane.yml"
 SAVE = (
-    "A plan has a way back only where etcd is a service, and one of its hosts and one of the control plane are left. "
-    "Before you try one by hand, save "
+    "plan can recover a cluster only if an etcd host and a control plane host remain. "
+    "Before anything else, save "
 )
 SAFE = (
     "The safe way: take a host that is lost out of the inventory, and name another one in its place. Where only the "
@@ -111,7 +111,7 @@ def test_two_of_three_members_are_lost(up: bool) -> None:
 def test_the_data_of_all_members_is_lost_and_there_is_no_snapshot() -> None:
     assert told(without(*ETCD, up=True), None)[1:] == [
         DESTROYS,
-        "No member has data, and .k8n/snapshots has no snapshot. Put one there, or a copy of the folder member into "
+        "No member has data, and the snapshot directory is empty. Put a snapshot there, or a copy of member/ into "
         "the data folder of one member, and plan again.",
     ]
 

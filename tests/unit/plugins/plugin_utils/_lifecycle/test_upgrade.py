@@ -367,14 +367,10 @@ def test_keys_in_the_v2_store_are_refused_once() -> None:
     assert planned(with_etcd(v2_keys=["calico"]), RELEASE._replace(etcd="3.5.26")).refused == ()
 
 
-def test_no_upgrade_is_planned_whose_snapshot_would_fail() -> None:
-    assert planned(with_etcd(urls=[])).refused == (
-        (
-            "Upgrade the cluster: that begins with a snapshot, and k8n.cluster.snapshot takes none of an etcd in pods "
-            "of kubeadm.",
-            f"Take one yourself, then run {BY_HAND}, and then ansible-playbook k8n.cluster.adopt -b.",
-        ),
-    )
+def test_kubeadm_upgrades_its_own_etcd() -> None:
+    made = planned(with_etcd(urls=[]))
+    assert ([step.what for step in made.steps], made.refused) == (["upgrade"], ())
+    assert "kubeadm may restart the etcd pods, one at a time." in made.steps[0].effects
 
 
 def test_changed_settings_come_with_it_and_what_no_run_does_is_said() -> None:

@@ -50,6 +50,14 @@ def test_no_snapshot_is_restored_while_a_host_that_may_have_data_is_out_of_reach
     assert way_back.planned(replace(inventory, found=found), record(), ARCHIVE) is None
 
 
+def test_the_members_of_kubeadm_are_the_recorded_control_plane_hosts() -> None:
+    inventory = without(*ETCD, up=True)
+    for host in ETCD:
+        inventory.found[host]["etcd"]["urls"].clear()
+    step = step_for(inventory)
+    assert (step.hosts, step.variables["snapshot"]) == ((HEAD,), str(ARCHIVE))
+
+
 def test_one_member_without_data_joins_again(tmp_path: Path) -> None:
     step = step_for(without(ONE, up=True))
     assert step.title == f"Give {ONE} the data of etcd again"

@@ -1,0 +1,182 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""The snapshot archive, and the one reader that both backup and restore use. The database is always streamed.
+
+It is a gzipped tar of manifest.json, snapshot.db, and certificate files under their absolute paths. Archives of
+release 0.1.0 have no manifest. Entries are never extracted by their own names.
+"""
+
+from __future__ import annotations
+
+import gzip
+import hashlib
+import io
+import json
+import posixpath
+import tarfile
+import time
+import zlib
+from dataclasses import dataclass
+from pathlib import Path
+from typing import IO, Any, Mapping
+
+DATABASE, MANIFEST = "snapshot.db", "manifest.json"
+FORMAT = 1
+ETCD, KUBERNETES = "etcd", "kubernetes"
+ENCRYPTION = "secrets_encryption.yaml"
+# What a rebuild cannot generate again, relative to kube_cert_dir.
+KEYS = ("ca.crt", "ca.key", "front-proxy-ca.crt", "front-proxy-ca.key", "sa.key", "sa.pub")
+_CHUNK = 2**20
+# All files but the database are held in memory.
+_MAX_FILE_BYTES = 64 * 2**20
+
+
+class ArchiveError(Exception):
+    """The archive cannot be restored. The text continues "the snapshot ..."."""
+
+
+@dataclass(frozen=True)
+class Archive:
+    """A verified archive. ca_paths has the entry of each CA certificate, by ETCD and KUBERNETES."""
+
+    files: Mapping[str, bytes]
+    ca_paths: Mapping[str, str]
+    cluster: Mapping[str, Any]
+    database_bytes: int
+
+    def key_files(self, kind: str) -> dict[str, bytes]:
+        """The files of ETCD or KUBERNETES that a rebuild installs, by their base names."""
+        if kind not in self.ca_paths:
+            return {}
+        directory = posixpath.dirname(self.ca_paths[kind])
+        names = self._required(kind) + ((ENCRYPTION,) if kind == KUBERNETES else ())
+        return {name: data for name in names if (data := self.files.get(f"{directory}/{name}"))}
+
+    @property
+    def missing(self) -> list[str]:
+        """What it lacks for a rebuild on blank hosts."""
+        return [
+            f"{kind}/{name}"
+            for kind in (ETCD, KUBERNETES)
+            for name in self._required(kind)
+            if name not in self.key_files(kind)
+        ]
+
+    @property
+    def fingerprints(self) -> dict[str, str]:
+        return {
+            kind: fingerprint(self.files[path])
+            for kind, path in self.ca_paths.items()
+            if path in self.files
+        }
+
+    def _required(self, kind: str) -> tuple[str, ...]:
+        if kind == KUBERNETES:
+            return KEYS
+        by_kubeadm = self.ca_paths.get(ETCD, "").endswith(".crt")
+        return ("ca.crt", "ca.key") if by_kubeadm else ("ca.pem", "ca-key.pem")
+
+
+def fingerprint(content: bytes) -> str:
+    return hashlib.sha256(content).hexdigest()
+
+
+def check_cluster(fingerprints: Mapping[str, str], certificates: Mapping[str, Path]) -> None:
+    """Raise ArchiveError unless the archive has this host's etcd CA or, if it has no etcd CA, its Kubernetes CA."""
+    for kind in (ETCD, KUBERNETES):
+        path = certificates[kind]
+        if kind in fingerprints and path.is_file():
+            if fingerprints[kind] != fingerprint(path.read_bytes()):
+                raise ArchiveError(f"belongs to another cluster: its CA differs from {path}")
+            return
+    raise ArchiveError(f"has no CA certificate to compare with {certificates[ETCD]}")
+
+
+def write(
+    path: Path,
+    database: Path,
+    files: Mapping[str, bytes],
+    ca_paths: Mapping[str, str],
+    cluster: Mapping[str, Any],
+) -> None:
+    """cluster describes the origin: name, versions, time. Raises OSError."""
+    with database.open("rb") as file:
+        checksums = {DATABASE: _copy(file, None)}
+    checksums.update((name, fingerprint(data)) for name, data in files.items())
+    manifest = {"format": FORMAT, "cluster": cluster, "ca": ca_paths, "sha256": checksums}
+    entries = {MANIFEST: json.dumps(manifest, indent=1).encode(), **files}
+    with tarfile.open(str(path), "w:gz", compresslevel=1) as tar:
+        for name, data in entries.items():
+            info = tarfile.TarInfo(name)
+            info.size, info.mode, info.mtime = len(data), 0o600, int(time.time())
+            tar.addfile(info, io.BytesIO(data))
+        tar.add(str(database), DATABASE)
+
+
+def read(path: Path, database: IO[bytes] | None = None) -> Archive:
+    """Verify the whole archive, and copy its database to the given file. Raises ArchiveError and OSError."""
+    files: dict[str, bytes] = {}
+    checksums, size, held = {}, 0, 0
+    try:
+        with gzip.open(path) as stream, tarfile.open(fileobj=stream, mode="r:") as tar:
+            for entry in tar:
+                content = tar.extractfile(entry) if entry.isreg() else None
+                if content and entry.name == DATABASE:
+                    checksums[DATABASE], size = _copy(content, database), entry.size
+                    continue
+                held += entry.size + tarfile.BLOCKSIZE
+                if held > _MAX_FILE_BYTES:
+                    raise ArchiveError(f"has more than {_MAX_FILE_BYTES >> 20} MiB of certificates")
+                if content:
+                    files[entry.name] = content.read()
+            # gzip verifies its CRC only at the end, which tar does not reach.
+            while stream.read(_CHUNK):
+                pass
+    except (EOFError, gzip.BadGzipFile, tarfile.TarError, zlib.error) as exc:
+        raise ArchiveError(f"is truncated, damaged or not a snapshot archive ({exc})") from exc
+    if not size:
+        raise ArchiveError(f"contains no {DATABASE}")
+    if MANIFEST not in files:
+        return Archive(files, _find_cas(files), {}, size)
+    manifest = _manifest(files.pop(MANIFEST))
+    checksums.update((name, fingerprint(data)) for name, data in files.items())
+    for name in sorted({*checksums, *manifest["sha256"]}):
+        if checksums.get(name) != manifest["sha256"].get(name):
+            raise ArchiveError(f"is damaged: {name!r} does not match the manifest")
+    return Archive(files, manifest["ca"], manifest["cluster"], size)
+
+
+def _manifest(content: bytes) -> dict[str, dict[str, str]]:
+    try:
+        data = json.loads(content)
+        if data["format"] > FORMAT:
+            raise ArchiveError(f"has format {data['format']}, which needs a newer k8n.cluster")
+        return {
+            part: {name: str(value) for name, value in data[part].items()}
+            for part in ("cluster", "ca", "sha256")
+        }
+    except (AttributeError, KeyError, TypeError, ValueError) as exc:
+        raise ArchiveError(f"has an invalid {MANIFEST}") from exc
+
+
+def _find_cas(files: Mapping[str, bytes]) -> dict[str, str]:
+    found = {}
+    for kind, name in ((ETCD, "ca.pem"), (KUBERNETES, "ca.crt")):
+        if paths := [path for path in files if posixpath.basename(path) == name]:
+            found[kind] = min(paths, key=len)
+    return found
+
+
+def _copy(source: IO[bytes], target: IO[bytes] | None) -> str:
+    """Returns the SHA-256 of the content."""
+    digest = hashlib.sha256()
+    while chunk := source.read(_CHUNK):
+        digest.update(chunk)
+        if target:
+            target.write(chunk)
+    return digest.hexdigest()

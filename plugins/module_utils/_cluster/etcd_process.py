@@ -1,0 +1,141 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""Stop and start this host's etcd member: a systemd service, or a static pod of kubeadm."""
+
+from __future__ import annotations
+
+import re
+import time
+from pathlib import Path
+from typing import Sequence
+
+from .._commands import CommandTimeoutError
+from .._host.files import text
+from . import etcd, service
+from .ask import do, failure, output
+from .static_pod import last_words
+from .waiting import until_well
+
+_ASK_SECONDS = 10.0
+# Below /run, so that a reboot forgets it, and Kubespray's own files stay as they are.
+_DROP_IN = Path("/run/systemd/system/etcd.service.d/k8n-join.conf")
+_TEMPORARY = "# Temporary: k8n.cluster is joining this member to etcd.\n"
+# The kubelet may be starting the pod at the moment its manifest is removed.
+_SETTLE_SECONDS = 3.0
+
+
+class RecoveryError(Exception):
+    """What was not done, and why."""
+
+
+class Service:
+    """etcd_deployment_type: host."""
+
+    def __init__(self, timeout: float) -> None:
+        self._timeout = timeout
+
+    def stop(self) -> bool:
+        """Returns whether it ran, or tried to."""
+        try:
+            was = service.state("etcd.service", _ASK_SECONDS)
+        except CommandTimeoutError:
+            was = None
+        do(["systemctl", "stop", "etcd"], RecoveryError)
+        return was not in ("inactive", "failed")
+
+    def start(self) -> None:
+        """systemd returns when the member serves."""
+        try:
+            output(["systemctl", "start", "etcd"], self._timeout, "systemctl", RecoveryError)
+        except RecoveryError as exc:
+            raise RecoveryError(
+                "etcd has not started. Fix what 'journalctl -u etcd -n 50' says on this host"
+            ) from exc
+
+    def start_among(self, peers: Sequence[str]) -> None:
+        """Start without data, in the cluster of these NAME=URL."""
+        env = _DROP_IN.with_suffix(".env")
+        env.parent.mkdir(parents=True, exist_ok=True)
+        try:
+            env.write_text(
+                f"ETCD_INITIAL_CLUSTER_STATE=existing\nETCD_INITIAL_CLUSTER={','.join(peers)}\n",
+                encoding="utf-8",
+            )
+            _DROP_IN.write_text(f"[Service]\nEnvironmentFile={env}\n", encoding="utf-8")
+            do(["systemctl", "daemon-reload"], RecoveryError)
+            self.start()
+        finally:
+            _DROP_IN.unlink(missing_ok=True)
+            env.unlink(missing_ok=True)
+            do(["systemctl", "daemon-reload"], RecoveryError)
+
+
+class StaticPod:
+    """etcd_deployment_type: kubeadm. The methods are those of Service."""
+
+    def __init__(self, places: etcd.Places, timeout: float) -> None:
+        self._places, self._timeout = places, timeout
+        self._bin = str(Path(places.etcdctl).parent)
+        self._manifest, self._stopped = Path(places.manifest), places.stopped_manifest
+
+    def stop(self) -> bool:
+        content = text(self._manifest)
+        if content and content.startswith(_TEMPORARY) and self._stopped.exists():
+            self._manifest.unlink()
+        elif content:
+            self._manifest.replace(self._stopped)
+        if content:
+            time.sleep(_SETTLE_SECONDS)
+        until_well(self._still_running, self._timeout, RecoveryError)
+        return bool(content)
+
+    def start(self) -> None:
+        self._stopped.replace(self._manifest)
+        until_well(self._not_serving, self._timeout, RecoveryError)
+
+    def start_among(self, peers: Sequence[str]) -> None:
+        self.stop()
+        content = self._stopped.read_text(encoding="utf-8")
+        content = re.sub(r"(?m)^ *- --initial-cluster-state=.*\n", "", content)
+        content = re.sub(
+            r"(?m)^( *- --initial-cluster)=.*",
+            lambda flag: f"{flag[1]}={','.join(peers)}\n{flag[1]}-state=existing",
+            content,
+        )
+        # The kubelet ignores names that start with a dot.
+        hidden = self._manifest.with_name(f".{self._manifest.name}")
+        hidden.touch(0o600)
+        hidden.write_text(_TEMPORARY + content, encoding="utf-8")
+        hidden.replace(self._manifest)
+        until_well(self._not_serving, self._timeout, RecoveryError)
+        # With data, etcd ignores both flags. It is still a learner, so this restart cannot cost the quorum.
+        self.stop()
+        self.start()
+
+    def _still_running(self) -> str | None:
+        running = sandboxes(self._bin, "--state=ready")
+        try:
+            if running:
+                do([f"{self._bin}/crictl", "stopp", *running], RecoveryError)
+        except RecoveryError as exc:
+            return str(exc)
+        return "the etcd pod is still running" if running else None
+
+    def _not_serving(self) -> str | None:
+        tls = etcd.login(etcd.pod_settings(self._places), self._places.certificates) or ()
+        error = failure([self._places.etcdctl, *tls, "endpoint", "status"], _ASK_SECONDS)
+        return error and (
+            f"the etcd pod is not serving ({last_words('etcd') or 'it has no log'}). Check that the kubelet is running"
+        )
+
+
+def sandboxes(bin_dir: str, *filters: str) -> list[str]:
+    """The sandbox IDs of kubeadm's etcd pod."""
+    labels = ["--label=component=etcd", "--label=tier=control-plane"]
+    argv = [f"{bin_dir}/crictl", "pods", "--namespace=kube-system", *labels, *filters, "-q"]
+    return do(argv, RecoveryError).split()

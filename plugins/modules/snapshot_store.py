@@ -1,0 +1,79 @@
+#!/usr/bin/python
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: snapshot_store
+short_description: Store, encrypt and verify etcd snapshots on the control node
+version_added: 0.2.0
+author:
+  - The k8n maintainers (@k8n)
+description:
+  - The control node's part of C(k8n.cluster.snapshot) and of a restore. It contacts no host.
+  - Reads the variables C(k8n_snapshot_dir), C(k8n_snapshots_kept), C(k8n_snapshot_recipients) and
+    C(k8n_snapshot_identity). Encryption requires C(age).
+extends_documentation_fragment:
+  - k8n.cluster.attributes
+options:
+  state:
+    description: What to do.
+    type: str
+    required: true
+    choices:
+      prepared: Validate the variables and create the snapshot directory.
+      stored: Verify C(etcd.tar.gz) in RV(staging), add the keys in C(pki) there, store it, and delete old snapshots.
+      opened: Decrypt and verify a snapshot.
+  name:
+    description: For V(stored), RV(name). For V(opened), a path, or a file name in the snapshot directory.
+    type: str
+    default: ""
+"""
+
+EXAMPLES = r"""
+- name: Verify a snapshot
+  k8n.cluster.snapshot_store:
+    state: opened
+    name: 2026-03-01T02-00-00Z.tar.gz.age
+  run_once: true
+"""
+
+RETURN = r"""
+name:
+  description: The name of the new snapshot, which is the time in UTC.
+  returned: for O(state=prepared)
+  type: str
+  sample: 2026-03-01T02-00-00Z
+staging:
+  description: A private directory that is deleted when the run ends.
+  returned: for O(state=prepared)
+  type: str
+cluster:
+  description: The time, and the cluster's recorded settings and versions, for the manifest.
+  returned: for O(state=prepared)
+  type: dict
+path:
+  description: The stored file. For O(state=opened), the unencrypted archive, which may be temporary.
+  returned: for O(state=stored) and O(state=opened)
+  type: str
+missing:
+  description: The files that the snapshot lacks for a rebuild on blank hosts.
+  returned: for O(state=stored) and O(state=opened)
+  type: list
+  elements: str
+  sample: [kubernetes/ca.key]
+bytes:
+  description: The size of the archive in bytes.
+  returned: for O(state=opened)
+  type: int
+database_bytes:
+  description: The size of the database in bytes.
+  returned: for O(state=opened)
+  type: int
+fingerprints:
+  description: The SHA-256 of the CA certificate files of C(etcd) and C(kubernetes).
+  returned: for O(state=opened)
+  type: dict
+"""

@@ -1,0 +1,93 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""The variables that say where snapshots are stored, and how."""
+
+from __future__ import annotations
+
+import os
+import re
+from collections.abc import Mapping, Sequence
+from pathlib import Path
+from typing import Any
+
+from ansible.errors import AnsibleError
+
+from ..._text.outside import show
+
+DIRECTORY, KEPT, MAX_AGE = "k8n_snapshot_dir", "k8n_snapshots_kept", "k8n_snapshot_max_age_hours"
+RECIPIENTS, IDENTITY = "k8n_snapshot_recipients", "k8n_snapshot_identity"
+
+
+class StoreError(Exception):
+    """A snapshot cannot be stored or opened. The text is the complete message."""
+
+
+def plain_str(value: str) -> str:
+    """Without Ansible's subclass, which pathlib can reject before Python 3.12."""
+    return str.__str__(value)  # pylint: disable=unnecessary-dunder-call
+
+
+class Options:
+    """Read from the first control plane host, then localhost. Each property raises StoreError for an invalid value."""
+
+    def __init__(self, groups: Mapping[str, Sequence[str]], hostvars: Mapping[str, Any]) -> None:
+        hosts = (*groups.get("kube_control_plane", ())[:1], "localhost")
+        self._sources = [hostvars[host] for host in hosts if host in hostvars]
+
+    @property
+    def inventory_dir(self) -> Path:
+        return Path(str(self._value("inventory_dir", ".")))
+
+    @property
+    def directory(self) -> Path:
+        return self._path(DIRECTORY) or self.inventory_dir / ".k8n" / "snapshots"
+
+    @property
+    def identity(self) -> Path | None:
+        if re.search("AGE-SECRET-KEY-|PRIVATE KEY", str(self._value(IDENTITY, ""))):
+            raise StoreError(f"{IDENTITY} contains a private key; expected the path of a key file.")
+        return self._path(IDENTITY)
+
+    @property
+    def recipients(self) -> list[str]:
+        value = self._value(RECIPIENTS, [])
+        listed = value if isinstance(value, (list, tuple)) else str(value).split(",")
+        keys = [str(each).strip() for each in listed]
+        # The value is not shown: the likely mistake is a private key.
+        if not all(key.startswith(("age1", "ssh-")) and key.isprintable() for key in keys):
+            raise StoreError(
+                f"{RECIPIENTS} must be a list of public keys that start with age1 or ssh-."
+            )
+        return keys
+
+    @property
+    def kept(self) -> int:
+        return self._number(KEPT, 5, "such as 5, or 0 to keep all")
+
+    @property
+    def max_age_hours(self) -> int:
+        return self._number(MAX_AGE, 0, "such as 26, or 0 for no limit")
+
+    def _number(self, name: str, default: int, example: str) -> int:
+        value = self._value(name, default)
+        if not re.fullmatch("[0-9]+", str(value)):
+            raise StoreError(f"{name} is {show(value)}. Give a whole number, {example}.")
+        return int(value)
+
+    def _path(self, name: str) -> Path | None:
+        value = self._value(name, "")
+        # Up to ansible-core 2.18, a template with an undefined variable is returned as it is.
+        if not isinstance(value, str) or "{{" in value:
+            raise StoreError(f"{name} is {show(value)}; expected a path on the control node.")
+        return self.inventory_dir / os.path.expanduser(plain_str(value)) if value else None
+
+    def _value(self, name: str, default: object) -> Any:
+        try:
+            return next((each[name] for each in self._sources if name in each), default)
+        except AnsibleError as exc:
+            raise StoreError(f"Cannot evaluate {name}: {exc}") from exc

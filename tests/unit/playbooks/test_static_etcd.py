@@ -1,0 +1,56 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The backup playbooks against real etcd binaries. Set K8N_ETCD_BIN to their directory; age must be installed."""
+
+from __future__ import annotations
+
+import json
+import os
+import subprocess
+from pathlib import Path
+
+import pytest
+from ansible_collections.k8n.cluster.tests.unit import apart, static_etcd
+
+BINARIES = os.environ.get("K8N_ETCD_BIN", "")
+pytestmark = pytest.mark.skipif(not BINARIES, reason="K8N_ETCD_BIN is not set.")
+
+
+def run(root, playbook, code=0, **variables):
+    given = {"k8n_snapshot_dir": "kept", "_k8n_archive": "{{ bin_dir }}/../upload", **variables}
+    arguments = ["-i", "hosts.json", f"k8n.cluster.{playbook}", "-e", json.dumps(given)]
+    done = apart.ansible(root, "playbook", *arguments, ANSIBLE_PIPELINING="1")
+    print(done.stdout)
+    assert done.returncode == code
+    return done.stdout
+
+
+def test_an_encrypted_snapshot_restores_three_members_and_one_rejoins(tmp_path):
+    subprocess.run(["age-keygen", "-o", tmp_path / "key"], check=True)
+    public = subprocess.check_output(["age-keygen", "-y", tmp_path / "key"], text=True)
+    with static_etcd.cluster(tmp_path, Path(BINARIES), 3) as hosts:
+        manifests = [host.manifest.read_text() for host in hosts]
+        hosts[0].etcdctl("put", "/registry/a", "before")
+        assert "cannot rebuild" not in run(tmp_path, "snapshot", k8n_snapshot_recipients=public)
+        (snapshot,) = (tmp_path / "kept").glob("*.age")
+        hosts[0].etcdctl("put", "/registry/a", "after")
+        names = ["n1", "n2", "n3"]
+        step = {"members": names, "heads": names, "sources": ["n1"], "snapshot": str(snapshot)}
+        given = {"k8n_restore": step, "k8n_snapshot_identity": "key"}
+
+        # The upload fails, on one host only.
+        output = run(
+            tmp_path, "etcd_restore", 2, **given, _k8n_archive=f"{tmp_path}/missing/upload"
+        )
+        assert "missing does not exist" in output
+        assert all(host.manifest.exists() for host in hosts)
+
+        run(tmp_path, "etcd_restore", **given)
+        run(tmp_path, "etcd_rejoin", k8n_rejoin={"members": ["n1"]})
+        for host in hosts:
+            assert host.etcdctl("get", "/registry/a", "--print-value-only") == "before\n"
+            assert host.etcdctl("member", "list").count(", false") == 3
+        assert [host.manifest.read_text() for host in hosts] == manifests
+    assert not [*tmp_path.rglob("etcd.tar.gz"), *tmp_path.rglob("upload")]

@@ -1,0 +1,156 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Stored snapshots: integrity, encryption, retention, age, and the format of release 0.1.0."""
+
+from __future__ import annotations
+
+import gzip
+import io
+import shutil
+import subprocess
+import tarfile
+
+import pytest
+from ansible_collections.k8n.cluster.plugins.module_utils._cluster import archive
+from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed import backup
+from ansible_collections.k8n.cluster.plugins.plugin_utils._files.snapshots import store
+from ansible_collections.k8n.cluster.plugins.plugin_utils._files.snapshots.options import (
+    Options,
+    StoreError,
+)
+
+NAME = "2026-01-02T00-00-00Z"
+ETCD = {"e/ca.pem": b"etcd CA", "e/ca-key.pem": b"etcd key"}
+
+
+def options(**variables):
+    return Options({"kube_control_plane": ["a"]}, {"a": variables})
+
+
+def write_keys(directory):
+    directory.mkdir()
+    for name in archive.KEYS:
+        (directory / name).write_text(name)
+
+
+def stored(root, recipients=()):
+    """A snapshot of a dedicated etcd host."""
+    (root / "db").write_text("the database")
+    archive.write(root / "etcd.tar.gz", root / "db", ETCD, {"etcd": "e/ca.pem"}, {"taken": NAME})
+    write_keys(root / "pki")
+    store.prepare(root / "kept", recipients)
+    return store.add(root, root / "kept", NAME, recipients)[0]
+
+
+def released(root, files):
+    path = root / f"{NAME}.tar.gz"
+    with tarfile.open(path, "w:gz") as tar:
+        for name, data in {"snapshot.db": b"old", **files}.items():
+            info = tarfile.TarInfo(name)
+            info.size = len(data)
+            tar.addfile(info, io.BytesIO(data))
+    return path
+
+
+def test_one_private_file_has_everything(tmp_path):
+    path = stored(tmp_path)
+    content = archive.read(path)
+    assert (content.missing, content.cluster) == ([], {"taken": NAME})
+    assert path.stat().st_mode & 0o777 == 0o600
+    assert (path.parent / ".gitignore").read_text() == "*\n"
+
+
+def test_truncation_at_any_length_is_refused(tmp_path):
+    path = stored(tmp_path)
+    whole = path.read_bytes()
+    for length in range(len(whole) - 1, -1, -7):
+        path.write_bytes(whole[:length])
+        with pytest.raises(StoreError, match="is truncated"):
+            store.load(path, tmp_path, None)
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "reason"),
+    [
+        (b"the database", b"the databasE", "'snapshot.db' does not match"),
+        (b"etcd key", b"etcd keY", "'e/ca-key.pem' does not match"),
+        (b'"format": 1', b'"format": 2', "needs a newer k8n.cluster"),
+        (b'"sha256"', b'"sha255"', "invalid manifest.json"),
+    ],
+)
+def test_changed_content_is_refused(tmp_path, old, new, reason):
+    path = stored(tmp_path)
+    path.write_bytes(gzip.compress(gzip.decompress(path.read_bytes()).replace(old, new)))
+    with pytest.raises(StoreError, match=reason):
+        store.load(path, tmp_path, None)
+
+
+def test_a_released_snapshot_opens_with_the_keys_beside_it(tmp_path):
+    write_keys(tmp_path / f"{NAME}.pki")
+    assert store.load(released(tmp_path, ETCD), tmp_path, None)[1].missing == []
+
+
+def test_a_released_snapshot_without_etcd_certificates_is_matched_by_the_kubernetes_ca(tmp_path):
+    fingerprints = archive.read(released(tmp_path, {"k/ca.crt": b"ours"})).fingerprints
+    cas = {"etcd": tmp_path / "ca.pem", "kubernetes": tmp_path / "ca.crt"}
+    cas["kubernetes"].write_text("ours")
+    archive.check_cluster(fingerprints, cas)
+    cas["kubernetes"].write_text("theirs")
+    with pytest.raises(archive.ArchiveError, match="another cluster"):
+        archive.check_cluster(fingerprints, cas)
+
+
+@pytest.mark.skipif(not shutil.which("age"), reason="age is not installed.")
+def test_only_the_right_key_opens_a_complete_encrypted_snapshot(tmp_path):
+    right, wrong = tmp_path / "right", tmp_path / "wrong"
+    for key in (right, wrong):
+        subprocess.run(["age-keygen", "-o", key], check=True)
+    path = stored(tmp_path, subprocess.check_output(["age-keygen", "-y", right], text=True).split())
+    assert {each.name for each in path.parent.iterdir()} == {".gitignore", f"{NAME}.tar.gz.age"}
+    assert store.load(path, tmp_path, right)[1].missing == []
+    with pytest.raises(StoreError, match="no identity matched"):
+        store.load(path, tmp_path, wrong)
+    with pytest.raises(StoreError, match="Set k8n_snapshot_identity"):
+        store.load(path, tmp_path, None)
+    path.write_bytes(path.read_bytes()[:-1])
+    with pytest.raises(StoreError, match="Cannot decrypt"):
+        store.load(path, tmp_path, right)
+
+
+def test_without_age_nothing_is_stored(tmp_path, monkeypatch):
+    monkeypatch.setenv("PATH", str(tmp_path))
+    with pytest.raises(StoreError, match="Install the package age"):
+        stored(tmp_path, ["age1x"])
+    assert not (tmp_path / "kept").exists()
+
+
+@pytest.mark.parametrize("name", ["recipients", "identity"])
+def test_a_misplaced_private_key_is_not_printed(name):
+    with pytest.raises(StoreError) as caught:
+        getattr(options(**{f"k8n_snapshot_{name}": "AGE-SECRET-KEY-1ABC"}), name)
+    assert "1ABC" not in str(caught.value)
+
+
+def test_retention_spares_the_new_snapshot_and_other_files(tmp_path):
+    kept = {f"{NAME}.tar.gz", "2028-01-01T00-00-00Z.tar.gz.age", "0-XYZ.tar.gz"}
+    for name in (*kept, "2027-01-01T00-00-00Z.tar.gz"):
+        (tmp_path / name).touch()
+    write_keys(tmp_path / "2027-01-01T00-00-00Z.pki")
+    store.prune(tmp_path / f"{NAME}.tar.gz", 0)
+    assert len(store.snapshots(tmp_path)) == 3
+    store.prune(tmp_path / f"{NAME}.tar.gz", 2)
+    assert {path.name for path in tmp_path.iterdir()} == kept
+
+
+def test_verify_warns_about_a_missing_or_old_snapshot(tmp_path):
+    given = options(inventory_dir=tmp_path, k8n_snapshot_dir="kept", k8n_snapshot_max_age_hours=2)
+    (problem,) = backup.evaluate(given, 0)
+    assert problem["message"] == f"There is no etcd snapshot in {tmp_path}/kept."
+    taken = store.taken(stored(tmp_path)).timestamp()
+    assert not list(backup.evaluate(given, taken + 7200))
+    (problem,) = backup.evaluate(given, taken + 9000)
+    assert "is 2.5 hours old; k8n_snapshot_max_age_hours is 2." in problem["message"]
+    (skipped,) = backup.evaluate(options(), taken)
+    assert skipped.reason == "k8n_snapshot_max_age_hours is not set."
