@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: between_check
-short_description: Compare all hosts with each other by what their probes found
+short_description: Compare probe results across hosts (building block)
 version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
@@ -21,6 +21,7 @@ description:
     work.
 extends_documentation_fragment:
   - k8n.cluster.attributes
+  - k8n.cluster.building_block
 seealso:
   - module: k8n.cluster.node_probe
   - module: k8n.cluster.kubespray_settings

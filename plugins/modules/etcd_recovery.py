@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: etcd_recovery
-short_description: Bring back the etcd member of a host after data was lost
+short_description: Recover an etcd member after data loss (building block)
 version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
@@ -22,6 +22,7 @@ description:
 extends_documentation_fragment:
   - k8n.cluster.attributes.changes
   - k8n.cluster.places.login
+  - k8n.cluster.building_block
 attributes:
   check_mode:
     support: none

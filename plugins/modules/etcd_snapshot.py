@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: etcd_snapshot
-short_description: Take a snapshot of etcd and try it
+short_description: Take and verify an etcd snapshot (building block)
 version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
@@ -23,6 +23,7 @@ description:
 extends_documentation_fragment:
   - k8n.cluster.attributes.changes
   - k8n.cluster.places.programs
+  - k8n.cluster.building_block
 attributes:
   check_mode:
     support: none

@@ -7,37 +7,30 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: node_probe
-short_description: Check everything about one host in one task, whatever state the host is in
+short_description: Run all preflight checks of one host in a single task
 version_added: 0.1.0
 description:
-  - Measures the connection as M(k8n.cluster.ssh_latency) does, then checks sudo and the host's
-    names as M(k8n.cluster.sudo_check) and M(k8n.cluster.hostname_check) do, with one execution of a
-    module on the host.
-  - The same execution reads all that tells whether Kubespray will work there, as root where the
-    login is root or has a quick sudo. What that means is judged on the control node, by the settings
-    that M(k8n.cluster.kubespray_settings) found.
-  - A check of which too little is known never passes. RV(unknown) says why.
-  - A host that cannot be reached, has no Python or answers with garbage is a problem among the
-    others. With O(fail=false) no host ever fails or becomes unreachable here.
-  - It runs as the login user, whatever C(become) says.
+  - Combines M(k8n.cluster.ssh_latency), M(k8n.cluster.sudo_check) and M(k8n.cluster.hostname_check) in one module
+    execution.
+  - It also collects the data for the other host checks, as root if the SSH user is root or sudo responds quickly. The
+    control node evaluates the data against the settings from M(k8n.cluster.kubespray_settings).
+  - A check with insufficient data never passes. RV(unknown) gives the reason.
+  - An unreachable host, a missing Python or an invalid response is reported as a finding. With O(fail=false), no host
+    is marked as failed or unreachable.
+  - Runs as the SSH user, regardless of C(become).
 extends_documentation_fragment:
   - k8n.cluster.attributes.checks
   - k8n.cluster.checks
   - k8n.cluster.checks.probe
   - k8n.cluster.checks.probe_control
 notes:
-  - Each wait on the host has a bound. There is none of its own on the first command. Where a host
-    may let the login in and then hang, set the task's C(timeout).
-  - Nothing remains on the host. A process of it that is left behind, because the run was killed,
-    ends by itself within a minute.
-  - Over C(ssh) its code goes into the memory of the Python that Ansible would use, through the
-    channel that measures the round trips, which spares a host and the control node what Ansible's
-    way to run a module costs. Where that Python does not answer as it should, and with other
-    connections, it runs as a module.
-  - The module, which holds the become password and the proxies, is piped into Python on the host
-    even where C(pipelining) is off. A connection plugin that cannot do that uploads it into
-    C(remote_tmp), as C(ANSIBLE_KEEP_REMOTE_FILES) makes every one do, and there it remains if the
-    run is killed.
+  - The first command has no timeout of its own. If a host might hang after authentication, set the task's C(timeout).
+  - No files remain on the host. If the run is killed, remaining processes exit within a minute.
+  - With C(ssh), the code is sent to the host's Python over the channel that measures round trips, which avoids
+    Ansible's module overhead. If that fails, and with other connection plugins, it runs as a normal module.
+  - The module payload contains the become password and proxy settings, so it is piped to Python even if C(pipelining)
+    is off. If the connection plugin cannot do that, or C(ANSIBLE_KEEP_REMOTE_FILES) is set, it is uploaded to
+    C(remote_tmp), and remains there if the run is killed.
 seealso:
   - module: k8n.cluster.sudo_check
   - module: k8n.cluster.hostname_check
@@ -48,7 +41,7 @@ author:
 
 EXAMPLES = r"""
 # In a play with gather_facts false, which would stop at the first host without Python.
-- name: Find out all about a host, and do not stop at it
+- name: Check a host without failing
   k8n.cluster.node_probe:
     fail: false
   register: probe
@@ -57,12 +50,12 @@ EXAMPLES = r"""
   ansible.builtin.debug:
     msg: "{{ probe.problems | map(attribute='message') }} {{ probe.fix }}"
 
-- name: Ask what this cluster's Kubespray configuration wants
+- name: Read the requirements of the Kubespray configuration
   k8n.cluster.kubespray_settings:
   register: settings
   run_once: true
 
-- name: Judge the host by that
+- name: Check the host against them
   k8n.cluster.node_probe:
     fail: false
     settings: settings
@@ -86,7 +79,7 @@ RETURN = r"""
 python:
   description:
     - The Python on the host that Ansible uses.
-    - V(null) where no module ran.
+    - V(null) if no module ran.
   returned: always
   type: dict
   contains:
@@ -102,26 +95,26 @@ python:
 latency:
   description:
     - What M(k8n.cluster.ssh_latency) returns, under the same names, without problems and fix.
-    - V(null) where it was not run.
+    - V(null) if it was not run.
   returned: always
   type: dict
 sudo:
   description:
     - What M(k8n.cluster.sudo_check) returns, under the same names, without problems and fix.
     - With a working become method other than sudo, the probe runs as root, so the status is V(root).
-    - V(null) where it was not run.
+    - V(null) if it was not run.
   returned: always
   type: dict
 hostname:
   description:
     - What M(k8n.cluster.hostname_check) returns, under the same names, without problems and fix.
-    - V(null) where it was not run.
+    - V(null) if it was not run.
   returned: always
   type: dict
 sshd:
   description:
-    - How much the host's sshd takes on at a time, as C(sshd -T) says for the login user.
-    - V(null) where RV(root) is not V(true), and where sshd does not say.
+    - Concurrency limits of sshd for the SSH user, from C(sshd -T).
+    - V(null) if RV(root) is not V(true) or sshd does not report them.
   returned: always
   type: dict
   contains:
@@ -129,17 +122,17 @@ sshd:
       description: How many sessions one connection may have open, C(MaxSessions).
       type: int
     max_startups:
-      description: What happens to connections that have not logged in yet, C(MaxStartups).
+      description: Limits for unauthenticated connections, C(MaxStartups).
       type: dict
       contains:
         start:
-          description: From how many of them on some are dropped at random.
+          description: Number of connections at which sshd starts to drop new ones at random.
           type: int
         rate:
-          description: How many of them are then dropped, in percent.
+          description: Initial drop probability, in percent.
           type: int
         full:
-          description: From how many of them on all are dropped.
+          description: Number of connections at which all new ones are dropped.
           type: int
   sample:
     max_sessions: 10
@@ -149,16 +142,16 @@ sshd:
       full: 100
 root:
   description:
-    - Whether root found out what is in RV(host). It is the login user that did where the login is
-      not root and its sudo does not work or takes longer than 5 seconds.
-    - V(null) where no module ran.
+    - Whether RV(host) was collected as root. It is collected as the SSH user if sudo fails or takes more than 5
+      seconds.
+    - V(null) if no module ran.
   returned: always
   type: bool
   sample: true
 host:
   description:
-    - What was found on the host, by subject, as it came from there and before it was judged.
-    - V(null) for a subject of which nothing could be found out.
+    - Raw data from the host, by topic.
+    - A topic is V(null) if it could not be collected.
   returned: always
   type: dict
   sample:
@@ -172,14 +165,14 @@ host:
       host_keys:
         - SHA256:Nj1vVwzWbZ6dJ2rT3QkNqz5oPZ8b3v3g5m6n7p8q9r0
 problems:
-  description: What was found that is not as wanted, none if all is well.
+  description: The findings. Empty if there are none.
   returned: always
   type: list
   elements: dict
   contains:
     id:
       description:
-        - The name of the problem. Beside those of the three modules there are V(unreachable) (no
+        - The check id. Beside those of the three modules there are V(unreachable) (no
           connection), V(python_missing) (no Python, or one too old for this Ansible),
           V(probe_failed) (the login's shell, home or Python does not work) and those of the host
           itself, such as V(disk_space_low). RV(passed), RV(unknown) and RV(not_applicable) have the
@@ -191,11 +184,11 @@ problems:
       type: str
       sample: block
     message:
-      description: What was found and what was wanted.
+      description: What was found and what is required.
       type: str
       sample: "Ansible cannot connect to 10.10.1.2: Connection refused."
     fix:
-      description: What fixes it.
+      description: How to fix it.
       type: str
       sample: Rename the host in the inventory.
     commands:
@@ -206,7 +199,7 @@ problems:
       version_added: 0.2.0
   sample: []
 passed:
-  description: The ids of the checks by which the host is as wanted.
+  description: Ids of the checks that passed.
   returned: always
   type: list
   elements: str
@@ -214,7 +207,7 @@ passed:
     - hostname_mismatch
     - sudo_slow
 unknown:
-  description: The checks that could not be made.
+  description: The checks that could not be evaluated.
   returned: always
   type: list
   elements: dict
@@ -238,7 +231,7 @@ not_applicable:
     - id: ssh_slow_connect
       reason: The connection was open already.
 fix:
-  description: The fixes of all problems in one text, empty if there are none.
+  description: All fixes in one string, empty if there are none.
   returned: always
   type: str
   sample: ""

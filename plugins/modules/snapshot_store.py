@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: snapshot_store
-short_description: Store, encrypt and verify etcd snapshots on the control node
+short_description: Store, encrypt and verify etcd snapshots on the control node (building block)
 version_added: 0.2.0
 author:
   - The k8n maintainers (@k8n)
@@ -17,6 +17,7 @@ description:
     C(k8n_snapshot_identity). Encryption requires C(age).
 extends_documentation_fragment:
   - k8n.cluster.attributes
+  - k8n.cluster.building_block
 options:
   state:
     description: What to do.
