@@ -12,6 +12,7 @@ from typing import Any
 from ansible import constants as C
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.model import Unknown
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.reasons import NO_SETTINGS
+from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.requirements import evaluate
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.settings import (
     downloads as download_checks,
 )
@@ -61,6 +62,7 @@ class ActionModule(ControllerAction):
                 variables.of_host(_first(task_vars, "kube_control_plane", "k8s_cluster")),
                 variables.of_host(_first(task_vars, "etcd", "kube_control_plane", "k8s_cluster")),
                 task_vars["hostvars"],
+                self._task.get_variable_manager().extra_vars,
             )
             values = cluster.control_plane
             judged = wrong.judge(
@@ -72,6 +74,7 @@ class ActionModule(ControllerAction):
             )
             settings = collect.settings(kubespray, cluster)
             judged.add(download_checks.CHECKS, download_checks.judge(values, settings["downloads"]))
+            judged.join(evaluate.judge(values))
             return {**settings, **judged.as_result()}
         except collection.KubesprayError:
             # Which controller_check says, with its cure.
@@ -103,4 +106,5 @@ def _first(task_vars: dict[str, Any], *groups: str) -> str:
 
 def _nothing(why: str = NO_SETTINGS) -> dict[str, Any]:
     judged = wrong.unknown(why).add((), [Unknown(each.id, why) for each in download_checks.CHECKS])
+    judged.join(evaluate.unknown(why))
     return {**collect.NOTHING, **judged.as_result()}

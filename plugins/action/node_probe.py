@@ -31,6 +31,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.host import (
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.host.answer import Answer, take
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.model import Host
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import roles
+from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings import prerequisites
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ssh import program
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ssh.become import (
     Secret,
@@ -113,7 +114,7 @@ class ActionModule(CheckAction):
         host = Host(
             self.host_name(variables),
             roles.of_host(own.get("group_names", ()), self.value(variables, roles.DEPLOYMENT)),
-            self._addresses(variables),
+            {**self._addresses(variables), **self._own_settings(variables, own)},
             settings,
             wishes.thresholds,
         )
@@ -223,6 +224,17 @@ class ActionModule(CheckAction):
         """The host's own address variables, those that it has."""
         values = {name: self.value(variables, name) for name in _ADDRESSES}
         return {name: value for name, value in values.items() if value is not None}
+
+    def _own_settings(self, variables: dict[str, Any], own: dict[str, Any]) -> dict[str, Any]:
+        """The settings that can differ by host, as strings; None for one that needs facts."""
+        values = {
+            name: "" if own[name] is None else self.value(variables, name)
+            for name in prerequisites.PER_HOST
+            if name in own
+        }
+        return {
+            name: None if value is None else str(value).strip() for name, value in values.items()
+        }
 
     def _request(
         self, options: dict[str, Any], variables: dict[str, Any], wants: dict[str, Any]

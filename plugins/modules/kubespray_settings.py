@@ -329,6 +329,10 @@ ports:
     not_on:
       description: The group whose hosts do not, though they are also of that one. V(null) where there is none.
       type: str
+    address:
+      description: The bind address, or the host variable that holds it. V(null) stands for all addresses.
+      type: str
+      version_added: 0.2.0
     from:
       description: The group whose hosts connect, V(null) where only the host itself does.
       type: str
@@ -502,6 +506,86 @@ no_proxy:
   type: str
   returned: always
   sample: 10.10.1.2,node1,node1.cluster.local,127.0.0.1,localhost,10.233.0.0/18,10.233.64.0/18,svc,svc.cluster.local
+api_endpoint:
+  description: How the nodes reach the API servers.
+  type: dict
+  returned: always
+  version_added: 0.2.0
+  contains:
+    load_balancer:
+      description: Whether they use C(loadbalancer_apiserver).
+      type: bool
+    host:
+      description: The name or address that they connect to.
+      type: str
+    address:
+      description: The address in C(loadbalancer_apiserver).
+      type: str
+    port:
+      description: The port.
+      type: int
+    virtual_ip:
+      description: The address that kube-vip brings up.
+      type: str
+    first_host:
+      description: The host that runs C(kubeadm init).
+      type: str
+dns:
+  description: DNS settings of the kubelet, CoreDNS and the hosts.
+  type: dict
+  returned: always
+  version_added: 0.2.0
+  contains:
+    mode:
+      description: C(dns_mode).
+      type: str
+    resolv_conf:
+      description: The kubelet's resolv.conf, if it is forced for all operating systems.
+      type: str
+    resolv_conf_by_os:
+      description: Pairs of an operating system and the resolv.conf that Kubespray sets for it.
+      type: list
+      elements: list
+    manages_host:
+      description: Whether Kubespray configures the hosts' resolver.
+      type: bool
+    keeps_host_servers:
+      description: Whether it keeps the hosts' own DNS servers.
+      type: bool
+    disables_stub:
+      description: Whether it turns off the stub listener of systemd-resolved.
+      type: bool
+    nameservers:
+      description: The servers that it adds to the hosts' resolver.
+      type: list
+      elements: str
+    upstream:
+      description: C(upstream_dns_servers).
+      type: list
+      elements: str
+    zone_servers:
+      description: The servers of the external zones.
+      type: list
+      elements: str
+prerequisites:
+  description: What the settings assume about each host.
+  type: list
+  elements: dict
+  returned: always
+  version_added: 0.2.0
+  contains:
+    kind:
+      description: What is required, such as V(interface), V(file) or V(kernel).
+      type: str
+    variable:
+      description: The variable that requires it.
+      type: str
+    value:
+      description: The required value, or its default if hosts can set their own. V(null) if it needs facts.
+      type: str
+    "on":
+      description: The group whose hosts need it.
+      type: str
 problems:
   description: What is wrong with the settings themselves.
   type: list
@@ -513,6 +597,8 @@ problems:
         - V(proxy_invalid), V(checksum_missing), V(image_reference_invalid),
           V(kube_version_unknown), V(registry_invalid), V(download_url_invalid), V(variable_unread) or
           V(boolean_as_text).
+        - V(setting_invalid), V(api_endpoint_misconfigured), V(dns_misconfigured), V(network_misconfigured) or
+          V(component_misconfigured) for a requirement that Kubespray does not assert.
       type: str
     severity:
       description: Whether it blocks.

@@ -24,6 +24,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.listed import 
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.model import Check
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.registry import REGISTRY
+from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.requirements import evaluate
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.settings import downloads, wrong
 
 ROOT = Path(next(iter(ansible_collections.k8n.cluster.__path__)))
@@ -170,7 +171,7 @@ def ids(checks: tuple[Check, ...], *more: str) -> set[str]:
         ("ssh_latency", ids(OF_LOGIN, "probe_failed")),
         # Of members that are not known the task fails.
         ("quorum", ids(OF_QUORUM) - {"etcd_members"}),
-        ("kubespray_settings", ids(downloads.CHECKS + wrong.CHECKS)),
+        ("kubespray_settings", ids(downloads.CHECKS + wrong.CHECKS + evaluate.CHECKS)),
     ],
 )
 def test_the_documentation_of_a_result_names_its_checks(module: str, wanted: set[str]) -> None:

@@ -23,8 +23,10 @@ import time
 from typing import Any, Callable, Mapping, NamedTuple, TypedDict
 
 from . import (
+    api_endpoint,
     clock,
     cloud_init,
+    cluster_dns,
     downloads,
     etcd_disk,
     firewall,
@@ -35,6 +37,7 @@ from . import (
     network,
     packages,
     ports,
+    prerequisites,
     remains,
     security,
     sshd,
@@ -73,7 +76,9 @@ class Answer(TypedDict):
 
 # By the name of their judge in plugin_utils/_checks/host.
 PARTS: dict[str, Part] = {
+    "api_endpoint": Part(api_endpoint.collect),
     "clock": Part(clock.collect),
+    "cluster_dns": Part(cluster_dns.collect),
     "cloud_init": Part(cloud_init.collect),
     "downloads": Part(downloads.collect),
     "etcd_disk": Part(etcd_disk.collect, seconds=15.0, last=True),
@@ -85,6 +90,7 @@ PARTS: dict[str, Part] = {
     "network": Part(network.collect),
     "packages": Part(packages.collect),
     "ports": Part(ports.collect),
+    "prerequisites": Part(prerequisites.collect),
     "remains": Part(remains.collect),
     "security": Part(security.collect),
     "sshd": Part(sshd.collect),

@@ -36,6 +36,12 @@ def bad_settings(folder: Path) -> Cluster:
         "helm_version": "0.0.1",
         "nginx_image_tag": "1+x",
         "drain_nodes": "false",
+        "kube_token_dir": "tokens",
+        "calico_bpf_enabled": True,
+        "loadbalancer_apiserver_port": 8443,
+        "resolvconf_mode": "docker_dns",
+        "calico_vxlan_mode": "Never",
+        "kubelet_shutdown_grace_period": "10s",
         "kube_pods_subnet": "10.233.0.0/26",
         "kube_service_addresses": "10.233.0.0/29",
     }
@@ -89,6 +95,11 @@ def boolean(cluster: Cluster, found: Found) -> None:
     cluster.variables |= yaml.safe_load(line)
 
 
+def absolute(cluster: Cluster, found: Found) -> None:
+    name, path = parts(re.compile(r"(\w+) is (\w+); expected an absolute path"), found.message)
+    cluster.variables[name] = f"/etc/kubernetes/{path}"
+
+
 def another_network(cluster: Cluster, found: Found) -> None:
     names = re.fullmatch(r"Set (\w+) or (\w+) to another network\.", found.fix)
     assert names, found.fix
@@ -113,6 +124,11 @@ SCENES: dict[str, Scene] = {
                 "image_reference_invalid": valid_tag,
                 "variable_unread": meant,
                 "boolean_as_text": boolean,
+                "setting_invalid": absolute,
+                "api_endpoint_misconfigured": assignment,
+                "dns_misconfigured": assignment,
+                "network_misconfigured": assignment,
+                "component_misconfigured": assignment,
                 "pod_service_overlap": another_network,
                 "service_network_small": larger_network,
                 "pod_network_small": larger_network,

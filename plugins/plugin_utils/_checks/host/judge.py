@@ -30,7 +30,8 @@ class Judge(Protocol):
     """A module that judges one subject.
 
     Where it has THRESHOLDS, they map names, which end in the unit, to defaults. Its function wants(host), if it has
-    one, says what the collector of the same name in module_utils/_host is told.
+    one, says what the collector of the same name in module_utils/_host is told. USES, if it has that, names other
+    collectors whose results it also gets, each under its name.
     """
 
     @property
@@ -124,7 +125,8 @@ def _subject(answer: Answer | None, name: str) -> tuple[dict[str, Any] | None, s
     subject = answer.found.get(name)
     if subject is not None:
         common = {"root": answer.root, "container": answer.container}
-        return {**subject, **common, "kubeadm": answer.found.get("kubeadm")}, ""
+        used = ("kubeadm", *getattr(JUDGES[name], "USES", ()))
+        return {**subject, **common, **{other: answer.found.get(other) for other in used}}, ""
     said = answer.failed.get(name) or answer.failed.get("") or "nothing was returned"
     if said.startswith((failures.CRASH, failures.TIMEOUT)):
         return None, f"{said}."

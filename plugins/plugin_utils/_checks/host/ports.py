@@ -9,20 +9,23 @@
 
 from __future__ import annotations
 
+import ipaddress
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, block, on_host
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, block, on_host, warn
 
-from ..._text.outside import word
+from ..._text.outside import address, word
 from ..commands import DIAGNOSE
 from ..model import Check, Finding, Host, Skipped, Stage, Unknown
+from . import refusals
 
 CHECKS: tuple[Check, ...] = (
     Check("port_taken", "the ports that Kubernetes needs are free", "block", Stage.REMAINS),
 )
 # The kernel keeps no more of a process's name.
 _NAME_LENGTH = 15
+_API_ADDRESS = "kube_apiserver_bind_address"
 NO_PORTS = "No port is known that Kubernetes needs on this host."
 
 
@@ -32,15 +35,20 @@ def needed(host: Host) -> dict[tuple[str, int], dict[str, Any]]:
     Two components may share one: the API and the local proxy to it.
     """
     found: dict[tuple[str, int], dict[str, Any]] = {}
+    for port in _of_host(host):
+        known = found.setdefault(
+            (port["protocol"], port["port"]), {**port, "why": [], "process": [], "from": []}
+        )
+        known["why"] = [*known["why"], port["why"]]
+        known["process"] = [*known["process"], *port["process"]]
+        known["from"] = [*known["from"], *([port["from"]] if port["from"] else [])]
+    return found
+
+
+def _of_host(host: Host) -> Iterator[Mapping[str, Any]]:
     for port in host.settings.get("ports") or ():
         if port["on"] in host.groups and port.get("not_on") not in host.groups:
-            known = found.setdefault(
-                (port["protocol"], port["port"]), {**port, "why": [], "process": [], "from": []}
-            )
-            known["why"] = [*known["why"], port["why"]]
-            known["process"] = [*known["process"], *port["process"]]
-            known["from"] = [*known["from"], *([port["from"]] if port["from"] else [])]
-    return found
+            yield port
 
 
 def wants(host: Host) -> dict[str, Any]:
@@ -58,7 +66,58 @@ def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
     elif found["taken"] is None:
         yield Unknown("port_taken", "The host's /proc/net does not show which ports are taken.")
     else:
-        yield from _occupied(found["taken"], wanted, found["root"])
+        conflicts = []
+        for taken in found["taken"]:
+            shared = _shares_address(taken, host)
+            if shared or taken["process"] == "kube-apiserver":
+                conflicts.append(taken)
+                continue
+            if shared is None:
+                yield Unknown(
+                    "port_taken",
+                    f"Port {taken['port']} is in use, and {_API_ADDRESS} depends on facts.",
+                )
+            yield from _beside_api_server(taken, found.get("kubeadm"), host)
+        yield from _occupied(conflicts, wanted, found["root"])
+
+
+def _bind_addresses(taken: Mapping[str, Any], host: Host) -> list[str]:
+    """Where this host's components listen on that port: addresses, or variables that hold one."""
+    return [
+        port.get("address") or "::"
+        for port in _of_host(host)
+        if (port["protocol"], port["port"]) == (taken["protocol"], taken["port"])
+    ]
+
+
+def _shares_address(taken: Mapping[str, Any], host: Host) -> bool | None:
+    """Whether a listener is in a component's way; None if that depends on facts."""
+    ours = [host.variables.get(each, each) for each in _bind_addresses(taken, host)]
+    theirs = _specific(taken["address"])
+    if theirs is None or any(
+        _specific(each) in (None, theirs) for each in ours if each is not None
+    ):
+        return True
+    return None if None in ours else False
+
+
+def _specific(text: str) -> str | None:
+    """One address; None stands for all."""
+    parsed = ipaddress.ip_address(address(text) or "::")
+    return None if parsed.is_unspecified else str(getattr(parsed, "ipv4_mapped", None) or parsed)
+
+
+def _beside_api_server(
+    taken: Mapping[str, Any], kubeadm: Mapping[str, Any] | None, host: Host
+) -> Iterator[Finding]:
+    name = f"Port-{taken['port']}"
+    if _API_ADDRESS in _bind_addresses(taken, host) and refusals.count(kubeadm, host, name):
+        yield warn(
+            "port_taken",
+            f"Port {taken['port']} is in use on {taken['address']}. The API server can listen beside it, but kubeadm's "
+            f"own preflight tests all addresses and fails with {name}.",
+            f"Set {refusals.accept(name)}.",
+        )
 
 
 def _occupied(

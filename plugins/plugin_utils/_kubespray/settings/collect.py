@@ -9,17 +9,18 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from pathlib import Path
 from typing import Any, NamedTuple
 
 from ..collection import Kubespray
-from . import downloads, files, kernel, network, ports, proxy
+from . import api_endpoint, dns, downloads, files, kernel, network, ports, prerequisites, proxy
 from .values import Values
 
 KEYS = (
     "kubespray", "kube_version", "cluster_name", "os", "architectures", "network", "kernel", "cgroup", "kubeadm", "ntp",
     "swap", "memory", "selinux_state", "directories", "container_manager", "etcd", "ports", "downloads", "no_proxy",
+    "api_endpoint", "dns", "prerequisites",
 )  # fmt: skip
 # Without Kubespray, or with one that cannot be read.
 NOTHING: dict[str, Any] = dict.fromkeys(KEYS)
@@ -36,11 +37,12 @@ _REFUSES_CGROUP_V1 = (1, 35)
 
 
 class Cluster(NamedTuple):
-    """The variables of a host of the control plane and of an etcd member, and Ansible's hostvars."""
+    """The variables of a host of the control plane and of an etcd member, Ansible's hostvars, and the names in -e."""
 
     control_plane: Values
     etcd: Values
     hostvars: Mapping[str, Any]
+    extra_vars: Collection[str] = ()
 
 
 def settings(kubespray: Kubespray, cluster: Cluster) -> dict[str, Any]:
@@ -85,6 +87,9 @@ def settings(kubespray: Kubespray, cluster: Cluster) -> dict[str, Any]:
         "ports": ports.read(kubespray.path, values, etcd),
         "downloads": downloads.read(values, architectures, kubespray.path),
         "no_proxy": proxy.no_proxy(kubespray.path, values, cluster.hostvars),
+        "api_endpoint": api_endpoint.read(kubespray.path, values),
+        "dns": dns.read(kubespray.path, values, cluster.extra_vars),
+        "prerequisites": prerequisites.read(values),
     }
 
 

@@ -89,6 +89,7 @@ def _port(
     *process: str,
     protocol: str = "tcp",
     not_on: str | None = None,
+    address: str | None = None,
 ) -> dict[str, Any]:
     """source is the group whose hosts connect; None where only the host itself does."""
     return {
@@ -96,6 +97,7 @@ def _port(
         "protocol": protocol,
         "on": on,
         "not_on": not_on,
+        "address": address,
         "from": source,
         "why": why,
         "process": list(process),
@@ -108,7 +110,14 @@ def _none(_values: Values) -> list[dict[str, Any]]:
 
 def _control_plane(values: Values) -> Iterator[dict[str, Any]]:
     apiserver = values.number("kube_apiserver_port")
-    yield _port(apiserver, CONTROL_PLANE, CLUSTER, "Kubernetes API", "kube-apiserver")
+    yield _port(
+        apiserver,
+        CONTROL_PLANE,
+        CLUSTER,
+        "Kubernetes API",
+        "kube-apiserver",
+        address="kube_apiserver_bind_address",
+    )
     for name in ("kube-controller-manager", "kube-scheduler"):
         yield _port(UPSTREAM[name], CONTROL_PLANE, None, f"health of {name}", name)
 
@@ -125,7 +134,16 @@ def _local_proxy(root: Path, values: Values) -> Iterator[dict[str, Any]]:
             # As a rule the API itself has the port on a host of the control plane.
             too = values.of_groups(CONTROL_PLANE, NODES, CLUSTER).holds(when)
             not_on = None if too else CONTROL_PLANE
-            yield _port(local, CLUSTER, None, why, proxy, "kube-apiserver", not_on=not_on)
+            yield _port(
+                local,
+                CLUSTER,
+                None,
+                why,
+                proxy,
+                "kube-apiserver",
+                not_on=not_on,
+                address="127.0.0.1",
+            )
             yield _port(health, CLUSTER, None, f"health of {why}", proxy, not_on=not_on)
 
 
@@ -177,6 +195,17 @@ def _nodes(values: Values) -> Iterator[dict[str, Any]]:
 def _dns(values: Values) -> Iterator[dict[str, Any]]:
     if not values.flag("enable_nodelocaldns"):
         return
+    if address := values.text("nodelocaldns_ip"):
+        for protocol in ("tcp", "udp"):
+            yield _port(
+                53,
+                CLUSTER,
+                None,
+                f"nodelocaldns at {address}",
+                "node-cache",
+                protocol=protocol,
+                address=address,
+            )
     names = ["nodelocaldns_health_port", "nodelocaldns_prometheus_port"]
     if values.flag("enable_nodelocaldns_secondary"):
         names += ["nodelocaldns_second_health_port", "nodelocaldns_secondary_prometheus_port"]
@@ -186,6 +215,7 @@ def _dns(values: Values) -> Iterator[dict[str, Any]]:
 
 def _metallb(values: Values) -> Iterator[dict[str, Any]]:
     if values.flag("metallb_speaker_enabled"):
+        yield _port(values.number("metallb_port"), CLUSTER, None, "metrics of MetalLB", "speaker")
         port = values.number("metallb_memberlist_port")
         for protocol in ("tcp", "udp"):
             yield _port(port, CLUSTER, CLUSTER, "MetalLB", "speaker", protocol=protocol)

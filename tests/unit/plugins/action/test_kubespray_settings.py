@@ -16,6 +16,7 @@ import yaml
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.compiled_templates import (
     HAS_ENGINE,
 )
+from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.requirements import evaluate
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.settings import downloads, wrong
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings import collect
 from ansible_collections.k8n.cluster.tests.unit import apart
@@ -212,7 +213,7 @@ def test_without_a_kubespray_that_can_be_read_everything_is_null(
     assert settings == dict.fromkeys(collect.KEYS)
     assert found["settings"]["passed"] == []
     assert {each["id"] for each in found["settings"]["unknown"]} == {
-        each.id for each in wrong.CHECKS + downloads.CHECKS
+        each.id for each in evaluate.CHECKS + wrong.CHECKS + downloads.CHECKS
     }
     assert found["between"]["hosts"]["a"]["passed"] == []
 
@@ -239,7 +240,7 @@ def test_a_file_of_kubespray_that_cannot_be_read_is_not_a_traceback(tmp_path: Pa
     assert found["settings"]["passed"] == [
         "registry_invalid",
         "download_url_invalid",
-        *(each.id for each in downloads.CHECKS),
+        *(each.id for each in downloads.CHECKS + evaluate.CHECKS),
     ]
     reason = f"{role / 'main.yml'} of Kubespray cannot be read: Input/output error."
     assert found["settings"]["unknown"][-2:] == [

@@ -120,6 +120,11 @@ def test_preflight_applies_to_each_host_its_own_levels_and_else_the_first_ones(
         "image_reference_invalid": "unknown",
         "variable_unread": "unknown",
         "boolean_as_text": "unknown",
+        "setting_invalid": "unknown",
+        "api_endpoint_misconfigured": "unknown",
+        "dns_misconfigured": "unknown",
+        "network_misconfigured": "unknown",
+        "component_misconfigured": "unknown",
     }
 
 

@@ -54,7 +54,16 @@ def test_everything_is_known_of_a_real_kubespray(root: Path) -> None:
     assert tuple(found) == collect.KEYS
     # calico finds its own MTU out, and asks for no kernel; there is neither a closed place nor a proxy.
     closed = ["downloads.files_repo", "downloads.registry_host"]
-    assert nulls(found) == ["network.mtu", "kernel.minimum", *closed, "no_proxy"]
+    assert nulls(found) == [
+        "network.mtu",
+        "kernel.minimum",
+        *closed,
+        "no_proxy",
+        "api_endpoint.host",
+        "api_endpoint.address",
+        "api_endpoint.virtual_ip",
+        "dns.resolv_conf",
+    ]
     values = host_values(root, {})
     assert (images.wrong(values), downloads.wrong(values)) == ([], {})
     assert found["kube_version"] in versions.read("", None, values.raw).known

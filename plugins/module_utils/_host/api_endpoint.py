@@ -1,0 +1,68 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""Whether this host can resolve and connect to the load balancer of the API servers."""
+
+from __future__ import annotations
+
+import socket
+from typing import Any, Mapping
+
+# Longer than the 3 s after which the kernel gives up on ARP, which tells a missing host from dropped packets.
+_CONNECT_SECONDS = 5.0
+# For answers that a correct setup may never send.
+_BRIEF_SECONDS = 0.5
+_MAX_ADDRESSES = 3
+
+
+def collect(wants: Mapping[str, Any]) -> dict[str, Any]:
+    """state: unresolved, open, http, refused, timeout or unreachable; None if no connection was tried.
+
+    error: the reason; virtual: whether the endpoint is kube-vip's address.
+    """
+    wanted = wants.get("api_endpoint")
+    found: dict[str, Any] = {"state": None, "error": None, "virtual": False}
+    if not wanted:
+        return found
+    try:
+        resolved = socket.getaddrinfo(wanted["host"], wanted["port"], type=socket.SOCK_STREAM)
+    except (OSError, UnicodeError) as exc:
+        return {**found, "state": "unresolved", "error": getattr(exc, "strerror", "invalid name")}
+    addresses = list(dict.fromkeys(str(each[4][0]) for each in resolved))
+    if wanted["virtual_ip"] in (wanted["host"], *addresses):
+        if wanted["first"]:
+            found.update(_connect(wanted["virtual_ip"], wanted["port"], _BRIEF_SECONDS))
+        return {**found, "virtual": True}
+    for address in addresses[:_MAX_ADDRESSES]:
+        result = _connect(address, wanted["port"], _CONNECT_SECONDS)
+        if found["state"] is None or result["state"] != "unreachable":
+            found.update(result)
+        if result["error"] is None:
+            break
+    return found
+
+
+def _connect(address: str, port: int, seconds: float) -> dict[str, Any]:
+    try:
+        with socket.create_connection((address, port), seconds) as connection:
+            return {"state": "http" if _is_plain_http(connection) else "open", "error": None}
+    except (ConnectionRefusedError, ConnectionResetError) as exc:
+        return {"state": "refused", "error": exc.strerror}
+    except socket.timeout:
+        return {"state": "timeout", "error": f"no answer in {seconds:g} s"}
+    except OSError as exc:
+        return {"state": "unreachable", "error": exc.strerror or str(exc)}
+
+
+def _is_plain_http(connection: socket.socket) -> bool:
+    """Only a server without TLS answers an invalid TLS record in HTTP."""
+    try:
+        connection.settimeout(_BRIEF_SECONDS)
+        connection.sendall(b"\x16\x03\x01\x00\x04\r\n\r\n")
+        return connection.recv(16).startswith((b"HTTP/", b"<"))
+    except OSError:
+        return False

@@ -1,0 +1,229 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""Requirements of the API server, the kubelet, the container runtimes and the add-ons."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+
+from ..._kubespray.settings.prerequisites import address_range, metallb_ranges
+from .model import Rule, Variables
+
+_SECONDS = {"ms": 0.001, "s": 1, "m": 60, "h": 3600}
+
+
+def _needs(switch: str, name: str, severity: str = "block") -> Rule:
+    return Rule(
+        lambda v: v.on(switch) and not v[name],
+        f"{switch} is enabled, but {name} is not set.",
+        f"Set {switch}: false. To keep the feature, set {name} instead.",
+        severity,
+    )
+
+
+def _reserved(scope: str) -> Rule:
+    return Rule(
+        lambda v: (
+            f"{scope}-reserved" in v.text("kubelet_enforce_node_allocatable")
+            and not v.on(f"{scope}_reserved")
+            and not v[f"kubelet_config_extra_args.{scope}ReservedCgroup"]
+        ),
+        f"kubelet_enforce_node_allocatable contains {scope}-reserved, but the kubelet gets no cgroup for it and does "
+        "not start.",
+        f"Set {scope}_reserved: true.",
+    )
+
+
+def _seconds(text: str) -> float:
+    return sum(
+        float(count) * _SECONDS[unit]
+        for count, unit in re.findall(r"(\d+(?:\.\d+)?)(ms|[smh])", text)
+    )
+
+
+def _percent(v: Variables, name: str, default: int) -> int:
+    return int(v.text(name)) if v.text(name).isdecimal() else default
+
+
+def _unknown_runtime(v: Variables) -> bool:
+    name = v.text("containerd_default_runtime")
+    if v.text("container_manager") != "containerd" or name in ("", "runc"):
+        return False
+    runtimes = [v["containerd_runc_runtime"], *v.items("containerd_additional_runtimes")]
+    known = [each.get("name") for each in runtimes if isinstance(each, Mapping)]
+    known += ["kata-qemu"] if v.on("kata_containers_enabled") else []
+    known += ["runsc"] if v.on("gvisor_enabled") else []
+    return name not in known and name not in v.text("containerd_extra_args")
+
+
+def _other_cgroup_driver(v: Variables) -> str:
+    own, runtime = v.text("kubelet_cgroup_driver"), ""
+    if own and v.text("container_manager") == "containerd":
+        runtime = "systemd" if v.on("containerd_use_systemd_cgroup") else "cgroupfs"
+    elif own and v.text("container_manager") == "docker":
+        runtime = v.text("docker_cgroup_driver")
+    return "" if runtime == own else runtime
+
+
+def _unknown_pools(v: Variables) -> str:
+    pools = v["metallb_config.address_pools"]
+    if not isinstance(pools, Mapping):
+        return ""
+    return ", ".join(
+        name for name in map(str, v.items("metallb_config.layer2")) if name not in pools
+    )
+
+
+def _pool_conflict(v: Variables) -> str:
+    names = ("loadbalancer_apiserver.address", "kube_pods_subnet", "kube_service_addresses")
+    for text in metallb_ranges(v["metallb_config"]):
+        for name in names:
+            pool, other = address_range(text), address_range(v.text(name))
+            if pool and other and pool[0] <= other[1] and other[0] <= pool[1]:
+                return f"{text} overlaps {name} ({v.text(name)})"
+    return ""
+
+
+RULES = (
+    _needs("kube_oidc_auth", "kube_oidc_url", "warn"),
+    _needs("kube_oidc_auth", "kube_oidc_client_id", "warn"),
+    _needs("kube_webhook_token_auth", "kube_webhook_token_auth_url"),
+    _needs("kube_webhook_authorization", "kube_webhook_authorization_url"),
+    Rule(
+        lambda v: (
+            "Webhook" in v.items("authorization_modes")
+            and not (
+                v.on("kube_webhook_authorization")
+                or v.on("kube_apiserver_use_authorization_config_file")
+                or v["kube_kubeadm_apiserver_extra_args.authorization-webhook-config-file"]
+            )
+        ),
+        "authorization_modes contains Webhook, but no webhook is configured, so the API server does not start.",
+        "Enable kube_webhook_authorization and set kube_webhook_authorization_url, or remove the mode.",
+    ),
+    Rule(
+        lambda v: (
+            "EventRateLimit" in v.items("kube_apiserver_enable_admission_plugins")
+            and not (
+                v.on("kube_apiserver_admission_control_config_file")
+                and v["kube_apiserver_admission_event_rate_limits"]
+            )
+            and not v["kube_kubeadm_apiserver_extra_args.admission-control-config-file"]
+        ),
+        "The EventRateLimit admission plugin gets no limits, so the API server does not start.",
+        "Enable kube_apiserver_admission_control_config_file and define kube_apiserver_admission_event_rate_limits.",
+    ),
+    Rule(
+        lambda v: (
+            v.on("kube_pod_security_use_default")
+            and not (
+                v.on("kube_apiserver_admission_control_config_file")
+                and "PodSecurity" in v.items("kube_apiserver_enable_admission_plugins")
+            )
+        ),
+        "kube_pod_security_use_default has no effect, because the API server gets no PodSecurity configuration.",
+        "Enable kube_apiserver_admission_control_config_file, and add PodSecurity to "
+        "kube_apiserver_enable_admission_plugins.",
+        "warn",
+    ),
+    Rule(
+        lambda v: "PodSecurityPolicy" in v.items("kube_apiserver_enable_admission_plugins"),
+        "Kubernetes 1.25 removed the PodSecurityPolicy admission plugin, so the API server does not start.",
+        "Replace it with PodSecurity in kube_apiserver_enable_admission_plugins.",
+    ),
+    Rule(
+        lambda v: (
+            v["kube_api_anonymous_auth"] is False
+            and not v.on("kube_apiserver_use_authentication_config_file")
+        ),
+        "Anonymous authentication is off, so the API server rejects its own health probes and the discovery of "
+        "kubeadm join.",
+        "Set kube_api_anonymous_auth: true. To restrict anonymous users, use remove_anonymous_access.",
+        "warn",
+    ),
+    _reserved("kube"),
+    _reserved("system"),
+    Rule(
+        lambda v: (
+            _seconds(v.text("kubelet_shutdown_grace_period_critical_pods"))
+            > _seconds(v.text("kubelet_shutdown_grace_period"))
+        ),
+        "kubelet_shutdown_grace_period_critical_pods (<kubelet_shutdown_grace_period_critical_pods>) exceeds "
+        "kubelet_shutdown_grace_period (<kubelet_shutdown_grace_period>), so the kubelet does not start.",
+        "Set kubelet_shutdown_grace_period_critical_pods: <kubelet_shutdown_grace_period>.",
+    ),
+    Rule(
+        lambda v: (
+            _percent(v, "kubelet_image_gc_low_threshold", 80)
+            >= _percent(v, "kubelet_image_gc_high_threshold", 85)
+        ),
+        "kubelet_image_gc_low_threshold (default 80) is not below kubelet_image_gc_high_threshold (default 85), so the "
+        "kubelet does not start.",
+        "Lower kubelet_image_gc_low_threshold.",
+    ),
+    Rule(
+        _other_cgroup_driver,
+        "kubelet_cgroup_driver is <kubelet_cgroup_driver>, but <container_manager> uses <found>. They must match.",
+        "Set kubelet_cgroup_driver: <found>.",
+        "warn",
+    ),
+    Rule(
+        _unknown_runtime,
+        "containerd_default_runtime (<containerd_default_runtime>) is not a configured runtime, so no pod can start.",
+        "Add it to containerd_additional_runtimes, or remove containerd_default_runtime.",
+    ),
+    Rule(
+        lambda v: (
+            v.on("metrics_server_enabled", "metrics_server_host_network")
+            and v.text("metrics_server_container_port") in ("", "10250")
+        ),
+        "metrics-server uses the host network and port 10250, which belongs to the kubelet.",
+        "Set metrics_server_container_port: 4443.",
+    ),
+    Rule(
+        lambda v: (
+            v.on("metrics_server_enabled")
+            and v["metrics_server_kubelet_insecure_tls"] is False
+            and not v.on("kubelet_rotate_server_certificates")
+        ),
+        "metrics-server verifies the kubelets' serving certificates, but they are self-signed.",
+        "Set kubelet_rotate_server_certificates: true.",
+        "warn",
+    ),
+    Rule(
+        lambda v: v.on("metallb_enabled") and not v["metallb_config.address_pools"],
+        "MetalLB has no address pool, so LoadBalancer Services stay pending until you create one.",
+        "Define address_pools in metallb_config.",
+        "warn",
+    ),
+    Rule(
+        lambda v: (
+            v.on("metallb_enabled")
+            and ", ".join(
+                each
+                for each in metallb_ranges(v["metallb_config"])
+                if not (address_range(each) and re.search("[-/]", each))
+            )
+        ),
+        "metallb_config has an invalid address pool: <found>.",
+        "Give each entry of address_pools a list ip_range of CIDRs, or of ranges such as 192.0.2.10-192.0.2.20.",
+    ),
+    Rule(
+        lambda v: v.on("metallb_enabled") and _unknown_pools(v),
+        "metallb_config.layer2 announces pools that are not in address_pools: <found>.",
+        "Correct the pool names in metallb_config.",
+        "warn",
+    ),
+    Rule(
+        lambda v: v.on("metallb_enabled") and _pool_conflict(v),
+        "The MetalLB range <found>, so a Service can take over an address that is in use.",
+        "Use only free addresses in metallb_config.address_pools.",
+        "warn",
+    ),
+)

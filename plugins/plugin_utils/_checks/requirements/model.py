@@ -1,0 +1,103 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""A requirement between Kubespray variables, and how it reads them."""
+
+from __future__ import annotations
+
+import ipaddress
+from collections.abc import Callable, Mapping
+from typing import TYPE_CHECKING, Any, NamedTuple
+
+from ..._text.outside import bounded
+from ..model import INVENTORY, Check, Stage
+
+if TYPE_CHECKING:
+    from ..._kubespray.settings.values import Values
+
+CHECKS = tuple(
+    Check(name, title, "block", Stage.INVENTORY, INVENTORY)
+    for name, title in {
+        "setting_invalid": "addresses, names, ports and paths have a valid format",
+        "api_endpoint_misconfigured": "the load balancer and kube-vip settings are consistent",
+        "dns_misconfigured": "the cluster DNS settings are consistent",
+        "network_misconfigured": "the network plugin and the subnets have the settings that they require",
+        "component_misconfigured": "API server, kubelet, runtime and add-ons have the settings that they require",
+    }.items()
+)
+Network = ipaddress.IPv4Network | ipaddress.IPv6Network
+
+
+class UnresolvedError(Exception):
+    """The named variable is set, but cannot be evaluated before the run."""
+
+
+class Variables:
+    """Evaluates each variable once. A dotted name selects a key of a mapping; an unset variable is None."""
+
+    def __init__(self, values: Values) -> None:
+        self.values = values
+        self._known: dict[str, Any] = {}
+
+    def __getitem__(self, name: str) -> Any:
+        """Raises UnresolvedError."""
+        first, *keys = name.split(".")
+        raw = self.values.raw(first)
+        if raw is None:
+            return None
+        if first not in self._known:
+            bounded(raw)
+            self._known[first] = self.values.get(first)
+        value = self._known[first]
+        if value is None:
+            raise UnresolvedError(first)
+        for key in keys:
+            value = value.get(key) if isinstance(value, Mapping) else None
+        return value
+
+    def on(self, *names: str) -> bool:
+        """Whether all of these are true."""
+        return all(self.text(name).lower() in ("true", "yes", "on", "1") for name in names)
+
+    def text(self, name: str) -> str:
+        return "" if self[name] is None else str(self[name]).strip()
+
+    def items(self, name: str) -> list[Any]:
+        """A list; empty for any other value."""
+        return list(self[name]) if isinstance(self[name], (list, tuple)) else []
+
+    def uses(self, plugin: str) -> bool:
+        """Whether this network plugin is installed."""
+        return self.text("kube_network_plugin") == plugin or (
+            plugin == "cilium" and self.on("cilium_deploy_additionally")
+        )
+
+    def network(self, name: str) -> Network | None:
+        """A CIDR or a single address; None for any other value."""
+        return network(self.text(name))
+
+    def overlaps(self, name: str, *others: str) -> bool:
+        """Whether an address or a CIDR overlaps any in these comma-separated variables."""
+        own = self.network(name)
+        parts = (network(part) for other in others for part in self.text(other).split(","))
+        return own is not None and any(part is not None and own.overlaps(part) for part in parts)
+
+
+def network(text: str) -> Network | None:
+    try:
+        return ipaddress.ip_network(text.strip(), strict=False)
+    except ValueError:
+        return None
+
+
+class Rule(NamedTuple):
+    """In message and fix, <name> stands for the value of a variable, and <found> for what violated returned."""
+
+    violated: Callable[[Variables], object]
+    message: str
+    fix: str
+    severity: str = "block"

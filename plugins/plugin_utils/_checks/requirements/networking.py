@@ -1,0 +1,251 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""Requirements of the network plugins (Kubespray's docs/CNI) and kubeadm's limits on subnets."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from pathlib import Path
+
+from ..._kubespray.settings.prerequisites import version
+from .model import Rule, Variables
+
+
+def _cilium_cannot_write(v: Variables) -> bool:
+    return (
+        v.uses("cilium")
+        and (v.text("cni_bin_owner") or v.text("kube_owner")) not in ("", "root", "0")
+        and not v.on("cilium_extra_values.securityContext.privileged")
+        and "securityContext.privileged=true" not in v.text("cilium_install_extra_flags")
+    )
+
+
+def _cilium_replaces_proxy(v: Variables) -> bool:
+    names = ("cilium_kube_proxy_replacement", "cilium_extra_values.kubeProxyReplacement")
+    return any(v.on(name) or v.text(name) == "strict" for name in names)
+
+
+def _missing_manifests(v: Variables) -> str:
+    if not v.uses("custom_cni") or v["custom_cni_chart_release_name"]:
+        return ""
+    # Relative paths and playbook_dir depend on where Kubespray's own playbook is.
+    if "playbook_dir" in str(v.values.raw("custom_cni_manifests")):
+        return ""
+    paths = [Path(str(each)) for each in v.items("custom_cni_manifests")]
+    return ", ".join(str(path) for path in paths if path.is_absolute() and not path.exists())
+
+
+def _peers(v: Variables, name: str) -> int:
+    return len(v.text(name).split(",")) if v[name] else 0
+
+
+def _subnets(stack: str, suffix: str, bits: int) -> Iterator[Rule]:
+    pods, services, prefix, pool = (
+        name + suffix
+        for name in (
+            "kube_pods_subnet",
+            "kube_service_addresses",
+            "kube_network_node_prefix",
+            "calico_pool_cidr",
+        )
+    )
+    yield Rule(
+        lambda v: v.on(stack) and (net := v.network(services)) and net.num_addresses > 2**20,
+        f"{services} (<{services}>) is too large: kubeadm accepts at most a /{bits - 20}.",
+        f"Use a /{bits - 20} or a smaller network in {services}.",
+    )
+    yield Rule(
+        lambda v: (
+            v.on(stack)
+            and (not v.uses("calico") or v.on("calico_ipam_host_local"))
+            and (net := v.network(pods))
+            and v.text(prefix).isdecimal()
+            and int(v.text(prefix)) - net.prefixlen > 16
+        ),
+        f"{prefix} (<{prefix}>) is more than 16 bits longer than the prefix of {pods} (<{pods}>), "
+        "which kubeadm rejects.",
+        f"Use a smaller network in {pods}, or lower {prefix}.",
+    )
+    yield Rule(
+        lambda v: (
+            v.on(stack)
+            and v.uses("calico")
+            and (inner := v.network(pool))
+            and (outer := v.network(pods))
+            and not (inner.overlaps(outer) and inner.prefixlen >= outer.prefixlen)
+        ),
+        f"{pool} (<{pool}>) is not within {pods} (<{pods}>), so Kubespray refuses to create the pool.",
+        f"Set {pool}: <{pods}>.",
+    )
+
+
+RULES = (
+    *_subnets("ipv4_stack", "", 32),
+    *_subnets("ipv6_stack", "_ipv6", 128),
+    Rule(
+        _cilium_cannot_write,
+        "Cilium's unprivileged init containers can write to /opt/cni/bin only if root owns it. Its owner comes from "
+        "kube_owner (<kube_owner>), unless cni_bin_owner is set.",
+        "Set kube_owner: root. If cni_bin_owner is set, remove it.",
+    ),
+    Rule(
+        lambda v: (
+            v.uses("cilium")
+            and v.on("kube_network_plugin_multus", "cilium_cni_exclusive")
+            and v["cilium_extra_values.cni.exclusive"] is not False
+        ),
+        "Multus is enabled, but Cilium disables all other CNI configurations.",
+        "Set cilium_cni_exclusive: false.",
+    ),
+    Rule(
+        lambda v: (
+            v.uses("cilium")
+            and v.on("cilium_gateway_api_enabled", "gateway_api_enabled")
+            and v.text("gateway_api_channel") == "standard"
+            and version(v["cilium_version"]) < (1, 20)
+            and version(v["gateway_api_version"]) >= (1, 5)
+        ),
+        "The operator of Cilium <cilium_version> crashes with the standard CRDs of Gateway API <gateway_api_version>.",
+        "Set gateway_api_version: 1.4.1.",
+    ),
+    Rule(
+        lambda v: (
+            v.uses("cilium") and v.on("cilium_l2announcements") and not _cilium_replaces_proxy(v)
+        ),
+        "cilium_l2announcements requires Cilium's kube-proxy replacement.",
+        "Set cilium_kube_proxy_replacement: true.",
+        "warn",
+    ),
+    Rule(
+        lambda v: (
+            v.uses("cilium")
+            and (
+                v.text("cilium_tunnel_mode") == "disabled"
+                or v.text("cilium_extra_values.routingMode") == "native"
+            )
+            and v.on("cilium_enable_ipv4", "cilium_enable_ipv4_masquerade")
+            and not (
+                v["cilium_native_routing_cidr"]
+                or v["cilium_extra_values.ipv4NativeRoutingCIDR"]
+                or v.on("cilium_ip_masq_agent_enable")
+            )
+        ),
+        "Cilium masquerades without a tunnel, but cilium_native_routing_cidr does not name the network to exempt.",
+        "Set cilium_native_routing_cidr: <kube_pods_subnet>.",
+        "warn",
+    ),
+    Rule(
+        lambda v: (
+            v.uses("cilium")
+            and v.on("cilium_auto_direct_node_routes")
+            and v.text("cilium_tunnel_mode") in ("vxlan", "geneve")
+            and not v["cilium_extra_values.routingMode"]
+        ),
+        "cilium_auto_direct_node_routes requires native routing, but cilium_tunnel_mode is <cilium_tunnel_mode>.",
+        "Set cilium_auto_direct_node_routes: false.",
+        "warn",
+    ),
+    Rule(
+        lambda v: v.uses("cilium") and v.overlaps("cilium_pool_cidr", "kube_service_subnets"),
+        "cilium_pool_cidr (<cilium_pool_cidr>) overlaps the Service subnet <kube_service_subnets>.",
+        "Set cilium_pool_cidr: <kube_pods_subnet>.",
+    ),
+    Rule(
+        lambda v: (
+            v.uses("calico")
+            and v.on("ipv4_stack")
+            and v.text("calico_network_backend") == "vxlan"
+            and v.text("calico_vxlan_mode") == "Never"
+        ),
+        "calico_vxlan_mode is Never, but the vxlan backend runs no BGP. IP-in-IP and unencapsulated routing need BGP "
+        "to distribute the routes to pods.",
+        "Set calico_network_backend: bird.",
+    ),
+    Rule(
+        lambda v: (
+            v.uses("calico")
+            and v.text("calico_network_backend") != "bird"
+            and next(
+                filter(
+                    v.on,
+                    ("peer_with_router", "peer_with_calico_rr", "calico_advertise_cluster_ips"),
+                ),
+                "",
+            )
+        ),
+        "<found> requires BGP, but calico_network_backend is <calico_network_backend>.",
+        "Set calico_network_backend: bird.",
+        "warn",
+    ),
+    Rule(
+        lambda v: (
+            v.uses("flannel")
+            and v.text("flannel_backend_type") not in ("", "vxlan", "host-gw", "wireguard")
+        ),
+        "flannel_backend_type is <flannel_backend_type>; Kubespray supports vxlan, host-gw and wireguard.",
+        "Set flannel_backend_type: vxlan.",
+        "warn",
+    ),
+    Rule(
+        lambda v: (
+            v.on("kube_proxy_remove")
+            and (
+                v.uses("flannel")
+                or v.uses("macvlan")
+                or (v.uses("calico") and not v.on("calico_bpf_enabled"))
+                or (v.uses("kube-router") and not v.on("kube_router_run_service_proxy"))
+                or (v.uses("cilium") and not _cilium_replaces_proxy(v))
+            )
+        ),
+        "kube-proxy is removed, and <kube_network_plugin> is not set up to replace it, so nothing implements Services.",
+        "Set kube_proxy_remove: false.",
+        "warn",
+    ),
+    Rule(
+        lambda v: v.uses("macvlan") and v.on("enable_nodelocaldns"),
+        "With macvlan, pods cannot reach nodelocaldns, which is their only DNS server.",
+        "Set enable_nodelocaldns: false.",
+    ),
+    Rule(
+        lambda v: v.uses("macvlan") and not v.on("kube_proxy_masquerade_all"),
+        "With macvlan, replies from Services come from an unexpected address unless kube-proxy masquerades them.",
+        "Set kube_proxy_masquerade_all: true.",
+        "warn",
+    ),
+    Rule(
+        lambda v: (
+            v.uses("kube-ovn")
+            and v.overlaps("kube_ovn_node_switch_cidr", "kube_pods_subnets", "kube_service_subnets")
+        ),
+        "kube_ovn_node_switch_cidr (<kube_ovn_node_switch_cidr>) overlaps the pod or Service subnet.",
+        "Use a network outside <kube_pods_subnets> and <kube_service_subnets>.",
+    ),
+    Rule(
+        lambda v: (
+            v.uses("kube-router")
+            and _peers(v, "kube_router_peer_router_ips")
+            != _peers(v, "kube_router_peer_router_asns")
+        ),
+        "kube_router_peer_router_ips and kube_router_peer_router_asns have different numbers of entries.",
+        "Give one AS number for each peer address.",
+    ),
+    Rule(
+        lambda v: (
+            v.uses("custom_cni")
+            and v["custom_cni_chart_release_name"]
+            and not v["custom_cni_chart_ref"]
+        ),
+        "custom_cni_chart_release_name is set, but custom_cni_chart_ref names no Helm chart to install.",
+        "Set custom_cni_chart_ref to the chart, in the form repository/name.",
+    ),
+    Rule(
+        _missing_manifests,
+        "custom_cni_manifests lists files that do not exist on the control node: <found>.",
+        "Correct the paths in custom_cni_manifests.",
+    ),
+)

@@ -1,0 +1,45 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""The load balancer through which kubeadm and the kubelets reach the API."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from pathlib import Path
+from typing import Any
+
+from .values import Values
+
+_HOST = re.compile(r"[\w.-]+|[0-9a-fA-F]*:[0-9a-fA-F]*:[0-9a-fA-F:.]*")
+
+
+def read(root: Path, values: Values) -> dict[str, Any]:
+    """The endpoint as kubespray_settings returns it; root is where Kubespray is."""
+    given = values.get("loadbalancer_apiserver")
+    balancer = given if isinstance(given, Mapping) else {}
+    address = _host(balancer.get("address"))
+    name = _host(values.text("apiserver_loadbalancer_domain_name")) if balancer else None
+    # Up to 2.28, Kubespray adds the name to /etc/hosts. Later documentation still says so.
+    if address and (root / "roles/kubernetes/preinstall/tasks/0090-etchosts.yml").is_file():
+        name = address
+    port = str(balancer.get("port") or values.number("kube_apiserver_port"))
+    kube_vip = values.flag("kube_vip_enabled")
+    return {
+        "load_balancer": values.raw("loadbalancer_apiserver") is not None and name != "localhost",
+        "host": name or address,
+        "address": address,
+        "port": int(port) if port.isdecimal() and int(port) < 65536 else None,
+        "virtual_ip": _host(values.text("kube_vip_address")) if kube_vip else None,
+        "first_host": values.text("inventory_hostname"),
+    }
+
+
+def _host(value: object) -> str | None:
+    text = str(value or "").strip("[] ")
+    return text if _HOST.fullmatch(text) else None

@@ -1,0 +1,324 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""From Kubespray variables to findings about a host: API endpoint, DNS, prerequisites and bind addresses."""
+
+from __future__ import annotations
+
+import socket
+import subprocess
+import threading
+from pathlib import Path
+
+import pytest
+import yaml
+from ansible.parsing.dataloader import DataLoader
+from ansible_collections.k8n.cluster.plugins.module_utils._host.collect import PARTS
+from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.host.judge import JUDGES
+from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.model import Host, Judged
+from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings import (
+    api_endpoint,
+    dns,
+    ports,
+    prerequisites,
+)
+from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings.values import Values
+
+ETC, RESOLVED = "/etc/resolv.conf", "/run/systemd/resolve/resolv.conf"
+VIP = "kube_vip_enabled: true, kube_vip_controlplane_enabled: true, kube_vip_arp_enabled: true"
+BALANCER = "loadbalancer_apiserver: {address: 192.0.2.9}"
+NAMED = f"{BALANCER}, apiserver_loadbalancer_domain_name: api.example.com"
+FLANNEL, CALICO = "kube_network_plugin: flannel", "kube_network_plugin: calico"
+NETWORK = {
+    "interfaces": [
+        {"name": "eth0", "addresses": ["192.0.2.2/24", "192.0.2.9/32"]},
+        {"name": "eth1", "addresses": ["198.51.100.2/24"]},
+    ],
+    "default": {"dev": "eth0"},
+}
+
+
+def host_with(text, root=Path("/nonexistent"), extra_vars=()):
+    given = yaml.safe_load(
+        f"{{inventory_hostname: n1, kube_apiserver_port: 6443, dns_mode: coredns, "
+        f"resolvconf_mode: host_resolvconf, {text}}}"
+    )
+    values = Values(given, DataLoader())
+    settings = {
+        "api_endpoint": api_endpoint.read(root, values),
+        "dns": dns.read(root, values, extra_vars),
+        "prerequisites": prerequisites.read(values),
+        "ports": ports.read(root, values, values),
+        "network": {"dns": ["169.254.25.10"]},
+        "kubeadm": {"ignored": given.get("ignored", [])},
+    }
+    own = {name: given[name] for name in prerequisites.PER_HOST if name in given}
+    return Host("n1", frozenset({"kube_control_plane", "kube_node", "k8s_cluster"}), own, settings)
+
+
+def system(name="debian", version="12", kernel="6.1.0"):
+    return {"system": {"os": {"id": name, "version": version}, "kernel": kernel}}
+
+
+def judged(name, host, found):
+    common = {**system(), "network": NETWORK, "kubeadm": None, "root": True}
+    return Judged().add(JUDGES[name].CHECKS, JUDGES[name].judge({**common, **found}, host))
+
+
+def levels(result):
+    return [(each["id"], each["severity"]) for each in result.problems]
+
+
+def write(root, name, content):
+    path = root / name.lstrip("/")
+    path.parent.mkdir(parents=True, exist_ok=True)
+    path.write_text(content)
+
+
+@pytest.mark.parametrize(
+    ("reply", "state"), [(None, "refused"), (b"", "open"), (b"HTTP/1.1 400", "http")]
+)
+def test_a_load_balancer_without_a_backend_does_not_block(reply, state, monkeypatch):
+    monkeypatch.setitem(PARTS["api_endpoint"].collect.__globals__, "_BRIEF_SECONDS", 30)
+
+    def serve():
+        with server.accept()[0] as connection:
+            connection.recv(100)
+            connection.sendall(reply)
+
+    with socket.socket() as server:
+        server.bind(("127.0.0.1", 0))
+        if reply is not None:
+            server.listen()
+            threading.Thread(target=serve, daemon=True).start()
+        host = host_with(
+            f"loadbalancer_apiserver: {{address: 127.0.0.1, port: {server.getsockname()[1]}}}"
+        )
+        found = PARTS["api_endpoint"].collect(JUDGES["api_endpoint"].wants(host))
+    assert found["state"] == state
+    assert levels(judged("api_endpoint", host, found)) == (
+        [] if state == "open" else [("api_endpoint_unreachable", "warn")]
+    )
+
+
+@pytest.mark.parametrize(
+    ("state", "virtual", "ran", "expected"),
+    [
+        ("unreachable", False, False, ["block"]),
+        ("timeout", False, False, ["warn"]),
+        ("unreachable", True, False, []),
+        ("refused", True, False, ["warn"]),
+        ("open", True, True, []),
+    ],
+)
+def test_a_load_balancer_must_exist_and_a_virtual_ip_must_not(state, virtual, ran, expected):
+    found = {"state": state, "error": "reason", "virtual": virtual, "kubeadm": {"ran": ran}}
+    assert [
+        each[1] for each in levels(judged("api_endpoint", host_with(BALANCER), found))
+    ] == expected
+
+
+def test_the_printed_command_adds_an_unresolved_name(tmp_path):
+    found = {"state": "unresolved", "error": "Name or service not known"}
+    (problem,) = judged("api_endpoint", host_with(NAMED), found).problems
+    subprocess.run(
+        ["sh", "-c", problem["commands"][0]["line"].replace("/etc/", "")], cwd=tmp_path, check=True
+    )
+    assert (tmp_path / "hosts").read_text() == "\n192.0.2.9 api.example.com\n"
+
+
+def test_the_name_need_not_resolve_if_kubespray_writes_the_hosts_file(tmp_path):
+    write(tmp_path, "roles/kubernetes/preinstall/tasks/0090-etchosts.yml", "")
+    assert host_with(NAMED, tmp_path).settings["api_endpoint"]["host"] == "192.0.2.9"
+
+
+MISSING, BROKEN = ("kubelet_resolv_conf_missing", "block"), ("dns_forwarding_broken", "block")
+PLAIN, STUB = {ETC: "192.0.2.53"}, {ETC: "127.0.0.53", RESOLVED: "192.0.2.53"}
+UBUNTU = system("ubuntu", "24.04")
+
+
+@pytest.mark.parametrize(
+    ("text", "facts", "files", "expected"),
+    [
+        ("", {}, PLAIN, []),
+        ("", UBUNTU, PLAIN, [MISSING]),
+        (f"kube_resolv_conf: {ETC}", UBUNTU, PLAIN, [MISSING]),
+        (f"kubelet_config_extra_args: {{resolvConf: {ETC}}}", UBUNTU, PLAIN, []),
+        ("kube_resolv_conf: /etc/other.conf", {}, PLAIN, [MISSING]),
+        ("", UBUNTU, STUB, []),
+        ("", UBUNTU, {**STUB, RESOLVED: ""}, [BROKEN]),
+        ("", system("ubuntu", "26.04"), STUB, [BROKEN]),
+        ("", system("flatcar"), STUB, []),
+        ("", {}, STUB, [BROKEN]),
+        ("", {"kubeadm": {"ran": True}}, STUB, [(BROKEN[0], "warn")]),
+        ("upstream_dns_servers: [192.0.2.53]", {}, STUB, []),
+        (f"kube_resolv_conf: {RESOLVED}", {}, STUB, []),
+        ("systemd_resolved_disable_stub_listener: true", {}, STUB, []),
+        ("dns_mode: manual", {}, STUB, []),
+        ("", {}, {ETC: "169.254.25.10"}, [BROKEN]),
+        ("", {}, {ETC: "169.254.25.10 192.0.2.53"}, []),
+        ("", {}, {ETC: "::1 192.0.2.53"}, [(BROKEN[0], "warn")]),
+        ("disable_host_nameservers: true", {}, PLAIN, [(BROKEN[0], "warn"), BROKEN]),
+        ("disable_host_nameservers: true, nameservers: [192.0.2.53]", {}, {ETC: "127.0.0.1"}, []),
+    ],
+)
+def test_the_resolv_conf_that_the_cluster_gets(text, facts, files, expected, tmp_path):
+    write(tmp_path, "roles/kubernetes/node/vars/ubuntu-24.yml", f"kube_resolv_conf: {RESOLVED}")
+    for name, servers in files.items():
+        write(tmp_path, name, "".join(f"nameserver {each}\n" for each in servers.split()))
+    host = host_with(text, tmp_path)
+    found = PARTS["cluster_dns"].collect(
+        {**JUDGES["cluster_dns"].wants(host), "dns_servers": []}, tmp_path
+    )
+    assert levels(judged("cluster_dns", host, {**found, **facts})) == expected
+
+
+def test_an_extra_variable_overrides_the_file_of_the_operating_system(tmp_path):
+    write(tmp_path, "roles/kubernetes/node/vars/ubuntu-24.yml", f"kube_resolv_conf: {RESOLVED}")
+    host = host_with(f"kube_resolv_conf: {ETC}", tmp_path, ["kube_resolv_conf"])
+    found = {**UBUNTU, "files": {ETC: ["192.0.2.53"]}, "servers": []}
+    assert judged("cluster_dns", host, found).passed == [MISSING[0], BROKEN[0]]
+
+
+def test_servers_outside_the_cluster_must_answer():
+    host = host_with(
+        "upstream_dns_servers: ['192.0.2.1:53', 'tls://192.0.2.3'], "
+        "coredns_external_zones: [{nameservers: [169.254.25.10]}]"
+    )
+    assert JUDGES["cluster_dns"].wants(host)["dns_servers"] == ["192.0.2.1"]
+    found = {
+        "files": {ETC: []},
+        "servers": [{"address": "192.0.2.1", "ms": None, "error": "no answer"}],
+    }
+    assert levels(judged("cluster_dns", host, found)) == [("dns_upstream_unreachable", "warn")]
+
+
+INTERFACE, ADDRESS = ("interface_missing", "block"), ("node_address_conflict", "block")
+DOUBTFUL, SYSTEM = ("node_address_conflict", "warn"), ("prerequisite_missing", "warn")
+
+
+@pytest.mark.parametrize(
+    ("text", "bad", "good", "facts", "expected"),
+    [
+        (f"{VIP}, kube_vip_interface", "absent0", "lo", {}, INTERFACE),
+        (f"{FLANNEL}, flannel_interface", "192.0.2.3", "192.0.2.2", {}, INTERFACE),
+        (f"{FLANNEL}, flannel_interface_regexp", "^ens", r"'192\\.0\\.2\\.\\d+'", {}, INTERFACE),
+        (
+            f"{CALICO}, calico_ip_auto_method",
+            "interface=ens.*",
+            "'interface=ens.*,eth1'",
+            {},
+            INTERFACE,
+        ),
+        (f"{CALICO}, calico_ip_auto_method", "cidr=10.0.0.0/8", "cidr=192.0.2.0/24", {}, INTERFACE),
+        ("kube_network_plugin: macvlan, macvlan_interface", "absent0", "lo", {}, INTERFACE),
+        ("kube_network_plugin: kube-ovn, kube_ovn_iface", "eth2", "eth1", {}, INTERFACE),
+        ("kube_apiserver_bind_address", "192.0.2.3", "'::'", {}, INTERFACE),
+        (f"{VIP}, kube_vip_address", "192.0.2.2", "192.0.2.9", {}, ADDRESS),
+        (f"{VIP}, kube_vip_address", "203.0.113.9", "192.0.2.10", {}, DOUBTFUL),
+        (
+            f"{VIP}, kube_vip_interface: eth1, kube_vip_address",
+            "192.0.2.10",
+            "198.51.100.9",
+            {"interfaces": {"eth1": True}},
+            DOUBTFUL,
+        ),
+        (f"{FLANNEL}, flannel_backend_type: host-gw, ip", "203.0.113.1", "192.0.2.1", {}, DOUBTFUL),
+        (
+            "kube_network_plugin: cilium, cilium_pool_cidr",
+            "192.0.0.0/16",
+            "10.0.0.0/16",
+            {},
+            ADDRESS,
+        ),
+        (
+            "metallb_enabled: true, metallb_config",
+            "{address_pools: {a: {ip_range: [192.0.2.1-192.0.2.5]}}}",
+            "{}",
+            {},
+            DOUBTFUL,
+        ),
+        (
+            "kubelet_systemd_hardening: true, kubelet_secure_addresses",
+            "localhost 10.0.0.1",
+            "localhost 192.0.2.0/24",
+            {},
+            ADDRESS,
+        ),
+        (
+            "kube_oidc_auth: true, kube_oidc_ca_file",
+            "/nonexistent",
+            __file__,
+            {},
+            (SYSTEM[0], "block"),
+        ),
+        ("kata_containers_enabled", "true", "false", {"files": {"/dev/kvm": False}}, SYSTEM),
+        (
+            "kube_network_plugin: cilium, cilium_version",
+            "1.19.3",
+            "1.17.0",
+            system(kernel="5.4.0-1"),
+            SYSTEM,
+        ),
+        (f"{CALICO}, calico_bpf_enabled", "true", "false", system(kernel="5.15.0-1-kvm"), SYSTEM),
+        (
+            "container_manager: containerd, containerd_version: 2.2.3, containerd_static_binary",
+            "'False'",
+            "'True'",
+            {"glibc": "glibc 2.31"},
+            (SYSTEM[0], "block"),
+        ),
+        ("ntp_enabled: true, ntp_package", "ntp", "ntpsec", UBUNTU, SYSTEM),
+        ("resolvconf_mode", "docker_dns", "none", system("flatcar"), SYSTEM),
+    ],
+)
+def test_a_prerequisite(text, bad, good, facts, expected):
+    for value, findings in ((bad, [expected]), (good, [])):
+        host = host_with(f"{text}: {value}")
+        found = PARTS["prerequisites"].collect(JUDGES["prerequisites"].wants(host))
+        result = judged("prerequisites", host, {**found, **facts})
+        assert (levels(result), result.unknown) == (findings, [])
+
+
+@pytest.mark.parametrize(
+    ("text", "found"),
+    [
+        (f"{VIP}, kube_vip_interface: null", {}),
+        (f"{CALICO}, calico_ip_auto_method: 'interface=eth[[:digit:]]'", {}),
+        (f"{CALICO}, calico_ip_auto_method: interface=eth0", {"network": None}),
+    ],
+)
+def test_a_prerequisite_that_cannot_be_evaluated_is_unknown(text, found):
+    result = judged("prerequisites", host_with(text), found)
+    assert (result.problems, [each.id for each in result.unknown]) == ([], ["interface_missing"])
+
+
+BOUND = "kube_apiserver_bind_address: 192.0.2.2"
+CACHE = "enable_nodelocaldns: true, nodelocaldns_ip: 169.254.25.10"
+
+
+@pytest.mark.parametrize(
+    ("text", "address", "port", "expected"),
+    [
+        ("", "192.0.2.9", 6443, ["block"]),
+        (BOUND, "0.0.0.0", 6443, ["block"]),
+        (BOUND, "::ffff:c000:202", 6443, ["block"]),
+        (BOUND, "192.0.2.9", 6443, ["warn"]),
+        (f"{BOUND}, ignored: [port-6443]", "192.0.2.9", 6443, []),
+        (CACHE, "0.0.0.0", 53, ["block"]),
+        (CACHE, "127.0.0.53", 53, []),
+    ],
+)
+def test_a_port_is_taken_only_on_the_same_address(text, address, port, expected):
+    taken = {
+        "protocol": "tcp",
+        "port": port,
+        "address": address,
+        "process": "other",
+        "pid": 7,
+        "unit": None,
+    }
+    assert [
+        each[1] for each in levels(judged("ports", host_with(text), {"taken": [taken]}))
+    ] == expected

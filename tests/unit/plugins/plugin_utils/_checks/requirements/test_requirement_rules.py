@@ -1,0 +1,247 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Every rule finds a fault, and a fix that sets a variable removes it."""
+
+from __future__ import annotations
+
+import re
+
+import pytest
+import yaml
+from ansible.parsing.dataloader import DataLoader
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import block
+from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.templates import trusted
+from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.requirements import (
+    evaluate,
+    formats,
+)
+from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.requirements.model import (
+    Variables,
+)
+from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings.values import Values
+from ansible_collections.k8n.cluster.tests.unit.plugins.plugin_utils._kubespray.settings.host_variables import (
+    host_values,
+)
+from ansible_collections.k8n.cluster.tests.unit.real_kubespray import ROOT, needs_kubespray
+
+# A stand-in for Kubespray's defaults, which CI does not have.
+DEFAULTS = yaml.safe_load("""{
+    kube_network_plugin: calico, calico_network_backend: vxlan, calico_vxlan_mode: Always, ipv4_stack: true,
+    kube_pods_subnet: 10.233.64.0/18, kube_pods_subnets: 10.233.64.0/18, kube_network_node_prefix: 24,
+    kube_service_addresses: 10.233.0.0/18, kube_service_subnets: 10.233.0.0/18, kube_owner: kube,
+    kube_apiserver_port: 6443, kube_apiserver_bind_address: '::', container_manager: containerd,
+    dns_mode: coredns, enable_nodelocaldns: true, nodelocaldns_ip: 169.254.25.10, skydns_server: 10.233.0.3,
+    resolvconf_mode: host_resolvconf, kubelet_shutdown_grace_period: 60s, cilium_version: 1.19.3,
+    cilium_cni_exclusive: true, cilium_tunnel_mode: vxlan, gateway_api_channel: standard, gateway_api_version: 1.5.1
+}""")
+BALANCER = "loadbalancer_apiserver: {address: 192.0.2.9}"
+OTHER_PORT = "loadbalancer_apiserver: {address: 192.0.2.9, port: 8443}"
+LOCAL = "loadbalancer_apiserver_localhost: true"
+VIP = (
+    "kube_vip_enabled: true, kube_vip_controlplane_enabled: true, kube_vip_arp_enabled: true, "
+    f"kube_vip_address: 192.0.2.9, {BALANCER}"
+)
+CILIUM = "kube_network_plugin: cilium, kube_owner: root"
+PROXY = "https_proxy: 'http://proxy.example.com'"
+FLANNEL = "kube_network_plugin: flannel"
+IPV6 = "ipv6_stack: true, kube_pods_subnet_ipv6: 'fd00::/64'"
+
+
+def metallb(ranges, layer2="a"):
+    pools = f"{{a: {{ip_range: {ranges}}}}}"
+    return f"metallb_enabled: true, metallb_config: {{address_pools: {pools}, layer2: [{layer2}]}}"
+
+
+FAULTS = {
+    ("setting_invalid", "block"): [
+        "bin_dir: bin",
+        "kube_apiserver_port: 70000",
+        "dns_domain: My_Cluster",
+        "loadbalancer_apiserver: {address: '192.0.2.9:6443'}",
+        "loadbalancer_apiserver: {address: 192.0.2.300}",
+        f"{BALANCER}, apiserver_loadbalancer_domain_name: 'https://api.example.com'",
+        "upstream_dns_servers: 192.0.2.53",
+        "upstream_dns_servers: [dns.example.com]",
+        "coredns_external_zones: [{zones: [example.com]}]",
+        "supplementary_addresses_in_ssl_keys: [192.0.2.0/24]",
+        "kube_feature_gates: [NodeSwap]",
+        "kube_memory_reserved: 512MB",
+        "event_ttl_duration: 1d",
+        "tls_min_version: 1.2",
+        "calico_ip_auto_method: eth0",
+        "calico_advertise_service_external_ips: [192.0.2.1]",
+        "argocd_enabled: true, argocd_namespace: Argo",
+        f"{LOCAL}, loadbalancer_apiserver_type: envoy",
+    ],
+    ("api_endpoint_misconfigured", "block"): [
+        "loadbalancer_apiserver: {port: 6443}",
+        f"{OTHER_PORT}, {LOCAL}, apiserver_loadbalancer_domain_name: localhost",
+        "loadbalancer_apiserver: {address: 10.233.0.9}",
+        f"{LOCAL}, kube_apiserver_bind_address: 0.0.0.0",
+        f"{LOCAL}, {CILIUM}, loadbalancer_apiserver_port: 8443",
+        f"{LOCAL}, calico_bpf_enabled: true, loadbalancer_apiserver_port: 8443",
+        f"{VIP}, kube_vip_controlplane_enabled: false",
+        f"{VIP}, kube_vip_address: null",
+        f"{VIP}, kube_vip_arp_enabled: false",
+        f"{VIP}, kube_vip_bgp_enabled: true",
+        f"{VIP}, {OTHER_PORT}",
+        f"{VIP}, kube_apiserver_bind_address: 192.0.2.2",
+    ],
+    ("api_endpoint_misconfigured", "warn"): [
+        f"{PROXY}, ip: 192.0.2.2, no_proxy: localhost",
+        f"{VIP}, kube_vip_enabled: false",
+        f"{VIP}, loadbalancer_apiserver: null",
+    ],
+    ("dns_misconfigured", "block"): [
+        "dns_mode: manual",
+        "upstream_dns_servers: [127.0.0.53]",
+        "upstream_dns_servers: [192.0.2.53, '169.254.25.10:53']",
+        "skydns_server: 10.96.0.10",
+        "dns_mode: coredns_dual, skydns_server_secondary: 10.96.0.11",
+        "nodelocaldns_ip: 10.233.0.3",
+        f"{IPV6}, ipv4_stack: false",
+    ],
+    ("dns_misconfigured", "warn"): [
+        "dns_mode: none",
+        "resolvconf_mode: docker_dns",
+        "searchdomains: [a, b, c, d, e]",
+        "nameservers: [192.0.2.1, 192.0.2.2, 192.0.2.3]",
+    ],
+    ("network_misconfigured", "block"): [
+        "kube_service_addresses: 10.0.0.0/11",
+        f"{IPV6}, kube_service_addresses_ipv6: 'fd01::/64'",
+        f"{FLANNEL}, kube_pods_subnet: 10.0.0.0/8, kube_network_node_prefix: 25",
+        f"{FLANNEL}, {IPV6}, kube_network_node_prefix_ipv6: 120",
+        "calico_pool_cidr: 10.233.0.0/16",
+        f"{IPV6}, calico_pool_cidr_ipv6: 'fd02::/64'",
+        "kube_network_plugin: cilium",
+        "cilium_deploy_additionally: true",
+        f"{CILIUM}, kube_network_plugin_multus: true",
+        f"{CILIUM}, gateway_api_enabled: true, cilium_gateway_api_enabled: true",
+        f"{CILIUM}, cilium_pool_cidr: 10.0.0.0/8",
+        "calico_vxlan_mode: Never, calico_ipip_mode: Always",
+        "kube_network_plugin: macvlan, kube_proxy_masquerade_all: true",
+        "kube_network_plugin: kube-ovn, kube_ovn_node_switch_cidr: 10.233.0.0/16",
+        "kube_network_plugin: kube-router, kube_router_peer_router_ips: 192.0.2.1",
+        "kube_network_plugin: custom_cni, custom_cni_chart_release_name: cni",
+        "kube_network_plugin: custom_cni, custom_cni_manifests: [/nonexistent/cni.yml]",
+    ],
+    ("network_misconfigured", "warn"): [
+        f"{CILIUM}, cilium_l2announcements: true",
+        f"{CILIUM}, cilium_tunnel_mode: disabled, cilium_enable_ipv4: true, cilium_enable_ipv4_masquerade: true",
+        f"{CILIUM}, cilium_auto_direct_node_routes: true",
+        "peer_with_router: true",
+        f"{FLANNEL}, flannel_backend_type: hostgw",
+        "kube_proxy_remove: true",
+        "kube_network_plugin: macvlan, enable_nodelocaldns: false",
+    ],
+    ("component_misconfigured", "block"): [
+        "kube_webhook_token_auth: true",
+        "kube_webhook_authorization: true",
+        "authorization_modes: [Node, RBAC, Webhook]",
+        "kube_apiserver_enable_admission_plugins: [EventRateLimit]",
+        "kube_apiserver_enable_admission_plugins: [PodSecurityPolicy]",
+        "kubelet_enforce_node_allocatable: 'pods,kube-reserved'",
+        "kubelet_enforce_node_allocatable: 'pods,system-reserved'",
+        "kubelet_shutdown_grace_period_critical_pods: 1m30s",
+        "kubelet_image_gc_high_threshold: 70",
+        "containerd_default_runtime: nvidia",
+        "metrics_server_enabled: true, metrics_server_host_network: true",
+        metallb("[192.0.2.20-192.0.2.10]"),
+        metallb("[192.0.2.20]"),
+        metallb("192.0.2.0/28"),
+    ],
+    ("component_misconfigured", "warn"): [
+        "kube_oidc_auth: true, kube_oidc_client_id: k8s",
+        "kube_oidc_auth: true, kube_oidc_url: 'https://example.com'",
+        "kube_pod_security_use_default: true",
+        "kube_api_anonymous_auth: false",
+        "container_manager: docker, docker_cgroup_driver: systemd, kubelet_cgroup_driver: cgroupfs",
+        "metrics_server_enabled: true, metrics_server_kubelet_insecure_tls: false",
+        "metallb_enabled: true",
+        metallb("[192.0.2.0/28]", "b"),
+        f"{metallb('[192.0.2.0/28]')}, {BALANCER}",
+    ],
+}
+ROWS = [(text, expected) for expected, texts in FAULTS.items() for text in texts]
+VALID = [
+    f"{PROXY}, ip: 192.0.2.2, no_proxy: 'localhost,192.0.2.0/24'",
+    f"{PROXY}, {BALANCER}, apiserver_loadbalancer_domain_name: api.example.com, no_proxy: .example.com",
+    VIP,
+    OTHER_PORT,
+    CILIUM,
+    "loadbalancer_apiserver: {address: api.example.com, port: '443'}",
+    "loadbalancer_apiserver: {address: '2001:db8::9'}",
+    "loadbalancer_apiserver: {port: 443}, apiserver_loadbalancer_domain_name: api.example.com",
+    "kube_vip_enabled: true, kube_vip_services_enabled: true, kube_vip_arp_enabled: true",
+    "kube_network_plugin: cilium, cni_bin_owner: root",
+    "kube_network_plugin: cilium, cilium_extra_values: {securityContext: {privileged: true}}",
+    "upstream_dns_servers: ['tls://192.0.2.1', '192.0.2.1:5353', '[2001:db8::1]:53', '2001:db8::1']",
+    "supplementary_addresses_in_ssl_keys: ['*.example.com', 192.0.2.1]",
+    f"{IPV6}, kube_network_node_prefix_ipv6: 120",
+    f"{FLANNEL}, calico_ip_auto_method: unused",
+    "containerd_default_runtime: nvidia, containerd_additional_runtimes: [{name: nvidia}]",
+    "kubelet_cgroup_driver: systemd, containerd_use_systemd_cgroup: true",
+    metallb("[192.0.2.10 - 192.0.2.20, '2001:db8::/120']"),
+]
+
+
+def values(text="", **more):
+    return Values({**DEFAULTS, **yaml.safe_load(f"{{{text}}}"), **more}, DataLoader())
+
+
+@pytest.mark.parametrize(("text", "expected"), ROWS)
+def test_a_fault_has_one_finding_and_its_assignment_fixes_it(text, expected):
+    (problem,) = evaluate.judge(values(text)).problems
+    assert (problem["id"], problem["severity"]) == expected
+    if assignment := re.match(r"Set (\w+: .+?)\.(?: |$)", problem["fix"]):
+        assert evaluate.judge(values(f"{text}, {assignment[1]}")).problems == []
+
+
+def test_every_rule_has_a_fault():
+    faults = [Variables(values(text)) for text, _expected in ROWS]
+    rules = [
+        rule for table in evaluate.TABLES.values() if table is not formats.RULES for rule in table
+    ]
+    assert [rule.message for rule in rules if not any(map(rule.violated, faults))] == []
+
+
+@pytest.mark.parametrize("text", VALID)
+def test_valid_settings_pass(text):
+    assert evaluate.judge(values(text)).passed == list(evaluate.TABLES)
+
+
+@needs_kubespray
+@pytest.mark.parametrize("text", ["", VIP, CILIUM, "kube_network_plugin: kube-ovn"])
+def test_valid_settings_pass_with_the_real_defaults(text):
+    assert evaluate.judge(host_values(ROOT, yaml.safe_load(f"{{{text}}}"))).problems == []
+
+
+def test_a_message_shows_the_value_unless_it_may_be_secret():
+    text = "bin_dir: bin, kube_webhook_token_auth: true, kube_webhook_token_auth_url: 'me:hunter2@example.com'"
+    first, second = evaluate.judge(values(text)).problems
+    assert first == block(
+        "setting_invalid",
+        "bin_dir is bin; expected an absolute path.",
+        "Correct bin_dir in the inventory.",
+    )
+    assert "hunter2" not in str(second)
+
+
+def test_a_value_that_needs_facts_is_unknown():
+    judged = evaluate.judge(
+        values(VIP, kube_vip_address=trusted("{{ ansible_eth9.ipv4.address }}"))
+    )
+    assert judged.problems == []
+    assert [each.id for each in judged.unknown] == ["setting_invalid", "api_endpoint_misconfigured"]
+
+
+@pytest.mark.parametrize("odd", [7, "x", [{"a": None}], {"a": []}])
+def test_a_value_of_the_wrong_type_crashes_no_rule(odd):
+    for text, _expected in ROWS:
+        last = list(yaml.safe_load(f"{{{text}}}"))[-1]
+        assert "check_crashed" not in str(evaluate.judge(values(text, **{last: odd})).problems), (
+            text
+        )
