@@ -161,7 +161,9 @@ def probe(
         if UNTRUSTED in error:
             works = ca and not ping({**endpoint, "ca": [ca]})
             return {**answer._asdict(), **({"works_with": "ssl_cert_file"} if works else {})}
-        if endpoint["url"].startswith("https:") and re.search("SSL|handshake|EOF|reset", error):
+        # On the default ports, a reset handshake and a page over HTTP are more likely a web filter.
+        symptom = "SSL|handshake|EOF|reset" if re.search(r":\d+/", endpoint["url"]) else "refused"
+        if endpoint["url"].startswith("https:") and re.search(symptom, error):
             url = endpoint["url"].replace("https:", "http:", 1)
             if not ping({**endpoint, "url": url}):
                 return {**answer._asdict(), "works_with": "http", "url": endpoint["url"]}

@@ -66,6 +66,13 @@ def _proxies(values: Values) -> Iterator[Problem]:
                 f"{name} is not a valid proxy URL, so downloads through it fail.",
                 "Use the form http://HOST:PORT. Percent-encode special characters in a user name or password.",
             )
+        elif name == "https_proxy" and url.lower().startswith("https:"):
+            yield warn(
+                "proxy_invalid",
+                "https_proxy starts with https://. The container runtime then connects to the proxy itself over "
+                "TLS, which most proxies do not accept, and which preflight does not test.",
+                "Use http:// in https_proxy. Downloads stay encrypted inside the tunnel.",
+            )
     name = "additional_no_proxy" if values.raw("no_proxy") is None else "no_proxy"
     if proxies and isinstance(values.get(name), list):
         yield (warn if name == "no_proxy" else block)(

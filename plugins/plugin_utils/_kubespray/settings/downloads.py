@@ -57,7 +57,7 @@ def read(
                 url = without_login(given)
                 if url:
                     variable = _variable(download.get("url"))
-                    found = {
+                    found: dict[str, Any] = {
                         "url": url,
                         "what": name,
                         "variable": variable,

@@ -149,6 +149,7 @@ def download(**entry):
             {"http_proxy": "http://p", "no_proxy": ["a"]},
             ("warn", "proxy_invalid", "no_proxy is a list"),
         ),
+        ({"https_proxy": "https://p"}, ("warn", "proxy_invalid", "over TLS")),
         ({"http_proxy": "", "https_proxy": "http://me:secret%23@[fd00::1]:3128/"}, None),
         (
             download(file=True, url="http://a/b", checksum="ab12"),
