@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Each target does its own setup. Those that depend on `setup` need root on Debian 12 or 13.
-.PHONY: help tools check lint types unit format docs setup demo demo-down test test-all e2e e2e-all e2e-one e2e-online bench
+.PHONY: help tools check lint types unit format docs setup demo demo-down test test-all e2e e2e-all e2e-one e2e-online vm bench
 
 TOOLS := .cache/tools
 # Python imports the checkout as ansible_collections.k8n.cluster through this link.
@@ -66,6 +66,9 @@ e2e-one: setup ## one host to Ready (five minutes, the first time fifteen)
 
 e2e-online: setup ## four machines with internet to Ready nodes; tests/e2e/README.md says how they are named
 	@.venv/bin/nox -s "e2e-online(kubespray='v2.31.0')"
+
+vm: setup ## preflight, prepare, firewalls and reboots on a Debian VM; needs qemu-system-x86
+	@.venv/bin/nox -s vm
 
 bench: setup ## speed of the inventory plugin, the audit, preflight and Kubespray with 20 hosts, as ratios (hours)
 	@.venv/bin/nox -s bench

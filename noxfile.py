@@ -242,8 +242,8 @@ def mutants(session: nox.Session) -> None:
 
 @nox.session(venv_backend="none", default=False)
 def molecule(session: nox.Session) -> None:
-    """The role prepare on real hosts, with its default and with many variables changed."""
-    for scenario in ("default", "alternative"):
+    """The role prepare on real hosts, with its defaults, with many variables changed, and with firewalls."""
+    for scenario in ("default", "alternative", "firewall"):
         session.run(
             str(ROOT / ".venv/bin/molecule"), "test", "-s", scenario,
             env=ansible_environment(), external=True,
@@ -307,6 +307,23 @@ def e2e_one(session: nox.Session) -> None:
         _not_run.note(f"one host to Ready (e2e-one): {missing}")
         session.skip(missing)
     run_e2e(session, "tests/e2e/test_one_host.py")
+
+
+@nox.session(venv_backend="none", default=False)
+def vm(session: nox.Session) -> None:
+    """Preflight, prepare, firewalls and reboots on an emulated Debian VM."""
+    if not installed_kubespray():
+        session.error(NO_KUBESPRAY)
+    python = str(ROOT / ".venv/bin/python")
+    lab = (python, "tests/lab/vm.py")
+    try:
+        session.run(*lab, "up", external=True)
+        session.run(
+            *lab, "run", python, "-m", "pytest", "-v", "-p", "no:cacheprovider", *chosen(session, "tests/vm"),
+            env=ansible_environment(), external=True,
+        )  # fmt: skip
+    finally:
+        session.run(*lab, "down", external=True)
 
 
 def lacks_for_e2e() -> str | None:

@@ -146,9 +146,10 @@ hosts:
           message: >-
             TCP 2380 (etcd among its members) of this host (10.10.1.2) cannot be reached from node-10-10-2-2: no answer,
             as when a firewall drops the packets (wanted: open).
-          fix: >-
-            Let the firewall of node-10-10-1-2 and those on the way to it (security groups, routers) accept this, on the
-            host with 'ufw allow proto tcp from 10.10.2.2 to any port 2380'.
+          fix: |-
+            Allow these ports in the host's firewall, and in any security group or router between the hosts.
+            Run on this host as root:
+              ufw allow proto tcp from 10.10.2.2 to any port 2380
       passed: [clock_offset, mtu_path]
       unknown: []
       skipped: []

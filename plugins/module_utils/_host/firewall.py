@@ -5,28 +5,32 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Which of the ports that Kubernetes needs the host's own firewall would close to other hosts."""
+"""Which node, pod and Service traffic the host's own firewall would drop."""
 
 from __future__ import annotations
 
 import os
 import re
 from pathlib import Path
-from typing import Any, Mapping, Sequence
+from typing import Any, Iterator, Mapping, Sequence
 
 from .files import text
 from .output import output
-from .ruleset import Chain, Drop, Packet, Place, drops
+from .packet import FORWARD, INPUT, Address, Interface, Packet
+from .ruleset import Chain, Drop, Place, drops
 
 _TIMEOUT_SECONDS = 3.0
 _MAX_RULES = 4 << 20
 _MAX_PORTS = 64
-_TABLE_OF_IPTABLES = ("ip", "filter")
+_TABLES_OF_IPTABLES = (("ip", "filter"), ("ip6", "filter"))
+_IPTABLES = {4: "iptables", 6: "ip6tables"}
+_ZONE = re.compile(r"(?:inet firewalld filter_)?IN_(?!policy_)(.+)_allow")
 # What Kubernetes' own rules drop is not meant for other nodes.
 _OWN = tuple(f"chain {name}" for name in ("KUBE-", "cali-", "CILIUM_", "FLANNEL-"))
+_OWN_TABLES = ("kube-proxy", "calico", "flannel-ipv4", "flannel-ipv6")
 # To containers of this host, and through tunnels.
 _INSIDE = re.compile(
-    r"(lo$|docker|br-|cni|cali|flannel|vxlan|tunl|kube-|virbr|veth|lxc|cilium|podman)"
+    r"(lo$|docker|br-|cni|cali|flannel|vxlan|tunl|kube-|virbr|veth|lxc|cilium|podman|ovn|tun-|.*\.cali$)"
 )
 
 
@@ -37,16 +41,18 @@ def collect(wants: Mapping[str, Any], root: Path = Path("/")) -> dict[str, Any]:
     modules = text(root / "proc/modules") or ""
     # A kernel that lists no modules has everything built in.
     nft = not modules or "\nnf_tables " in f"\n{modules}"
-    legacy = bool(text(root / "proc/net/ip_tables_names"))
+    legacy = any(text(root / f"proc/net/{each}_tables_names") for each in ("ip", "ip6"))
     if not nft and not legacy:
-        return {"closed": [], "perhaps": [], "reason": None}
-    rulesets = {
-        "iptables": _printed(["iptables-save"]),
-        "nftables": _printed(["nft", "-j", "list", "ruleset"]) if nft else "",
-    }
-    return closed(
-        rulesets, wants.get("ports", ()), _interfaces(text(root / "proc/net/route") or "")
-    )
+        return {"closed": [], "perhaps": [], "pods": [], "reason": None}
+    wanted = wants.get("firewall", {})
+    flows = wanted.get("flows", wants.get("ports", ()))
+    rulesets = {_IPTABLES[each]: _printed([f"{_IPTABLES[each]}-save"]) for each in _versions(flows)}
+    rulesets["nftables"] = _printed(["nft", "-j", "list", "ruleset"]) if nft else ""
+    return closed(rulesets, flows, _interfaces(root, _versions(flows)), wanted.get("subnets", ()))
+
+
+def _versions(flows: Sequence[Mapping[str, Any]]) -> list[int]:
+    return sorted({flow.get("version", 4) for flow in flows}) or [4]
 
 
 def _printed(argv: list[str]) -> str | None:
@@ -58,60 +64,90 @@ def _printed(argv: list[str]) -> str | None:
 
 
 def closed(
-    rulesets: Mapping[str, str | None], ports: Any, interfaces: Sequence[str]
+    rulesets: Mapping[str, str | None],
+    flows: Sequence[Mapping[str, Any]],
+    interfaces: Sequence[str],
+    subnets: Sequence[str] = (),
 ) -> dict[str, Any]:
-    """closed: what is sure to close ports to other hosts, over IPv4; perhaps: what may close them to some.
+    """closed and pods: the host and pod flows that are certainly dropped; perhaps: host flows that may be.
 
-    rulesets: what iptables-save and nft printed, by tool; "" where there is no such program, None where
-    it failed. interfaces: those by which other hosts may come in. Each entry has a port and its
-    protocol; by, the chain that drops it; tool, whose rules these are (ufw, firewalld, nftables, iptables);
-    and family, table and chain, where they begin. Both are None where the rules are not known; reason says why.
+    rulesets: the output for iptables, ip6tables and nftables; "" if the command is missing, None if it failed.
+    flows: see Flow in plugin_utils/_checks/firewall_flows.py; only protocol and port are required.
+    interfaces: those that lead to other hosts. subnets: the pod and Service subnets, which contain no host.
+    An entry is the flow, the Place where its rules begin, and by and by_policy of the Drop.
+    The lists are None if the rules are not known; reason says why.
     """
     if all(printed == "" for printed in rulesets.values()):
         return _unknown(
             "there may be rules, but neither nft nor iptables-save is there to show them"
         )
     found: dict[bool, list[dict[str, Any]]] = {True: [], False: []}
-    of_iptables: dict[tuple[Any, str], bool] = {}
-    for name, printed in rulesets.items():
-        chains = _chains(name, printed)
-        if chains is None:
-            return _unknown(f"the {name} command failed or its output is invalid")
-        for port in list(ports)[:_MAX_PORTS]:
-            key = (port["protocol"], port["port"])
-            for drop in _drops(port, interfaces, chains):
-                place = drop.place
-                if name == "iptables":
-                    of_iptables[key, place.chain] = drop.sure
-                elif place[1:3] == _TABLE_OF_IPTABLES and of_iptables.get((key, place.chain)) in (
-                    True,
-                    drop.sure,
-                ):
-                    # Of iptables-nft: the same rules once more.
-                    continue
-                found[drop.sure].append(
-                    {
-                        **place._asdict(),
-                        "tool": _tool(place, chains),
-                        "port": port["port"],
-                        "protocol": port["protocol"],
-                        "by": drop.by,
-                    }
-                )
-    return {"closed": found[True], "perhaps": found[False], "reason": None}
+    pods = []
+    for version in _versions(flows):
+        selected = [flow for flow in flows if flow.get("version", 4) == version][:_MAX_PORTS]
+        of_iptables: dict[tuple[int, str], bool] = {}
+        for name in (_IPTABLES[version], "nftables"):
+            chains = _chains(name, rulesets[name], version)
+            if chains is None:
+                return _unknown(f"the {name} command failed or its output is invalid")
+            for number, flow in enumerate(selected):
+                for drop in _drops(_packets(flow, interfaces, subnets), chains):
+                    key = (number, drop.place.chain)
+                    if name != "nftables":
+                        of_iptables[key] = drop.sure
+                    elif drop.place[1:3] in _TABLES_OF_IPTABLES and of_iptables.get(key) in (
+                        True,
+                        drop.sure,
+                    ):
+                        # Of iptables-nft: the same rules once more.
+                        continue
+                    entry = {**flow, **_entry(drop, chains)}
+                    if not flow.get("source") and not flow.get("destination"):
+                        found[drop.sure].append(entry)
+                    elif drop.sure:
+                        pods.append(entry)
+    return {"closed": found[True], "perhaps": found[False], "pods": pods, "reason": None}
 
 
-def _drops(
-    port: Mapping[str, Any], interfaces: Sequence[str], chains: Mapping[str, Chain]
-) -> list[Drop]:
-    """What drops packets to the port; it is only sure where that is so whichever way they come in."""
+def _entry(drop: Drop, chains: Mapping[str, Chain]) -> dict[str, Any]:
+    # firewalld tries the zones of sources first, so the last one is that of the interface.
+    zones = [match[1] for match in map(_ZONE.fullmatch, drop.visited) if match]
+    tool = _tool(drop.place, chains)
+    place = drop.place._replace(tool=tool, zone=zones[-1] if zones and tool == "firewalld" else "")
+    return {**place._asdict(), "by": drop.by, "by_policy": drop.by_policy}
+
+
+def _packets(
+    flow: Mapping[str, Any], interfaces: Sequence[str], subnets: Sequence[str]
+) -> Iterator[Packet]:
+    """The flow's first packet, once for each interface that may lead to the other host."""
+    source, destination = flow.get("source", ""), flow.get("destination", "")
+    hook = flow.get("hook", INPUT)
+    of_pods = Interface(None, tuple(interfaces))
+    for uplink in map(Interface, interfaces):
+        outgoing = of_pods if destination else uplink
+        yield Packet(
+            flow["protocol"],
+            flow["port"],
+            hook,
+            Address(source, tuple(subnets)),
+            Address(destination, tuple(subnets)),
+            of_pods if source else uplink,
+            outgoing if hook == FORWARD else Interface(""),
+            flow.get("version", 4),
+            flow.get("dnat", False),
+        )
+
+
+def _drops(packets: Iterator[Packet], chains: Mapping[str, Chain]) -> list[Drop]:
+    """What drops the packets; it is only sure if all of them are dropped."""
     by_interface = [
         [
             drop
-            for drop in drops(Packet(port["protocol"], port["port"], interface), chains)
-            if not drop.by.startswith(_OWN)
+            for drop in drops(packet, chains)
+            if not drop.by.startswith(_OWN) and drop.place.table not in _OWN_TABLES
         ]
-        for interface in interfaces
+        for packet in dict.fromkeys(packets)
     ]
     sure = all(any(drop.sure for drop in found) for found in by_interface)
     by_place: dict[Place, Drop] = {}
@@ -122,10 +158,10 @@ def _drops(
 
 
 def _unknown(reason: str) -> dict[str, Any]:
-    return {"closed": None, "perhaps": None, "reason": reason}
+    return {"closed": None, "perhaps": None, "pods": None, "reason": reason}
 
 
-def _chains(tool: str, printed: str | None) -> dict[str, Chain] | None:
+def _chains(tool: str, printed: str | None, version: int) -> dict[str, Chain] | None:
     if printed is None:
         return None
     if printed == "":
@@ -134,25 +170,34 @@ def _chains(tool: str, printed: str | None) -> dict[str, Chain] | None:
     if tool == "nftables":
         from . import nftables
 
-        return nftables.parse(printed)
+        return nftables.parse(printed, version)
     from . import iptables
 
-    return iptables.parse(printed)
+    return iptables.parse(printed, version)
 
 
 def _tool(place: Place, chains: Mapping[str, Chain]) -> str:
     """Who writes these rules: to change them below such a tool does not last."""
     if place.table == "firewalld":
         return "firewalld"
-    if place[1:3] == _TABLE_OF_IPTABLES:
+    if place[1:3] in _TABLES_OF_IPTABLES:
         names = [key.rpartition(" ")[2] for key in chains]
-        for beginning, tool in (("ufw-", "ufw"), ("IN_public", "firewalld")):
+        for beginning, tool in (("ufw-", "ufw"), ("ufw6-", "ufw"), ("IN_public", "firewalld")):
             if any(name.startswith(beginning) for name in names):
                 return tool
     return place.tool
 
 
-def _interfaces(routes: str) -> list[str]:
-    """The interfaces in /proc/net/route that lead to other hosts; one without a name where there are none."""
-    found = dict.fromkeys(words[0] for words in map(str.split, routes.splitlines()[1:]) if words)
-    return [name for name in found if not _INSIDE.match(name)] or [""]
+def _interfaces(root: Path, versions: Sequence[int]) -> list[str]:
+    """The interfaces with routes that lead to other hosts; one without a name if there are none."""
+    routes = (text(root / "proc/net/route") or "").splitlines()[1:]
+    names = [words[0] for words in map(str.split, routes) if words]
+    if 6 in versions:
+        routes = (text(root / "proc/net/ipv6_route") or "").splitlines()
+        # Every interface has link-local and multicast routes.
+        names += [
+            words[-1]
+            for words in map(str.split, routes)
+            if words and not words[0].startswith(("fe80", "ff"))
+        ]
+    return [name for name in dict.fromkeys(names) if not _INSIDE.match(name)] or [""]

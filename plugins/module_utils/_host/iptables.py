@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""iptables' rules for incoming packets, from `iptables-save`."""
+"""iptables' rules for incoming and forwarded packets, from `iptables-save` or `ip6tables-save`."""
 
 from __future__ import annotations
 
@@ -13,19 +13,24 @@ import re
 import shlex
 from typing import Sequence
 
-from .ruleset import ACCEPT, DROP, GOTO, JUMP, NOTHING, RETURN, Action, Chain, Packet, Place, Rule
+from .packet import FORWARD, INPUT, Packet, protocol_name
+from .ruleset import ACCEPT, DROP, GOTO, JUMP, NOTHING, RETURN, Action, Chain, Place, Rule
 
 _VERDICTS = {"ACCEPT": ACCEPT, "DROP": DROP, "REJECT": DROP, "RETURN": RETURN}
 # Targets after which the next rule has its turn.
 _ASIDE = frozenset(
-    {"LOG", "NFLOG", "ULOG", "MARK", "CONNMARK", "TRACE", "AUDIT", "CHECKSUM", "SET"}
+    {"LOG", "NFLOG", "ULOG", "MARK", "CONNMARK", "TRACE", "AUDIT", "CHECKSUM", "SET", "TCPMSS"}
 )
 _CHAIN = re.compile(r":(\S+) (\S+)")
-_FIRST = "INPUT"
+_HOOKS = {"INPUT": INPUT, "FORWARD": FORWARD}
+# kube-proxy accepts these ahead of the host's rules. Treating them as unknown would hide every drop on a live node.
+_HEALTH_CHECK_SETS = ("KUBE-HEALTH-CHECK-NODE-PORT", "KUBE-6-HEALTH-CHECK-NODE-PORT")
+_MASQUERADE_MARK = "0x4000/0x4000"
 
 
-def parse(text: str) -> dict[str, Chain]:
-    """The chains of the table filter; the kernel itself comes to INPUT."""
+def parse(text: str, version: int = 4) -> dict[str, Chain]:
+    """The chains of the table filter; the kernel itself comes to INPUT and FORWARD."""
+    command, family = ("ip6tables", "ip6") if version == 6 else ("iptables", "ip")
     policies: dict[str, str] = {}
     rules: dict[str, list[Rule]] = {}
     table = ""
@@ -40,10 +45,11 @@ def parse(text: str) -> dict[str, Chain]:
             rules.setdefault(name, []).append(rule)
     return {
         name: Chain(
-            f"chain {name} of iptables",
-            Place("iptables", "ip", "filter", name),
+            f"chain {name} of {command}",
+            Place("iptables", family, "filter", name),
             rules.get(name, []),
-            _VERDICTS.get(policy, ACCEPT) if name == _FIRST else None,
+            _VERDICTS.get(policy, ACCEPT) if name in _HOOKS else None,
+            _HOOKS.get(name, ""),
         )
         for name, policy in policies.items()
     }
@@ -56,7 +62,7 @@ def _rule(line: str) -> tuple[str, Rule]:
         words = line.split()
     name, rest = words[1], words[2:]
     at = next((i for i, word in enumerate(rest) if word in ("-j", "-g")), len(rest))
-    matches, target = rest[:at], rest[at : at + 2]
+    matches, target = _options(rest[:at]), rest[at : at + 2]
 
     def act(packet: Packet) -> Action:
         fits = _fits(matches, packet)
@@ -75,9 +81,9 @@ def _action(fits: bool | None, target: Sequence[str]) -> Action:
     return Action(fits, GOTO if how == "-g" else JUMP, name)
 
 
-def _fits(words: Sequence[str], packet: Packet) -> bool | None:
+def _fits(options: Sequence[tuple[str, str, bool]], packet: Packet) -> bool | None:
     known = True
-    for option, value, negated in _options(words):
+    for option, value, negated in options:
         one = _option(option, value, packet)
         if one is None:
             known = False
@@ -105,16 +111,23 @@ def _option(option: str, value: str, packet: Packet) -> bool | None:
     if option in ("-m", "--comment"):
         return True
     if option == "-p":
-        return value in (packet.protocol, "all")
+        return protocol_name(value) in (packet.protocol, "all")
     if option in ("--dport", "--dports"):
         return any(_in_range(packet.port, item) for item in value.split(","))
     if option in ("--ctstate", "--state"):
-        return "NEW" in value.split(",")
-    if option == "-i":
-        wild = value.endswith("+")
-        return packet.interface.startswith(value[:-1]) if wild else packet.interface == value
+        states = value.split(",")
+        return "NEW" in states or (packet.dnat and "DNAT" in states)
+    if option in ("-i", "-o"):
+        interface = packet.incoming if option == "-i" else packet.outgoing
+        return interface.matches(f"{value[:-1]}*" if value.endswith("+") else value)
+    if option in ("-s", "-d"):
+        return (packet.source if option == "-s" else packet.destination).matches(value)
+    if option == "--match-set" and value in _HEALTH_CHECK_SETS:
+        return False
+    if option == "--mark" and value == _MASQUERADE_MARK and packet.hook == FORWARD:
+        return None if packet.dnat else False
     if option == "--dst-type":
-        return value == "LOCAL"
+        return ("LOCAL" if packet.hook == INPUT else "UNICAST") in value.split(",")
     if option == "--pkt-type":
         return value == "unicast"
     return None

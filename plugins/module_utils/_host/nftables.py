@@ -9,10 +9,10 @@
 
 from __future__ import annotations
 
-import fnmatch
 import json
 from typing import Any, Mapping, NamedTuple, Sequence
 
+from .packet import FORWARD, INPUT, Address, Interface, Packet, protocol_name
 from .ruleset import (
     ACCEPT,
     ANYTHING,
@@ -23,7 +23,6 @@ from .ruleset import (
     RETURN,
     Action,
     Chain,
-    Packet,
     Place,
     Rule,
 )
@@ -31,7 +30,9 @@ from .ruleset import (
 _VERDICTS = {"accept": ACCEPT, "drop": DROP, "reject": DROP, "return": RETURN, "continue": NOTHING}
 # Statements that neither choose a packet nor decide on it.
 _ASIDE = frozenset({"counter", "log", "mangle", "comment", "notrack"})
-_FAMILIES = ("ip", "inet")
+_FAMILY = {4: "ip", 6: "ip6"}
+# Larger address sets are blocklists, which would take seconds to compare.
+_MAX_ADDRESSES = 1000
 
 
 class _Never:
@@ -48,23 +49,24 @@ class _Table(NamedTuple):
     sets: Mapping[str, Sequence[Any] | None]
 
 
-def parse(text: str) -> dict[str, Chain] | None:
-    """The chains for incoming IPv4, None if text is no ruleset."""
+def parse(text: str, version: int = 4) -> dict[str, Chain] | None:
+    """The chains for this IP version, None if text is no ruleset."""
     try:
         items = json.loads(text)["nftables"]
     except (ValueError, KeyError, TypeError):
         return None
     if not isinstance(items, list):
         return None
+    families = (_FAMILY[version], "inet")
     tables: dict[str, dict[str, Sequence[Any] | None]] = {}
-    for item in [*_named(items, "set"), *_named(items, "map")]:
+    for item in [*_named(items, "set", families), *_named(items, "map", families)]:
         tables.setdefault(_table_key(item), {})[str(item.get("name"))] = _elements(item)
     rules: dict[tuple[str, Any], list[list[Any]]] = {}
-    for item in _named(items, "rule"):
+    for item in _named(items, "rule", families):
         if isinstance(item.get("expr"), list):
             rules.setdefault((_table_key(item), item.get("chain")), []).append(item["expr"])
     found = {}
-    for chain in _named(items, "chain"):
+    for chain in _named(items, "chain", families):
         table = _table_key(chain)
         own = _Table(table, tables.get(table, {}))
         found[f"{table} {chain.get('name')}"] = Chain(
@@ -72,15 +74,16 @@ def parse(text: str) -> dict[str, Chain] | None:
             Place("nftables", *(str(chain.get(key)) for key in ("family", "table", "name"))),
             [_rule(rule, own) for rule in rules.get((table, chain.get("name")), ())],
             str(chain.get("policy", "accept"))
-            if chain.get("hook") == "input" and chain.get("type") == "filter"
+            if chain.get("hook") in (INPUT, FORWARD) and chain.get("type") == "filter"
             else None,
+            str(chain.get("hook", "")),
         )
     return found
 
 
-def _named(items: list[Any], kind: str) -> list[dict[str, Any]]:
+def _named(items: list[Any], kind: str, families: Sequence[str]) -> list[dict[str, Any]]:
     found = (item.get(kind) for item in items if isinstance(item, dict))
-    return [item for item in found if isinstance(item, dict) and item.get("family") in _FAMILIES]
+    return [item for item in found if isinstance(item, dict) and item.get("family") in families]
 
 
 def _table_key(item: Mapping[str, Any]) -> str:
@@ -96,6 +99,7 @@ def _elements(item: Mapping[str, Any]) -> Sequence[Any] | None:
 def _rule(statements: list[Any], table: _Table) -> Rule:
     def act(packet: Packet) -> Action:
         fits: bool | None = True
+        verdict = NOTHING
         for statement in statements:
             kind, value = next(iter(statement.items()))
             if kind in _ASIDE:
@@ -109,10 +113,12 @@ def _rule(statements: list[Any], table: _Table) -> Rule:
                 return _vmap(value, packet, table, fits)
             elif kind in ("jump", "goto", *_VERDICTS):
                 return _decided(kind, value, fits, table)
-            else:
-                # Such as a limit, a queue or an extension of iptables, which nft does not spell out.
+            elif kind == "limit":
                 fits = None
-        return Action(fits, NOTHING if fits else ANYTHING)
+            else:
+                # Such as a queue or an extension of iptables, which nft does not spell out.
+                fits, verdict = None, ANYTHING
+        return Action(fits, verdict)
 
     return act
 
@@ -131,7 +137,10 @@ def _vmap(value: Mapping[str, Any], packet: Packet, table: _Table, fits: bool | 
     if pairs is None or left is None:
         return Action(None, ANYTHING)
     for key, verdict in pairs:
-        if _equal(left, key, table):
+        equal = _equal(left, key, table)
+        if equal is None:
+            return Action(None, ANYTHING)
+        if equal:
             kind, target = next(iter(verdict.items()))
             return _decided(kind, target, fits, table)
     return Action(False, NOTHING)
@@ -152,30 +161,39 @@ def _left(left: Any, packet: Packet) -> Any:
     kind, value = next(iter(left.items())) if isinstance(left, dict) and left else ("", {})
     if kind == "meta":
         return {
-            "iifname": packet.interface,
-            "iif": packet.interface,
+            "iifname": packet.incoming,
+            "iif": packet.incoming,
+            "oifname": packet.outgoing,
+            "oif": packet.outgoing,
             "l4proto": packet.protocol,
-            "nfproto": "ipv4",
-            "protocol": "ip",
+            "nfproto": f"ipv{packet.version}",
+            "protocol": _FAMILY[packet.version],
             "pkttype": "host",
         }.get(str(value.get("key")))
     if kind == "payload":
         return _payload(value, packet)
     if kind == "ct":
-        # The first packet, sent to the host itself.
-        return {"state": "new", "status": _NEVER}.get(str(value.get("key")))
-    if kind == "fib" and value.get("result") == "type":
-        return "local" if value.get("flags") == ["daddr"] else None
+        status = "dnat" if packet.dnat else "none"
+        return {"state": "new", "status": status}.get(str(value.get("key")))
+    if kind == "fib" and value.get("result") == "type" and value.get("flags") == ["daddr"]:
+        return "local" if packet.hook == INPUT else "unicast"
     return None
 
 
 def _payload(value: Mapping[str, Any], packet: Packet) -> Any:
     protocol, field = value.get("protocol"), value.get("field")
-    if protocol == "ip":
-        return packet.protocol if field == "protocol" else None
+    if protocol == _FAMILY[packet.version]:
+        return {
+            "protocol": packet.protocol,
+            "nexthdr": packet.protocol,
+            "saddr": packet.source,
+            "daddr": packet.destination,
+        }.get(str(field))
+    if protocol == "ether":
+        return None
     if protocol in (packet.protocol, "th"):
         return packet.port if field == "dport" else None
-    # Of another protocol, or of IPv6. "raw" has neither name.
+    # Of another protocol or IP version. "raw" has neither name.
     return None if protocol is None else _NEVER
 
 
@@ -190,6 +208,8 @@ def _equal(left: Any, right: Any, table: _Table) -> bool | None:
     if isinstance(right, dict):
         if "set" in right:
             right = right["set"]
+        elif "prefix" in right and isinstance(left, Address):
+            right = f"{right['prefix']['addr']}/{right['prefix']['len']}"
         elif "range" in right:
             low, high = right["range"]
             numbers = all(isinstance(number, int) for number in (left, low, high))
@@ -197,8 +217,10 @@ def _equal(left: Any, right: Any, table: _Table) -> bool | None:
         else:
             return None
     if isinstance(right, list):
+        if isinstance(left, Address) and len(right) > _MAX_ADDRESSES:
+            return None
         each = [_equal(left, item, table) for item in right]
         return True if True in each else (None if None in each else False)
-    if isinstance(left, str) and isinstance(right, str):
-        return fnmatch.fnmatchcase(left, right)
-    return bool(left == right)
+    if isinstance(left, (Address, Interface)):
+        return left.matches(str(right))
+    return left in (right, protocol_name(right))

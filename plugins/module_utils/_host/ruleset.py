@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What a set of filter rules does with the first packet of a connection from another host.
+"""What a set of filter rules does with the first packet of a connection from another host or a pod.
 
 Not everything in a rule can be known here, such as the sender's address. So a rule fits, does not fit, or
 may fit; and a packet is only said to be dropped where that is so either way.
@@ -15,19 +15,13 @@ from __future__ import annotations
 
 from typing import Callable, Mapping, NamedTuple, Sequence
 
+from .packet import Packet
+
 ACCEPT, DROP, JUMP, GOTO, RETURN = "accept", "drop", "jump", "goto", "return"
 # A rule that only counts, and one of which nobody knows what it does.
 NOTHING, ANYTHING = "nothing", "anything"
 # Real rulesets nest a handful deep; a loop is refused by the kernel.
 _MAX_DEPTH = 16
-
-
-class Packet(NamedTuple):
-    """To this port of the host, over IPv4, in by this interface."""
-
-    protocol: str
-    port: int
-    interface: str
 
 
 class Action(NamedTuple):
@@ -48,6 +42,8 @@ class Place(NamedTuple):
     family: str = ""
     table: str = ""
     chain: str = ""
+    # The firewalld zone that handles the packet, if known.
+    zone: str = ""
 
 
 class Chain(NamedTuple):
@@ -57,17 +53,21 @@ class Chain(NamedTuple):
     place: Place
     rules: Sequence[Rule]
     policy: str | None = None
+    hook: str = ""
 
 
 class Drop(NamedTuple):
     """What drops (or rejects) a packet: by says it for a person, place is the chain that the kernel comes to.
 
-    sure is False where some packets to that port may get through.
+    sure is False where some packets to that port may get through. by_policy: the packet can reach the end of
+    the chain, where an appended rule would accept it. visited has the keys of the chains that it may enter.
     """
 
     by: str
     place: Place
     sure: bool
+    by_policy: bool
+    visited: tuple[str, ...]
 
 
 class _Outcome(NamedTuple):
@@ -82,7 +82,7 @@ def drops(packet: Packet, chains: Mapping[str, Chain]) -> list[Drop]:
     known: dict[str, _Outcome] = {}
     found = []
     for chain in chains.values():
-        if chain.policy is None:
+        if chain.policy is None or chain.hook != packet.hook:
             continue
         outcome = _walk(packet, chain, chains, known, 0)
         verdicts = outcome.verdicts - {NOTHING}
@@ -91,7 +91,8 @@ def drops(packet: Packet, chains: Mapping[str, Chain]) -> list[Drop]:
             verdicts |= {chain.policy}
             by = f"{chain.name}, whose policy is {chain.policy}" if chain.policy == DROP else by
         if DROP in verdicts:
-            found.append(Drop(by, chain.place, verdicts == {DROP}))
+            by_policy = NOTHING in outcome.verdicts
+            found.append(Drop(by, chain.place, verdicts == {DROP}, by_policy, tuple(known)))
     return found
 
 

@@ -13,11 +13,24 @@ import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
+from ansible_collections.k8n.cluster.plugins.module_utils._host.packet import (
+    FORWARD,
+    IPIP,
+    ip_version,
+)
 from ansible_collections.k8n.cluster.plugins.module_utils._host.ruleset import Place
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, on_host
+
+from .firewall_flows import Flow
 
 UFW, FIREWALLD, IPTABLES, NFTABLES = "ufw", "firewalld", "iptables", "nftables"
 # What nft takes for a name. The host has said it, and a person is going to type it.
 _NAME = re.compile(r"[A-Za-z][\w./-]{0,127}")
+_RELOAD = "firewall-cmd --reload"
+_PERMANENT = "firewall-cmd --permanent"
+_POLICY = "k8n-to-pods"
+# The limit of iptables' multiport match, which ufw uses too.
+_MAX_PORTS = 15
 
 
 def covers(where: Place, addresses: Sequence[str]) -> bool:
@@ -29,68 +42,104 @@ def covers(where: Place, addresses: Sequence[str]) -> bool:
 def place(entry: Mapping[str, Any]) -> Place | None:
     """The place of an entry that module_utils/_host/firewall.py collected; None where it can be none."""
     words = [str(entry.get(key) or "") for key in Place._fields]
-    known = words[0] in _COMMANDS and all(map(_NAME.fullmatch, words))
+    known = words[0] in _COMMANDS and all(map(_NAME.fullmatch, words if words[-1] else words[:-1]))
     return Place(*words) if known else None
+
+
+def fix(text: str, places: Iterable[Place], lines: Iterable[str]) -> Fix:
+    """A fix with each line once, and with what makes the rules effective and persistent."""
+    tools = dict.fromkeys(each.tool for each in places)
+    return Fix(
+        " ".join([text, *(_PERSIST[tool] for tool in tools if tool in _PERSIST)]),
+        map(on_host, [*dict.fromkeys(lines), *([_RELOAD] if FIREWALLD in tools else [])]),
+    )
 
 
 def commands(
     where: Place, ports: Iterable[tuple[str, int]], sources: Sequence[str] = ()
-) -> list[str]:
+) -> Iterator[str]:
     """Ports are pairs of protocol and number; sources are addresses or networks, none for whoever comes."""
-    numbers: dict[str, list[int]] = {}
+    by_protocol: dict[str, list[str]] = {}
     for protocol, number in sorted(set(ports)):
-        numbers.setdefault(protocol, []).append(number)
-    return list(_COMMANDS[where.tool](where, numbers, sources))
+        by_protocol.setdefault(protocol, []).append(str(number))
+    for protocol, numbers in by_protocol.items():
+        for at in range(0, len(numbers), _MAX_PORTS):
+            yield from _COMMANDS[where.tool](
+                where, protocol, numbers[at : at + _MAX_PORTS], sources
+            )
 
 
-def _ufw(_where: Place, ports: Mapping[str, list[int]], sources: Sequence[str]) -> Iterator[str]:
-    for protocol, numbers in ports.items():
-        for source in sources or [""]:
-            origin = f"from {source} " if source else ""
-            yield f"ufw allow proto {protocol} {origin}to any port {_listed(numbers)}"
+def for_pods(where: Place, flow: Flow) -> Iterator[str]:
+    """The commands that allow this flow and the rest of the pod subnet's traffic, which can use any port."""
+    pods = flow.source or flow.destination
+    # A chain need not have a rule for replies.
+    directions = "sd" if flow.hook == FORWARD else "s"
+    if where.tool == IPTABLES:
+        yield from (f"{_iptables_insert(where)} -{each} {pods} -j ACCEPT" for each in directions)
+    elif where.tool == NFTABLES:
+        yield from (
+            f"{_nft_insert(where)} {_family(pods)} {each}addr {pods} accept" for each in directions
+        )
+    elif where.tool == UFW and flow.source:
+        yield from (f"ufw allow from {pods}", f"ufw route allow from {pods}")
+    elif where.tool == UFW:
+        yield f"ufw route allow to {pods}"
+    elif flow.source:
+        yield f"{_PERMANENT} --zone=trusted --add-source={pods}"
+    else:
+        policy = f"{_PERMANENT} --policy={_POLICY}"
+        yield f"{_PERMANENT} --get-policies | grep -qw {_POLICY} || {_PERMANENT} --new-policy={_POLICY}"
+        yield f"{policy} --add-ingress-zone=ANY --add-egress-zone=ANY"
+        yield f"{policy} --add-rich-rule='rule family=ipv{flow.version} destination address={pods} accept'"
+
+
+def _ufw(_where: Place, protocol: str, ports: list[str], sources: Sequence[str]) -> Iterator[str]:
+    for source in sources or [""]:
+        origin = f"from {source} " if source else ""
+        yield f"ufw allow proto {protocol} {origin}to any port {','.join(ports)}"
 
 
 def _firewalld(
-    _where: Place, ports: Mapping[str, list[int]], _sources: Sequence[str]
+    where: Place, protocol: str, ports: list[str], _sources: Sequence[str]
 ) -> Iterator[str]:
-    added = [
-        f"--add-port={number}/{protocol}"
-        for protocol, numbers in ports.items()
-        for number in numbers
-    ]
-    yield f"firewall-cmd --permanent {' '.join(added)}"
-    yield "firewall-cmd --reload"
+    zone = [f"--zone={where.zone}"] if where.zone else []
+    added = [f"--add-port={port}/{protocol}" for port in ports]
+    yield " ".join([_PERMANENT, *zone, *(["--add-protocol=4"] if protocol == IPIP else added)])
 
 
 def _iptables(
-    where: Place, ports: Mapping[str, list[int]], sources: Sequence[str]
+    where: Place, protocol: str, ports: list[str], sources: Sequence[str]
 ) -> Iterator[str]:
     origin = f"-s {','.join(sources)} " if sources else ""
-    for protocol, numbers in ports.items():
-        yield (
-            f"iptables -I {where.chain} {origin}-p {protocol} -m multiport --dports {_listed(numbers)} -j ACCEPT"
-        )
+    yield f"{_iptables_insert(where)} {origin}-p {protocol} -m multiport --dports {','.join(ports)} -j ACCEPT"
 
 
-def _nft(where: Place, ports: Mapping[str, list[int]], sources: Sequence[str]) -> Iterator[str]:
-    # With blanks, so that no shell takes the braces for its own.
-    family = "ip6" if sources and ":" in sources[0] else "ip"
-    origin = f"{family} saddr {{ {', '.join(sources)} }} " if sources else ""
-    for protocol, numbers in ports.items():
-        yield (
-            f"nft insert rule {where.family} {where.table} {where.chain} {origin}{protocol} dport "
-            f"{{ {_listed(numbers, ', ')} }} accept"
-        )
+def _nft(where: Place, protocol: str, ports: list[str], sources: Sequence[str]) -> Iterator[str]:
+    # Quoted, because zsh rejects a bare closing brace.
+    match = "meta l4proto 4" if protocol == IPIP else f"{protocol} dport '{{ {', '.join(ports)} }}'"
+    for family in dict.fromkeys(map(_family, sources)) or [""]:
+        listed = ", ".join(each for each in sources if _family(each) == family)
+        origin = f"{family} saddr '{{ {listed} }}' " if family else ""
+        yield f"{_nft_insert(where)} {origin}{match} accept"
 
 
-def _listed(numbers: Iterable[int], separator: str = ",") -> str:
-    return separator.join(map(str, numbers))
+def _iptables_insert(where: Place) -> str:
+    return f"{'ip6tables' if where.family == 'ip6' else 'iptables'} -I {where.chain}"
+
+
+def _nft_insert(where: Place) -> str:
+    return f"nft insert rule {where.family} {where.table} {where.chain}"
+
+
+def _family(cidr: str) -> str:
+    return "ip6" if ip_version(cidr) == 6 else "ip"
 
 
 _COMMANDS = {UFW: _ufw, FIREWALLD: _firewalld, IPTABLES: _iptables, NFTABLES: _nft}
-# How the rules outlive a reboot, where the commands do not see to it.
-KEEP = {
-    IPTABLES: "and keep the rules over a reboot, as with netfilter-persistent save (RHEL: service iptables save)",
-    NFTABLES: "and write the rules into /etc/nftables.conf (RHEL: /etc/sysconfig/nftables.conf) too, which a reboot "
-    "loads",
+# Saving the live ruleset would also store the rules of kube-proxy and the CNI plugin.
+_PERSIST = {
+    IPTABLES: "To keep the rules after a reboot, also add them to /etc/iptables/rules.v4 or rules.v6 (RHEL: "
+    "/etc/sysconfig/iptables or ip6tables).",
+    NFTABLES: "To keep the rules after a reboot, also add them to /etc/nftables.conf (RHEL: "
+    "/etc/sysconfig/nftables.conf).",
 }

@@ -25,3 +25,7 @@ prepare_time_sync: "{{ not ntp_enabled | default(false) | bool }}"
 
 prepare_sshd_max_sessions: null
 prepare_sshd_max_startups: null
+
+prepare_firewall: none
+prepare_firewall_sources: []
+prepare_firewall_ports: []

@@ -142,3 +142,31 @@ argument_specs:
             If unset, sshd's setting is not touched.
         type: str
         version_added: 0.1.0
+      prepare_firewall:
+        description:
+          - The firewall to install and enable, with rules for SSH, the cluster's ports, the NodePort range and the pod
+            subnets. Kubespray must be installed, because the ports come from its settings.
+          - V(none) leaves the firewall as it is.
+        type: str
+        choices:
+          - none
+          - ufw
+          - firewalld
+        default: none
+        version_added: 0.2.0
+      prepare_firewall_sources:
+        description:
+          - Addresses and subnets that may reach the cluster's ports, the NodePorts and the pods. Include all hosts,
+            load balancers and API clients. If empty, any address may.
+          - It does not restrict SSH.
+        type: list
+        elements: str
+        default: []
+        version_added: 0.2.0
+      prepare_firewall_ports:
+        description:
+          - More ports to open to any address, such as V(443/tcp) or V(8000-8100/udp).
+        type: list
+        elements: str
+        default: []
+        version_added: 0.2.0

@@ -11,6 +11,7 @@
           'hosts_line': prepare_hosts_line | bool,
           'own_name_lookup': prepare_hosts_line | bool and not _prepare_resolves,
           'time_sync': prepare_time_sync | bool,
+          'firewall': prepare_firewall != 'none',
           'sudo': _prepare_grants | bool,
           'passwordless_sudo': _prepare_grants | bool and prepare_passwordless_sudo | bool}
          | dict2items | selectattr('value') | map(attribute='key') | list }}

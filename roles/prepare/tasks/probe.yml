@@ -27,6 +27,7 @@
     say sudo_group "$(for each in $groups; do getent group "$each" > /dev/null && echo "$each" && break; done)"
     say sshd "$(for each in ssh sshd; do systemctl -q is-active "$each.service" && echo "$each" && break; done)"
     say sshd_folder "$(cd /etc/ssh/sshd_config.d 2> /dev/null && pwd)"
+    say firewalls "$(for each in ufw firewalld; do command -v "$each" > /dev/null && printf '%s ' "$each"; done)"
     for unit in chrony chronyd ntpsec ntp ntpd openntpd systemd-timesyncd; do
         say "time_$unit" "$(systemctl is-active "$unit.service") $(systemctl is-enabled "$unit.service" 2> /dev/null)"
     done

@@ -69,6 +69,10 @@
   ansible.builtin.include_tasks: cluster_names.yml
   when: prepare_cluster_hosts | bool
 
+- name: Validate the firewall rules
+  ansible.builtin.include_tasks: firewall_rules.yml
+  when: prepare_firewall != 'none'
+
 - name: Try the way to root
   ansible.builtin.include_tasks: "via_{{ _prepare_via }}.yml"
   when: _prepare_route in ['su', 'root_login']

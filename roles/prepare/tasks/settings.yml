@@ -12,3 +12,7 @@
 - name: Limits of sshd
   ansible.builtin.include_tasks: sshd.yml
   when: prepare_sshd_max_sessions is not none or prepare_sshd_max_startups is not none
+
+- name: Firewall
+  ansible.builtin.include_tasks: firewall.yml
+  when: prepare_firewall != 'none'

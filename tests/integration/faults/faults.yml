@@ -866,83 +866,78 @@ faults:
       - id: firewall_active
         severity: block
         message: >-
-          nftables on this host closes ports that other hosts of the cluster need: 10250/tcp (kubelet), 4789/udp
-          (VXLAN of calico). They are dropped by chain input of nftables' table inet filter, whose policy is drop.
+          nftables on this host drops traffic that the cluster needs: 10250/tcp (kubelet), 4789/udp (VXLAN of calico),
+          ...pods to Services, pods to nodelocaldns. Dropped by chain input of nftables' table inet filter, whose
+          policy is drop.
         fix: >-
-          Run on the host: nft insert rule inet filter input tcp dport { 10250 } accept && nft insert rule inet filter
-          input udp dport { 4789 } accept; and write the rules into /etc/nftables.conf (RHEL:
-          /etc/sysconfig/nftables.conf) too, which a reboot loads.
-        cure: {take: 'Run on the host: (.+?); and', run: \1}
+          Allow this traffic in the host's firewall...nft insert rule inet filter input ip saddr 10.233.64.0/18 accept
+        cure: {take: '(?s)as root:\n(.+)', run: \1}
       - id: port_blocked
         severity: block
         message: >-
           ...UDP 4789 (VXLAN of calico) of this host (...) cannot be reached from ...: no answer, as when a firewall
           drops the packets (wanted: open).
         fix: >-
-          Let the firewall of firewall-drops and those on the way to it (security groups, routers) accept this, on the
-          host with 'nft insert rule inet filter input ip saddr { ... } ... accept', and write the rules into
-          /etc/nftables.conf (RHEL: /etc/sysconfig/nftables.conf) too, which a reboot loads.
-        cure: {take: "on the host with '(.+?)'", run: \1}
+          Allow these ports in the host's firewall...nft insert rule inet filter input ip saddr ... accept
+        cure: {take: '(?s)as root:\n(.+)', run: \1}
   - fault: ufw_drops
     finds:
       - id: firewall_active
         severity: block
         message: >-
-          ufw on this host closes ports that other hosts of the cluster need: 10250/tcp (kubelet), 4789/udp (VXLAN of
-          calico). They are dropped by chain INPUT of iptables, whose policy is drop.
+          ufw on this host drops traffic that the cluster needs: 10250/tcp (kubelet), 4789/udp (VXLAN of calico),
+          ...pods to Services, pods to nodelocaldns. Dropped by chain INPUT of iptables, whose policy is drop....
         fix: >-
-          Run on the host: ufw allow proto tcp to any port 10250 && ufw allow proto udp to any port 4789.
-        cure: {take: 'Run on the host: (.+)\.', run: \1}
+          Allow this traffic in the host's firewall...ufw route allow from 10.233.64.0/18
+        cure: {take: '(?s)as root:\n(.+)', run: \1}
       - id: port_blocked
         severity: block
         message: >-
           ...UDP 4789 (VXLAN of calico) of this host (...) cannot be reached from ...: no answer, as when a firewall
           drops the packets (wanted: open).
         fix: >-
-          Let the firewall of ufw-drops and those on the way to it (security groups, routers) accept this, on the host
-          with 'ufw allow proto ... from ... to any port 4789'.
-        cure: {take: "on the host with '(.+?)'", run: \1}
+          Allow these ports in the host's firewall...ufw allow proto udp from ... to any port 4789
+        cure: {take: '(?s)as root:\n(.+)', run: \1}
   - fault: firewalld_drops
     finds:
       - id: firewall_active
         severity: block
         message: >-
-          firewalld on this host closes ports that other hosts of the cluster need: 10250/tcp (kubelet), 4789/udp (VXLAN
-          of calico). They are dropped by chain filter_INPUT_POLICIES of nftables' table inet firewalld.
+          firewalld on this host drops traffic that the cluster needs: 10250/tcp (kubelet), 4789/udp (VXLAN of
+          calico), ...pods to Services, pods to nodelocaldns. Dropped by chain filter_INPUT_POLICIES of nftables'
+          table inet firewalld....
         fix: >-
-          Run on the host: firewall-cmd --permanent --add-port=10250/tcp --add-port=4789/udp && firewall-cmd --reload.
-        cure: {take: 'Run on the host: (.+)\.', run: \1}
+          Allow this traffic in the host's firewall...--zone=trusted --add-source=10.233.64.0/18...firewall-cmd
+          --reload
+        cure: {take: '(?s)as root:\n(.+)', run: \1}
       - id: port_blocked
         severity: block
         message: >-
           ...UDP 4789 (VXLAN of calico) of this host (...) cannot be reached from ...: the network says that there is no
           way, as firewalls and routers do (wanted: open).
         fix: >-
-          Let the firewall of firewalld-drops and those on the way to it (security groups, routers) accept this, on the
-          host with 'firewall-cmd --permanent ...--add-port=4789/udp' and 'firewall-cmd --reload'.
-        cure: {take: "with '(.+?)' and '(.+?)'", run: \1 && \2}
+          Allow these ports in the host's firewall...--add-port=4789/udp...firewall-cmd --reload
+        cure: {take: '(?s)as root:\n(.+)', run: \1}
   - fault: port_filtered
     groups: [kube_control_plane]
     finds:
       - id: firewall_active
         severity: block
         message: >-
-          iptables on this host closes ports that other hosts of the cluster need: 6443/tcp (Kubernetes API). They are
-          dropped by chain INPUT of iptables.
+          iptables on this host drops traffic that the cluster needs: 6443/tcp (Kubernetes API). Dropped by chain
+          INPUT of iptables.
         fix: >-
-          Run on the host: iptables -I INPUT -p tcp -m multiport --dports 6443 -j ACCEPT; and keep the rules over a
-          reboot, as with netfilter-persistent save (RHEL: service iptables save).
-        cure: {take: 'Run on the host: (.+?); and', run: \1}
+          Allow this traffic in the host's firewall...iptables -I INPUT -p tcp -m multiport --dports 6443 -j ACCEPT
+        cure: {take: '(?s)as root:\n(.+)', run: \1}
       - id: port_blocked
         severity: block
         message: >-
           TCP 6443 (Kubernetes API) of this host (...) cannot be reached from ...: no answer, as when a firewall drops
           the packets (wanted: open).
         fix: >-
-          Let the firewall of port-filtered and those on the way to it (security groups, routers) accept this, on the
-          host with 'iptables -I INPUT -s ... -p tcp -m multiport --dports 6443 -j ACCEPT', and keep the rules over a
-          reboot, as with netfilter-persistent save (RHEL: service iptables save).
-        cure: {take: "on the host with '(.+?)'", run: \1}
+          Allow these ports in the host's firewall...iptables -I INPUT -s ... -p tcp -m multiport --dports 6443 -j
+          ACCEPT
+        cure: {take: '(?s)as root:\n(.+)', run: \1}
   - fault: downloads_refused
     finds:
       - id: download_unreachable

@@ -13,7 +13,7 @@ import ipaddress
 from collections.abc import Collection, Iterator, Sequence
 
 from ansible_collections.k8n.cluster.plugins.module_utils._host.ruleset import Place
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import Problem, block
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Problem, block, on_host
 
 from ..._text.words import some
 from .. import firewall_commands
@@ -28,6 +28,7 @@ CHECKS = (
         "block",
         Stage.NETWORK,
         BETWEEN,
+        fixed_by_prepare="firewall",
     ),
 )
 OPEN = "open"
@@ -123,8 +124,11 @@ def _cut_off(name: str, measured: Measured) -> Problem:
         "port_blocked",
         f"This host ({measured.addresses[name]}) reaches no port of {some(targets)}, which others reach: "
         f"{'; '.join(_say(each) for each in sorted(said))} (wanted: open).",
-        f"Fix the routes of {name} and let its firewall, and those on its way, pass its connections to the others: "
-        "'ip route get ADDRESS' and 'nft list ruleset' on it show where they end.",
+        f"Fix the routes of {name} and let its firewall, and those on its way, pass its connections to the others.",
+        commands=[
+            on_host(line, purpose="To see the route and the rules")
+            for line in (["ip", "route", "get", measured.addresses[targets[0]]], "nft list ruleset")
+        ],
     )
 
 
@@ -190,16 +194,10 @@ def _fix(name: str, measured: Measured, ports: Sequence[Port], sources: Sequence
             f"Let {listed} from {', '.join(origins)} to {measured.addresses[name]} through wherever it ends: in a "
             f"security group, a router or firewall on the way, or a firewall of {name}."
         )
-    together = "' and '".join(
-        command for place in places for command in firewall_commands.commands(place, keys, origins)
-    )
-    tools = dict.fromkeys(place.tool for place in places)
-    keep = "".join(
-        f", {firewall_commands.KEEP[tool]}" for tool in tools if tool in firewall_commands.KEEP
-    )
-    return (
-        f"Let the firewall of {name} and those on the way to it (security groups, routers) accept this, on the host "
-        f"with '{together}'{keep}."
+    return firewall_commands.fix(
+        "Allow these ports in the host's firewall, and in any security group or router between the hosts.",
+        places,
+        (line for place in places for line in firewall_commands.commands(place, keys, origins)),
     )
 
 

@@ -5,82 +5,148 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Whether the host's own firewall lets other hosts in where Kubernetes needs it."""
+"""Whether the host's own firewall allows the cluster's node, pod and Service traffic."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
-from typing import Any
+from typing import Any, NamedTuple
 
+from ansible_collections.k8n.cluster.plugins.module_utils._host.packet import FORWARD, IPIP
 from ansible_collections.k8n.cluster.plugins.module_utils._host.ruleset import Place
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import block
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, block, on_host, warn
 
 from .. import firewall_commands
+from ..firewall_commands import FIREWALLD, IPTABLES, UFW
+from ..firewall_flows import KERNEL_PLUGINS, NODE_DNS, Flow, flows, network_of, runs_pods, subnets
 from ..model import Check, Finding, Host, Skipped, Stage, Unknown
-from .ports import NO_PORTS, needed
+from .ports import NO_PORTS
 
 CHECKS: tuple[Check, ...] = (
     # What other hooks drop, such as prerouting, peer_probe finds by trying.
     Check(
         "firewall_active",
-        "no firewall rule for incoming IPv4 (hook input) closes a port that Kubernetes needs",
+        "the host's input and forward rules allow node, pod and Service traffic",
         "block",
         Stage.NETWORK,
+        fixed_by_prepare="firewall",
     ),
 )
 
 
+class _Dropped(NamedTuple):
+    flow: Flow
+    place: Place | None
+    by: str
+    by_policy: bool
+
+    @property
+    def in_iptables(self) -> bool:
+        """Whether the cluster's own iptables rules can override the drop. In a separate nftables table they cannot."""
+        return self.place is not None and self.place.tool in (UFW, IPTABLES)
+
+
+def wants(host: Host) -> dict[str, Any]:
+    """The flows for the collector to trace through the rules."""
+    return {
+        "firewall": {
+            "flows": [flow._asdict() for flow in flows(host)],
+            "subnets": [*subnets(host, "pods").values(), *subnets(host, "services").values()],
+        }
+    }
+
+
 def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
-    """The findings for what module_utils/_host/firewall.py collected."""
-    wanted = {key: port for key, port in needed(host).items() if port["from"]}
+    """One finding per firewall, from what module_utils/_host/firewall.py collected."""
+    wanted = flows(host)
     if not wanted:
         yield Skipped("firewall_active", NO_PORTS)
         return
     if found["closed"] is None:
         yield Unknown("firewall_active", f"The firewall's rules are not known: {found['reason']}.")
         return
-    network = host.settings.get("network") or {}
-    if network.get("ipv4") is False:
+    by_tool: dict[str, list[_Dropped]] = {}
+    for each in _dropped([*found["closed"], *found["pods"]], wanted):
+        # Calico accepts IP-in-IP from its nodes at the top of INPUT.
+        if each.flow.protocol != IPIP or not each.in_iptables:
+            by_tool.setdefault(each.place.tool if each.place else "A firewall", []).append(each)
+    for tool, dropped in by_tool.items():
+        yield _finding(tool, dropped, host)
+    if not by_tool and runs_pods(host) and network_of(host) and not subnets(host, "pods"):
         yield Unknown(
-            "firewall_active",
-            "Only the rules for IPv4 are looked at, which this cluster does not use.",
-        )
-        return
-    closed: dict[Place | None, list[Mapping[str, Any]]] = {}
-    for entry in found["closed"]:
-        if (entry["protocol"], entry["port"]) in wanted:
-            closed.setdefault(firewall_commands.place(entry), []).append(entry)
-    for place, entries in closed.items():
-        yield _closed(place, entries, wanted)
-    if not closed and network.get("ipv6"):
-        yield Unknown(
-            "firewall_active",
-            "The rules for IPv4 close nothing; those for IPv6, which this cluster uses too, are not looked at.",
+            "firewall_active", "Pod traffic was not checked: kube_pods_subnets has no valid subnet."
         )
 
 
-def _closed(
-    place: Place | None,
-    entries: Sequence[Mapping[str, Any]],
-    wanted: Mapping[tuple[str, int], Any],
-) -> Finding:
-    ports = sorted({(entry["protocol"], entry["port"]) for entry in entries})
+def _dropped(entries: Sequence[Mapping[str, Any]], wanted: Sequence[Flow]) -> Iterator[_Dropped]:
+    """The host only selects among our flows, so it cannot put a port or subnet into a command."""
+    for flow in wanted:
+        for entry in entries:
+            if tuple(map(entry.get, Flow._fields)) == flow:
+                place = firewall_commands.place(entry)
+                yield _Dropped(flow, place, str(entry["by"]), entry.get("by_policy") is True)
+
+
+def _finding(tool: str, dropped: Sequence[_Dropped], host: Host) -> Finding:
+    versions: dict[str, set[int]] = {}
+    for each in dropped:
+        versions.setdefault(each.flow.name, set()).add(each.flow.version)
     listed = ", ".join(
-        f"{port}/{protocol} ({' and '.join(wanted[protocol, port]['why'])})"
-        for protocol, port in ports
+        name if 4 in found else f"{name} over IPv6" for name, found in versions.items()
     )
-    by = ", ".join(dict.fromkeys(str(entry["by"]) for entry in entries))
-    tool = place.tool if place else "A firewall"
-    return block(
+    by = "; ".join(dict.fromkeys(each.by for each in dropped))
+    message = (
+        f"{tool} on this host drops traffic that the cluster needs: {listed}. Dropped by {by}."
+    )
+    if any(_is_certain(each, network_of(host)) for each in dropped):
+        return block("firewall_active", message, _fix(tool, dropped))
+    return warn(
         "firewall_active",
-        f"{tool} on this host closes ports that other hosts of the cluster need: {listed}. They are dropped by {by}.",
-        _fix(place, ports),
+        f"{message} The cluster's network components may override or bypass these rules.",
+        _fix(tool, dropped),
     )
 
 
-def _fix(place: Place | None, ports: Sequence[tuple[str, int]]) -> str:
-    if place is None:
-        return "Let the host's firewall accept packets to these ports."
-    keep = firewall_commands.KEEP.get(place.tool)
-    run = " && ".join(firewall_commands.commands(place, ports))
-    return f"Run on the host: {run}{f'; {keep}' if keep else ''}."
+def _is_certain(dropped: _Dropped, network: Mapping[str, Any]) -> bool:
+    """Whether the flow is still dropped once the cluster runs."""
+    flow = dropped.flow
+    if flow.between_hosts:
+        return True
+    # eBPF and Open vSwitch data planes bypass netfilter for some traffic.
+    if network.get("plugin") not in KERNEL_PLUGINS or network.get("kube_proxy") is False:
+        return False
+    if not dropped.in_iptables:
+        return True
+    if flow.hook == FORWARD:
+        # Calico and Flannel append their ACCEPT rules, which overrides only the policy. kube-router inserts them.
+        return not dropped.by_policy and network["plugin"] != "kube-router"
+    # nodelocaldns inserts its own.
+    return flow.name != NODE_DNS
+
+
+def _fix(tool: str, dropped: Sequence[_Dropped]) -> Fix:
+    by_place: dict[Place, list[Flow]] = {}
+    for each in dropped:
+        if each.place:
+            by_place.setdefault(each.place, []).append(each.flow)
+    lines: list[str] = []
+    for place, found in by_place.items():
+        ports = [(flow.protocol, flow.port) for flow in found if flow.between_hosts]
+        lines += firewall_commands.commands(place, ports)
+        for flow in found:
+            if (flow.protocol, flow.port) not in ports or flow.hook == FORWARD:
+                lines += firewall_commands.for_pods(place, flow)
+    text = "Allow this traffic in the host's firewall."
+    if tool in (UFW, FIREWALLD):
+        text += f" To have prepare and deploy do that, set prepare_firewall to {tool}."
+    fix = firewall_commands.fix(text, by_place, lines)
+    if tool == UFW and any("-user-" in each.by for each in dropped):
+        listing = "ufw status numbered"
+    elif tool == FIREWALLD and any("_deny " in each.by for each in dropped):
+        listing = "firewall-cmd --list-all-zones"
+    else:
+        return fix
+    return Fix(
+        f"{fix.text} Also delete the deny rule, which takes precedence.",
+        [*fix.commands, on_host(listing, purpose="To find the deny rule")],
+    )

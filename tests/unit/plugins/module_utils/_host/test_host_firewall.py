@@ -74,8 +74,9 @@ def test_ufw_as_it_comes():
                 "port": 6443,
                 "protocol": "tcp",
                 "by": "chain INPUT of iptables, whose policy is drop",
+                "by_policy": True,
             },
-            **{"tool": "ufw", "family": "ip", "table": "filter", "chain": "INPUT"},
+            **{"tool": "ufw", "family": "ip", "table": "filter", "chain": "INPUT", "zone": ""},
         }
     ]
 
@@ -290,7 +291,7 @@ def test_firewalld_with_a_trusted_interface():
         [dport(6443), {"queue": {}}],
         [{"vmap": {"key": {"payload": {"protocol": "tcp", "field": "dport"}}, "data": {"set": [[6443, ACCEPT]]}}}],
         [{"vmap": {"key": {"payload": {"protocol": "tcp", "field": "dport"}}, "data": "@verdicts"}}],
-        [{"vmap": {"key": {"payload": {"protocol": "ip", "field": "saddr"}}, "data": {"set": []}}}],
+        [{"vmap": {"key": {"payload": {"protocol": "ip", "field": "saddr"}}, "data": {"set": [["10.0.0.9", ACCEPT]]}}}],
         [{"jump": {"target": "nowhere"}}],
     ],
 )  # fmt: skip
@@ -334,6 +335,7 @@ def test_what_nftables_may_let_in_is_not_closed(rule):
         [{"counter": {"packets": 0, "bytes": 0}}, {"log": {"prefix": "x"}}],
         [dport(6443), {"reject": {"type": "tcp reset"}}],
         [{"vmap": {"key": {"payload": {"protocol": "tcp", "field": "dport"}}, "data": {"set": [[22, ACCEPT]]}}}],
+        [{"limit": {"rate": 10, "per": "second"}}, {"log": None}],
         [{"return": None}],
     ],
 )  # fmt: skip
@@ -403,6 +405,7 @@ def test_what_cannot_be_read_is_not_known():
     assert firewall.closed({"nftables": None, "iptables": ""}, PORTS, ["eth0"]) == {
         "closed": None,
         "perhaps": None,
+        "pods": None,
         "reason": "the nftables command failed or its output is invalid",
     }
     assert firewall.closed({"nftables": "", "iptables": ""}, PORTS, ["eth0"])["reason"] == (
@@ -425,6 +428,7 @@ def test_without_rules_in_the_kernel_nothing_is_started(root):
     assert firewall.collect({"ports": PORTS}, root) == {
         "closed": [],
         "perhaps": [],
+        "pods": [],
         "reason": None,
     }
 
@@ -449,5 +453,22 @@ def test_only_root_may_read_them(monkeypatch, tmp_path):
     assert firewall.collect({"ports": PORTS}, tmp_path) == {
         "closed": None,
         "perhaps": None,
+        "pods": None,
         "reason": "only root may read the rules",
     }
+
+
+def test_an_ipv6_only_host_has_its_uplink(root, monkeypatch):
+    rules = "*filter\n:INPUT DROP [0:0]\n-A INPUT -i eth1 -p tcp -j ACCEPT\nCOMMIT\n"
+    monkeypatch.setattr(
+        firewall, "_printed", lambda argv: rules if argv == ["ip6tables-save"] else ""
+    )
+    (root / "proc/net/ipv6_route").write_text(
+        f"fd00{'0' * 28} 40 00000001 eth1\n", encoding="utf-8"
+    )
+
+    found = firewall.collect(
+        {"firewall": {"flows": [{**each, "version": 6} for each in PORTS]}}, root
+    )
+
+    assert [(each["family"], each["port"]) for each in found["closed"]] == [("ip6", 4789)]

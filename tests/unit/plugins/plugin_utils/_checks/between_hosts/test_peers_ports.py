@@ -47,6 +47,10 @@ def problems(name, found):
     return [each for each in judge(name, found) if isinstance(each, dict)]
 
 
+def lines(problem):
+    return [each["line"] for each in problem["commands"]]
+
+
 def test_all_is_open():
     found = measured({"a>b": {ETCD: "open"}, "b>a": {ETCD: "open"}})
 
@@ -92,10 +96,11 @@ def test_what_nobody_reaches_is_said_once():
         "TCP 2380 (etcd peers), TCP 2379 (etcd clients), TCP 10250 (kubelet), UDP 4789 (VXLAN) of this host (10.1.1.1) "
         "cannot be reached from b, c, d and 1 more: no answer"
     )
-    assert problem["fix"].endswith(
-        "on the host with 'firewall-cmd --permanent --add-port=2379/tcp --add-port=2380/tcp --add-port=10250/tcp "
-        "--add-port=4789/udp' and 'firewall-cmd --reload'."
-    )
+    assert lines(problem) == [
+        "firewall-cmd --permanent --add-port=2379/tcp --add-port=2380/tcp --add-port=10250/tcp",
+        "firewall-cmd --permanent --add-port=4789/udp",
+        "firewall-cmd --reload",
+    ]
 
 
 def test_different_results_are_different_findings():
@@ -123,9 +128,7 @@ def test_ufw():
         "a", measured({"b>a": {ETCD: "timeout", CLIENTS: "timeout", VXLAN: "open"}}, firewall="ufw")
     )
 
-    assert problem["fix"].endswith(
-        "on the host with 'ufw allow proto tcp from 10.1.2.1 to any port 2379,2380'."
-    )
+    assert lines(problem) == ["ufw allow proto tcp from 10.1.2.1 to any port 2379,2380"]
 
 
 IPTABLES = Place("iptables", "ip", "filter", "INPUT")
@@ -137,13 +140,12 @@ def test_the_chains_that_may_drop_it_get_a_rule_each():
 
     (problem,) = problems("a", measured({"b>a": {ETCD: "timeout", VXLAN: "open"}}, drops=drops))
 
-    assert problem["fix"] == (
-        "Let the firewall of a and those on the way to it (security groups, routers) accept this, on the host with "
-        "'iptables -I INPUT -s 10.1.2.1 -p tcp -m multiport --dports 2380 -j ACCEPT' and "
-        "'nft insert rule inet own in ip saddr { 10.1.2.1 } tcp dport { 2380 } accept', "
-        "and keep the rules over a reboot, as with netfilter-persistent save (RHEL: service iptables save), "
-        "and write the rules into /etc/nftables.conf (RHEL: /etc/sysconfig/nftables.conf) too, which a reboot loads."
-    )
+    assert lines(problem) == [
+        "iptables -I INPUT -s 10.1.2.1 -p tcp -m multiport --dports 2380 -j ACCEPT",
+        "nft insert rule inet own in ip saddr '{ 10.1.2.1 }' tcp dport '{ 2380 }' accept",
+    ]
+    assert "/etc/iptables/rules.v4" in problem["fix"]
+    assert "/etc/nftables.conf" in problem["fix"]
 
 
 def test_rules_for_ipv4_have_no_part_in_ipv6():
@@ -167,7 +169,7 @@ def test_many_hosts_are_named_by_their_networks():
 
     (problem,) = problems("a", found)
 
-    assert "ip saddr { 10.1.1.0/24, 10.1.0.0/24 } udp dport { 4789 } accept" in problem["fix"]
+    assert "ip saddr '{ 10.1.1.0/24, 10.1.0.0/24 }' udp dport '{ 4789 }' accept" in problem["fix"]
 
 
 def test_ipv6():
@@ -176,7 +178,7 @@ def test_ipv6():
 
     (problem,) = problems("a", found)
 
-    assert "ip6 saddr { fd00::2 } tcp dport { 2380 } accept" in problem["fix"]
+    assert "ip6 saddr '{ fd00::2 }' tcp dport '{ 2380 }' accept" in problem["fix"]
 
 
 def test_many_ports_are_not_all_named():

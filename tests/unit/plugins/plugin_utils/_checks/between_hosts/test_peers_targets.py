@@ -96,8 +96,8 @@ def test_what_may_drop_is_what_node_probe_found():
     firewall = {"closed": [DROP], "perhaps": [{**DROP, "port": 2380, "tool": "ufw"}]}
 
     assert peer({**PROBE, "host": {"firewall": firewall}}).drops == (
-        (("tcp", 6443), ("nftables", "inet", "own", "in")),
-        (("tcp", 2380), ("ufw", "inet", "own", "in")),
+        (("tcp", 6443), ("nftables", "inet", "own", "in", "")),
+        (("tcp", 2380), ("ufw", "inet", "own", "in", "")),
     )
 
 

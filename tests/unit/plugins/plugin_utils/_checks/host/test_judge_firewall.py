@@ -2,10 +2,17 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
+"""From a ruleset through the collector to the finding. tests/vm sends real packets."""
+
 from __future__ import annotations
 
+import json
+from pathlib import Path
+
 import pytest
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import block
+from ansible_collections.k8n.cluster.plugins.module_utils._firewall.model import FirewallError
+from ansible_collections.k8n.cluster.plugins.module_utils._host.firewall import closed
+from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.firewall_rules import rules
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.host import firewall
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.model import (
     Host,
@@ -13,115 +20,273 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.model import (
     Unknown,
 )
 
+RECORDED = Path(__file__).parents[3] / "module_utils/_host/recorded"
+FIREWALLD = (RECORDED / "firewalld.json").read_text(encoding="utf-8")
+PODS, PODS6 = "10.233.64.0/18", "fd00:64::/56"
+DUAL = {"ipv6": True, "pods": [PODS, PODS6], "services": ["10.233.0.0/18", "fd00:5::/116"]}
+OPEN_PORTS = """-A INPUT -p tcp -m multiport --dports 6443,10250 -j ACCEPT
+-A INPUT -p udp -m udp --dport 4789 -j ACCEPT
+"""
+FROM_PODS = f"-A INPUT -s {PODS} -j ACCEPT\n"
+# Models of the filter rules on a live node.
+KUBE_PROXY = """:KUBE-FORWARD - [0:0]
+:KUBE-FIREWALL - [0:0]
+:KUBE-NODE-PORT - [0:0]
+:KUBE-SERVICES - [0:0]
+:KUBE-IPVS-FILTER - [0:0]
+-A INPUT -j KUBE-IPVS-FILTER
+-A INPUT -j KUBE-NODE-PORT
+-A INPUT -j KUBE-FIREWALL
+-A FORWARD -j KUBE-FORWARD
+-A FORWARD -m conntrack --ctstate NEW -j KUBE-SERVICES
+-A KUBE-FIREWALL ! -s 127.0.0.0/8 -d 127.0.0.0/8 -m conntrack ! --ctstate RELATED,ESTABLISHED,DNAT -j DROP
+-A KUBE-FORWARD -m conntrack --ctstate INVALID -j DROP
+-A KUBE-FORWARD -m mark --mark 0x4000/0x4000 -j ACCEPT
+-A KUBE-FORWARD -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT
+-A KUBE-IPVS-FILTER -m set --match-set KUBE-CLUSTER-IP dst,dst -j RETURN
+-A KUBE-IPVS-FILTER -m conntrack --ctstate NEW -m set --match-set KUBE-IPVS-IPS dst -j REJECT
+-A KUBE-NODE-PORT -m set --match-set KUBE-HEALTH-CHECK-NODE-PORT dst -j ACCEPT
+-A KUBE-SERVICES -d 10.233.0.9/32 -p tcp -m tcp --dport 443 -j REJECT
+"""
+FLANNEL = f""":FLANNEL-FWD - [0:0]
+-A FORWARD -j FLANNEL-FWD
+-A FLANNEL-FWD -s {PODS} -j ACCEPT
+-A FLANNEL-FWD -d {PODS} -j ACCEPT
+"""
+CALICO = """:cali-FORWARD - [0:0]
+:cali-from-wl-dispatch - [0:0]
+-A FORWARD -j cali-FORWARD
+-A FORWARD -m mark --mark 0x10000/0x10000 -j ACCEPT
+-A cali-FORWARD -i cali+ -j cali-from-wl-dispatch
+-A cali-from-wl-dispatch -j DROP
+"""
 
-def port(number, source, why, protocol="tcp"):
+
+def port(number, source, why, protocol="tcp", process="", on="k8s_cluster"):
     return {
-        "port": number, "protocol": protocol, "on": "k8s_cluster", "from": source, "why": why, "process": [],
+        "port": number,
+        "protocol": protocol,
+        "on": on,
+        "from": source,
+        "why": why,
+        "process": [process],
+    }
+
+
+def node(groups=("k8s_cluster", "kube_control_plane"), variables=None, **network):
+    settings = {
+        "ports": [
+            port(6443, "k8s_cluster", "Kubernetes API", process="kube-apiserver", on="kube_control_plane"),
+            port(10250, "kube_control_plane", "kubelet"),
+            port(9254, None, "the name server of a node", process="node-cache"),
+            port(4789, "k8s_cluster", "VXLAN of calico", "udp"),
+            port(2380, "etcd", "etcd", on="etcd"),
+        ],
+        "network": {
+            "plugin": "calico", "proxy_mode": "ipvs", "encapsulation": "vxlan", "ipv4": True, "pods": [PODS],
+            "services": ["10.233.0.0/18"], **network,
+        },
     }  # fmt: skip
+    return Host("n1", frozenset(groups), variables or {}, settings)
 
 
-SETTINGS = {
-    "ports": [
-        port(6443, "k8s_cluster", "Kubernetes API"),
-        port(10250, "kube_control_plane", "kubelet"),
-        port(10257, None, "health of the manager"),
-        port(4789, "k8s_cluster", "VXLAN of calico", "udp"),
+def table(lines="", incoming="ACCEPT", forward="ACCEPT"):
+    return f"*filter\n:INPUT {incoming} [0:0]\n:FORWARD {forward} [0:0]\n{lines}COMMIT\n"
+
+
+def ufw(lines=""):
+    text = (RECORDED / "ufw.txt").read_text(encoding="utf-8")
+    return text.replace("COMMIT", f":FORWARD DROP [0:0]\n{lines}COMMIT")
+
+
+def nft(hook, *matches, name="own"):
+    """A chain that drops all but the packets with one of the matches."""
+    base = {"family": "inet", "table": name}
+    chain = {**base, "name": "c", "type": "filter", "hook": hook, "policy": "drop"}
+    accepted = [
+        {
+            "rule": {
+                **base,
+                "chain": "c",
+                "expr": [{"match": {"op": "==", "left": left, "right": right}}, {"accept": None}],
+            }
+        }
+        for left, right in matches
     ]
-}
-HOST = Host("n1", frozenset({"k8s_cluster"}), settings=SETTINGS)
-BY = "chain INPUT of iptables, whose policy is drop"
-ALL = (6443, "tcp"), (10250, "tcp"), (10257, "tcp"), (4789, "udp"), (80, "tcp")
+    return json.dumps({"nftables": [{"chain": chain}, *accepted]})
 
 
-PLACES = {
-    "ufw": ("ip", "filter", "INPUT"),
-    "firewalld": ("inet", "firewalld", "filter_INPUT"),
-    "iptables": ("ip", "filter", "INPUT"),
-    "nftables": ("inet", "own", "in-filter"),
-}
+def collected(host, **rulesets):
+    wanted = firewall.wants(host)["firewall"]
+    rulesets = {"iptables": "", "ip6tables": "", "nftables": "", **rulesets}
+    return closed(rulesets, wanted["flows"], ["eth0"], wanted["subnets"])
 
 
-def entries(tool, *closed, **more):
-    place = dict(zip(("family", "table", "chain"), PLACES[tool], strict=True))
-    return [
-        {"port": number, "protocol": protocol, "by": BY, "tool": tool, **place, **more}
-        for number, protocol in closed
+def judged(host, **rulesets):
+    return list(firewall.judge(collected(host, **rulesets), host))
+
+
+def lines(problem):
+    return [each["line"] for each in problem["commands"]]
+
+
+def test_ufw():
+    (problem,) = judged(node(), iptables=ufw())
+
+    assert problem["severity"] == "block"
+    assert problem["message"] == (
+        "ufw on this host drops traffic that the cluster needs: 6443/tcp (Kubernetes API), 10250/tcp (kubelet), "
+        "4789/udp (VXLAN of calico), pods to pods, pods to Services, pods to nodelocaldns. Dropped by chain INPUT of "
+        "iptables, whose policy is drop; chain FORWARD of iptables, whose policy is drop."
+    )
+    assert lines(problem) == [
+        "ufw allow proto tcp to any port 6443,10250",
+        "ufw allow proto udp to any port 4789",
+        f"ufw allow from {PODS}",
+        f"ufw route allow from {PODS}",
     ]
 
 
-def judged(*closed, host=HOST):
-    return list(firewall.judge({"closed": list(closed), "perhaps": [], "reason": None}, host))
+def test_firewalld():
+    (problem,) = judged(node(encapsulation="ipip"), nftables=FIREWALLD.replace("public", "work"))
+
+    assert lines(problem) == [
+        "firewall-cmd --permanent --zone=work --add-protocol=4",
+        "firewall-cmd --permanent --zone=work --add-port=6443/tcp --add-port=10250/tcp",
+        "firewall-cmd --permanent --zone=work --add-port=4789/udp",
+        f"firewall-cmd --permanent --zone=trusted --add-source={PODS}",
+        "firewall-cmd --reload",
+    ]
 
 
-def test_open():
-    assert judged() == []
-    # Only the host itself connects to that one, and nobody to the other.
-    assert judged(*entries("ufw", (10257, "tcp"), (80, "tcp"))) == []
+@pytest.mark.parametrize("live", ["", KUBE_PROXY + FLANNEL], ids=["new", "live"])
+def test_open_ports_are_not_enough_for_ipvs(live):
+    (problem,) = judged(node(), iptables=ufw(live + OPEN_PORTS))
+
+    assert problem["severity"] == "block"
+    assert lines(problem) == [f"ufw allow from {PODS}", f"ufw route allow from {PODS}"]
+
+
+def test_a_rule_for_pods_does_not_open_ports_to_nodes():
+    (problem,) = judged(node(), iptables=ufw(FROM_PODS + FLANNEL))
+
+    assert "10250/tcp" in problem["message"]
+    assert "pods" not in problem["message"]
+
+
+@pytest.mark.parametrize("mode", ["ipvs", "iptables"])
+@pytest.mark.parametrize("encapsulation", ["vxlan", "ipip", None])
+@pytest.mark.parametrize("plugin", [FLANNEL, CALICO], ids=["flannel", "calico"])
+def test_a_healthy_node(mode, encapsulation, plugin):
+    host, own = node(proxy_mode=mode, encapsulation=encapsulation), KUBE_PROXY + plugin
+    for text in (table(own), table(own, forward="DROP"), ufw(own + OPEN_PORTS + FROM_PODS)):
+        assert judged(host, iptables=text) == []
+
+
+def test_no_fix_edits_the_table_of_kube_proxy():
+    found = collected(node(), nftables=nft("input", name="kube-proxy"))
+    assert found["closed"] == found["perhaps"] == found["pods"] == []
 
 
 @pytest.mark.parametrize(
-    ("tool", "fix"),
+    ("network", "rulesets", "severity"),
     [
-        (
-            "ufw",
-            "Run on the host: ufw allow proto tcp to any port 6443,10250 && ufw allow proto udp to any port 4789.",
-        ),
-        (
-            "firewalld",
-            "Run on the host: firewall-cmd --permanent --add-port=6443/tcp --add-port=10250/tcp --add-port=4789/udp "
-            "&& firewall-cmd --reload.",
-        ),
-        (
-            "iptables",
-            "Run on the host: iptables -I INPUT -p tcp -m multiport --dports 6443,10250 -j ACCEPT && "
-            "iptables -I INPUT -p udp -m multiport --dports 4789 -j ACCEPT; and keep the rules over a reboot, as with "
-            "netfilter-persistent save (RHEL: service iptables save).",
-        ),
-        (
-            "nftables",
-            "Run on the host: nft insert rule inet own in-filter tcp dport { 6443, 10250 } accept && "
-            "nft insert rule inet own in-filter udp dport { 4789 } accept; and write the rules into "
-            "/etc/nftables.conf (RHEL: /etc/sysconfig/nftables.conf) too, which a reboot loads.",
-        ),
+        ({}, {"iptables": table("-A FORWARD -i docker0 -j ACCEPT\n", forward="DROP")}, "warn"),
+        ({}, {"iptables": table(KUBE_PROXY + "-A FORWARD -j REJECT\n" + FLANNEL)}, "block"),
+        ({}, {"iptables": table(FLANNEL), "nftables": nft("forward")}, "block"),
+        ({"plugin": "cilium"}, {"nftables": nft("forward")}, "warn"),
+        ({"proxy_mode": "iptables"}, {"iptables": ufw(OPEN_PORTS)}, "warn"),
     ],
 )
-def test_closed(tool, fix):
-    assert judged(*entries(tool, *ALL)) == [
-        block(
-            "firewall_active",
-            f"{tool} on this host closes ports that other hosts of the cluster need: 6443/tcp (Kubernetes API), "
-            f"10250/tcp (kubelet), 4789/udp (VXLAN of calico). They are dropped by {BY}.",
-            fix,
-        )
+def test_only_a_drop_that_the_cluster_cannot_override_blocks(network, rulesets, severity):
+    assert [each["severity"] for each in judged(node(**network), **rulesets)] == [severity]
+
+
+SADDR = {"payload": {"protocol": "ip", "field": "saddr"}}
+
+
+@pytest.mark.parametrize(
+    ("left", "right", "dropped"),
+    [
+        (SADDR, {"prefix": {"addr": "10.0.0.0", "len": 8}}, False),
+        (SADDR, {"set": [{"prefix": {"addr": "10.233.65.0", "len": 24}}]}, False),
+        (SADDR, {"range": ["10.233.0.0", "10.234.0.9"]}, False),
+        (SADDR, {"prefix": {"addr": "10.244.0.0", "len": 16}}, True),
+        ({"meta": {"key": "iifname"}}, "cali*", False),
+        ({"meta": {"key": "oifname"}}, "eth0", True),
+        ({"ct": {"key": "status"}}, "dnat", True),
+    ],
+)
+def test_forward_rules(left, right, dropped):
+    assert bool(judged(node(), nftables=nft("forward", (left, right)))) is dropped
+
+
+def test_a_worker_forwards_to_the_api():
+    text = table(f"-A FORWARD -d {PODS} -j ACCEPT\n-A FORWARD -j DROP\n")
+    (problem,) = judged(node(["k8s_cluster"], proxy_mode="iptables"), iptables=text)
+    assert "needs: pods to the Kubernetes API." in problem["message"]
+
+
+def test_dual_stack():
+    assert judged(node(**DUAL), iptables=table(), ip6tables=table()) == []
+    (problem,) = judged(node(**DUAL), iptables=table(), ip6tables=table("", "DROP", "DROP"))
+
+    assert "pods to pods over IPv6" in problem["message"]
+    assert lines(problem) == [
+        "ip6tables -I INPUT -p udp -m multiport --dports 4789 -j ACCEPT",
+        f"ip6tables -I INPUT -s {PODS6} -j ACCEPT",
+        f"ip6tables -I FORWARD -s {PODS6} -j ACCEPT",
+        f"ip6tables -I FORWARD -d {PODS6} -j ACCEPT",
     ]
 
 
-def test_each_tool_that_closes_ports_is_a_finding():
-    found = judged(
-        *entries("iptables", (6443, "tcp")),
-        *entries("nftables", (6443, "tcp"), by="chain in-filter of nftables' table inet own"),
+def test_ipv6_only():
+    host = node(ipv4=False, ipv6=True, pods=[PODS6], services=["fd00:5::/116"])
+    (problem,) = judged(host, iptables=ufw(), nftables=nft("input"))
+
+    assert lines(problem) == [
+        "nft insert rule inet own c tcp dport '{ 6443, 10250 }' accept",
+        "nft insert rule inet own c udp dport '{ 4789 }' accept",
+        f"nft insert rule inet own c ip6 saddr {PODS6} accept",
+    ]
+
+
+def test_an_etcd_host_has_no_pods():
+    assert lines(*judged(node(["etcd"]), iptables=ufw())) == [
+        "ufw allow proto tcp to any port 2380"
+    ]
+    assert rules(node(["etcd"]), [], []) == {
+        "ports": ["2380/tcp"],
+        "pod_subnets": [],
+        "ipip": False,
+    }
+
+
+def test_a_deny_rule_is_pointed_out():
+    (problem,) = judged(node(), iptables=ufw("-A ufw-user-input -p tcp -j DROP\n"))
+    assert lines(problem)[-1] == "ufw status numbered"
+
+
+def test_one_finding_per_firewall():
+    found = judged(node(), iptables=ufw(), nftables=nft("input"))
+    assert [each["message"].split()[0] for each in found] == ["ufw", "nftables"]
+
+
+@pytest.mark.parametrize("key", ["chain", "table", "zone", "source", "port"])
+def test_text_from_the_host_never_enters_a_command(key):
+    found = collected(node(), nftables=nft("input"))
+    for kind in ("closed", "pods"):
+        found[kind] = [{**each, key: "x; reboot"} for each in found[kind]]
+    fixes = [each["fix"] for each in firewall.judge(found, node())]
+    assert fixes == (
+        [] if key in ("source", "port") else ["Allow this traffic in the host's firewall."]
     )
-
-    assert [problem["message"].partition(" on this")[0] for problem in found] == [
-        "iptables",
-        "nftables",
-    ]
-    assert "by chain in-filter of nftables' table inet own." in found[1]["message"]
-    assert found[1]["fix"].startswith("Run on the host: nft insert rule inet own in-filter tcp")
-
-
-@pytest.mark.parametrize("chain", ["x; reboot", "", None, "$(reboot)"])
-def test_no_command_is_made_of_what_is_no_name(chain):
-    (problem,) = judged(*entries("nftables", (6443, "tcp"), chain=chain))
-
-    assert problem["message"].startswith("A firewall on this host closes ports")
-    assert problem["fix"] == "Let the host's firewall accept packets to these ports."
 
 
 def test_not_known_and_not_wanted():
     found = {"closed": None, "perhaps": None, "reason": "only root may read the rules"}
 
-    assert list(firewall.judge(found, HOST)) == [
+    assert list(firewall.judge(found, node())) == [
         Unknown(
             "firewall_active", "The firewall's rules are not known: only root may read the rules."
         )
@@ -129,32 +294,30 @@ def test_not_known_and_not_wanted():
     assert list(firewall.judge(found, Host("n1", frozenset()))) == [
         Skipped("firewall_active", "No port is known that Kubernetes needs on this host.")
     ]
+    assert [type(each) for each in judged(node(pods=["10.233/x"]), iptables=table())] == [Unknown]
 
 
-def with_network(**network):
-    settings = {**SETTINGS, "network": network}
-    return Host("n1", frozenset({"k8s_cluster"}), settings=settings)
+def test_the_rules_of_prepare():
+    host = node(
+        variables={"ip": "10.1.1.1", "kube_apiserver_node_port_range": "20000-21000"}, **DUAL
+    )
+    assert rules(host, ["10.1.0.0/16"], ["443/tcp"]) == {
+        "ports": ["6443/tcp", "10250/tcp", "4789/udp", "20000-21000/tcp", "20000-21000/udp"],
+        "pod_subnets": [PODS, PODS6],
+        "ipip": False,
+    }
 
 
-def test_a_cluster_of_ipv6_alone():
-    assert judged(host=with_network(ipv4=False, ipv6=True)) == [
-        Unknown(
-            "firewall_active",
-            "Only the rules for IPv4 are looked at, which this cluster does not use.",
-        )
-    ]
-
-
-def test_a_cluster_of_both_does_not_pass_on_ipv4_alone():
-    host = with_network(ipv4=True, ipv6=True)
-
-    assert judged(host=host) == [
-        Unknown(
-            "firewall_active",
-            "The rules for IPv4 close nothing; those for IPv6, which this cluster uses too, are not looked at.",
-        )
-    ]
-    assert [each["id"] for each in judged(*entries("ufw", (6443, "tcp")), host=host)] == [
-        "firewall_active"
-    ]
-    assert judged(host=with_network(ipv4=True, ipv6=False)) == []
+@pytest.mark.parametrize(
+    ("host", "sources", "ports", "error"),
+    [
+        (node(), ["office"], ["443"], "ports contains '443'.*sources contains 'office'"),
+        (node(), ["fe80::1%x"], ["9-1/tcp", "70000/udp"], "'9-1/tcp'.*'70000/udp'.*'fe80::1%x'"),
+        (node(variables={"ip": "10.2.0.1"}), ["10.1.0.0/16"], [], "does not include 10.2.0.1"),
+        (node(pods=["x"]), [], [], "kube_pods_subnets contains 'x'"),
+        (Host("n1", frozenset()), [], [], "Kubespray, which is not installed"),
+    ],
+)
+def test_prepare_rejects_bad_input(host, sources, ports, error):
+    with pytest.raises(FirewallError, match=error):
+        rules(host, sources, ports)

@@ -1,0 +1,39 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""ufw and firewalld admit SSH and the cluster's traffic, and nothing else."""
+
+from __future__ import annotations
+
+import socket
+
+import pytest
+from testinfra.host import Host
+
+testinfra_hosts = ["ssh://f1", "ssh://f2"]
+OWN_AND_PEER = {"f1": ("10.132.1.11", "10.132.1.12"), "f2": ("10.132.1.12", "10.132.1.11")}
+
+
+def test_from_outside_the_sources(host: Host) -> None:
+    address = OWN_AND_PEER[host.backend.get_hostname()][0]
+    socket.create_connection((address, 2222), 30).close()
+    # Nothing listens on the other ports, so "refused" means that the packet has passed the firewall.
+    with pytest.raises(ConnectionRefusedError):
+        socket.create_connection((address, 443), 30)
+    with pytest.raises(OSError, match=r"timed out|No route"):
+        socket.create_connection((address, 10250), 0.5)
+
+
+@pytest.mark.parametrize(("port", "allowed"), [(10250, True), (31000, True), (9999, False)])
+def test_from_another_node(host: Host, port: int, allowed: bool) -> None:
+    peer = OWN_AND_PEER[host.backend.get_hostname()][1]
+    result = host.run(
+        f"socat -u /dev/null TCP:{peer}:{port},connect-timeout={30 if allowed else 0.5}"
+    )
+    assert ("Connection refused" in result.stderr) is allowed
+
+
+def test_the_firewall_stays_on(host: Host) -> None:
+    assert host.service("ufw" if host.backend.get_hostname() == "f1" else "firewalld").is_enabled
+    assert "k8n" not in host.check_output("systemctl list-timers --all")

@@ -1,0 +1,122 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""The cluster's rules in firewalld.
+
+They are policies, which apply whatever zone an interface is in and can be written before firewalld starts.
+"""
+
+from __future__ import annotations
+
+import time
+from pathlib import Path
+from typing import Sequence
+
+from .model import FirewallError, Ports, Rules, Run, Ssh, checked, routes_to_pods
+
+# Each policy's egress zone.
+_POLICIES = {"k8n-ssh": "HOST", "k8n-input": "HOST", "k8n-forward": "ANY"}
+_PENDING = "(not loaded yet)"
+_START_ATTEMPTS = 10
+_FILE = """\
+<?xml version="1.0" encoding="utf-8"?>
+<policy target="CONTINUE">
+  <description>Written by k8n.cluster.prepare, which overwrites changes.</description>
+  <ingress-zone name="ANY"/>
+  <egress-zone name="{egress}"/>
+{rules}</policy>
+"""
+
+
+class Firewalld:
+    """A Backend. A rule is the name of its policy and its XML."""
+
+    disable: Sequence[str] = ("systemctl", "disable", "--now", "firewalld.service")
+
+    def __init__(self, run: Run, root: Path) -> None:
+        self._run = run
+        self._library = root / "usr/lib/firewalld"
+        self._directory = root / "etc/firewalld/policies"
+        # Exists from the first write until the reload, so that the next run completes an interrupted one.
+        self._pending = root / "run/k8n-firewalld-pending"
+
+    def installed(self) -> bool:
+        return (self._library / "zones/public.xml").exists()
+
+    def active(self) -> bool:
+        return self._run(["systemctl", "is-active", "firewalld.service"])[0] == 0
+
+    def current(self) -> list[str]:
+        lines = [_PENDING] if self._pending.exists() else []
+        for name in _POLICIES:
+            path = self._directory / f"{name}.xml"
+            if path.exists():
+                # firewall-cmd rewrites a file with one element per line.
+                text = "".join(map(str.strip, path.read_text(encoding="utf-8").splitlines()))
+                lines += [
+                    f"{name} <rule{each.partition('</rule>')[0]}</rule>"
+                    for each in text.split("<rule")[1:]
+                ]
+        return lines
+
+    def desired(self, rules: Rules, ssh: Ssh, current: list[str], active: bool) -> list[str]:
+        if self.installed() and not (self._library / "policies").is_dir():
+            raise FirewallError(
+                "This firewalld does not support policies; expected version 0.9 or later. Upgrade it, or set "
+                "prepare_firewall to none and apply the fix that preflight prints."
+            )
+        lines = [line for line in current if line.startswith("k8n-ssh ")]
+        lines += [_rule("k8n-input", match=_port(each)) for each in rules.public_ports]
+        matches = [*map(_port, rules.ports), *(['<protocol value="4"/>'] if rules.ipip else [])]
+        lines += [
+            _rule("k8n-input", source, match=each) for source in rules.sources for each in matches
+        ]
+        lines += [_rule(name, pods) for name in ("k8n-input", "k8n-forward") for pods in rules.pods]
+        lines += [_rule("k8n-forward", source, pods) for source, pods in routes_to_pods(rules)]
+        if not active or set(lines) != set(current):
+            # A reload discards runtime-only rules, which may be what admits this client. Other clients gain nothing.
+            client = ssh.connection.partition(" ")[0].partition("%")[0] if active else ""
+            for match in (_port(Ports("tcp", port, port)) for port in ssh.ports):
+                if _rule("k8n-ssh", match=match) not in lines:
+                    lines.append(_rule("k8n-ssh", client, match=match))
+        return list(dict.fromkeys(lines))
+
+    def write(self, current: list[str], desired: list[str], active: bool) -> None:
+        self._pending.touch()
+        self._directory.mkdir(mode=0o750, parents=True, exist_ok=True)
+        for name, egress in _POLICIES.items():
+            rules = "".join(
+                f"  {line.partition(' ')[2]}\n" for line in desired if line.startswith(f"{name} ")
+            )
+            partial = self._directory / f"{name}.tmp"
+            partial.write_text(_FILE.format(egress=egress, rules=rules), encoding="utf-8")
+            partial.replace(partial.with_suffix(".xml"))
+        # With an invalid file anywhere, firewalld falls back to its defaults, which admit only port 22.
+        checked(self._run, "firewall-offline-cmd", "--check-config")
+        if active:
+            checked(self._run, "firewall-cmd", "--reload")
+        self._pending.unlink()
+
+    def start(self) -> None:
+        checked(self._run, "systemctl", "start", "firewalld.service")
+        # The unit can be active before the rules are loaded, and a login would then prove nothing.
+        for _attempt in range(_START_ATTEMPTS):
+            if self._run(["firewall-cmd", "--state"])[0] == 0:
+                return
+            time.sleep(1)
+        checked(self._run, "firewall-cmd", "--state")
+
+
+def _port(ports: Ports) -> str:
+    return f'<port port="{ports.text("-")}" protocol="{ports.protocol}"/>'
+
+
+def _rule(policy: str, source: str = "", destination: str = "", match: str = "") -> str:
+    ends = (("source", source), ("destination", destination))
+    addresses = "".join(f'<{end} address="{cidr}"/>' for end, cidr in ends if cidr)
+    family = f' family="ipv{6 if ":" in addresses else 4}"' if addresses else ""
+    return f"{policy} <rule{family}>{addresses}{match}<accept/></rule>"

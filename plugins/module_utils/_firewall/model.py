@@ -1,0 +1,126 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""What host_firewall allows, and what it needs from ufw and firewalld."""
+
+from __future__ import annotations
+
+import ipaddress
+import re
+from typing import Callable, Iterable, NamedTuple, Protocol, Sequence, Tuple
+
+# Returns the exit status, stdout and stderr; status 127 if the command is missing.
+Run = Callable[[Sequence[str]], Tuple[int, str, str]]
+_PORT = re.compile(r"([0-9]{1,5})(?:-([0-9]{1,5}))?/(tcp|udp)")
+
+
+class FirewallError(Exception):
+    """The firewall cannot be configured. The text has the cause and the fix."""
+
+
+class Ports(NamedTuple):
+    """A port range, or one port."""
+
+    protocol: str
+    first: int
+    last: int
+
+    def text(self, separator: str) -> str:
+        return str(self.first) if self.first == self.last else f"{self.first}{separator}{self.last}"
+
+
+class Rules(NamedTuple):
+    """ports, IP-in-IP and the pods are open to sources, in which "" is any address; public_ports to all."""
+
+    ports: Sequence[Ports]
+    public_ports: Sequence[Ports]
+    sources: Sequence[str]
+    pods: Sequence[str]
+    ipip: bool
+
+
+class Ssh(NamedTuple):
+    """The ports that must stay open, and SSH_CONNECTION of this session, which is empty if unknown."""
+
+    ports: Sequence[int]
+    connection: str
+
+
+class Backend(Protocol):
+    """ufw or firewalld. Rules are lines of text, for comparison and for the diff."""
+
+    # The command that turns the firewall off, also for the next boot.
+    disable: Sequence[str]
+
+    def installed(self) -> bool:
+        """Whether its package is installed."""
+
+    def active(self) -> bool:
+        """Whether it filters traffic now."""
+
+    def current(self) -> list[str]:
+        """The rules that an earlier run added."""
+
+    def desired(self, rules: Rules, ssh: Ssh, current: list[str], active: bool) -> list[str]:
+        """What current() returns after write()."""
+
+    def write(self, current: list[str], desired: list[str], active: bool) -> None:
+        """Store the rules, and load them if the firewall is active."""
+
+    def start(self) -> None:
+        """Turn it on."""
+
+
+def checked(run: Run, *argv: str) -> str:
+    """The output of a command that must succeed."""
+    status, stdout, stderr = run(argv)
+    if status:
+        detail = " ".join((stderr or stdout).split())[-500:].rstrip(".")
+        raise FirewallError(
+            f"'{' '.join(argv)}' exited with {status}: {detail}. Correct this on the host, then run the playbook again."
+        )
+    return stdout
+
+
+def parse_ports(values: Iterable[str], where: str, errors: list[str]) -> list[Ports]:
+    """The valid values, sorted; a message for each other one is added to errors."""
+    found = set()
+    for value in values:
+        match = _PORT.fullmatch(str(value))
+        ports = Ports(match[3], int(match[1]), int(match[2] or match[1])) if match else None
+        if ports and 0 < ports.first <= ports.last < 65536:
+            found.add(ports)
+        else:
+            errors.append(
+                f"{where} contains {value!r}; expected a port or range from 1 to 65535 with its protocol, such as "
+                "443/tcp or 8000-8100/udp."
+            )
+    return sorted(found)
+
+
+def parse_subnets(values: Iterable[str], where: str, errors: list[str]) -> list[str]:
+    """Like parse_ports(), for addresses and subnets."""
+    found = set()
+    for value in values:
+        try:
+            # ipaddress accepts any text as an IPv6 scope.
+            found.add(str(ipaddress.ip_network(str(value).replace("%", "?"), strict=False)))
+        except ValueError:
+            errors.append(
+                f"{where} contains {value!r}; expected an IP address or a subnet, such as 10.10.0.0/16."
+            )
+    return sorted(found)
+
+
+def routes_to_pods(rules: Rules) -> list[tuple[str, str]]:
+    """Each source with the pod subnet of its IP version."""
+    return [
+        (source, pods)
+        for source in rules.sources
+        for pods in rules.pods
+        if not source or (":" in source) == (":" in pods)
+    ]

@@ -1,0 +1,93 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""The first packet of a connection, as far as it is known before the cluster exists.
+
+A comparison with a firewall rule returns None if it holds for some such packets but not for all.
+"""
+
+from __future__ import annotations
+
+import fnmatch
+import ipaddress
+from functools import lru_cache
+from typing import NamedTuple
+
+INPUT, FORWARD = "input", "forward"
+IPIP = "ipencap"
+# iptables and nft print a protocol as a number or as its name in /etc/protocols, which varies.
+_PROTOCOLS = {"4": IPIP, "ipv4": IPIP, "6": "tcp", "17": "udp"}
+_NOT_ROUTED = ("127.0.0.0/8", "224.0.0.0/3", "::1", "fe80::/10", "ff00::/8")
+_OTHER_BRIDGES = ("docker", "virbr", "podman")
+
+
+class Address(NamedTuple):
+    """Any address in subnet; without a subnet, any unicast address that is not excluded."""
+
+    subnet: str = ""
+    excluded: tuple[str, ...] = ()
+
+    def matches(self, cidr: str) -> bool | None:
+        try:
+            if self.subnet:
+                if _contains(cidr, self.subnet):
+                    return True
+                return None if _contains(self.subnet, cidr) else False
+            if any(_contains(each, cidr) for each in (*self.excluded, *_NOT_ROUTED)):
+                return False
+        except ValueError:
+            return None
+        return True if cidr.endswith("/0") else None
+
+
+class Interface(NamedTuple):
+    """The named interface; without a name, one that the CNI plugin creates, so none of the host's uplinks."""
+
+    name: str | None
+    uplinks: tuple[str, ...] = ()
+
+    def matches(self, pattern: str) -> bool | None:
+        if self.name is not None or pattern == "*":
+            return fnmatch.fnmatchcase(self.name or "", pattern)
+        if pattern in ("lo", *self.uplinks) or pattern.startswith(_OTHER_BRIDGES):
+            return False
+        return None
+
+
+class Packet(NamedTuple):
+    """A packet at the input or forward hook. dnat: kube-proxy has replaced its destination."""
+
+    protocol: str
+    port: int
+    hook: str
+    source: Address
+    destination: Address
+    incoming: Interface
+    outgoing: Interface
+    version: int
+    dnat: bool
+
+
+def protocol_name(printed: object) -> str:
+    """The name that Packet uses for a protocol in a rule."""
+    return _PROTOCOLS.get(str(printed), str(printed))
+
+
+def ip_version(cidr: str) -> int:
+    """4 or 6, for a valid address or subnet."""
+    return 6 if ":" in cidr else 4
+
+
+def _contains(outer: str, inner: str) -> bool:
+    (first, last), (low, high) = _bounds(outer), _bounds(inner)
+    return ip_version(outer) == ip_version(inner) and first <= low and high <= last
+
+
+@lru_cache(maxsize=None)
+def _bounds(cidr: str) -> tuple[int, int]:
+    network = ipaddress.ip_network(cidr, strict=False)
+    return int(network.network_address), int(network.broadcast_address)

@@ -1,0 +1,126 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""The connections that a host's firewall must allow, derived from Kubespray's settings."""
+
+from __future__ import annotations
+
+import contextlib
+import ipaddress
+from collections.abc import Iterator, Mapping
+from typing import Any, NamedTuple
+
+from ansible_collections.k8n.cluster.plugins.module_utils._host.packet import (
+    FORWARD,
+    INPUT,
+    IPIP,
+    ip_version,
+)
+
+from .host.ports import needed
+from .model import Host
+
+# These send pod traffic through netfilter, and connect the nodes separately for each IP version.
+KERNEL_PLUGINS = ("calico", "flannel", "kube-router")
+NODE_DNS = "pods to nodelocaldns"
+# Stands for the port of any workload.
+_WORKLOAD_PORT = 8080
+
+
+class Flow(NamedTuple):
+    """source and destination are a pod or Service subnet, or empty for a host."""
+
+    name: str
+    version: int
+    protocol: str
+    port: int
+    hook: str = INPUT
+    source: str = ""
+    destination: str = ""
+    dnat: bool = False
+
+    @property
+    def between_hosts(self) -> bool:
+        return not self.source and not self.destination
+
+
+def network_of(host: Host) -> Mapping[str, Any]:
+    """The network settings; empty without Kubespray."""
+    return host.settings.get("network") or {}
+
+
+def subnets(host: Host, kind: str) -> dict[int, str]:
+    """The valid subnets of "pods" or "services", by IP version."""
+    found = {}
+    for each in network_of(host).get(kind) or ():
+        with contextlib.suppress(ValueError):
+            found[ip_version(each)] = str(ipaddress.ip_network(each, strict=False))
+    return found
+
+
+def runs_pods(host: Host) -> bool:
+    """Whether the host is a node, unlike a dedicated etcd host."""
+    return "k8s_cluster" in host.groups
+
+
+def flows(host: Host) -> list[Flow]:
+    """Every flow of this host."""
+    primary = 6 if network_of(host).get("ipv4") is False else 4
+    found = list(_between_hosts(host, primary))
+    if runs_pods(host):
+        for version, pods in subnets(host, "pods").items():
+            found += _of_pods(host, version, pods)
+            if version == primary:
+                found += _to_components(host, version, pods)
+    return found
+
+
+def _between_hosts(host: Host, primary: int) -> Iterator[Flow]:
+    network = network_of(host)
+    for (protocol, number), port in sorted(needed(host).items()):
+        if port["from"]:
+            why = " and ".join(port["why"])
+            flow = Flow(f"{number}/{protocol} ({why})", primary, protocol, number)
+            yield flow
+            # In a dual-stack cluster, the API, etcd and the kubelet are reached over IPv4.
+            if primary == 4 and network.get("ipv6") and why.endswith(KERNEL_PLUGINS):
+                yield flow._replace(version=6)
+    tunnel = network.get("plugin"), network.get("encapsulation")
+    if runs_pods(host) and primary == 4 and tunnel == ("calico", "ipip"):
+        yield Flow("IP protocol 4 (IP-in-IP of calico)", 4, IPIP, 0)
+
+
+def _uses_ipvs(host: Host) -> bool:
+    network = network_of(host)
+    return network.get("proxy_mode") == "ipvs" and network.get("kube_proxy") is not False
+
+
+def _of_pods(host: Host, version: int, pods: str) -> Iterator[Flow]:
+    network = network_of(host)
+    yield Flow("pods to pods", version, "tcp", _WORKLOAD_PORT, FORWARD, pods, pods)
+    # Through a tunnel, a node sends from its own address in the pod subnet.
+    if not network.get("encapsulation") or network.get("plugin") == "kube-router":
+        yield Flow("other nodes to pods", version, "tcp", _WORKLOAD_PORT, FORWARD, "", pods)
+    services = subnets(host, "services").get(version, "")
+    for protocol, port in (("tcp", 443), ("udp", 53)):
+        if _uses_ipvs(host):
+            # Every Service address is local, and IPVS takes the packet after the input filter.
+            yield Flow("pods to Services", version, protocol, port, INPUT, pods, services)
+        else:
+            yield Flow("pods to Services", version, protocol, port, FORWARD, pods, pods, dnat=True)
+
+
+def _to_components(host: Host, version: int, pods: str) -> Iterator[Flow]:
+    ports = host.settings.get("ports") or ()
+    if any("node-cache" in port["process"] for port in ports):
+        yield Flow(NODE_DNS, version, "udp", 53, INPUT, pods)
+    for port in ports:
+        if port["from"] and "kube-apiserver" in port["process"] and not _uses_ipvs(host):
+            hook = INPUT if host.is_control_plane else FORWARD
+            yield Flow(
+                "pods to the Kubernetes API", version, "tcp", port["port"], hook, pods, dnat=True
+            )

@@ -1,0 +1,67 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""The rules that prepare adds: the flows that firewall_active checks, and the NodePort range."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from typing import Any
+
+from ansible_collections.k8n.cluster.plugins.module_utils._firewall.model import (
+    FirewallError,
+    parse_ports,
+    parse_subnets,
+)
+from ansible_collections.k8n.cluster.plugins.module_utils._host.packet import Address
+
+from .._text.outside import address
+from .firewall_flows import flows, network_of, runs_pods, subnets
+from .model import Host
+
+_NODE_PORTS, _DEFAULT_NODE_PORTS = "kube_apiserver_node_port_range", "30000-32767"
+
+
+def rules(host: Host, sources: Sequence[str], public_ports: Sequence[str]) -> dict[str, Any]:
+    """The result of the module firewall_rules. Raises FirewallError with all errors in the input."""
+    errors: list[str] = []
+    parse_ports(public_ports, "prepare_firewall_ports", errors)
+    if allowed := parse_subnets(sources, "prepare_firewall_sources", errors):
+        errors += _not_included(host, allowed)
+    ports = [
+        f"{flow.port}/{flow.protocol}" for flow in flows(host) if flow.between_hosts and flow.port
+    ]
+    if not host.settings.get("ports"):
+        errors.append(
+            "prepare_firewall reads the cluster's ports from Kubespray, which is not installed or cannot be read. "
+            "Install it with the playbook k8n.cluster.controller, or set prepare_firewall to none."
+        )
+    elif runs_pods(host):
+        parse_subnets(network_of(host).get("pods") or [""], "kube_pods_subnets", errors)
+        node_ports = host.variables.get(_NODE_PORTS, _DEFAULT_NODE_PORTS)
+        ports += [f"{node_ports}/tcp", f"{node_ports}/udp"]
+        if not parse_ports(ports[-1:], _NODE_PORTS, []):
+            errors.append(
+                f"{_NODE_PORTS} is {node_ports!r}; expected a range such as {_DEFAULT_NODE_PORTS}."
+            )
+    if errors:
+        raise FirewallError(" ".join(errors))
+    return {
+        "ports": list(dict.fromkeys(ports)),
+        "pod_subnets": list(subnets(host, "pods").values()) if runs_pods(host) else [],
+        "ipip": runs_pods(host) and network_of(host).get("encapsulation") == "ipip",
+    }
+
+
+def _not_included(host: Host, sources: Sequence[str]) -> Iterator[str]:
+    for name, stack in (("ip", "ipv4"), ("ip6", "ipv6")):
+        own = address(host.variables.get(name))
+        if own and network_of(host).get(stack) and not any(map(Address(own).matches, sources)):
+            yield (
+                f"prepare_firewall_sources does not include {own} ({name} of {host.name}), so the other hosts would "
+                "drop its traffic. Add its subnet."
+            )

@@ -1,0 +1,59 @@
+---
+# SPDX-FileCopyrightText: 2026 k8n contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+- name: Set up the firewall
+  become: true
+  vars:
+    # The first host waits for all others before it is confirmed.
+    _prepare_rollback_after: "{{ __prepare_timeout | int + 10 * ansible_play_hosts_all | length }}"
+  module_defaults:
+    k8n.cluster.host_firewall:
+      name: "{{ prepare_firewall }}"
+      ports: "{{ __prepare_rules.ports }}"
+      public_ports: "{{ prepare_firewall_ports }}"
+      sources: "{{ prepare_firewall_sources }}"
+      pod_subnets: "{{ __prepare_rules.pod_subnets }}"
+      ipip: "{{ __prepare_rules.ipip }}"
+      ssh_ports: "{{ [ansible_port | default(none)] | select | list }}"
+      rollback_after: "{{ _prepare_rollback_after }}"
+  block:
+    - name: Install the firewall
+      when: prepare_firewall not in __prepare_host.firewalls.split()
+      block:
+        - name: Check that no other firewall is active
+          k8n.cluster.host_firewall:
+            name: "{{ prepare_firewall }}"
+          check_mode: true
+          changed_when: false
+          diff: false
+
+        # Debian's package would start it at once, with only port 22 open.
+        - name: Mask firewalld until it has its rules
+          ansible.builtin.systemd_service:
+            name: firewalld.service
+            masked: true
+          when: prepare_firewall == 'firewalld'
+
+        - name: Install the firewall package
+          ansible.builtin.include_tasks: package.yml
+          vars:
+            _prepare_package: "{{ prepare_firewall }}"
+
+    - name: Allow SSH and cluster traffic
+      k8n.cluster.host_firewall:
+        name: "{{ prepare_firewall }}"
+        enable: false
+      register: __prepare_firewall
+
+    # One host at a time. A bastion's new firewall does not know the connections that it relays until they send again,
+    # so it would drop the result of a task that is running behind it.
+    - name: Enable the firewall
+      k8n.cluster.host_firewall:
+        name: "{{ prepare_firewall }}"
+      register: __prepare_enabled
+      throttle: 1
+      when: not __prepare_firewall.enabled or __prepare_firewall.unconfirmed
+
+    - name: Confirm SSH access
+      ansible.builtin.include_tasks: firewall_confirm.yml
+      when: __prepare_enabled.unconfirmed | default(false)
