@@ -68,7 +68,8 @@ def seen(folder, first, *options):
         ANSIBLE_PIPELINING="true",
     )  # fmt: skip
     assert done.returncode == 0, done.stdout
-    return json.loads((folder / "seen.json").read_text())
+    hostvars = json.loads((folder / "seen.json").read_text())
+    return {host: each for host, each in hostvars.items() if host != "localhost"}
 
 
 def ours(folder, layout):
