@@ -1077,6 +1077,24 @@ seams:
   - check: kubespray_changed
     why: Likewise.
     test: tests/unit/plugins/plugin_utils/_checks/settings/test_kept.py
+  - check: ip_duplicate
+    why: The lab's inventory gives each host a valid address and name of its own.
+    test: tests/unit/plugins/plugin_utils/_checks/between_hosts/test_node_addresses.py
+  - check: ip_not_set
+    why: Likewise.
+    test: tests/unit/plugins/plugin_utils/_checks/between_hosts/test_node_addresses.py
+  - check: ip_wrong_family
+    why: Likewise.
+    test: tests/unit/plugins/plugin_utils/_checks/between_hosts/test_node_addresses.py
+  - check: node_name_duplicate
+    why: Likewise.
+    test: tests/unit/plugins/plugin_utils/_checks/between_hosts/test_node_addresses.py
+  - check: become_failed
+    why: The lab's hosts use sudo.
+    test: tests/unit/plugins/action/test_become_methods.py
+  - check: facts_not_injected
+    why: It is a setting of the control node.
+    test: tests/unit/plugins/plugin_utils/_checks/control_node/test_kubespray_config.py
   - check: state_unreadable
     why: The fault is in a file on the control node.
     test: tests/unit/plugins/plugin_utils/_checks/settings/test_kept.py

@@ -186,7 +186,12 @@ def test_hosts_are_compared_with_what_was_found(ran: tuple[dict[str, Any], str])
     # The route to b's pods is no overlap, though nothing was found on b.
     for said in between["hosts"].values():
         assert [problem["id"] for problem in said["problems"]] == ["machine_id_duplicate"]
-        assert said["passed"] == ["pod_network_overlap", "service_network_overlap"]
+        assert said["passed"] == [
+            "pod_network_overlap",
+            "service_network_overlap",
+            "ip_wrong_family",
+            "node_name_duplicate",
+        ]
     # Two nodes, each with a /24 of a /24.
     [problem] = between["cluster"]["problems"]
     assert problem["message"] == (
