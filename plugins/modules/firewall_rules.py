@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: firewall_rules
-short_description: List the traffic that a host's firewall must allow
+short_description: List the traffic that a host's firewall must allow (building block)
 version_added: 0.2.0
 author:
   - The k8n maintainers (@k8n)
@@ -15,6 +15,7 @@ description:
   - Runs on the control node, contacts no host and changes nothing.
 extends_documentation_fragment:
   - k8n.cluster.attributes
+  - k8n.cluster.building_block
 options:
   settings:
     description: The result of M(k8n.cluster.kubespray_settings), or its registered name.

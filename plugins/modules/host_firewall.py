@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: host_firewall
-short_description: Allow cluster traffic in ufw or firewalld, and enable it
+short_description: Allow cluster traffic in ufw or firewalld, and enable it (building block)
 version_added: 0.2.0
 author:
   - The k8n maintainers (@k8n)
@@ -18,6 +18,7 @@ description:
   - The role P(k8n.cluster.prepare#role) does both. It needs root, systemd, and ufw or firewalld 0.9 or later.
 extends_documentation_fragment:
   - k8n.cluster.attributes.changes
+  - k8n.cluster.building_block
 attributes:
   diff_mode:
     support: full

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: peer_probe
-short_description: Measure clocks, ports, round trips and packet sizes between all hosts at a time
+short_description: Measure clock skew, ports, latency and MTU between hosts (building block)
 version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
@@ -26,6 +26,7 @@ description:
     M(k8n.cluster.node_probe) found that sudo works without a password. Else it runs as the login.
 extends_documentation_fragment:
   - k8n.cluster.attributes
+  - k8n.cluster.building_block
 notes:
   - Call it once, with C(run_once), after M(k8n.cluster.node_probe), whose connections it uses.
   - A host is measured that has the connection C(ssh) and a Python. A host that wants a password to log in is measured

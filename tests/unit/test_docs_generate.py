@@ -47,6 +47,14 @@ def test_a_new_verify_check_is_documented_without_any_setup(tmp_path):
     assert "| `just_added_seconds` | 7 |" in page
 
 
+def test_ansible_doc_marks_exactly_the_building_blocks():
+    for path in (*ROOT.glob("plugins/modules/[!_]*.py"), *ROOT.glob("plugins/lookup/[!_]*.py")):
+        text = path.read_text(encoding="utf-8")
+        expected = not GENERATE["is_for_users"](path) and "\ndeprecated:" not in text
+        for mark in (" (building block)\n", "- k8n.cluster.building_block\n"):
+            assert (mark in text) == expected, f"{path.name}: see Rules in CONTRIBUTING.md"
+
+
 def test_a_lost_marker_is_an_error(tmp_path):
     page = tmp_path / "page.md"
     page.write_text("<!-- checks -->\nstale\n")

@@ -6,25 +6,24 @@ argument_specs:
     short_description: Prepare hosts for sudo, Ansible and Kubespray
     version_added: 0.1.0
     description:
-      - Does on every host what sudo and Kubespray need and Kubespray does not do. In this order - Python,
-        this host's own line in C(/etc/hosts), the hostname, sudo for the login, and then, each by choice,
-        all cluster names in C(/etc/hosts), time synchronisation and the limits of sshd.
-      - The hosts line comes before anything else that needs sudo. A host that cannot resolve its own name makes
-        every C(sudo) wait for its name servers, 20 to 40 seconds with a dead one.
-      - What cannot work (a name that is not a host name, no way to become root) is reported before the host is
-        changed, all of it at once.
-      - Any Linux with systemd that Kubespray installs on. Packages come from apt, dnf, yum or zypper, and names of
-        groups and services are those of the system. It is tested on Debian 12 and 13.
-      - Check mode and diff mode are supported, on an untouched host too.
-      - The play must have C(gather_facts=false). Gathering facts needs Python, and with become it needs a sudo that
-        answers in time.
+      - Sets up prerequisites that Kubespray does not. In order, these are Python, the host's own entry in
+        C(/etc/hosts), the hostname and sudo for the SSH user, then optionally C(/etc/hosts) entries for all cluster
+        hosts, time synchronisation and sshd limits.
+      - The C(/etc/hosts) entry precedes other tasks that need sudo. If a host cannot resolve its own name, every
+        C(sudo) waits for DNS, for 20 to 40 seconds if a name server is down.
+      - Errors such as an invalid hostname or no way to become root are reported together, before the host is changed.
+      - Supports the systemd distributions that Kubespray supports, using apt, dnf, yum or zypper and the
+        distribution's group and service names. It is tested on Debian 12 and 13.
+      - Check mode and diff mode are supported, including on a new host.
+      - The play must set C(gather_facts=false), because gathering facts needs Python and, with become, a responsive
+        sudo.
     author:
       - k8n contributors
     options:
       prepare_timeout:
         description:
-          - Seconds that the connections of this role wait for sudo and for SSH.
-          - A higher timeout that is already in force stays in force.
+          - SSH and sudo timeout for this role, in seconds.
+          - If a higher timeout is already configured, it is kept.
         type: int
         default: 120
         version_added: 0.1.0
@@ -36,41 +35,38 @@ argument_specs:
         version_added: 0.1.0
       prepare_python:
         description:
-          - Install C(python3), and C(python3-apt) where there is apt, on a host without Python 3.8 or later. On
-            openSUSE Leap 15, whose own is older, it is C(python311).
+          - Install C(python3) if the host has no Python 3.8 or later, along with C(python3-apt) on hosts that use
+            apt. On openSUSE Leap 15, C(python311) is installed.
         type: bool
         default: true
         version_added: 0.1.0
       prepare_hosts_line:
         description:
-          - Write this host's own line at the top of C(/etc/hosts), where no other line wins over it.
-          - The address is the first one given of C(ip), C(access_ip) and C(ansible_host).
-            A second line follows where C(ip6) or C(access_ip6) is given.
-          - A name with dots gets its short name beside it.
+          - Add the host's own entry at the top of C(/etc/hosts), so that it takes precedence.
+          - The address is the first defined of C(ip), C(access_ip) and C(ansible_host). A second entry is added if
+            C(ip6) or C(access_ip6) is set.
+          - A fully qualified name gets its short name as an alias.
         type: bool
         default: true
         version_added: 0.1.0
       prepare_sudo:
         description:
-          - Make sure that sudo is installed and the login is in the group that may use it, C(sudo) or C(wheel) as the
-            system has it.
-          - With V(false), a login that cannot become root is not granted anything, whatever
-            O(prepare_grant_via) says.
+          - Install sudo and add the SSH user to the distribution's sudo group, C(sudo) or C(wheel).
+          - If V(false), no privileges are granted, regardless of O(prepare_grant_via).
         type: bool
         default: true
         version_added: 0.1.0
       prepare_passwordless_sudo:
         description:
-          - Let the login use sudo without a password, by the drop-in C(/etc/sudoers.d/90-k8n-LOGIN), checked by visudo.
-          - V(false) leaves an existing drop-in alone.
+          - Give the SSH user passwordless sudo through C(/etc/sudoers.d/90-k8n-USER), validated with visudo.
+          - V(false) does not remove an existing file.
         type: bool
         default: false
         version_added: 0.1.0
       prepare_grant_via:
         description:
-          - How to become root on a host whose login cannot, in order to grant it sudo. Hosts whose login can
-            become root are not touched by it.
-          - V(none) stops with a message that names such a host.
+          - How to become root in order to grant sudo. Used only on hosts whose SSH user cannot become root.
+          - V(none) fails on such a host.
           - V(su) uses C(su) with O(prepare_su_password).
           - V(root_login) logs in as O(prepare_root_user).
         type: str
@@ -82,64 +78,63 @@ argument_specs:
         version_added: 0.1.0
       prepare_su_password:
         description:
-          - The password of root, for O(prepare_grant_via=su). Keep it in a vault.
+          - The root password, for O(prepare_grant_via=su). Keep it in Ansible Vault.
         type: str
         default: ""
         no_log: true
         version_added: 0.1.0
       prepare_root_user:
         description:
-          - The login with user id 0, for O(prepare_grant_via=root_login).
+          - The user with UID 0, for O(prepare_grant_via=root_login).
         type: str
         default: root
         version_added: 0.1.0
       prepare_root_password:
         description:
-          - The SSH password of O(prepare_root_user), if it logs in with one. Keep it in a vault.
+          - SSH password of O(prepare_root_user), if it needs one. Keep it in Ansible Vault.
         type: str
         default: ""
         no_log: true
         version_added: 0.1.0
       prepare_root_private_key_file:
         description:
-          - The file on the control node with the SSH key of O(prepare_root_user).
-          - If empty, the key in force for the login is used.
+          - Path of the SSH private key of O(prepare_root_user) on the control node.
+          - If empty, the SSH user's key is used.
         type: str
         default: ""
         version_added: 0.1.0
       prepare_hostname:
         description:
           - Set the hostname to C(inventory_hostname), as Kubespray would.
-          - The default is Kubespray's C(override_system_hostname), which is V(true) where nobody sets it.
+          - Defaults to Kubespray's C(override_system_hostname), or V(true) if that is unset.
         type: bool
         version_added: 0.1.0
       prepare_cluster_hosts:
         description:
-          - Write the names of all hosts of the groups C(k8s_cluster), C(etcd) and C(calico_rr) to C(/etc/hosts).
-          - The address is the first one given of C(access_ip), C(ip), C(access_ip6), C(ip6) and C(ansible_host), as
-            others reach the host.
+          - Add all hosts of the groups C(k8s_cluster), C(etcd) and C(calico_rr) to C(/etc/hosts).
+          - The address is the first defined of C(access_ip), C(ip), C(access_ip6), C(ip6) and C(ansible_host).
         type: bool
         default: false
         version_added: 0.1.0
       prepare_time_sync:
         description:
-          - See to it that the clock is kept. An active chrony, ntpsec, ntp or openntpd is left alone, one that
-            is installed but stopped is started, and otherwise systemd-timesyncd (without apt, chrony) is installed and
-            started.
-          - In a container the service is enabled but not started.
-          - Where none can be set up, that is said and the host goes on. Preflight then warns of its clock.
-          - The default is V(false) where Kubespray does it (C(ntp_enabled=true)), else V(true).
+          - Ensure that a time synchronisation service runs. An installed chrony, ntpsec, ntp or openntpd is kept, and
+            started if necessary. Otherwise systemd-timesyncd is installed and started, or chrony on hosts without
+            apt.
+          - In a container, the service is enabled but not started.
+          - If no service can be set up, the role reports this and continues. Preflight then warns about the clock.
+          - Defaults to V(false) if Kubespray manages NTP (C(ntp_enabled=true)), otherwise V(true).
         type: bool
         version_added: 0.1.0
       prepare_sshd_max_sessions:
         description:
-          - MaxSessions of sshd, the number of sessions over one connection. If unset, sshd's setting is not touched.
+          - sshd's C(MaxSessions), the number of sessions per connection. If unset, it is not changed.
         type: int
         version_added: 0.1.0
       prepare_sshd_max_startups:
         description:
-          - MaxStartups of sshd, the number of logins at one time, as V(100) or V(100:30:200).
-            If unset, sshd's setting is not touched.
+          - sshd's C(MaxStartups), the number of concurrent unauthenticated connections, such as V(100) or
+            V(100:30:200). If unset, it is not changed.
         type: str
         version_added: 0.1.0
       prepare_firewall:
