@@ -83,10 +83,13 @@
       ansible.builtin.fail:
         msg: >-
           kubeadm init was interrupted on {{ inventory_hostname }} in an earlier run, and Kubespray does not run
-          it again. Run on this host: {{ bin_dir | default('/usr/local/bin') }}/kubeadm reset -f
+          it again. Reset the host, then run the playbook again.
+
+          Run on {{ inventory_hostname }} as root:
+
+          {{ '  ' ~ (bin_dir | default('/usr/local/bin') | quote) }}/kubeadm reset -f
           {{ '' if etcd_deployment_type | default('host') == 'kubeadm' else '--skip-phases=remove-etcd-member ' -}}
-          --cert-dir {{ kube_cert_dir | default(kube_config_dir | default('/etc/kubernetes') ~ '/ssl') }},
-          then the same command again.
+          --cert-dir {{ kube_cert_dir | default(kube_config_dir | default('/etc/kubernetes') ~ '/ssl') | quote }}
       when: __k8n_kubeadm.initialized | default(none) is false
       ignore_errors: false
       any_errors_fatal: true

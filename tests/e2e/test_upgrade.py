@@ -13,6 +13,7 @@ from pathlib import Path
 import pytest
 from _asked import api, ask_a_service, assert_no_request_lost, outages
 from _cluster import APPLY, DEPLOY, PLAN, VERIFY, LabCluster, titles, well
+from _fixes import printed
 from _kubernetes import kubectl
 from _place import Place
 from _upgrade import OLD, VARIABLES, assert_upgraded, cordoned, install, version_of
@@ -66,8 +67,8 @@ def test_a_stale_variable_and_a_key_of_the_v2_store_block_until_they_are_gone(
         "\nREFUSED: ingress_nginx_enabled is set, and nothing in this Kubespray reads it" in refused
     )
     assert "does not start with keys in the v2 store: coreos.com." in refused
-    cure = refused.partition(f"as root on {FIRST}: ")[2].splitlines()[0]
-    cluster.said(FIRST, f"sudo sh -c '{cure.replace('/KEY', '/coreos.com')}'")
+    (cure,) = (each.line for each in printed(refused) if each.where == FIRST)
+    cluster.said(FIRST, f"sudo sh -c '{cure}'")
     assert titles(cluster) == ["Upgrade the cluster"]
 
 

@@ -12,8 +12,10 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from typing import NamedTuple
 
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix
+
+from .._checks.commands import playbook
 from .._checks.deployed.drift import Difference
-from .._checks.deployed.model import ADOPT
 from .._kubespray.reach import Reach, Roles
 from .._kubespray.settings.chosen import Digests
 from .._kubespray.settings.history import History
@@ -104,5 +106,8 @@ def _stays(name: str, addon: str, folders: Sequence[str], config: str) -> Refusa
     what = f"what is listed in {places} on the first control plane host" if places else "it"
     return (
         f"{name} is off, and what the add-on {addon} has made stays: Kubespray removes no add-on.",
-        f"Apply what else is planned. Then delete {what} by hand, as far as nobody else needs it, and run {ADOPT}.",
+        Fix(
+            f"Apply the rest of the plan. Then delete {what} manually, unless something else needs it.",
+            [playbook("adopt", purpose="Then")],
+        ),
     )

@@ -12,9 +12,10 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import NamedTuple
 
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import Problem, fix_of
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, Problem, fix_of
 
 from .._checks import levels
+from .._checks.commands import playbook
 from .._checks.deployed import check, drift
 from .._checks.deployed.model import CLUSTER
 from .._checks.model import Judged
@@ -78,4 +79,7 @@ def lines(label: str, findings: Iterable[Located]) -> Iterator[str]:
             [f"\n{label}: {name}{where}: {printable(message)}", *fix_lines(named, "   ")]
         )
     if len(places) > _MAX_SHOWN:
-        yield f"\n{label}: {len(places) - _MAX_SHOWN} more. To list all: ansible-playbook k8n.cluster.verify -b"
+        yield Fix(
+            f"\n{label}: {len(places) - _MAX_SHOWN} more.",
+            [playbook("verify", purpose="To list all")],
+        )

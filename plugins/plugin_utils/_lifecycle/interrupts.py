@@ -12,7 +12,9 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from .._checks.deployed.model import ADOPT
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix
+
+from .._checks.commands import playbook
 from .._inventory import quorum
 from .._kubespray import versions
 from .._live.cluster import Cluster
@@ -68,7 +70,14 @@ def _begun(cluster: Cluster, kubernetes: str, count: int) -> Iterator[str]:
     nodes = cluster.node_of
     has_it = [host for host in nodes if nodes[host].version.removeprefix("v") == kubernetes]
     if len(has_it) == count:
-        yield f"All nodes run Kubernetes {kubernetes} already. If the upgrade is finished, run {ADOPT} instead."
+        yield Fix(
+            f"All nodes run Kubernetes {kubernetes} already.",
+            [
+                playbook(
+                    "adopt", purpose="If the upgrade is finished, skip this plan. To record that"
+                )
+            ],
+        )
     elif has_it:
         yield f"An interrupted upgrade goes on: Kubernetes {kubernetes} is already on {some(has_it)}."
 

@@ -16,7 +16,9 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from typing import NamedTuple
 
-from .._checks.deployed.model import ADOPT
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, on_host
+
+from .._checks.commands import playbook
 from .._inventory.deployed import FILE, Deployed
 from .._inventory.quorum import majority
 from .._inventory.roles import CONTROL_PLANE, ETCD
@@ -26,7 +28,7 @@ from .._text.outside import is_word, word
 from .._text.words import some
 from .messages import VERIFY, Refusal
 
-_KEEP = "Keep the members that there are."
+_KEEP = "Keep the current members."
 
 
 class Change(NamedTuple):
@@ -100,16 +102,22 @@ def unwell(cluster: Cluster, change: Change | None) -> Iterator[Refusal]:
     may = {*change.leave.values(), *map(etcd.member_of.get, change.join)} if change else set()
     silent = {*(etcd.members or ())} - {*etcd.answering} - may
     if etcd.members is None or silent or len(etcd.answering) < majority(len(etcd.members)):
-        yield f"Not every member of etcd is well. {etcd.standing}", f"{VERIFY}."
+        yield f"Not every etcd member is healthy. {etcd.standing}", VERIFY
 
 
 def refused(cluster: Cluster, record: Deployed | None, change: Change) -> Iterator[Refusal]:
     """Why the members do not change so."""
     if record is None:
         yield (
-            f"The members of etcd are others than in the inventory, and no {FILE} says what was deployed.",
-            "If the first installation was interrupted, run ansible-playbook k8n.cluster.deploy -b again. Else write "
-            f"the members as they are, run {ADOPT}, and then change them.",
+            f"The etcd members differ from the inventory, and no {FILE} says what was deployed.",
+            Fix(
+                "Finish the first installation, or list the current members in the inventory and adopt the cluster "
+                "before you change them.",
+                [
+                    playbook("deploy", purpose="If the first installation was interrupted"),
+                    playbook("adopt", purpose="Otherwise"),
+                ],
+            ),
         )
         return
     if cluster.etcd_state.in_pods:
@@ -118,7 +126,17 @@ def refused(cluster: Cluster, record: Deployed | None, change: Change) -> Iterat
     if change.strangers:
         yield (
             f"etcd has members whose hosts neither the inventory nor {FILE} knows: {some(change.strangers)}.",
-            "Write the hosts into the inventory, or run 'etcdctl member remove' with the ids of the members.",
+            Fix(
+                "Add the hosts to the inventory, or remove their members from etcd.",
+                [
+                    on_host(
+                        "etcdctl.sh member list", "a healthy etcd host", purpose="To find their IDs"
+                    ),
+                    on_host(
+                        "etcdctl.sh member remove ID", "a healthy etcd host", purpose="For each ID"
+                    ),
+                ],
+            ),
         )
     yield from _too_much(change, [member.name for member in record.etcd])
     yield from _called_otherwise(cluster, change)
@@ -126,8 +144,8 @@ def refused(cluster: Cluster, record: Deployed | None, change: Change) -> Iterat
         variables = cluster.hosts[host].variables
         if change.join and variables.get("access_ip") not in (None, "", variables.get("ip")):
             yield (
-                f"{host} has an access_ip that is not its ip. Kubespray tells who joins etcd the one, and etcd has the "
-                "other, so that the new member would never start.",
+                f"{host} has an access_ip that is not its ip. Kubespray would configure a new member with one address "
+                "while etcd has the other, so the new member would never start.",
                 _KEEP,
             )
         if variables.get("etcd_events_cluster_enabled"):
@@ -141,7 +159,7 @@ def _too_much(change: Change, was: Sequence[str]) -> Iterator[Refusal]:
     if not change.stay:
         yield (
             f"All members of etcd would be new: {some(wanted)}.",
-            f"First add new ones to those that there are ({', '.join(was)}), an odd number in all. When these have "
+            f"First add new members to the current ones ({', '.join(was)}), an odd number in all. When these have "
             "joined, take the others out.",
         )
     elif len(change.leave) > 1 and change.join:
@@ -154,7 +172,7 @@ def _too_much(change: Change, was: Sequence[str]) -> Iterator[Refusal]:
     elif order != [*wanted]:
         yield (
             f"The members of etcd are in another order than the group etcd: {', '.join(wanted)}.",
-            f"Write it as {', '.join(order)}. Who is new comes last.",
+            f"Write it as {', '.join(order)}. New members come last.",
         )
 
 

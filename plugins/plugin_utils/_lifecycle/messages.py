@@ -9,12 +9,16 @@
 
 from __future__ import annotations
 
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix
+
+from .._checks.commands import playbook
+
 # What is refused, with why, and what to do.
 Refusal = tuple[str, str]
 # What to do where the cluster is unwell.
-VERIFY = "Run ansible-playbook k8n.cluster.verify -b, and fix what it finds"
+VERIFY = Fix("Verify the cluster, and fix what that finds.", [playbook("verify")])
 NO_NODES: Refusal = (
-    "No API server has listed the nodes, so nothing can be planned.", f"{VERIFY}."
+    "No API server has listed the nodes, so nothing can be planned.", VERIFY
 )  # fmt: skip
 MORE_PODS = "Give their workloads more pods, or allow one disruption, then plan again."
 WHOLE_RUN = "A snapshot of etcd comes first. It is a whole run on all hosts: members of etcd restart one after another."

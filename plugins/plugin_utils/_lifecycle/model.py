@@ -15,7 +15,7 @@ from collections.abc import Mapping
 from dataclasses import fields
 from typing import Any, NamedTuple
 
-from .._files.state.store import DIRECTORY, StateFile
+from .._files.state.store import DIRECTORY, StateFile, deleting
 from . import kinds
 from .messages import Refusal
 from .step import Step
@@ -58,7 +58,7 @@ def _parse(data: Mapping[str, Any]) -> Plan:
     return Plan(steps, tuple(map(tuple, data["refused"])), data["etcd"], data["digest"])
 
 
-STATE = StateFile(DIRECTORY / "plan.json", 1, _parse, "Delete it and plan again: rm {path}")
+STATE = StateFile(DIRECTORY / "plan.json", 1, _parse, deleting("Delete it and plan again."))
 
 
 def read(text: str) -> Plan:

@@ -12,10 +12,17 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
 
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, Problem, fix_of
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
+    Fix,
+    Problem,
+    fix_of,
+    on_control_node,
+    on_control_plane,
+    on_host,
+)
 
+from .._checks.commands import journal, playbook
 from .._checks.deployed import view
-from .._checks.deployed.model import ADOPT
 from .._checks.deployed.shape import DRAIN, fits
 from .._checks.settings.kept import UPGRADE as BY_HAND
 from .._checks.settings.kept import controller
@@ -29,10 +36,13 @@ from .._text.words import some
 from . import drains, members, renewals
 from .messages import NO_NODES, VERIFY, Refusal
 
-_PATH = "ansible-playbook k8n.cluster.upgrade_path"
+_PATH = on_control_node(
+    "ansible-playbook k8n.cluster.upgrade_path", purpose="To list the releases in between"
+)
 # Half way there is no going back for it.
-_DEAD = (
-    " A worker that is dead for good needs neither: run 'kubectl delete node NAME', and plan again."
+_DEAD = on_control_plane(
+    "kubectl delete node NAME",
+    purpose="If only a permanently lost worker NAME leaves, neither is needed. To delete it",
 )
 _DELETE_V2 = (
     "(. /etc/etcd.env; curl --cacert $ETCDCTL_CACERT --cert $ETCDCTL_CERT --key $ETCDCTL_KEY -X DELETE "
@@ -88,20 +98,20 @@ def _too_far(made: str, runs: str, release: Release) -> Iterator[Refusal]:
     if not made:
         yield (
             f"{FILE} does not say which Kubespray made this cluster.",
-            f"Install that one, and run {ADOPT}.",
+            Fix("Install the release that deployed it.", [playbook("adopt", purpose="Then")]),
         )
         return
     now = release.kubespray
     if versions.order(now) < versions.order(made):
         yield (
             f"Kubespray {now} is installed, and the cluster was made with {made}: there is no way back.",
-            f"Use Kubespray {made}: {controller(made)}.",
+            Fix(f"Use Kubespray {made}.", [on_control_node(controller(made))]),
         )
     elif _skips(made, now):
         yield (
             f"Kubespray {now} is installed, and the cluster was made with {made}: a minor release in between cannot be "
             "left out.",
-            f"{_PATH} says which release comes next.",
+            Fix("Upgrade one minor release at a time.", [_PATH]),
         )
     if versions.order(release.kubernetes) < versions.order(runs):
         yield (
@@ -112,7 +122,10 @@ def _too_far(made: str, runs: str, release: Release) -> Iterator[Refusal]:
         yield (
             f"The cluster runs Kubernetes {runs}, and {release.kubernetes} would be installed: kubeadm leaves out no "
             "minor release.",
-            f"{_PATH} says which lie between. Give each of them to plan and to apply: -e kube_version=VERSION.",
+            Fix(
+                "Upgrade one minor release at a time: pass -e kube_version=VERSION to plan and apply.",
+                [_PATH],
+            ),
         )
 
 
@@ -148,8 +161,14 @@ def _moves(
     if what:
         yield (
             f"{' and '.join(what)}: not together with an upgrade.",
-            "Write the hosts back as they were, and change them after it. To change them first, go back to Kubespray "
-            f"{made}: {controller(made)}.{_DEAD if leaves else ''}",
+            Fix(
+                "Restore the previous hosts in the inventory, and change them after the upgrade. To change them "
+                f"first, go back to Kubespray {made}.",
+                [
+                    on_control_node(controller(made), purpose="To go back"),
+                    *([_DEAD] if leaves else []),
+                ],
+            ),
         )
 
 
@@ -161,7 +180,10 @@ def _unwell(cluster: Cluster, lost: Mapping[str, Problem]) -> Iterator[Refusal]:
         if node.ready != "True":
             yield (
                 f"{host} is not Ready.",
-                f"{VERIFY}. If an interrupted upgrade has left it so, go on with that by hand: {BY_HAND}.",
+                Fix(
+                    VERIFY,
+                    [on_control_node(BY_HAND, purpose="If an interrupted upgrade is the cause")],
+                ),
             )
         elif node.cordoned:
             since = f" since {node.cordoned_since}" if node.cordoned_since else ""
@@ -192,7 +214,10 @@ def _etcd_untold(cluster: Cluster) -> Iterator[Refusal]:
         if hosts:
             yield (
                 f"etcd on {some(hosts)} has not said {what}, on which the upgrade depends.",
-                "It may only have been busy: plan again. Else see 'journalctl -u etcd' there.",
+                Fix(
+                    "It may have been busy: plan again. If this persists, check the etcd log.",
+                    [journal("etcd", host) for host in hosts],
+                ),
             )
 
 
@@ -207,7 +232,13 @@ def _etcd_too_old(cluster: Cluster, release: Release, made: str) -> Iterator[Ref
     for least, hosts in old.items():
         yield (
             f"etcd must be {least} or newer before it becomes {release.etcd}, and is older on {some(hosts)}.",
-            f"Go back to Kubespray {made} ({controller(made)}), set etcd_version: {least}, and run {BY_HAND}.",
+            Fix(
+                f"Set etcd_version: {least}, go back to Kubespray {made}, and upgrade etcd with it.",
+                [
+                    on_control_node(controller(made)),
+                    on_control_node(BY_HAND, purpose="If that succeeds"),
+                ],
+            ),
         )
 
 
@@ -219,7 +250,10 @@ def _v2_store(cluster: Cluster, release: Release) -> Iterator[Refusal]:
             yield (
                 f"etcd {release.etcd} does not start with keys in the v2 store: {some(map(word, keys))}. Kubernetes "
                 "does not use them.",
-                f"Save what you need of them. Then run for each KEY, as root on {host}: {_DELETE_V2}",
+                Fix(
+                    "Back up the keys that you need, then delete them.",
+                    [on_host(_DELETE_V2.replace("/KEY", f"/{word(key)}"), host) for key in keys],
+                ),
             )
             return
 
@@ -234,4 +268,4 @@ def _undrained(there: Mapping[str, Node], forecast: Mapping[str, Any]) -> Iterat
             why, fix = obstacle
             yield f"{host} cannot be drained: {why} Kubespray would wait, and fail.", fix
     if unknown:
-        yield f"What a drain of {some(unknown)} would do is not known.", f"{VERIFY}."
+        yield f"What a drain of {some(unknown)} would do is not known.", VERIFY

@@ -20,7 +20,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, 
 from .._checks.settings.kept import LEFT
 from .._inventory.deployed import Deployed
 from .._live.cluster import Cluster
-from .._text.fixes import for_host
+from .._text.fixes import extended, for_host
 from . import changes, kinds, members, renewals
 from .context import PlanContext
 from .messages import NO_NODES, VERIFY, Refusal
@@ -100,7 +100,7 @@ def _unwell(
     """What is to stay has to be well before anything is changed."""
     for host, node in cluster.node_of.items():
         if host not in new and host not in lost and node.ready != "True":
-            yield f"{host} is not Ready.", f"{VERIFY}. {_GONE}"
+            yield f"{host} is not Ready.", extended(VERIFY, f" {_GONE}")
     for host, problem in lost.items():
         if host not in new:
             fix = for_host(fix_of(problem), host)

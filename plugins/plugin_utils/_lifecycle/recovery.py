@@ -13,6 +13,9 @@ from collections.abc import Collection
 from pathlib import Path
 from typing import NamedTuple
 
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix
+
+from .._checks.commands import DIAGNOSE, playbook
 from .._inventory import quorum
 from .._inventory.deployed import Deployed
 from .._live.cluster import Cluster
@@ -20,9 +23,9 @@ from .._live.etcd import EtcdState
 from .._text.words import some
 
 _PLAYBOOK = "Kubespray's recover_control_plane.yml"
-_FIRST = (
-    "If it is only down, bring it back: ansible-playbook k8n.cluster.verify -b says how. If it is lost for good, see "
-    "RECOVERY below."
+_FIRST = Fix(
+    "If it is only down, bring it back. If it is permanently lost, see RECOVERY below.",
+    [playbook("verify", purpose=DIAGNOSE)],
 )
 
 

@@ -12,11 +12,11 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
-from .._files.state.store import DIRECTORY, StateFile
+from .._files.state.store import DIRECTORY, StateFile, deleting
 from .health import Health
 from .model import Plan
 
-STATE = StateFile(DIRECTORY / "plan-result.json", 1, dict, "Delete it and plan again: rm {path}")
+STATE = StateFile(DIRECTORY / "plan-result.json", 1, dict, deleting("Delete it and plan again."))
 
 
 def of(plan: Plan, health: Health, settings: Sequence[str]) -> dict[str, Any]:

@@ -14,6 +14,8 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, on_control_node
+
 from .._ansible import terminal
 from .._ansible.refused import RefusedError
 from .._checks.deployed.model import APPLY, PLAN
@@ -49,8 +51,8 @@ class Review:
             )
             self._report(folder, summary)
             raise RefusedError(
-                "",
-                f"{stale} Nothing was done. Run {PLAN}, and look at what it says now.",
+                Fix("The saved plan is out of date.", [on_control_node(PLAN)]),
+                f"{stale} Nothing was done. Plan again, and review the new plan.",
                 **summary,
             )
         made = left
@@ -72,7 +74,15 @@ class Review:
             model.STATE.write(folder, made.text())
             if made.steps and not self.arguments["apply"]:
                 self.say(
-                    f"The plan is in {path}. To carry it out: {APPLY}{proposal.given.arguments()}\n"
+                    Fix(
+                        f"The plan is in {path}.",
+                        [
+                            on_control_node(
+                                APPLY + proposal.given.arguments(), purpose="To carry it out"
+                            )
+                        ],
+                    )
+                    + "\n"
                 )
         return {
             **summary,

@@ -14,6 +14,9 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any, NamedTuple
 
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix
+
+from .._checks.commands import playbook
 from .._files.state.store import StateError
 from .._inventory import deployed
 from .._kubespray import collection
@@ -76,8 +79,8 @@ def _made_by(
     kind = "" if given or current.get("kubespray") != found else current["origin"]["kind"]
     if not found:
         mistakes.append(
-            f"{folder / deployed.FILE} does not say which Kubespray made this cluster. Run ansible-playbook "
-            f"k8n.cluster.adopt -b with that Kubespray, or name its release: -e {MADE_BY}=TAG."
+            f"{folder / deployed.FILE} does not say which Kubespray made this cluster. Adopt it, or name the release "
+            f"with -e {MADE_BY}=TAG." + Fix("", [playbook("adopt", purpose="With that Kubespray")])
         )
     elif kind in ("path", "branch"):
         mistakes.append(

@@ -15,9 +15,12 @@ from collections.abc import Callable, Sequence
 from pathlib import Path
 from typing import Any
 
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, on_control_node
+
 from .._checks.deployed.model import PLAN
 from .._files import private_file
-from .._files.state.store import DIRECTORY, StateError, StateFile
+from .._files.state.store import DIRECTORY, StateError, StateFile, deleting
+from .._text.fixes import extended
 from .commands import commands
 from .model import STATE, Plan
 from .playbooks import CHECKS
@@ -33,7 +36,7 @@ def _seconds(data: dict[str, Any]) -> dict[str, float]:
 
 
 TIMES = StateFile(
-    DIRECTORY / "steps.json", 1, _seconds, "It holds only durations. Delete it: rm {path}", oldest=0
+    DIRECTORY / "steps.json", 1, _seconds, deleting("It holds only durations. Delete it."), oldest=0
 )
 
 
@@ -42,11 +45,14 @@ def _stopped(step: Step, arguments: Sequence[str]) -> str:
     if arguments[0] in CHECKS:
         # By apply the whole step would run again: an upgrade would drain each node once more.
         again = shlex.join(["ansible-playbook", arguments[0], "-b", *arguments[1:]])
-        return (
-            "The step is done, and only the check at its end has failed. Fix what that says above, and make it again, "
-            f"with the options that apply had: {again}. Only then run k8n.cluster.apply again, for what is left."
+        return Fix(
+            "The step is done, but its final check failed. Fix the errors above and repeat the check, with the "
+            "options that apply had. Only then run k8n.cluster.apply again for the remaining steps.",
+            [on_control_node(again, purpose="To repeat the check")],
         )
-    return f"{step.advice()} Then run k8n.cluster.apply again: it goes on from where things are."
+    return extended(
+        step.advice(), " Then run k8n.cluster.apply again: it resumes from the current state."
+    )
 
 
 def times(folder: Path) -> dict[str, float]:
@@ -89,7 +95,9 @@ def run(
     end = (
         ", and the cluster is verified."
         if plan.steps[-1].verifies
-        else f". The cluster does not have the hosts of the inventory yet: run {PLAN}."
+        else Fix(
+            ". The cluster does not have the hosts of the inventory yet.", [on_control_node(PLAN)]
+        )
     )
     say(f"\nDONE: {len(plan.steps)} of {len(plan.steps)} steps{end}")
     return 0

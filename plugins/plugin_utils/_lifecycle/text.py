@@ -12,9 +12,11 @@ from __future__ import annotations
 import json
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, on_control_node
+
 from .._checks.deployed.model import ADOPT, PLAN
 from .._kubespray.settings.recorded import KEY
-from .._text.fixes import fix_lines
+from .._text.fixes import command_lines, fix_lines
 from .._text.lines import counted
 from .._text.outside import printable
 from .._text.words import some
@@ -57,7 +59,7 @@ def lines(
             if step.is_ours
             else f"   Kubespray's {step.playbook}.yml{limit}{tags}{variables}"
         )
-        yield from (f"   {printable(each)}" for each in step.effects)
+        yield from (line for each in step.effects for line in fix_lines(each, "   "))
         if step.kind in times:
             minutes, seconds = divmod(round(times[step.kind]), 60)
             yield f"   The last step of this kind took {minutes}:{seconds:02}."
@@ -66,9 +68,10 @@ def lines(
         moves = any(step.changes_etcd_members for step in plan.steps)
         yield f"\netcd: {plan.etcd}{'' if moves else ' No step changes its members.'}"
     if not compared:
-        yield (
+        yield Fix(
             f"\nWhether settings have changed is not known: there is no {changes.FILE} yet. The next "
-            f"k8n.cluster.deploy writes it. If the cluster has all that is set now, this does: {ADOPT}"
+            f"k8n.cluster.deploy writes it.",
+            [on_control_node(ADOPT, purpose="If the cluster already has the current settings")],
         )
     # Otherwise the checks also report what the plan is about, such as a host that has not joined yet.
     if not plan.steps and not plan.refused:
@@ -94,11 +97,12 @@ def offer(plan: Plan, repair: Step | None) -> Iterator[str]:
     """How to request a repair that the plan does not have."""
     if repair and repair.title not in (step.title for step in plan.steps):
         when = (
-            "Once nothing else is planned or refused, request"
+            "Once nothing else is planned or refused"
             if plan.steps or plan.refused
-            else "Request"
+            else "To request it"
         )
-        yield f"\nOPTIONAL STEP: {repair.title}\n   {when} it with: {PLAN} -e {REPAIR}=true"
+        yield f"\nOPTIONAL STEP: {repair.title}"
+        yield from command_lines([on_control_node(f"{PLAN} -e {REPAIR}=true", purpose=when)], "   ")
 
 
 def refusals(refused: Iterable[Refusal]) -> Iterator[str]:

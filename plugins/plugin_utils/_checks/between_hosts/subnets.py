@@ -22,14 +22,14 @@ from .wanted import Wanted, holds, overlaps, parse, read
 CHECKS = (
     Check(
         "pod_network_overlap",
-        "the pod network is none of the host's networks",
+        "the pod network does not overlap the host's networks",
         "block",
         Stage.CLUSTER_NETWORKS,
         BETWEEN,
     ),
     Check(
         "service_network_overlap",
-        "the service network is none of the host's networks",
+        "the service network does not overlap the host's networks",
         "block",
         Stage.CLUSTER_NETWORKS,
         BETWEEN,
@@ -171,27 +171,24 @@ def _overlap(conflict: _Conflict, hosts: list[str]) -> Problem:
     wanted, kind, found = conflict
     named = f"The {wanted.what} network {wanted.network} ({wanted.variable})"
     on = f"on {listed(hosts)}"
-    fix = (
-        f"Set {wanted.variable} to a network that nothing else uses where these hosts are, before the first "
-        "deployment."
-    )
+    fix = f"Set {wanted.variable} to a network that is unused in your environment, before the first deployment."
     if kind == "address":
         return block(
             wanted.check,
-            f"{named} has the address {found} in it, which is one {on}: no pod reaches that host. The network should "
-            "hold no host.",
+            f"{named} has the address {found} in it, which is one {on}: no pod reaches that host. The network must "
+            "not contain a host address.",
             fix,
         )
     if kind == "larger":
         return warn(
             wanted.check,
-            f"{named} is a part of {found}, to which there is a route {on}: what has an address of it there cannot be "
-            "reached from the cluster. The network should be in use nowhere.",
+            f"{named} is a part of {found}, to which there is a route {on}: machines with those addresses cannot be "
+            "reached from the cluster. The network must be unused.",
             fix,
         )
     return block(
         wanted.check,
-        f"{named} overlaps with {found}, to which there is a route {on}: packets for {wanted.what}s go there. "
-        "The network should be in use nowhere.",
+        f"{named} overlaps with {found}, to which there is a route {on}: packets for {wanted.what}s go there. The "
+        "network must be unused.",
         fix,
     )

@@ -12,7 +12,9 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from typing import Any
 
-from ..._checks.deployed.model import ADOPT
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix
+
+from ..._checks.commands import playbook
 from ..._inventory.quorum import losses, majority
 from ..._inventory.roles import CONTROL_PLANE, ETCD
 from ..._live.cluster import Cluster
@@ -90,4 +92,7 @@ def reconfigure_effects(cluster: Cluster, change: Change, new: Collection[str]) 
         yield f"New nodes join in the same run: {some(others)}."
     etcd = cluster.etcd_state
     if again := [host for host in change.join if etcd.member_of.get(host) in etcd.answering]:
-        yield f"Member already, and not written down as finished: {some(again)}. If it is, run {ADOPT} instead."
+        yield Fix(
+            f"Already a member, but not recorded as finished: {some(again)}.",
+            [playbook("adopt", purpose="If it is finished, skip this plan. To record that")],
+        )

@@ -14,7 +14,13 @@ from collections.abc import Iterator, Mapping
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from ..._checks.deployed.model import ADOPT
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
+    Fix,
+    on_control_node,
+    on_control_plane,
+)
+
+from ..._checks.commands import playbook
 from ..._inventory.deployed import FILE
 from ..._live.addresses import hosts_of, normal
 from ..._live.nodes import Node
@@ -77,10 +83,15 @@ class Removal(NodeStep):
 
     def advice(self) -> str:
         hosts = ", ".join(self.hosts)
-        return (
-            f"{hosts} may be cordoned, and some of its pods gone. To keep it, write it back into the inventory and run "
-            f"'kubectl uncordon {hosts}' on a control plane host. If it is gone for good, run k8n.cluster.plan first, "
-            "which then asks nothing of it. Else fix what the failed task says above."
+        return Fix(
+            f"{hosts} may be cordoned and partly drained. Fix the error of the failed task above, or add it to the "
+            "inventory again to keep it.",
+            [
+                on_control_plane(
+                    ["kubectl", "uncordon", *map(word, self.hosts)], purpose="To keep it"
+                ),
+                playbook("plan", purpose="If it is permanently lost, before apply"),
+            ],
         )
 
 
@@ -114,7 +125,14 @@ def candidates(context: PlanContext) -> Iterator[Candidate | Refusal]:
         elif name not in addresses:
             yield (
                 f"{name} is not removed: it is a node of the cluster, and neither the inventory nor {FILE} knows it.",
-                f"Write it into the inventory, or run 'kubectl delete node {word(name)}' if it is gone for good.",
+                Fix(
+                    "Add it to the inventory, or delete the node.",
+                    [
+                        on_control_plane(
+                            f"kubectl delete node {word(name)}", purpose="If it is permanently lost"
+                        )
+                    ],
+                ),
             )
         else:
             yield Candidate(node, reached[name])
@@ -123,7 +141,10 @@ def candidates(context: PlanContext) -> Iterator[Candidate | Refusal]:
         if member.name not in names and member.name not in cluster.hosts:
             yield (
                 f"{member.name} has left the cluster, and {FILE} still has it.",
-                f"Have the balancers on the nodes forget it: {_BALANCERS}. Then run {ADOPT}.",
+                Fix(
+                    "Remove it from the load balancers on the nodes, then record the cluster.",
+                    [on_control_node(_BALANCERS), playbook("adopt")],
+                ),
             )
 
 

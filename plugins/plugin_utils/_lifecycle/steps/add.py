@@ -11,14 +11,14 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import fix_of
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, fix_of
 
-from ..._checks.deployed.model import ADOPT
+from ..._checks.commands import playbook
 from ..._text.fixes import for_host
 from ..._text.words import some
 from .. import playbooks
 from ..context import PlanContext, RunContext
-from ..messages import CONTROL_PLANE_RUNS, DEPLOY, FIX_TASK, NODES_GUIDE, WHOLE_RUN, Refusal
+from ..messages import CONTROL_PLANE_RUNS, FIX_TASK, NODES_GUIDE, WHOLE_RUN, Refusal
 from ..playbooks import AFTER_STEP, FACTS, PREFLIGHT, PREPARE, Command, limit
 from ..step import Planned, Step
 from ._nodes import NodeStep
@@ -38,7 +38,10 @@ class Add(NodeStep):
         workers = tuple(host for host in new if host not in heads)
         there = cluster.node_of
         again = [
-            f"Node already, and not written down as finished: {host}. If it is, run {ADOPT} instead."
+            Fix(
+                f"Already a node, but not recorded as finished: {host}.",
+                [playbook("adopt", purpose="If it is finished, skip this plan. To record that")],
+            )
             for host in new
             if host in there
         ]
@@ -85,13 +88,19 @@ class Add(NodeStep):
             elif host in cluster.etcd:
                 yield (
                     f"{host} is not added: it is a member of etcd and no node, and scale.yml works on no member.",
-                    f"If the first installation was interrupted, run {DEPLOY} again. Else follow {NODES_GUIDE}.",
+                    Fix(
+                        f"Follow {NODES_GUIDE}, unless the first installation was interrupted.",
+                        [playbook("deploy", purpose="If it was interrupted")],
+                    ),
                 )
             elif not {"kube_node", "kube_control_plane"} & cluster.hosts[host].groups:
                 yield (
                     f"{host} is not added: it is not in the group kube_node, "
                     "and Kubespray's scale.yml works on no other.",
-                    f"Put it there, or run {DEPLOY}, which works on all hosts.",
+                    Fix(
+                        "Add it to kube_node, or deploy on all hosts.",
+                        [playbook("deploy", purpose="To deploy")],
+                    ),
                 )
 
     def commands(self, context: RunContext) -> Iterator[Command]:

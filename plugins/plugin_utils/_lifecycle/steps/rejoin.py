@@ -11,6 +11,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, on_host
+
 from ..._text.outside import word
 from ..._text.words import some
 from ..context import RecoveryContext, RunContext
@@ -37,8 +39,16 @@ class Rejoin(Step):
             return (
                 f"{some(empty)} cannot get the data of etcd again: "
                 f"etcd lets nobody join while {names} does not answer.",
-                f"Bring that member back. If it is lost for good, "
-                f"run 'etcdctl.sh member remove {word(min(silent))}' on {led[0]}.",
+                Fix(
+                    "Bring that member back.",
+                    [
+                        on_host(
+                            f"etcdctl.sh member remove {word(min(silent))}",
+                            led[0],
+                            purpose="If it is permanently lost",
+                        )
+                    ],
+                ),
             )
         effects = (
             f"No data of etcd, or not all of it, is on {some(empty)}. {MOUNT}",

@@ -13,8 +13,10 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix
+
+from ..._checks.commands import playbook
 from ..._checks.deployed import view
-from ..._checks.deployed.model import ADOPT
 from ..._checks.deployed.shape import DRAIN
 from ..._live.addresses import normal
 from ..._live.cluster import Cluster
@@ -49,7 +51,7 @@ class Remove(Removal):
 def _with_drain(step: Step, drain: object) -> Planned:
     name = step.hosts[0]
     if not isinstance(drain, Mapping) or not fits(drain, DRAIN):
-        return f"{name} is not removed: what a drain would do is not known.", f"{VERIFY}."
+        return f"{name} is not removed: what a drain would do is not known.", VERIFY
     if obstacle := drains.obstacle(drain):
         why, fix = obstacle
         return f"{name} is not removed: {why} The drain would wait, and fail.", fix
@@ -60,7 +62,7 @@ def _evicted(drain: Mapping[str, Any]) -> Iterator[str]:
     count = drain["pods"]
     evicted = "1 pod is" if count == 1 else f"{count} pods are"
     yield (
-        f"{evicted} evicted, then the host is reset: all of Kubernetes goes from it, and all rules of iptables."
+        f"{evicted} evicted, then the host is reset: Kubernetes is removed and all iptables rules are flushed."
     )
     yield from drain.get("notes", ())
     # The host does not come back.
@@ -78,6 +80,10 @@ def _taken(cluster: Cluster, steps: Iterable[Step]) -> Iterator[Refusal]:
             if host := hosts.get(normal(address)):
                 yield (
                     f"{name} is not removed: in the inventory {host} has its address, {address}, and would be reset.",
-                    f"A node keeps its name: if it is the same host, call it {name} again. If {host} is another one, "
-                    f"write {name} back with its own address, run {ADOPT}, and then take it out.",
+                    Fix(
+                        f"A node keeps its name: if it is the same host, call it {name} again. If {host} is a "
+                        f"different host, restore {name} with its own address, adopt the cluster, and then remove "
+                        f"{name}.",
+                        [playbook("adopt", purpose="To adopt it")],
+                    ),
                 )

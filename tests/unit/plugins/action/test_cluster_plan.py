@@ -107,7 +107,10 @@ def test_a_plan_is_carried_out_only_as_it_was_saved(directory: Path) -> None:
     planned = run(directory, "plan.yml")
     assert planned.returncode == 0, planned.stdout
     assert f"1. Add the worker {NEW}" in planned.stdout
-    assert "To carry it out: ansible-playbook k8n.cluster.apply -b" in planned.stdout
+    assert (
+        "To carry it out, run on the control node:\n  ansible-playbook k8n.cluster.apply -b"
+        in planned.stdout
+    )
 
     # The group all has no localhost, which is told whether the steps may follow.
     limited = run(directory, "apply.yml", "--limit", "all")

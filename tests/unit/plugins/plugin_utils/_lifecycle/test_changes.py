@@ -12,6 +12,7 @@ from pathlib import Path
 from typing import Any, cast
 
 import pytest
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, on_control_node
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings.chosen import (
     Chosen,
     Digests,
@@ -167,9 +168,11 @@ def test_an_addon_that_is_switched_off_stays(root: Path) -> None:
     assert made.refused == (
         (
             "registry_on is off, and what the add-on registry has made stays: Kubespray removes no add-on.",
-            "Apply what else is planned. Then delete what is listed in /etc/kubernetes/addons/registry on the first "
-            "control plane host by hand, as far as nobody else needs it, and run ansible-playbook k8n.cluster.adopt "
-            "-b.",
+            Fix(
+                "Apply the rest of the plan. Then delete what is listed in /etc/kubernetes/addons/registry on the "
+                "first control plane host manually, unless something else needs it.",
+                [on_control_node("ansible-playbook k8n.cluster.adopt -b", purpose="Then")],
+            ),
         ),
     )
 
@@ -233,6 +236,14 @@ def test_a_plan_says_where_no_settings_were_written_down(root: Path) -> None:
     unknown = changes.NOTHING._replace(compared=False)
     assert list(text.lines(planned(cluster(), changed=unknown), {}, unknown.compared)) == [
         "PLAN: nothing to do. The cluster has the hosts of the inventory.",
-        "\nWhether settings have changed is not known: there is no .k8n/settings.json yet. The next k8n.cluster.deploy "
-        "writes it. If the cluster has all that is set now, this does: ansible-playbook k8n.cluster.adopt -b",
+        Fix(
+            "\nWhether settings have changed is not known: there is no .k8n/settings.json yet. The next "
+            "k8n.cluster.deploy writes it.",
+            [
+                on_control_node(
+                    "ansible-playbook k8n.cluster.adopt -b",
+                    purpose="If the cluster already has the current settings",
+                )
+            ],
+        ),
     ]

@@ -252,7 +252,7 @@ def test_api_servers_with_other_members_are_told(servers: list[str], told: bool)
         (
             [NEW],
             f"All members of etcd would be new: {NEW}.",
-            f"First add new ones to those that there are ({ONE}, {TWO}, {HEAD}), an odd number in all. When these have "
+            f"First add new members to the current ones ({ONE}, {TWO}, {HEAD}), an odd number in all. When these have "
             "joined, take the others out.",
         ),
         (
@@ -263,12 +263,12 @@ def test_api_servers_with_other_members_are_told(servers: list[str], told: bool)
         (
             [NEW, ONE, HEAD],
             f"The members of etcd are in another order than the group etcd: {NEW}, {ONE}, {HEAD}.",
-            f"Write it as {ONE}, {HEAD}, {NEW}. Who is new comes last.",
+            f"Write it as {ONE}, {HEAD}, {NEW}. New members come last.",
         ),
         (
             [TWO, ONE, HEAD],
             f"The members of etcd are in another order than the group etcd: {TWO}, {ONE}, {HEAD}.",
-            f"Write it as {ONE}, {TWO}, {HEAD}. Who is new comes last.",
+            f"Write it as {ONE}, {TWO}, {HEAD}. New members come last.",
         ),
     ],
     ids=["all", "several", "new first", "order"],
@@ -283,7 +283,7 @@ def test_nothing_changes_while_somebody_who_stays_is_unwell() -> None:
     made = plan(wanting(ONE, HEAD, NEW, found=said(silent=[ONE])), ONE, HEAD, NEW)
     assert made.steps == ()
     assert made.refused[0][0] == (
-        "Not every member of etcd is well. 2 of 3 members answer, 2 must: no other may fail."
+        "Not every etcd member is healthy. 2 of 3 members answer, 2 must: no other may fail."
     )
 
 
@@ -292,7 +292,7 @@ def test_nobody_leaves_an_etcd_that_has_no_majority() -> None:
     made = plan(wanting(ONE, hosts=HOSTS, found=said(silent=[TWO, HEAD])), ONE)
     assert made.steps == ()
     assert made.refused[0][0] == (
-        "Not every member of etcd is well. 1 of 3 members answer, 2 must: etcd has stopped."
+        "Not every etcd member is healthy. 1 of 3 members answer, 2 must: etcd has stopped."
     )
 
 
@@ -387,4 +387,4 @@ def test_a_first_installation_that_was_interrupted_is_no_change() -> None:
     assert made.steps == ()
     what, fix = made.refused[0]
     assert what.endswith("and no .k8n/deployed.json says what was deployed.")
-    assert "interrupted, run ansible-playbook k8n.cluster.deploy -b again" in fix
+    assert "interrupted, run on the control node:\n  ansible-playbook k8n.cluster.deploy -b" in fix

@@ -13,7 +13,12 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import block
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
+    Fix,
+    block,
+    on_control_node,
+)
+from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.commands import playbook
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed.model import Cluster
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import deployed
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.reach import Reach
@@ -87,8 +92,10 @@ def test_two_workers_of_which_one_has_joined_are_what_is_left_of_their_plan() ->
     now = planned(cluster([*HOSTS, NEW, other], {**silent, **with_worker()}))
     assert now.left_of(saved) == now
     assert now.steps[0].effects[1:] == (
-        f"Node already, and not written down as finished: {NEW}. If it is, run ansible-playbook k8n.cluster.adopt -b "
-        "instead.",
+        Fix(
+            f"Already a node, but not recorded as finished: {NEW}.",
+            [playbook("adopt", purpose="If it is finished, skip this plan. To record that")],
+        ),
     )
 
 
@@ -116,7 +123,10 @@ def test_a_host_that_scale_would_pass_over_is_not_added() -> None:
     assert made.steps == ()
     assert made.refused[0] == (
         f"{NEW} is not added: it is not in the group kube_node, and Kubespray's scale.yml works on no other.",
-        "Put it there, or run ansible-playbook k8n.cluster.deploy -b, which works on all hosts.",
+        Fix(
+            "Add it to kube_node, or deploy on all hosts.",
+            [on_control_node("ansible-playbook k8n.cluster.deploy -b", purpose="To deploy")],
+        ),
     )
 
 
@@ -150,8 +160,15 @@ def test_a_control_plane_host_leaves(tmp_path: Path) -> None:
     assert made.refused == (
         (
             f"{NEW} has left the cluster, and .k8n/deployed.json still has it.",
-            "Have the balancers on the nodes forget it: ansible-playbook k8n.cluster.kubespray -b --tags "
-            "haproxy,nginx. Then run ansible-playbook k8n.cluster.adopt -b.",
+            Fix(
+                "Remove it from the load balancers on the nodes, then record the cluster.",
+                [
+                    on_control_node(
+                        "ansible-playbook k8n.cluster.kubespray -b --tags haproxy,nginx"
+                    ),
+                    on_control_node("ansible-playbook k8n.cluster.adopt -b"),
+                ],
+            ),
         ),
     )
 
@@ -195,7 +212,7 @@ def test_a_worker_that_is_up_is_drained_and_reset() -> None:
     assert (step.title, step.playbook) == (f"Remove the worker {NEW}", "remove_node")
     assert step.variables == {"node": NEW, "skip_confirmation": True}
     assert step.effects == (
-        "3 pods are evicted, then the host is reset: all of Kubernetes goes from it, and all rules of iptables.",
+        "3 pods are evicted, then the host is reset: Kubernetes is removed and all iptables rules are flushed.",
         "Away until they run elsewhere, since there is only one: default/web-1.",
     )
 
@@ -254,7 +271,7 @@ def test_nothing_is_changed_while_nobody_says_who_the_members_of_etcd_are() -> N
     made = planned(cluster([*HOSTS, NEW], silent))
     assert made.steps == ()
     assert made.refused[0][0] == (
-        "Not every member of etcd is well. How many members are left is not known."
+        "Not every etcd member is healthy. How many members are left is not known."
     )
 
 
@@ -269,8 +286,9 @@ def test_a_host_that_is_called_otherwise_is_not_reset_under_its_old_name() -> No
     assert made.refused == (
         (
             f"{NEW} is not removed: in the inventory {new} has its address, {public}, and would be reset.",
-            f"A node keeps its name: if it is the same host, call it {NEW} again. If {new} is another one, write {NEW} "
-            "back with its own address, run ansible-playbook k8n.cluster.adopt -b, and then take it out.",
+            f"A node keeps its name: if it is the same host, call it {NEW} again. If {new} is a different host, "
+            f"restore {NEW} with its own address, adopt the cluster, and then remove {NEW}."
+            "\nTo adopt it, run on the control node:\n  ansible-playbook k8n.cluster.adopt -b",
         ),
     )
 
@@ -407,9 +425,10 @@ def test_a_check_that_fails_at_the_end_is_made_again_alone(tmp_path: Path) -> No
 
     assert run.run(both(), ["a.yml"], tmp_path, call, said.append) == 2
     assert said[-1].endswith(
-        "at k8n.cluster.verify. The step is done, and only the check at its end has failed. Fix what that says above, "
-        "and make it again, with the options that apply had: ansible-playbook k8n.cluster.verify -b -e "
-        """'{"k8n_verify_after_step": true}'. Only then run k8n.cluster.apply again, for what is left."""
+        "at k8n.cluster.verify. The step is done, but its final check failed. Fix the errors above and repeat the "
+        "check, with the options that apply had. Only then run k8n.cluster.apply again for the remaining steps."
+        "\nTo repeat the check, run on the control node:\n  ansible-playbook k8n.cluster.verify -b -e "
+        """'{"k8n_verify_after_step": true}'"""
     )
 
 

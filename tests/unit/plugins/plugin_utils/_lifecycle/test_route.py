@@ -119,8 +119,10 @@ def test_what_was_changed_in_a_folder_is_in_no_release(folder: Path) -> None:
 def test_all_mistakes_at_once(folder: Path) -> None:
     (folder / deployed.FILE).unlink()
     assert mistakes(folder, version="master") == [
-        f"{folder}/.k8n/deployed.json does not say which Kubespray made this cluster. Run ansible-playbook "
-        "k8n.cluster.adopt -b with that Kubespray, or name its release: -e k8n_upgrade_from=TAG.",
+        f"{folder}/.k8n/deployed.json does not say which Kubespray made this cluster. Adopt it, or name the "
+        f"release with -e k8n_upgrade_from=TAG.\nWith that Kubespray, run on the control node:\n  ansible-playbook "
+        f"k8n.cluster.adopt -b"
+        "",
         f"kubespray_version is 'master', which is no release in {SOURCE}; the newest is v3.0.0.",
     ]
     (folder / deployed.FILE).write_text("{}")

@@ -13,7 +13,15 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import Problem, block, warn
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
+    Fix,
+    Problem,
+    block,
+    on_control_node,
+    on_control_plane,
+    on_host,
+    warn,
+)
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed.model import Cluster
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import deployed
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.reach import Reach
@@ -237,18 +245,22 @@ def test_a_later_patch_of_the_same_release_and_another_kubernetes_alone_are_upgr
 
 
 def test_hosts_neither_come_nor_go_meanwhile() -> None:
-    back = (
-        "Write the hosts back as they were, and change them after it. To change them first, go back to Kubespray "
-        f"2.31.0: {CONTROLLER}."
+    back = Fix(
+        "Restore the previous hosts in the inventory, and change them after the upgrade. To change them first, go "
+        "back to Kubespray 2.31.0.",
+        [on_control_node(CONTROLLER, purpose="To go back")],
     )
     left = block("control_plane_left", "One has left.", "Plan.")
     assert planned(cluster([*HOSTS, NEW]), differences=[left]).refused == (
         (f"{NEW} would join the cluster: not together with an upgrade.", back),
     )
     known = made_with("2.31.0", NEW)
-    dead = "A worker that is dead for good needs neither: run 'kubectl delete node NAME', and plan again."
+    dead = on_control_plane(
+        "kubectl delete node NAME",
+        purpose="If only a permanently lost worker NAME leaves, neither is needed. To delete it",
+    )
     assert planned(cluster(found=with_worker()), known=known).refused == (
-        (f"{NEW} would leave it: not together with an upgrade.", f"{back} {dead}"),
+        (f"{NEW} would leave it: not together with an upgrade.", Fix(back, [dead])),
     )
     assert planned(known=known).refused == ()
     assert planned(etcd=HOSTS[:1]).refused == (
@@ -260,7 +272,10 @@ def test_no_upgrade_begins_while_a_node_is_not_ready_or_cordoned() -> None:
     assert planned(cluster(found=head(ready="Unknown"))).refused == (
         (
             f"{LAST} is not Ready.",
-            f"{messages.VERIFY}. If an interrupted upgrade has left it so, go on with that by hand: {BY_HAND}.",
+            Fix(
+                messages.VERIFY,
+                [on_control_node(BY_HAND, purpose="If an interrupted upgrade is the cause")],
+            ),
         ),
     )
     since = "2026-12-22T18:00:00Z"
@@ -284,7 +299,7 @@ def test_no_upgrade_begins_while_a_member_of_etcd_or_a_host_is_away() -> None:
     assert made.steps == ()
     assert [what for what, _fix in made.refused] == [
         f"{LAST}: Ansible cannot connect to it.",
-        "Not every member of etcd is well. 2 of 3 members answer, 2 must: no other may fail.",
+        "Not every etcd member is healthy. 2 of 3 members answer, 2 must: no other may fail.",
     ]
 
 
@@ -306,7 +321,16 @@ def test_no_upgrade_is_planned_without_what_a_busy_member_has_not_said(
     assert made.refused == (
         (
             f"etcd on {LAST} has not said {what}, on which the upgrade depends.",
-            "It may only have been busy: plan again. Else see 'journalctl -u etcd' there.",
+            Fix(
+                "It may have been busy: plan again. If this persists, check the etcd log.",
+                [
+                    on_host(
+                        "journalctl -u etcd -n 50 --no-pager",
+                        "node-10-107-32-11",
+                        purpose="To find the cause",
+                    )
+                ],
+            ),
         ),
     )
 
@@ -322,7 +346,7 @@ def test_no_upgrade_begins_where_a_drain_would_fail_or_is_not_known() -> None:
             "Give their workloads more pods, or allow one disruption, then plan again. If an operator releases them "
             "during a drain, accept them: -e k8n_accept_budgets=default/web",
         ),
-        (f"What a drain of {last} would do is not known.", f"{messages.VERIFY}."),
+        (f"What a drain of {last} would do is not known.", messages.VERIFY),
     )
 
 
@@ -332,7 +356,10 @@ def test_an_etcd_that_kubespray_would_refuse_in_the_middle_is_refused_before() -
     hosts = ", ".join(f"{host} (3.6.10)" for host in HOSTS)
     assert what == f"etcd must be 3.6.11 or newer before it becomes 3.7.1, and is older on {hosts}."
     assert fix == (
-        f"Go back to Kubespray 2.31.0 ({CONTROLLER}), set etcd_version: 3.6.11, and run {BY_HAND}."
+        Fix(
+            "Set etcd_version: 3.6.11, go back to Kubespray 2.31.0, and upgrade etcd with it.",
+            [on_control_node(CONTROLLER), on_control_node(BY_HAND, purpose="If that succeeds")],
+        )
     )
     # It need not be newer to stay what it is.
     assert planned(release=RELEASE._replace(etcd="3.6.10", etcd_from=["3.6.11"])).refused == ()
@@ -362,7 +389,7 @@ def test_keys_in_the_v2_store_are_refused_once() -> None:
     assert what == (
         "etcd 3.7.1 does not start with keys in the v2 store: calico, coreos.com. Kubernetes does not use them."
     )
-    assert f"as root on {HOSTS[0]}: (. /etc/etcd.env; curl " in fix
+    assert f"on {HOSTS[0]} as root:\n  (. /etc/etcd.env; curl " in fix
     assert planned(with_etcd(v2_keys=[])).refused == ()
     assert planned(with_etcd(v2_keys=["calico"]), RELEASE._replace(etcd="3.5.26")).refused == ()
 
@@ -415,5 +442,5 @@ def test_after_a_run_that_failed_the_nodes_are_opened_again(tmp_path: Path) -> N
     assert said[1] == (
         "\nSTOPPED in step 1 of 1 (Upgrade the cluster), at k8n.cluster.kubespray. The cluster goes on, some of it "
         "upgraded and some not: run nothing else on it. Fix what the failed task says above. Then run "
-        "k8n.cluster.apply again: it goes on from where things are."
+        "k8n.cluster.apply again: it resumes from the current state."
     )

@@ -11,6 +11,7 @@ from dataclasses import replace
 from pathlib import Path
 
 import pytest
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, on_host
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed.model import Cluster
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import model, run, way_back
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.commands import commands
@@ -82,7 +83,10 @@ def test_nobody_joins_while_another_member_is_silent() -> None:
     inventory.found[TWO]["etcd"]["members"].append(more)
     assert way_back.planned(inventory, record(), ARCHIVE) == (
         f"{ONE} cannot get the data of etcd again: etcd lets nobody join while etcd4 does not answer.",
-        f"Bring that member back. If it is lost for good, run 'etcdctl.sh member remove abc' on {TWO}.",
+        Fix(
+            "Bring that member back.",
+            [on_host("etcdctl.sh member remove abc", TWO, purpose="If it is permanently lost")],
+        ),
     )
 
 
@@ -125,8 +129,10 @@ def test_hosts_that_have_left_the_inventory_are_lost_for_good(tmp_path: Path) ->
     said: list[str] = []
     assert run.run(model.Plan((step,), (), "", ""), [], tmp_path, lambda _: 0, said.append) == 0
     assert said[-1] == (
-        "\nDONE: 1 of 1 steps. The cluster does not have the hosts of the inventory yet: run ansible-playbook "
-        "k8n.cluster.plan -b."
+        "\n"
+        "DONE: 1 of 1 steps. The cluster does not have the hosts of the inventory yet.\n"
+        "Run on the control node:\n"
+        "  ansible-playbook k8n.cluster.plan -b"
     )
 
 

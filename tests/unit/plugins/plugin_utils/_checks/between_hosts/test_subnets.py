@@ -43,7 +43,7 @@ def test_networks_that_no_host_has_are_well() -> None:
     assert judged(hosts, SETTINGS) == {"n1": []}
 
 
-FREE = "to a network that nothing else uses where these hosts are, before the first deployment."
+FREE = "to a network that is unused in your environment, before the first deployment."
 
 
 @pytest.mark.parametrize(
@@ -54,8 +54,8 @@ FREE = "to a network that nothing else uses where these hosts are, before the fi
             {
                 "id": "pod_network_overlap",
                 "severity": "block",
-                "message": "The pod network 10.233.64.0/18 (kube_pods_subnet) has the address 10.233.64.5 in it, which "
-                "is one on n1: no pod reaches that host. The network should hold no host.",
+                "message": "The pod network 10.233.64.0/18 (kube_pods_subnet) has the address 10.233.64.5 in it, "
+                "which is one on n1: no pod reaches that host. The network must not contain a host address.",
                 "fix": f"Set kube_pods_subnet {FREE}",
             },
         ),
@@ -64,8 +64,8 @@ FREE = "to a network that nothing else uses where these hosts are, before the fi
             {
                 "id": "service_network_overlap",
                 "severity": "block",
-                "message": "The service network 10.233.0.0/18 (kube_service_addresses) overlaps with 10.233.7.0/24, to "
-                "which there is a route on n1: packets for services go there. The network should be in use nowhere.",
+                "message": "The service network 10.233.0.0/18 (kube_service_addresses) overlaps with 10.233.7.0/24, "
+                "to which there is a route on n1: packets for services go there. The network must be unused.",
                 "fix": f"Set kube_service_addresses {FREE}",
             },
         ),
@@ -75,7 +75,7 @@ FREE = "to a network that nothing else uses where these hosts are, before the fi
                 "id": "pod_network_overlap",
                 "severity": "block",
                 "message": "The pod network 10.233.64.0/18 (kube_pods_subnet) overlaps with 10.233.64.0/18, to which "
-                "there is a route on n1: packets for pods go there. The network should be in use nowhere.",
+                "there is a route on n1: packets for pods go there. The network must be unused.",
                 "fix": f"Set kube_pods_subnet {FREE}",
             },
         ),
@@ -98,8 +98,8 @@ def test_a_route_to_a_larger_network_hides_a_part_of_it_and_is_said_once_for_all
         "id": "pod_network_overlap",
         "severity": "warn",
         "message": "The pod network 10.233.64.0/18 (kube_pods_subnet) is a part of 10.128.0.0/9, to which there is a "
-        "route on n1, n2: what has an address of it there cannot be reached from the cluster. The network should be in "
-        "use nowhere.",
+        "route on n1, n2: machines with those addresses cannot be reached from the cluster. The network must be "
+        "unused.",
         "fix": f"Set kube_pods_subnet {FREE}",
     }
 
