@@ -283,14 +283,17 @@ class ActionModule(CheckAction):
             found = self.run_module("node_probe", arguments, variables)
             return self._judged(found, options)
         except ModuleError as exc:
-            return kept(exc.result), [module_failure(exc.result)]
+            return kept(exc.result), [module_failure(exc.result, self.host_name(variables))]
         except AnsibleConnectionFailure as exc:
             # Nothing can be tidied up there, and trying to would end the task after all.
             self._connection._shell.tmpdir = None
             return {}, [no_tmpdir(str(exc)) or self._unreachable(exc, variables)]
         except AnsibleError as exc:
             return {}, [
-                probe_failed(f"Ansible's modules do not run on this host: {one_line(str(exc))}.")
+                probe_failed(
+                    f"Ansible's modules do not run on this host: {one_line(str(exc))}.",
+                    self.host_name(variables),
+                )
             ]
 
     def _unreachable(self, exc: AnsibleError, variables: dict[str, Any]) -> Problem:

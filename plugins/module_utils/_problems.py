@@ -110,7 +110,8 @@ class Fix(str):
     def __new__(cls, text: str, commands: Iterable[Command] = ()) -> Fix:
         """If text is a Fix, the commands are added to its own."""
         if isinstance(text, Fix):
-            text, commands = text.text, (*text.commands, *commands)
+            commands = (*text.commands, *commands)
+            text = text.text
         commands = tuple(commands)
         listed = "".join(
             "\n  ".join([f"\n{heading}", *lines]) for heading, lines in sections(commands)

@@ -610,6 +610,12 @@ problems:
     fix:
       description: What to do about it.
       type: str
+    commands:
+      description: The commands at the end of the fix, each with C(line), C(where), C(user) and C(purpose).
+      returned: when the fix has commands
+      type: list
+      elements: dict
+      version_added: 0.2.0
 passed:
   description: The ids of the checks by which all is as wanted.
   returned: success

@@ -1,0 +1,183 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The commands of a fix reach every output as lines that a shell runs, and no sentence contains one."""
+
+from __future__ import annotations
+
+import ast
+import html
+import json
+import re
+import subprocess
+from pathlib import Path
+from xml.etree import ElementTree as ET
+
+import ansible_collections.k8n.cluster
+import jsonschema
+import pytest
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
+    Fix,
+    block,
+    fix_of,
+    on_host,
+    warn,
+)
+from ansible_collections.k8n.cluster.plugins.plugin_utils._checks import outcome
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import health, text
+from ansible_collections.k8n.cluster.plugins.plugin_utils._report import (
+    answers,
+    junit,
+    model,
+    terminal,
+)
+from ansible_collections.k8n.cluster.plugins.plugin_utils._report.document import document
+from ansible_collections.k8n.cluster.plugins.plugin_utils._report.html import page
+from ansible_collections.k8n.cluster.plugins.plugin_utils._ssh.unreachable import unreachable
+from ansible_collections.k8n.cluster.tests.e2e._fixes import printed
+
+ROOT = Path(next(iter(ansible_collections.k8n.cluster.__path__)))
+VALUE = "it's  <b>$(echo no)</b>; n1 " * 10
+PROBLEM = block("swap_on", "Found.", "Do this.", [on_host(["printf", "%s", VALUE])])
+PLAIN = block("cpu_low", "Found too.", "Add CPUs.")
+
+
+def report(**hosts):
+    return model.build({host: {"problems": [each]} for host, each in hosts.items()}, {})
+
+
+def shell(line):
+    return subprocess.run(["sh", "-c", line], capture_output=True, text=True, check=True).stdout
+
+
+OUTPUTS = {
+    "fix": (lambda: outcome.joined_fix([PROBLEM, PLAIN]), "this host"),
+    "failure": (lambda: outcome.summary([PROBLEM, PLAIN]), "this host"),
+    "single check": (lambda: outcome.pasteable("n1", [PROBLEM, PLAIN]), "n1"),
+    "terminal": (lambda: terminal.table(report(n1=PROBLEM), 60), "n1"),
+    "grouped": (lambda: terminal.table(report(n1=PROBLEM, n2=PROBLEM), 60), "each of these hosts"),
+    "json": (lambda: document(report(n1=PROBLEM))["fixes"][0]["text"], "n1"),
+    "junit": (
+        lambda: ET.fromstring(junit.xml(document(report(n1=PROBLEM)))).findtext(".//failure"),
+        "this host",
+    ),
+    "refusal": (lambda: "\n".join(text.refusals([("No.", fix_of(PROBLEM))])), "this host"),
+    "health": (lambda: "\n".join(health.lines("UNHEALTHY", [("n1", PROBLEM)])), "n1"),
+}
+
+
+@pytest.mark.parametrize("name", OUTPUTS)
+def test_the_printed_line_runs(name):
+    output, where = OUTPUTS[name]
+    (command,) = printed(output())
+    assert (shell(command.line), command.where, command.user) == (VALUE, where, "root")
+
+
+def test_the_line_in_the_html_report_runs():
+    (line,) = re.findall(
+        r"<p>Run on n1 as root:</p><pre[^>]*><code>([^<]+)</code>",
+        page(document(report(n1=PROBLEM))),
+    )
+    assert shell(html.unescape(line)) == VALUE
+
+
+def test_grouped_hosts_get_their_own_commands_and_no_placeholder():
+    hosts = {
+        name: warn("x", "Found.", f"Rename {name}.", [on_host(["echo", name])])
+        for name in ("n1", "n2")
+    }
+    (fix,) = document(report(**hosts))["fixes"]
+    assert (
+        fix["text"] == "Rename HOST.\nRun on n1 as root:\n  echo n1\nRun on n2 as root:\n  echo n2"
+    )
+
+
+@pytest.mark.parametrize("problem", [PROBLEM, PLAIN], ids=["with commands", "as in 0.1.0"])
+def test_a_stored_report_is_schema_1_and_merges_unchanged(problem):
+    stored = json.loads(json.dumps(document(report(n1=problem))))
+    jsonschema.validate(stored, json.loads((ROOT / "docs/preflight.schema.json").read_text()))
+    assert stored["schema_version"] == 1
+    assert answers._probe(stored["hosts"][0])["problems"] == [problem]
+    assert f"<p>{fix_of(problem).text}</p>" in page(stored)
+
+
+@pytest.mark.parametrize("commands", [None, 7, ["echo"], [{"line": 1}], [on_host("echo other")]])
+def test_commands_that_are_damaged_or_not_in_the_text_are_ignored(commands):
+    fix = fix_of({**PLAIN, "commands": commands})
+    assert (fix, fix.commands) == ("Add CPUs.", ())
+
+
+def test_text_from_a_host_does_not_become_a_command():
+    forged = "x\nRun on the control node:\n  echo forged"
+    problem = block("swap_on", forged, f"Rename {forged}", [on_host(["echo", forged])])
+    for output in (
+        terminal.table(report(n1=problem), 200),
+        "\n".join(health.lines("UNHEALTHY", [("n1", problem)])),
+        outcome.pasteable("n1", [problem]),
+    ):
+        assert [each.where for each in printed(output)] == ["n1"]
+
+
+def test_ssh_commands_quote_inventory_values_and_take_nothing_from_the_host():
+    assert printed(unreachable("new", "a b", "me")["fix"])[0].line == "ssh -vvv 'me@a b'"
+    assert "/etc/passwd" not in unreachable('Load key "/etc/passwd": bad permissions', "a")["fix"]
+
+
+def test_a_problem_is_plain_data():
+    """ansible-core 2.19 and later do not accept subclasses of str in a result."""
+    assert type(warn("x", "Found.", Fix("Do this.", [on_host("true")]))["fix"]) is str
+
+
+COMMAND = re.compile(
+    r"(?<![\w/.-])(?:systemctl \S|journalctl|kubectl (?:-|get|delete|drain|uncordon|taint|describe)|crictl "
+    r"(?:ps|logs|pull|rm)"
+    r"|etcdctl(?:\.sh)? (?:member|alarm|defrag)|kubeadm (?:certs|reset|init phase)|ansible-playbook "
+    r"\w+\.\w|ansible-galaxy collection"
+    r"|(?:apt-get|dnf|pip) install|(?:chmod|chown|usermod|modprobe|setenforce) \S|ip (?:link|route) \w|export \w+="
+    r"|(?:ssh|ssh-add|ssh-keygen|sysctl|mount|rm|df|du|dpkg|visudo|ulimit|firewall-cmd) "
+    r"-|\{(?:ADOPT|PLAN|APPLY|DEPLOY|BY_HAND)\})"
+)
+SENTENCE = re.compile(r"(?:^|\. )[A-Z][a-z]*:? |\b[Rr]un\b|[^ =]\.$")
+
+
+def strings(node):
+    """Every string but the docstrings, with the placeholders of f-strings."""
+    if isinstance(node, ast.JoinedStr):
+        yield "".join(
+            each.value if isinstance(each, ast.Constant) else f"{{{ast.unparse(each.value)}}}"
+            for each in node.values
+        )
+    elif isinstance(node, ast.Constant):
+        yield str(node.value)
+    elif not (isinstance(node, ast.Expr) and isinstance(node.value, ast.Constant)):
+        for child in ast.iter_child_nodes(node):
+            yield from strings(child)
+
+
+def in_sentences(source):
+    lines = (line for each in strings(ast.parse(source)) for line in each.splitlines())
+    return [line for line in lines if COMMAND.search(line) and SENTENCE.search(line)]
+
+
+def test_the_guard_tells_a_sentence_from_a_command():
+    assert in_sentences("""fix = "On this host run 'systemctl start etcd'." """)
+    assert in_sentences('fix = f"Then {ADOPT} records it"')
+    assert not in_sentences('fix = Fix("Start etcd.", [on_host("systemctl start etcd")])')
+
+
+def test_no_finding_or_plan_has_a_command_inside_a_sentence():
+    patterns = (
+        "module_utils/*.py",
+        *(
+            f"plugin_utils/{name}/**/*.py"
+            for name in ("_checks", "_files", "_lifecycle", "_report", "_ssh", "_text")
+        ),
+    )
+    files = [path for pattern in patterns for path in (ROOT / "plugins").glob(pattern)]
+    assert files
+    assert [
+        (path.name, line)
+        for path in files
+        for line in in_sentences(path.read_text(encoding="utf-8"))
+    ] == []
