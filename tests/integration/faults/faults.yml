@@ -508,6 +508,11 @@ faults:
           Start or replace these name servers: set ones that answer in the host's network configuration or
           /etc/systemd/resolved.conf.
         cure: {run: echo nameserver 10.106.1.10 > /etc/resolv.conf}
+      - id: dns_forwarding_broken
+        severity: block
+        message: /etc/resolv.conf gives CoreDNS the loopback address 127.0.0.9 as its upstream server. ...
+        fix: Set upstream_dns_servers to a list of DNS servers that pods can reach.
+        cure: {by: name_server_silent}
   - fault: name_server_slow
     # Less than what is wanted of the hosts whose name server is another one.
     variables: {k8n_thresholds: {name_server_ms: 300}}
@@ -520,6 +525,11 @@ faults:
           Set nearer name servers in the host's network configuration or /etc/systemd/resolved.conf, or raise
           name_server_ms in k8n_thresholds.
         cure: {variables: {k8n_thresholds: {name_server_ms: 2000}}}
+      - id: dns_forwarding_broken
+        severity: block
+        message: /etc/resolv.conf gives CoreDNS the loopback address 127.0.0.9 as its upstream server. ...
+        fix: Set upstream_dns_servers to a list of DNS servers that pods can reach.
+        cure: {settings: {upstream_dns_servers: [10.106.1.10]}}
   - fault: os_unknown
     finds:
       - id: os_unsupported
@@ -1062,6 +1072,39 @@ faults:
 # Checks that no lab host can be made to fail, why, and where they are tested instead: with values that were written by
 # hand, or with what a real system said where recorded names the test of that.
 seams:
+  - check: setting_invalid
+    why: The fault is in the variables of the whole cluster.
+    test: tests/unit/plugins/plugin_utils/_checks/requirements/test_requirement_rules.py
+  - check: api_endpoint_misconfigured
+    why: The fault is in the variables of the whole cluster.
+    test: tests/unit/plugins/plugin_utils/_checks/requirements/test_requirement_rules.py
+  - check: dns_misconfigured
+    why: The fault is in the variables of the whole cluster.
+    test: tests/unit/plugins/plugin_utils/_checks/requirements/test_requirement_rules.py
+  - check: network_misconfigured
+    why: The fault is in the variables of the whole cluster.
+    test: tests/unit/plugins/plugin_utils/_checks/requirements/test_requirement_rules.py
+  - check: component_misconfigured
+    why: The fault is in the variables of the whole cluster.
+    test: tests/unit/plugins/plugin_utils/_checks/requirements/test_requirement_rules.py
+  - check: api_endpoint_unreachable
+    why: It needs a setting that would apply to all lab hosts.
+    test: tests/unit/plugins/plugin_utils/_checks/host/test_judge_settings_on_host.py
+  - check: dns_upstream_unreachable
+    why: It needs a setting that would apply to all lab hosts.
+    test: tests/unit/plugins/plugin_utils/_checks/host/test_judge_settings_on_host.py
+  - check: interface_missing
+    why: It needs a setting that would apply to all lab hosts.
+    test: tests/unit/plugins/plugin_utils/_checks/host/test_judge_settings_on_host.py
+  - check: node_address_conflict
+    why: It needs a setting that would apply to all lab hosts.
+    test: tests/unit/plugins/plugin_utils/_checks/host/test_judge_settings_on_host.py
+  - check: prerequisite_missing
+    why: It needs a setting that would apply to all lab hosts.
+    test: tests/unit/plugins/plugin_utils/_checks/host/test_judge_settings_on_host.py
+  - check: kubelet_resolv_conf_missing
+    why: The usual cause is Ubuntu or Fedora without systemd-resolved.
+    test: tests/unit/plugins/plugin_utils/_checks/host/test_judge_settings_on_host.py
   - check: registry_plain_http
     why: All hosts of the lab share one registry and its settings.
     test: tests/unit/plugins/plugin_utils/_checks/host/test_download_clients.py
