@@ -22,8 +22,7 @@ faults:
         message: >-
           Ansible cannot connect to server@...: connect to host ... port 22: No route to host.
         fix: >-
-          Look whether the host is up and its address is right, and at routes and firewalls between this machine and
-          it.
+          Check that the host is up and its address is correct, then the routes and firewalls on the way to it.
         cure:
           run: |-
             ip link set eth0 up
@@ -36,7 +35,7 @@ faults:
         message: >-
           Ansible cannot connect to server@...: connect to host ... port 22: Connection timed out.
         fix: >-
-          Look whether the host is up, its address is right and no firewall drops that port of it; if it is only slow,
+          Check that the host is up, its address is correct and no firewall drops the SSH port; if it is only slow,
           raise timeout in ansible.cfg.
         cure: {run: nft delete table inet fault}
   - fault: ssh_refused
@@ -45,10 +44,11 @@ faults:
         severity: block
         message: >-
           Ansible cannot connect to server@...: connect to host ... port 22: Connection refused.
-        fix: >-
-          Start sshd on the host (systemctl enable --now ssh, or sshd where the service is called so), and look at
-          ansible_port if it listens elsewhere.
-        cure: {take: '\((systemctl .+?), or', run: \1}
+        fix: |-
+          Start sshd, or set ansible_port if it listens on another port.
+          Run on this host as root:
+            systemctl enable --now ssh || systemctl enable --now sshd
+        cure: {take: 'root:\n  (.+)', run: \1}
   - fault: other_host_key
     finds:
       - id: unreachable
@@ -57,23 +57,31 @@ faults:
           Ansible cannot connect to server@...: the host key is not the one in known_hosts (Host key verification
           failed).
         fix: >-
-          If the host was reinstalled, remove its old key with 'ssh-keygen -R ...' (in a cluster directory with -f
-          known_hosts) and add the new one; if it was not, find out who answers at this address. In a cluster
-          directory run k8n.cluster.init with -e k8n_dir=. -e k8n_trust_host_keys=true; elsewhere log in once by hand
-          with 'ssh ...' and compare the key with the host's.
+          If the host was reinstalled, replace its key in known_hosts and verify the new fingerprint. If not, find out
+          which machine has this address.
+
+          In a cluster directory, run on the control node:
+            ssh-keygen -R ... -f known_hosts
+            ansible-playbook k8n.cluster.init -e k8n_dir=. -e k8n_trust_host_keys=true
+          Elsewhere run on the control node:
+            ssh-keygen -R ...
+            ssh ...
         cure:
-          take: "'(ssh-keygen -R .+?)' .in a cluster directory with (-f known_hosts).*'(ssh .+?)'"
-          here: cd "$LAB" && \1 \2 && \3 -F ssh_config -o StrictHostKeyChecking=accept-new true
+          take: '  (ssh-keygen -R .+)[\s\S]+  (ssh .+)'
+          here: cd "$LAB" && \1 && \2 -F ssh_config -o StrictHostKeyChecking=accept-new true
   - fault: nologin
     finds:
       - id: probe_failed
         severity: block
         message: >-
-          The login server gets in, but its shell does not run commands: This account is currently not available.
+          The login server is accepted, but its shell does not run commands: This account is currently not available.
         fix: >-
-          As root on the host, give the login a shell (usermod -s /bin/bash server) and keep its profile files from
-          writing or exiting in sessions without a terminal.
-        cure: {take: '\((usermod .+?)\)', run: \1}
+          Give the user a shell, and make sure that its profile files neither print nor exit in non-interactive
+          sessions.
+
+          Run on this host as root:
+            usermod -s /bin/bash server
+        cure: {take: 'root:\n  (.+)', run: \1}
   - fault: few_sessions
     groups: [kube_control_plane]
     finds:
@@ -81,11 +89,12 @@ faults:
         at: (controller)
         severity: warn
         message: >-
-          sshd lets 1 sessions into one connection (MaxSessions) on few-sessions, to which Kubespray delegates tasks
-          of all hosts, and 8 workers may do so at a time: each session beyond is refused and costs a login of its
-          own.
-        fix: >-
-          Run the playbook k8n.cluster.prepare with -e prepare_sshd_max_sessions=8.
+          sshd allows 1 sessions per connection (MaxSessions) on few-sessions, to which Kubespray delegates tasks of
+          all hosts, and 8 workers may do so at a time: each further session is refused and needs a new connection.
+        fix: |-
+          Raise MaxSessions.
+          Run on the control node:
+            ansible-playbook k8n.cluster.prepare -e prepare_sshd_max_sessions=8
         cure: {take: (prepare_sshd_max_sessions=\d+), prepare: \1}
   - fault: login_sleeps
     variables: &quick_login {k8n_thresholds: {name_server_ms: 2000, sudo_seconds: 8}}
@@ -95,8 +104,8 @@ faults:
         message: >-
           A new SSH connection takes ... s until its first command has run (wanted: at most 5 s).
         fix: >-
-          See with 'ssh -vvv' where it waits, and look in the host's sshd_config for UseDNS yes, GSSAPIAuthentication
-          yes and a ForceCommand, in its PAM modules, and at its name servers.
+          Check the host's sshd_config for UseDNS yes, GSSAPIAuthentication yes and a ForceCommand, then its PAM
+          modules and DNS servers. The ssh option -vvv shows where the connection waits.
         cure: {none: "slow-command's is, and with a quick login nobody would see that the next one helps."}
       - id: ssh_timeout_short
         severity: warn
@@ -114,8 +123,8 @@ faults:
         message: >-
           A new SSH connection takes ... s until its first command has run (wanted: at most 5 s).
         fix: >-
-          See with 'ssh -vvv' where it waits, and look in the host's sshd_config for UseDNS yes, GSSAPIAuthentication
-          yes and a ForceCommand, in its PAM modules, and at its name servers.
+          Check the host's sshd_config for UseDNS yes, GSSAPIAuthentication yes and a ForceCommand, then its PAM
+          modules and DNS servers. The ssh option -vvv shows where the connection waits.
         cure:
           run: |-
             rm /etc/ssh/sshd_config.d/05-fault.conf
@@ -128,8 +137,8 @@ faults:
         message: >-
           A new SSH connection takes ... s until its first command has run (wanted: at most 5 s).
         fix: >-
-          See with 'ssh -vvv' where it waits, and look in the host's sshd_config for UseDNS yes, GSSAPIAuthentication
-          yes and a ForceCommand, in its PAM modules, and at its name servers.
+          Check the host's sshd_config for UseDNS yes, GSSAPIAuthentication yes and a ForceCommand, then its PAM
+          modules and DNS servers. The ssh option -vvv shows where the connection waits.
         cure:
           run: |-
             rm /etc/ssh/sshd_config.d/05-fault.conf
@@ -158,8 +167,8 @@ faults:
         message: >-
           Ansible cannot connect to server@...: Connection ... by ... port 22.
         fix: >-
-          Look in the host's sshd log; if sshd drops connections that come at once, use fewer forks (-f) or raise
-          MaxStartups in its sshd_config (prepare_sshd_max_startups).
+          Check the host's sshd log. If sshd drops concurrent connections, use fewer forks (-f) or raise MaxStartups
+          in its sshd_config (prepare_sshd_max_startups).
         cure:
           run: |-
             echo MaxStartups 100:30:200 > /etc/ssh/sshd_config.d/05-fault.conf
@@ -173,6 +182,9 @@ faults:
         fix: >-
           Run the playbook k8n.cluster.prepare, which installs Python, or set ansible_python_interpreter for this host
           if it has one elsewhere.
+
+          Run on the control node:
+            ansible-playbook k8n.cluster.prepare
         cure: {prepare: ''}
   - fault: python_hangs
     finds:
@@ -207,39 +219,54 @@ faults:
     finds:
       - id: sudo_missing
         severity: block
-        message: There is no sudo for the login server on this host.
+        message: >-
+          There is no sudo for the user server on this host.
         fix: >-
-          Run the playbook k8n.cluster.prepare with prepare_passwordless_sudo=true and prepare_grant_via=su (which needs
-          prepare_su_password) or prepare_grant_via=root_login, or as root on the host: apt-get install sudo (or dnf,
-          or zypper), then usermod -aG sudo server; where sudo then asks for the login's password, give that with -K
-          (--ask-become-pass) or in ansible_become_password.
-        cure: {take: 'as root on the host: (apt-get .+?) \(or .+?\), then (usermod .+?);', run: \1 && \2}
+          Give the user sudo rights. If sudo then asks for a password, provide it with -K (--ask-become-pass) or in
+          ansible_become_password.
+
+          Run on this host as root:
+            apt-get install sudo || dnf install sudo || zypper install sudo
+            usermod -aG sudo server
+          Or, with root's password in prepare_su_password, run on the control node:
+            ansible-playbook k8n.cluster.prepare -e prepare_passwordless_sudo=true -e prepare_grant_via=su
+          Or, if root can log in over SSH, run on the control node:
+            ansible-playbook k8n.cluster.prepare -e prepare_passwordless_sudo=true -e prepare_grant_via=root_login
+        cure: {take: 'root:\n  (.+\n  .+)', run: \1}
   - fault: no_sudo
     finds:
       - id: sudo_password_required
         severity: block
         message: >-
-          sudo asks the login server for a password and Ansible was given none. The login is also in none of the
-          groups sudo, wheel, admin (but in server), so it probably may not use sudo at all.
+          sudo asks the user server for a password and Ansible was given none. The user is also in none of the groups
+          sudo, wheel, admin (but in server), so it probably may not use sudo at all.
         fix: >-
-          Run the playbook k8n.cluster.prepare with prepare_passwordless_sudo=true and prepare_grant_via=su (which needs
-          prepare_su_password) or prepare_grant_via=root_login, or as root on the host: usermod -aG sudo server; where
-          sudo then asks for the login's password, give that with -K (--ask-become-pass) or in ansible_become_password.
-        cure: {take: 'with (prepare_passwordless_sudo=true) and .* (prepare_grant_via=root_login),', prepare: \1 \2}
+          Give the user sudo rights. If sudo then asks for a password, provide it with -K (--ask-become-pass) or in
+          ansible_become_password.
+
+          Run on this host as root:
+            usermod -aG sudo server
+          Or, with root's password in prepare_su_password, run on the control node:
+            ansible-playbook k8n.cluster.prepare -e prepare_passwordless_sudo=true -e prepare_grant_via=su
+          Or, if root can log in over SSH, run on the control node:
+            ansible-playbook k8n.cluster.prepare -e prepare_passwordless_sudo=true -e prepare_grant_via=root_login
+        cure: {take: '-e (prepare_passwordless_sudo=true) -e (prepare_grant_via=root_login)', prepare: \1 \2}
   - fault: password_sudo
     finds:
       - id: sudo_password_required
         severity: block
-        message: sudo asks the login server for a password and Ansible was given none.
-        fix: >-
-          Run ansible-playbook with -K (--ask-become-pass), or set ansible_become_password, or as root on the host
-          write a sudoers line for it with 'visudo -f /etc/sudoers.d/90-server': 'server ALL=(ALL:ALL) NOPASSWD: ALL'.
-        cure: {take: "'(visudo .+?)': '(.+?)'", run: echo '\2' | EDITOR=tee \1}
+        message: >-
+          sudo asks the user server for a password and Ansible was given none.
+        fix: |-
+          Run ansible-playbook with -K (--ask-become-pass), or set ansible_become_password, or allow passwordless sudo.
+          To allow passwordless sudo, run on this host as root:
+            echo 'server ALL=(ALL:ALL) NOPASSWD: ALL' | EDITOR='tee -a' visudo -f /etc/sudoers.d/90-server
+        cure: {take: 'root:\n  (.+)', run: \1}
       - id: become_password_not_given
         at: (controller)
         severity: warn
         message: >-
-          sudo asks for a password on password-sudo, whose logins may use sudo, and this run was given none.
+          sudo asks for a password on password-sudo, but no become password was given.
         fix: >-
           Run ansible-playbook with -K, or keep ansible_become_password in a vault.
         cure: {variables: {ansible_become_password: server}}
@@ -248,14 +275,20 @@ faults:
       - id: sudo_not_permitted
         severity: block
         message: >-
-          sudo does not let the login server run commands as root: its sudoers file permits only other commands.
+          sudo does not let the user server run commands as root: its sudoers file permits only other commands.
         fix: >-
-          Run the playbook k8n.cluster.prepare with prepare_passwordless_sudo=true and prepare_grant_via=su (which needs
-          prepare_su_password) or prepare_grant_via=root_login, or as root on the host: usermod -aG sudo server; where
-          sudo then asks for the login's password, give that with -K (--ask-become-pass) or in ansible_become_password.
+          Give the user sudo rights. If sudo then asks for a password, provide it with -K (--ask-become-pass) or in
+          ansible_become_password.
+
+          Run on this host as root:
+            usermod -aG sudo server
+          Or, with root's password in prepare_su_password, run on the control node:
+            ansible-playbook k8n.cluster.prepare -e prepare_passwordless_sudo=true -e prepare_grant_via=su
+          Or, if root can log in over SSH, run on the control node:
+            ansible-playbook k8n.cluster.prepare -e prepare_passwordless_sudo=true -e prepare_grant_via=root_login
         cure:
-          take: with (prepare_passwordless_sudo=true) and (prepare_grant_via=su) .which needs (prepare_su_password)
-          prepare: \1 \2 \3=root
+          take: (prepare_su_password).+\n.+ -e (\S+) -e (\S+)
+          prepare: \1=root \2 \3
   - fault: wrong_become_password
     text: The become password that Ansible was given is not the login's.
     script: password_sudo
@@ -263,7 +296,8 @@ faults:
     finds:
       - id: sudo_password_wrong
         severity: block
-        message: sudo refuses the become password for the login server.
+        message: >-
+          sudo refuses the become password for the user server.
         fix: >-
           Give the password that server has on this host, or that of root where sudoers has targetpw, as on openSUSE:
           with -K (--ask-become-pass), or in ansible_become_password for this host.
@@ -273,11 +307,13 @@ faults:
       - id: sudo_requires_tty
         severity: block
         message: >-
-          sudo wants a terminal (requiretty in its sudoers file), which Ansible does not have with pipelining, and
+          sudo requires a terminal (requiretty in its sudoers file), which Ansible does not have with pipelining, and
           pipelining is on for this host.
-        fix: >-
-          Add the line 'Defaults:server !requiretty' with visudo, or set ansible_pipelining to false for this host.
-        cure: {take: "the line '(.+?)' with (visudo)", run: echo '\1' | EDITOR='tee -a' \2}
+        fix: |-
+          Disable requiretty for the user, or set ansible_pipelining to false for this host.
+          Run on this host as root:
+            echo 'Defaults:server !requiretty' | EDITOR='tee -a' visudo
+        cure: {take: 'root:\n  (.+)', run: \1}
   - fault: sudo_sleeps
     finds:
       - id: sudo_slow
@@ -285,10 +321,12 @@ faults:
         message: >-
           One sudo takes ... s on the host itself (wanted: at most 8 s). The host resolves its own name, so it
           has another cause: PAM modules, accounts on a directory server, or load.
-        fix: >-
-          Log in to the host and find out with 'time sudo -k true' what sudo waits for.
+        fix: |-
+          Find out what sudo waits for.
+          To measure it, run on this host as server:
+            time sudo -k true
         cure:
-          take: "'(time .+?)'"
+          take: '\n  (time .+)'
           run: |-
             bash -c '\1'
             sed -i /pam_exec/d /etc/pam.d/sudo
@@ -302,6 +340,9 @@ faults:
         fix: >-
           Run the playbook k8n.cluster.prepare (it writes the line in /etc/hosts first, then the name), or give the
           host its present name in the inventory.
+
+          Run on the control node:
+            ansible-playbook k8n.cluster.prepare
         cure: {prepare: ''}
       - id: hostname_not_in_hosts
         severity: warn
@@ -311,6 +352,9 @@ faults:
         fix: >-
           Run the playbook k8n.cluster.prepare, or add a line with this host's address and 'slow-sudo' to its
           /etc/hosts.
+
+          Run on the control node:
+            ansible-playbook k8n.cluster.prepare
         cure: {prepare: ''}
       - id: name_server_silent
         severity: warn
@@ -329,6 +373,9 @@ faults:
         fix: >-
           Run the playbook k8n.cluster.prepare, which writes this host's own line into /etc/hosts, or add a line with
           its address and 'renamed-server' to its /etc/hosts.
+
+          Run on the control node:
+            ansible-playbook k8n.cluster.prepare
         cure: {prepare: ''}
   - fault: wrong_hostname
     finds:
@@ -340,6 +387,9 @@ faults:
         fix: >-
           Run the playbook k8n.cluster.prepare (it writes the line in /etc/hosts first, then the name), or give the
           host its present name in the inventory.
+
+          Run on the control node:
+            ansible-playbook k8n.cluster.prepare
         cure: {prepare: ''}
   - fault: other_full_name
     finds:
@@ -351,6 +401,9 @@ faults:
         fix: >-
           Run the playbook k8n.cluster.prepare, or in the line of /etc/hosts with 'other-full-name' put that name, or
           its full name, first.
+
+          Run on the control node:
+            ansible-playbook k8n.cluster.prepare
         cure: {prepare: ''}
   - fault: invalid_name
     text: The name in the inventory is not one that a host may have.
@@ -372,6 +425,9 @@ faults:
         fix: >-
           Run the playbook k8n.cluster.prepare (it writes the line in /etc/hosts first, then the name), or give the
           host its present name in the inventory.
+
+          Run on the control node:
+            ansible-playbook k8n.cluster.prepare
         cure: {prepare: ''}
   - fault: hostname_twice
     hosts: 2
@@ -381,8 +437,10 @@ faults:
         message: >-
           2 hosts have the hostname clone: hostname-twice-1, hostname-twice-2. Each should have its own: logs and the
           hosts' own reports cannot be told apart.
-        fix: >-
-          Run the playbook k8n.cluster.prepare, which gives each host its name of the inventory.
+        fix: |-
+          Set each hostname to the inventory name.
+          Run on the control node:
+            ansible-playbook k8n.cluster.prepare
         cure: {prepare: ''}
       - id: hostname_mismatch
         severity: block
@@ -392,6 +450,9 @@ faults:
         fix: >-
           Run the playbook k8n.cluster.prepare (it writes the line in /etc/hosts first, then the name), or give the
           host its present name in the inventory.
+
+          Run on the control node:
+            ansible-playbook k8n.cluster.prepare
         cure: {prepare: ''}
   - fault: same_machine_id
     hosts: 2
@@ -402,12 +463,15 @@ faults:
           2 hosts have the machine-id 5d4f5a1b2c3d4e5f60718293a4b5c6d7: same-machine-id-1, same-machine-id-2. Each
           should have its own: systemd makes the MAC addresses of tunnels (flannel.1, vxlan.calico) from it and DHCP
           may lease all of them one address, so that pods on different hosts do not reach each other.
-        fix: >-
-          On each of these hosts but one, as root: rm -f /etc/machine-id /var/lib/dbus/machine-id;
-          systemd-machine-id-setup; reboot.
+        fix: |-
+          Generate a new machine-id and reboot.
+          Run on all of these hosts but one as root:
+            rm -f /etc/machine-id /var/lib/dbus/machine-id
+            systemd-machine-id-setup
+            reboot
         cure:
           but_one: true
-          take: 'as root: (.+); reboot\.'
+          take: 'root:\n  (.+\n.+)\n  reboot'
           run: \1
           reboot: true
   - fault: same_host_key
@@ -418,17 +482,20 @@ faults:
         message: >-
           2 hosts have the SSH host key SHA256:2a9atgdYURdQMI4LINtSzQ6GhhbRPgKtH6h7x28MOoA: same-host-key-1,
           same-host-key-2. Each should have its own: whoever controls one of them can pose as the others.
-        fix: >-
-          On each of these hosts but one, as root: rm /etc/ssh/ssh_host_*_key*; ssh-keygen -A; systemctl restart ssh
-          || systemctl restart sshd; then, on the control node, remove its old key with 'ssh-keygen -R ADDRESS' (in a
-          cluster directory with -f known_hosts) and add the new one. In a cluster directory run k8n.cluster.init with
-          -e k8n_dir=. -e k8n_trust_host_keys=true; elsewhere log in once by hand with 'ssh ADDRESS' and compare the key
-          with the host's.
+        fix: |-
+          Generate new SSH host keys. Then replace them in known_hosts, with each host's address as ADDRESS.
+          Run on all of these hosts but one as root:
+            rm /etc/ssh/ssh_host_*_key*; ssh-keygen -A
+            systemctl restart ssh || systemctl restart sshd
+          In a cluster directory, run on the control node:
+            ssh-keygen -R ADDRESS -f known_hosts
+            ansible-playbook k8n.cluster.init -e k8n_dir=. -e k8n_trust_host_keys=true
+          Elsewhere run on the control node:
+            ssh-keygen -R ADDRESS
+            ssh ADDRESS
         cure:
           but_one: true
-          take: >-
-            as root: (.+); then,.*'(ssh-keygen -R) ADDRESS' .in a cluster directory with (-f known_hosts).*'(ssh)
-            ADDRESS'
+          take: 'root:\n  (.+\n.+)\n.+\n  (ssh-keygen -R) ADDRESS (-f known_hosts)[\s\S]+  (ssh) ADDRESS'
           run: \1
           here: cd "$LAB" && \2 $ADDRESS \3 && \4 $ADDRESS -F ssh_config -o StrictHostKeyChecking=accept-new true
   - fault: same_mac
@@ -440,8 +507,8 @@ faults:
           2 hosts have the MAC address 02:00:00:0c:10:0e: same-mac-1, same-mac-2. Each should have its own: in one
           network, packets for one of them reach the other.
         fix: >-
-          Give each of these virtual machines MAC addresses of its own in its hypervisor; in networks that have
-          nothing to do with each other they may be the same.
+          Give each of these virtual machines MAC addresses of its own in its hypervisor; duplicates in separate
+          networks are harmless.
         cure: {but_one: true, run: 'ip link set eth1 address 02:00:00:0c:10:10'}
   - fault: wrong_ip
     text: The variable ip of the host is an address that it does not have.
@@ -468,11 +535,12 @@ faults:
         severity: block
         message: >-
           The host has no default route, and Kubespray takes a host's address from it where the inventory sets no ip.
-        fix: >-
-          Give the host a default route in its network configuration (for now: ip route add default via GATEWAY), or
-          set ip of this host in the inventory.
+        fix: |-
+          Give the host a default route in its network configuration, or set ip of this host in the inventory.
+          For a temporary route, with your router as GATEWAY, run on this host as root:
+            ip route add default via GATEWAY
         cure:
-          take: 'for now: (ip route .+) GATEWAY\)'
+          take: '\n  (ip route .+) GATEWAY'
           run: |-
             . /etc/lab
             \1 $LAB_GATEWAY
@@ -569,8 +637,10 @@ faults:
         message: >-
           There is a file /run/nologin ('System is going down. ...'), so the host is still starting or about to shut
           down.
-        fix: >-
-          Wait until it has started, or end a planned shutdown with: shutdown -c.
+        fix: |-
+          Wait until the host has booted.
+          To cancel a scheduled shutdown, run on this host as root:
+            shutdown -c
         cure: {run: systemctl start systemd-user-sessions.service}
   - fault: little_memory
     finds:
@@ -600,14 +670,18 @@ faults:
       - id: locale_missing
         severity: warn
         message: >-
-          The host's default locale is 'de_DE.UTF-8', which is not installed: programs complain of it at every
-          command.
-        fix: >-
-          Run on the host: sed -i --follow-symlinks 's/^ *LANG=.*/LANG=C.UTF-8/' /etc/default/locale; or install it:
-          apt-get install locales && echo
-          'de_DE.UTF-8 UTF-8' >> /etc/locale.gen && localedef -i de_DE -f UTF-8 de_DE.UTF-8, or dnf install
-          glibc-langpack-de, or zypper install glibc-locale.
-        cure: {take: 'Run on the host: (.+?);', run: \1}
+          The host's default locale is 'de_DE.UTF-8', which is not installed: many commands print locale warnings.
+        fix: |-
+          Change the default locale to C.UTF-8, or install the missing one.
+          Run on this host as root:
+            sed -i --follow-symlinks 's/^ *LANG=.*/LANG=C.UTF-8/' /etc/default/locale
+          To install it with apt, run on this host as root:
+            apt-get install locales && ... && localedef -i de_DE -f UTF-8 de_DE.UTF-8
+          To install it with dnf, run on this host as root:
+            dnf install glibc-langpack-de
+          To install it with zypper, run on this host as root:
+            zypper install glibc-locale
+        cure: {take: 'root:\n  (.+)', run: \1}
   - fault: swap_on
     finds:
       - id: swap_on
@@ -616,7 +690,7 @@ faults:
           976562 MiB of swap are in use (/dev/vda2) and only ... MiB of memory are available, so Kubespray cannot
           switch swap off, with which kubelet does not start.
         fix: >-
-          End what uses the memory or give the host more of it, or set kubelet_fail_swap_on: false.
+          Free or add memory, or set kubelet_fail_swap_on: false.
         cure: {settings: {kubelet_fail_swap_on: false}}
   - fault: tmp_full
     finds:
@@ -625,7 +699,7 @@ faults:
         message: >-
           Only 0.0 GiB of /tmp are free, where /tmp/releases will lie (wanted: at least 0.75 GiB).
         fix: >-
-          Make room in /tmp or put a bigger disk there, or set k8n_thresholds to what this cluster needs.
+          Free disk space in /tmp or add a larger disk, or set k8n_thresholds to what this cluster needs.
         cure:
           run: |-
             rm /tmp/filled
@@ -637,27 +711,35 @@ faults:
         message: >-
           The login server may not write into /home/server, where Ansible puts its files (/home/server/.ansible/tmp):
           each task that copies a file fails.
-        fix: >-
-          Run on the host: chown server /home/server, or set ansible_remote_tmp to a directory that the login may write.
-        cure: {take: 'Run on the host: (.+?),', run: \1}
+        fix: |-
+          Make the user its owner, or set ansible_remote_tmp to a writable directory.
+          Run on this host as root:
+            chown server /home/server
+        cure: {take: 'root:\n  (.+)', run: \1}
   - fault: bin_noexec
     finds:
       - id: mount_noexec
         severity: block
         message: >-
           /usr/local/bin is mounted noexec, where programs of the cluster are executed.
-        fix: >-
-          Take noexec out of the line in /etc/fstab and run: mount -o remount,exec /usr/local/bin.
-        cure: {take: 'run: (mount .+)\.', run: \1}
+        fix: |-
+          Remove noexec from the entry in /etc/fstab.
+          Then run on this host as root:
+            mount -o remount,exec /usr/local/bin
+        cure: {take: 'Then run .+\n  (.+)', run: \1}
   - fault: etc_read_only
     finds:
       - id: mount_read_only
         severity: block
         message: >-
           /etc (with /etc/kubernetes) is mounted read-only, where Kubespray has to write.
-        fix: >-
-          Look with 'dmesg' whether the disk has errors, and mount it read-write: mount -o remount,rw /etc.
-        cure: {take: 'read-write: (mount .+)\.', run: \1}
+        fix: |-
+          Check the kernel log for disk errors, then remount read-write.
+          To find the cause, run on this host as root:
+            dmesg
+          Then run on this host as root:
+            mount -o remount,rw /etc
+        cure: {take: 'Then run .+\n  (.+)', run: \1}
   - fault: root_read_only
     finds:
       - id: mount_read_only
@@ -665,10 +747,14 @@ faults:
         message: >-
           / (with /etc, /var, /var/lib/containerd, /var/lib/kubelet, /usr/local/bin, /etc/kubernetes, /opt/cni/bin,
           /home/server/.ansible/tmp) is mounted read-only, where Kubespray has to write.
-        fix: >-
-          Look with 'dmesg' whether the disk has errors, and mount it read-write: mount -o remount,rw /.
+        fix: |-
+          Check the kernel log for disk errors, then remount read-write.
+          To find the cause, run on this host as root:
+            dmesg
+          Then run on this host as root:
+            mount -o remount,rw /
         # A container's root is an overlay, of which only the mount can be changed.
-        cure: {take: 'read-write: (mount -o remount,rw) /\.', run: '\1,bind /'}
+        cure: {take: '\n  (mount -o remount,rw) /$', run: '\1,bind /'}
   - fault: etcd_disk_full
     groups: [etcd]
     finds:
@@ -677,7 +763,7 @@ faults:
         message: >-
           Only 0.0 GiB of /var/lib/etcd are free, where /var/lib/etcd lies (wanted: at least 4 GiB).
         fix: >-
-          Make room in /var/lib/etcd or put a bigger disk there, or set k8n_thresholds to what this cluster needs.
+          Free disk space in /var/lib/etcd or add a larger disk, or set k8n_thresholds to what this cluster needs.
         cure: {run: 'mount -o remount,size=8g /var/lib/etcd'}
   - fault: etcd_disk_slow
     text: The disk under etcd's data takes longer than is wanted, which on this host is 0.001 ms.
@@ -687,22 +773,24 @@ faults:
       - id: etcd_disk_slow
         severity: block
         message: >-
-          The disk of /var/lib takes ... ms (99th percentile; median ... ms) for one lasting write in the best of
-          ... rounds with ... writes; etcd wants at most 0.001 ms, and would lose its leader again and again.
+          The disk of /var/lib takes ... ms (99th percentile; median ... ms) for one fsync in the best of ... rounds
+          with ... writes; etcd needs at most 0.001 ms, and would keep losing its leader.
         fix: >-
-          Put etcd's data on a faster disk, an SSD of its own, with etcd_data_dir.
+          Set etcd_data_dir to a faster disk, ideally a dedicated SSD.
         cure: {none: the hosts of the lab share one disk.}
   - fault: few_inodes
     finds:
       - id: inodes_low
         severity: warn
         message: >-
-          Only 0.0 % of the inodes of /var/lib/containerd are free (wanted: at least 6 %). Without one no file can be
-          made, however much room there is.
-        fix: >-
-          Look with 'du --inodes -x -d 2 /var/lib/containerd' for what has so many files, and remove it.
+          Only 0.0 % of the inodes of /var/lib/containerd are free (wanted: at least 6 %). Without free inodes no file
+          can be created.
+        fix: |-
+          Find the directories with the most files, and delete what is not needed.
+          To find the cause, run on this host as root:
+            du --inodes -x -d 2 /var/lib/containerd
         cure:
-          take: "'(du .+?)'"
+          take: 'root:\n  (.+)'
           run: |-
             \1
             rm /var/lib/containerd/*
@@ -713,7 +801,7 @@ faults:
         message: >-
           Only 0.0 GiB of /home are free, where /home/server/.ansible/tmp will lie (wanted: at least 0.1 GiB).
         fix: >-
-          Make room in /home or put a bigger disk there, or set k8n_thresholds to what this cluster needs.
+          Free disk space in /home or add a larger disk, or set k8n_thresholds to what this cluster needs.
         cure:
           run: |-
             rm /home/filled
@@ -725,11 +813,12 @@ faults:
         message: >-
           Ansible's modules do not run on this host: FileNotFoundError: [Errno 2] No usable temporary directory found
           in ['/tmp', '/var/tmp', '/usr/tmp', '/home/server'].
-        fix: >-
-          Look on the host at the free space, the mounts and the permissions of the directories for temporary files
-          (df -h /tmp /var/tmp ~; ls -ld /tmp /var/tmp ~).
+        fix: |-
+          Check the free space, mount options and permissions of the temporary directories.
+          To find the cause, run on this host as the SSH user:
+            df -h /tmp /var/tmp ~; ls -ld /tmp /var/tmp ~
         cure:
-          take: \((df .+)\)
+          take: '\n  (df .+)'
           run: |-
             in_root() { nsenter -t $(cat /run/sshd.pid) -m sh -ec "$1"; }
             in_root '\1'
@@ -741,9 +830,11 @@ faults:
         severity: block
         message: >-
           Port 6443/tcp is taken on 0.0.0.0 by python3 (pid ..., fault.service); it must be free for Kubernetes API.
-        fix: >-
-          Run on the host: systemctl disable --now fault.service, or let that service listen elsewhere.
-        cure: {take: 'Run on the host: (.+?),', run: \1}
+        fix: |-
+          Disable that service, or move it to another port.
+          Run on this host as root:
+            systemctl disable --now fault.service
+        cure: {take: 'root:\n  (.+)', run: \1}
   - fault: etcd_port_taken
     groups: [etcd]
     finds:
@@ -752,18 +843,22 @@ faults:
         message: >-
           Port 2379/tcp is taken on 0.0.0.0 by python3 (pid ..., fault.service); it must be free for etcd, for its
           clients.
-        fix: >-
-          Run on the host: systemctl disable --now fault.service, or let that service listen elsewhere.
-        cure: {take: 'Run on the host: (.+?),', run: \1}
+        fix: |-
+          Disable that service, or move it to another port.
+          Run on this host as root:
+            systemctl disable --now fault.service
+        cure: {take: 'root:\n  (.+)', run: \1}
   - fault: kubelet_port_taken
     finds:
       - id: port_taken
         severity: block
         message: >-
           Port 10250/tcp is taken on 0.0.0.0 by python3 (pid ..., fault.service); it must be free for kubelet.
-        fix: >-
-          Run on the host: systemctl disable --now fault.service, or let that service listen elsewhere.
-        cure: {take: 'Run on the host: (.+?),', run: \1}
+        fix: |-
+          Disable that service, or move it to another port.
+          Run on this host as root:
+            systemctl disable --now fault.service
+        cure: {take: 'root:\n  (.+)', run: \1}
   - fault: leftover_kubernetes
     finds:
       - id: remains_of_cluster
@@ -771,11 +866,13 @@ faults:
         message: >-
           Neither kubelet nor etcd runs here, but a cluster was here and left /etc/kubernetes/kubelet.conf,
           /var/lib/etcd/member, /etc/cni/net.d/10-other.conflist: its certificates and data do not fit a new cluster.
-        fix: >-
-          If that cluster is no longer needed, run on the host: rm -rf --one-file-system /etc/kubernetes /etc/cni/net.d
-          /var/lib/kubelet /var/lib/etcd/member; or remove it from all hosts of the inventory: ansible-playbook
-          k8n.cluster.reset -b.
-        cure: {take: 'run on the host: (.+?);', run: \1}
+        fix: |-
+          If that cluster is no longer needed, delete its files.
+          Run on this host as root:
+            rm -rf --one-file-system /etc/kubernetes /etc/cni/net.d /var/lib/kubelet /var/lib/etcd/member
+          To remove it from all hosts of the inventory instead, run on the control node:
+            ansible-playbook k8n.cluster.reset -b
+        cure: {take: 'root:\n  (.+)', run: \1}
   - fault: network_unfinished
     groups: [kube_control_plane]
     finds:
@@ -785,19 +882,21 @@ faults:
           An earlier run ended after kubeadm and before the network plugin: there is nothing in /etc/cni/net.d yet.
           Kubespray by itself would first wait for Ready nodes, which only the plugin makes.
         fix: >-
-          Nothing to do: k8n.cluster.deploy and k8n.cluster.kubespray go on without that wait.
+          Nothing to do: k8n.cluster.deploy and k8n.cluster.kubespray skip that wait.
         cure: {none: "there is nothing to do, as it says."}
   - fault: join_unfinished
     finds:
       - id: kubeadm_join_unfinished
         severity: block
         message: >-
-          An earlier run ended within kubeadm join and left /etc/kubernetes/bootstrap-kubelet.conf: kubeadm would refuse
-          to join the host once more (FileAvailable).
+          An earlier run stopped during kubeadm join and left /etc/kubernetes/bootstrap-kubelet.conf: kubeadm would
+          refuse to join the host once more (FileAvailable).
         fix: >-
-          Look again in a minute, since a kubelet that runs may still join by itself. If it stays like this, run on the
-          host: /usr/local/bin/kubeadm reset -f --skip-phases=remove-etcd-member --cert-dir /etc/kubernetes/ssl; then
-          the same command again.
+          Check again in a minute: a running kubelet may still join. If it does not, reset the host with kubeadm and
+          run the playbook again.
+
+          Run on this host as root:
+            /usr/local/bin/kubeadm reset -f --skip-phases=remove-etcd-member --cert-dir /etc/kubernetes/ssl
         cure: {none: there is no kubeadm on the host to reset it with.}
   - fault: other_kubernetes
     groups: [kube_control_plane]
@@ -807,9 +906,10 @@ faults:
         message: >-
           The control plane on this host is Kubernetes 1.30.0, and this Kubespray installs .... Its playbook
           cluster.yml, which deploy runs, does not upgrade: it would put other kubelets beside this control plane.
-        fix: >-
-          To keep the cluster at 1.30.0, set kube_version: 1.30.0, or use the Kubespray that installed it. To upgrade
-          it, one minor release at a time: ansible-playbook k8n.cluster.kubespray -b -e k8n_playbook=upgrade_cluster.
+        fix: |-
+          To keep the cluster at 1.30.0, set kube_version: 1.30.0, or use the Kubespray that installed it.
+          To upgrade it, one minor release at a time, run on the control node:
+            ansible-playbook k8n.cluster.kubespray -b -e k8n_playbook=upgrade_cluster
         cure: {none: "the version is one of the whole cluster, and an upgrade needs a cluster."}
   - fault: newer_etcd
     finds:
@@ -819,9 +919,13 @@ faults:
           An upgrade has put etcd 3.99.0 on this host, and this Kubespray installs etcd .... An older etcd does not
           start with its data.
         fix: >-
-          Finish the upgrade: install the newer Kubespray again (ansible-playbook k8n.cluster.upgrade_path prints the
-          commands), take out an older kube_version or etcd_version, and run ansible-playbook k8n.cluster.plan -b.
-          If there was none, set etcd_version: 3.99.0.
+          Finish the upgrade: reinstall the newer Kubespray, and remove any older kube_version or etcd_version. If
+          there was none, set etcd_version: 3.99.0.
+
+          To print the install commands, run on the control node:
+            ansible-playbook k8n.cluster.upgrade_path
+          Then run on the control node:
+            ansible-playbook k8n.cluster.plan -b
         cure: {none: "an upgrade needs a cluster; tests/e2e/test_upgrade.py finishes one."}
   - fault: no_losetup
     finds:
@@ -837,11 +941,13 @@ faults:
       - id: remains_of_cluster
         severity: block
         message: >-
-          k3s runs on this host (k3s.service); two Kubernetes on one host take each other's ports and network.
-        fix: >-
-          Remove it, with all that it runs, or use another host; on the host: k3s-uninstall.sh (on an agent
-          k3s-agent-uninstall.sh).
-        cure: {take: 'on the host: (\S+)', run: \1}
+          k3s runs on this host (k3s.service); two Kubernetes installations on one host conflict over ports and
+          networking.
+        fix: |-
+          Uninstall it, which deletes its workloads, or use another host.
+          Run on this host as root:
+            k3s-uninstall.sh || k3s-agent-uninstall.sh
+        cure: {take: 'root:\n  (.+)', run: \1}
   - fault: docker_runs
     finds:
       - id: container_engine_replaced
@@ -859,7 +965,8 @@ faults:
         message: >-
           Packages are being installed on this host: python3 (pid ..., for ...: /var/lib/dpkg/lock-frontend);
           Ansible waits a minute for it and then fails.
-        fix: Wait until it has ended, or end it if it hangs.
+        fix: >-
+          Wait for it to finish, or stop it if it hangs.
         cure: {run: systemctl stop fault.service}
   - fault: package_broken
     finds:
@@ -867,10 +974,13 @@ faults:
         severity: block
         message: >-
           Packages are only half installed: broken; apt tries them again with each installation, and fails with them.
-        fix: >-
-          Run on the host: dpkg --configure -a && apt-get install --fix-broken; remove a package that fails again with:
-          dpkg --purge --force-remove-reinstreq PACKAGE.
-        cure: {take: 'Run on the host: (.+?); .* with: (dpkg .+) PACKAGE', run: \1 || \2 broken}
+        fix: |-
+          Repair the packages.
+          Run on this host as root:
+            dpkg --configure -a && apt-get install --fix-broken
+          To remove a PACKAGE that fails again, run on this host as root:
+            dpkg --purge --force-remove-reinstreq PACKAGE
+        cure: {take: 'root:\n  (.+)\n.+\n  (dpkg .+) PACKAGE', run: \1 || \2 broken}
   - fault: firewall_drops
     finds:
       - id: firewall_active
@@ -975,9 +1085,9 @@ faults:
         severity: block
         message: >-
           The pod network 10.233.64.0/18 (kube_pods_subnet) overlaps with 10.233.64.0/20, to which there is a route on
-          pod-network-routed: packets for pods go there. The network should be in use nowhere.
+          pod-network-routed: packets for pods go there. The network must be unused.
         fix: >-
-          Set kube_pods_subnet to a network that nothing else uses where these hosts are, before the first deployment.
+          Set kube_pods_subnet to a network that is unused in your environment, before the first deployment.
         cure: {settings: {kube_pods_subnet: 10.234.0.0/18}}
   - fault: service_network_used
     finds:
@@ -985,21 +1095,20 @@ faults:
         severity: block
         message: >-
           The service network 10.233.0.0/18 (kube_service_addresses) has the address 10.233.1.7 in it, which is one on
-          service-network-used: no pod reaches that host. The network should hold no host.
+          service-network-used: no pod reaches that host. The network must not contain a host address.
         fix: >-
-          Set kube_service_addresses to a network that nothing else uses where these hosts are, before the first
-          deployment.
+          Set kube_service_addresses to a network that is unused in your environment, before the first deployment.
         cure: {settings: {kube_service_addresses: 10.235.0.0/18}}
   - fault: mtu_black_hole
     finds:
       - id: mtu_path
         severity: warn
         message: >-
-          Packets of 1500 bytes do not arrive at this host from ..., those of 1400 do (wanted: 1500 bytes, what the
-          interface sends).
+          Packets of 1500 bytes do not arrive at this host from ..., those of 1400 do (wanted: 1500 bytes, the MTU of
+          the interface).
         fix: >-
-          Set calico_mtu: 1350 for all hosts, or let the network between the hosts carry 1500 bytes, on interfaces (ip
-          link set dev INTERFACE mtu), switches and tunnels.
+          Set calico_mtu: 1350 for all hosts, or let the network between the hosts carry 1500 bytes, on all
+          interfaces, switches and tunnels.
         cure: {take: 'Set calico_mtu: (\d+) for all hosts', settings: {calico_mtu: \1}}
   - fault: garbage_commands
     finds: []
@@ -1031,8 +1140,10 @@ faults:
         severity: block
         message: >-
           Ansible's modules do not run on this host: ....
-        fix: >-
-          Run 'ansible HOST -m ansible.builtin.ping -vvvv' and fix what it shows.
+        fix: |-
+          Correct the error that a verbose ping reports.
+          To find the cause, run on the control node:
+            ansible ... -m ansible.builtin.ping -vvvv
         cure:
           run: |-
             path=$(readlink -f /usr/bin/python3)
@@ -1051,6 +1162,9 @@ faults:
         fix: >-
           Run the playbook k8n.cluster.prepare (it writes the line in /etc/hosts first, then the name), or give the
           host its present name in the inventory.
+
+          Run on the control node:
+            ansible-playbook k8n.cluster.prepare
         cure: {none: "Ansible's own module for the hostname fails at this /etc/os-release."}
       - id: name_server_silent
         severity: warn
