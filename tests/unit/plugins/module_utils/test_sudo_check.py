@@ -7,9 +7,11 @@ from __future__ import annotations
 import pytest
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
     Fix,
+    block,
     on_control_node,
     on_host,
     problem_of,
+    warn,
 )
 from ansible_collections.k8n.cluster.plugins.module_utils._sudo import Finding, Login, SudoRuns
 from ansible_collections.k8n.cluster.plugins.module_utils._sudo_check import (
@@ -170,9 +172,8 @@ def test_requiretty_with_pipelining():
     values, problems = check(finding, pipelining=True)
 
     assert values["status"] == "requires_tty"
-    assert only(problems) == problem_of(
+    assert only(problems) == block(
         "sudo_requires_tty",
-        "block",
         "sudo requires a terminal (requiretty in its sudoers file), which Ansible does not have with pipelining, and "
         "pipelining is on for this host.",
         Fix(
@@ -201,9 +202,8 @@ def test_timed_out():
     values, problems = check(Finding("timed_out", [30.0], ""), resolves=False)
 
     assert values["hostname_resolves"] is False
-    assert only(problems) == problem_of(
+    assert only(problems) == block(
         "sudo_timed_out",
-        "block",
         "sudo was still running after 30 s (measured on the host, so it is not the network). The host does not "
         "resolve its own name 'renamed', so sudo waits for the name servers.",
         NAME_FIX,
@@ -230,9 +230,8 @@ def test_slow(median, timeout, severity):
 def test_slow_because_of_the_name():
     _values, problems = check(Finding("passwordless", [20.04], ""), resolves=False)
 
-    assert only(problems) == problem_of(
+    assert only(problems) == block(
         "sudo_slow",
-        "block",
         "One sudo takes 20.0 s on the host itself (wanted: at most 2 s), and the connection's timeout is 10 s: "
         "Ansible will stop with 'Timeout (12s) waiting for privilege escalation prompt'. The host does not resolve "
         "its own name 'renamed', so sudo waits for the name servers.",
@@ -243,9 +242,8 @@ def test_slow_because_of_the_name():
 def test_slow_for_another_reason():
     _values, problems = check(Finding("passwordless", [3.0], ""))
 
-    assert only(problems) == problem_of(
+    assert only(problems) == warn(
         "sudo_slow",
-        "warn",
         "One sudo takes 3.0 s on the host itself (wanted: at most 2 s). The host resolves its own name, so it has "
         "another cause: PAM modules, accounts on a directory server, or load.",
         Fix(
@@ -295,9 +293,8 @@ def test_no_password():
 def test_a_prompt_that_ansible_does_not_know(asked, whose, exe):
     [problem] = check(Finding("prompt_unknown", [0.01], asked))[1]
 
-    assert problem == problem_of(
+    assert problem == block(
         "sudo_prompt_unknown",
-        "block",
         f"sudo asks the user server for the password with {whose} and this ansible-core waits for its own PROMPT at "
         "the start of a line: every become ends with 'Timeout waiting for privilege escalation prompt', though the "
         "password is right.",
