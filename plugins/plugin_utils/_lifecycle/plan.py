@@ -46,7 +46,9 @@ def make(
     their order. changed is what changes.py has found.
     """
     etcd = cluster.etcd_state.standing
-    refused = [(each["message"], fix_of(each)) for each in differences if each["id"] != LEFT]
+    refused: list[Refusal] = [
+        (each["message"], fix_of(each)) for each in differences if each["id"] != LEFT
+    ]
     urgent = (kind.plan_urgent(cluster) for kind in kinds.KINDS)
     if not refused and (step := next(filter(None, urgent), None)):
         return Plan((step,), (), etcd, made_from)

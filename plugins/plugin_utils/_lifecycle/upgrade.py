@@ -24,6 +24,7 @@ from .._inventory.deployed import Deployed
 from .._live.cluster import Cluster
 from . import changes, kinds, obstacles
 from .context import UpgradeContext
+from .messages import Refusal
 from .model import Plan
 from .obstacles import Release
 from .step import Step
@@ -44,7 +45,7 @@ def make(
 
     forecast is what drain_forecast said of every node.
     """
-    refused = [
+    refused: list[Refusal] = [
         (each["message"], fix_of(each))
         for each in (*differences, *(one for one in release.problems if one["severity"] == "block"))
         # Hosts that leave are said below.
