@@ -8,10 +8,12 @@
 """The cluster's rules in firewalld.
 
 They are policies, which apply whatever zone an interface is in and can be written before firewalld starts.
+firewalld 2 applies a forwarding policy only if one side is bound to a zone, so the pod subnets get a zone.
 """
 
 from __future__ import annotations
 
+import re
 import time
 from pathlib import Path
 from typing import Sequence
@@ -20,6 +22,8 @@ from .model import FirewallError, Ports, Rules, Run, Ssh, checked, routes_to_pod
 
 # Each policy's egress zone.
 _POLICIES = {"k8n-ssh": "HOST", "k8n-input": "HOST", "k8n-forward": "ANY"}
+_ZONE = "k8n-pods"
+_SOURCE = re.compile(r'<source address="[^"]*"/>')
 _PENDING = "(not loaded yet)"
 _START_ATTEMPTS = 10
 _FILE = """\
@@ -30,10 +34,16 @@ _FILE = """\
   <egress-zone name="{egress}"/>
 {rules}</policy>
 """
+_ZONE_FILE = """\
+<?xml version="1.0" encoding="utf-8"?>
+<zone target="ACCEPT">
+  <description>Written by k8n.cluster.prepare, which overwrites changes.</description>
+{rules}</zone>
+"""
 
 
 class Firewalld:
-    """A Backend. A rule is the name of its policy and its XML."""
+    """A Backend. A rule is the name of its policy or zone, and its XML."""
 
     disable: Sequence[str] = ("systemctl", "disable", "--now", "firewalld.service")
 
@@ -41,6 +51,7 @@ class Firewalld:
         self._run = run
         self._library = root / "usr/lib/firewalld"
         self._directory = root / "etc/firewalld/policies"
+        self._zone = root / f"etc/firewalld/zones/{_ZONE}.xml"
         # Exists from the first write until the reload, so that the next run completes an interrupted one.
         self._pending = root / "run/k8n-firewalld-pending"
 
@@ -61,7 +72,7 @@ class Firewalld:
                     f"{name} <rule{each.partition('</rule>')[0]}</rule>"
                     for each in text.split("<rule")[1:]
                 ]
-        return lines
+        return lines + [f"{_ZONE} {each}" for each in _sources(self._zone)]
 
     def desired(self, rules: Rules, ssh: Ssh, current: list[str], active: bool) -> list[str]:
         if self.installed() and not (self._library / "policies").is_dir():
@@ -77,6 +88,11 @@ class Firewalld:
         ]
         lines += [_rule(name, pods) for name in ("k8n-input", "k8n-forward") for pods in rules.pods]
         lines += [_rule("k8n-forward", source, pods) for source, pods in routes_to_pods(rules)]
+        # A source can be in one zone only, and any zone serves the purpose.
+        others = set(self._zone.parent.glob("*.xml")) - {self._zone}
+        bound = {each for path in others for each in _sources(path)}
+        sources = (f'<source address="{pods}"/>' for pods in rules.pods)
+        lines += [f"{_ZONE} {each}" for each in sources if each not in bound]
         if not active or set(lines) != set(current):
             # A reload discards runtime-only rules, which may be what admits this client. Other clients gain nothing.
             client = ssh.connection.partition(" ")[0].partition("%")[0] if active else ""
@@ -87,14 +103,9 @@ class Firewalld:
 
     def write(self, current: list[str], desired: list[str], active: bool) -> None:
         self._pending.touch()
-        self._directory.mkdir(mode=0o750, parents=True, exist_ok=True)
         for name, egress in _POLICIES.items():
-            rules = "".join(
-                f"  {line.partition(' ')[2]}\n" for line in desired if line.startswith(f"{name} ")
-            )
-            partial = self._directory / f"{name}.tmp"
-            partial.write_text(_FILE.format(egress=egress, rules=rules), encoding="utf-8")
-            partial.replace(partial.with_suffix(".xml"))
+            _write(self._directory / f"{name}.xml", _FILE, desired, egress)
+        _write(self._zone, _ZONE_FILE, desired)
         # With an invalid file anywhere, firewalld falls back to its defaults, which admit only port 22.
         checked(self._run, "firewall-offline-cmd", "--check-config")
         if active:
@@ -109,6 +120,21 @@ class Firewalld:
                 return
             time.sleep(1)
         checked(self._run, "firewall-cmd", "--state")
+
+
+def _sources(zone: Path) -> list[str]:
+    text = zone.read_text(encoding="utf-8") if zone.exists() else ""
+    return _SOURCE.findall(re.sub(r"(?s)<rule.*?</rule>", "", text))
+
+
+def _write(path: Path, template: str, lines: list[str], egress: str = "") -> None:
+    rules = "".join(
+        f"  {line.partition(' ')[2]}\n" for line in lines if line.startswith(f"{path.stem} ")
+    )
+    path.parent.mkdir(mode=0o750, parents=True, exist_ok=True)
+    partial = path.with_suffix(".tmp")
+    partial.write_text(template.format(egress=egress, rules=rules), encoding="utf-8")
+    partial.replace(path)
 
 
 def _port(ports: Ports) -> str:

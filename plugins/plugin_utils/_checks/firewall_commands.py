@@ -84,12 +84,15 @@ def for_pods(where: Place, flow: Flow) -> Iterator[str]:
         yield from (f"ufw allow from {pods}", f"ufw route allow from {pods}")
     elif where.tool == UFW:
         yield f"ufw route allow to {pods}"
-    elif flow.source:
-        yield f"{_PERMANENT} --zone=trusted --add-source={pods}"
     else:
+        # Also needed for the policy, which firewalld 2 applies only if one side is bound to a zone.
+        yield f"{_PERMANENT} --zone=trusted --add-source={pods}"
+        if flow.source:
+            return
         policy = f"{_PERMANENT} --policy={_POLICY}"
         yield f"{_PERMANENT} --get-policies | grep -qw {_POLICY} || {_PERMANENT} --new-policy={_POLICY}"
-        yield f"{policy} --add-ingress-zone=ANY --add-egress-zone=ANY"
+        yield f"{policy} --add-ingress-zone=ANY"
+        yield f"{policy} --add-egress-zone=ANY"
         yield f"{policy} --add-rich-rule='rule family=ipv{flow.version} destination address={pods} accept'"
 
 

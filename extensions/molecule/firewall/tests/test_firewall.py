@@ -34,6 +34,20 @@ def test_from_another_node(host: Host, port: int, allowed: bool) -> None:
     assert ("Connection refused" in result.stderr) is allowed
 
 
+def test_pod_traffic_is_forwarded(host: Host) -> None:
+    script = """sysctl -qw net.ipv4.ip_forward=1
+        for n in 66 67; do
+          ip netns add pod$n
+          ip link add veth$n up type veth peer name eth0 netns pod$n
+          ip addr add 10.233.$n.1/24 dev veth$n
+          ip -n pod$n link set eth0 up
+          ip -n pod$n addr add 10.233.$n.2/24 dev eth0
+          ip -n pod$n route add default via 10.233.$n.1
+        done
+        ip netns exec pod66 socat -u /dev/null TCP:10.233.67.2:8080,connect-timeout=30"""
+    assert "Connection refused" in host.run("sudo -n sh -c %s", script).stderr
+
+
 def test_the_firewall_stays_on(host: Host) -> None:
     assert host.service("ufw" if host.backend.get_hostname() == "f1" else "firewalld").is_enabled
     assert "k8n" not in host.check_output("systemctl list-timers --all")

@@ -118,6 +118,21 @@ def test_rules_without_enabling(root):
     assert run[-1].startswith("ufw allow")
 
 
+def test_a_pod_subnet_stays_in_the_zone_that_it_has(root):
+    zones = root / "etc/firewalld/zones"
+    zones.mkdir(parents=True)
+    (zones / "trusted.xml").write_text(
+        '<zone><source address="10.5.0.0/16"/><rule><source address="fd00::/56"/></rule></zone>'
+    )
+    for changed in (True, False):
+        result = configured(
+            root, "firewalld", FIREWALLD_ON, pod_subnets=["10.5.0.0/16", "fd00::/56"]
+        )[0]
+        assert result["changed"] is changed
+    assert "fd00::/56" in (zones / "k8n-pods.xml").read_text()
+    assert "10.5.0.0" not in (zones / "k8n-pods.xml").read_text()
+
+
 def test_refusals(root):
     with pytest.raises(FirewallError, match="ufw is active"):
         configured(root, "firewalld", UFW_ON)
