@@ -45,6 +45,8 @@ from typing import Any, Iterable, Iterator, Mapping, Sequence, TypedDict
 THIS_HOST = "this host"
 CONTROL_NODE = "the control node"
 CONTROL_PLANE = "a control plane node"
+# The purpose of a command that changes nothing.
+DIAGNOSE = "To find the cause"
 
 
 class Command(TypedDict):

@@ -10,6 +10,7 @@
 from __future__ import annotations
 
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
+    DIAGNOSE,
     THIS_HOST,
     Command,
     on_control_node,
@@ -17,9 +18,6 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
 )
 
 from .._text.outside import word
-
-# The purpose of a command that changes nothing.
-DIAGNOSE = "To find the cause"
 
 
 def playbook(name: str, *arguments: str, purpose: str = "") -> Command:

@@ -13,9 +13,9 @@ from collections.abc import Collection
 from pathlib import Path
 from typing import NamedTuple
 
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import DIAGNOSE, Fix
 
-from .._checks.commands import DIAGNOSE, playbook
+from .._checks.commands import playbook
 from .._inventory import quorum
 from .._inventory.deployed import Deployed
 from .._live.cluster import Cluster

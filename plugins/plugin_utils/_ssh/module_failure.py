@@ -15,13 +15,13 @@ from typing import Any
 
 from ansible_collections.k8n.cluster.plugins.module_utils._hostname import prepare
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
+    DIAGNOSE,
     Problem,
     block,
     on_control_node,
     on_host,
 )
 
-from .._checks.commands import DIAGNOSE
 from .unreachable import lines_said
 
 _NO_PYTHON = re.compile(

@@ -19,12 +19,12 @@ from collections.abc import Sequence
 from typing import NamedTuple
 
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
+    DIAGNOSE,
     Fix,
     on_control_node,
     on_host,
 )
 
-from .._checks.commands import DIAGNOSE
 from .._text.outside import printable
 
 _FILE = "With the path from the message as FILE"

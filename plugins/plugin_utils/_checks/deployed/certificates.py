@@ -26,6 +26,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._cluster.certificates 
     maker,
 )
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
+    DIAGNOSE,
     Fix,
     block,
     on_control_plane,
@@ -33,7 +34,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
     warn,
 )
 
-from ..commands import DIAGNOSE, playbook, restart
+from ..commands import playbook, restart
 from ..model import Finding, Unknown
 from .model import Cluster, deployed, listed
 

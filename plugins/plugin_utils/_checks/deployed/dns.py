@@ -13,6 +13,7 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
+    DIAGNOSE,
     Fix,
     block,
     on_control_plane,
@@ -20,7 +21,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
 )
 
 from ..._text.outside import word
-from ..commands import DIAGNOSE, playbook
+from ..commands import playbook
 from ..isolation import isolated, isolated_by_place
 from ..model import Finding, Skipped, Unknown
 from . import view

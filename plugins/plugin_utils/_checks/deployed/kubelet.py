@@ -14,11 +14,16 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ansible_collections.k8n.cluster.plugins.module_utils._cluster.kubelet import FLANNEL
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, block, on_host
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
+    DIAGNOSE,
+    Fix,
+    block,
+    on_host,
+)
 
 from ..._live.nodes import Node
 from ..._text.outside import word
-from ..commands import DIAGNOSE, journal, restart
+from ..commands import journal, restart
 from ..isolation import isolated
 from ..model import Finding, Unknown
 from . import view

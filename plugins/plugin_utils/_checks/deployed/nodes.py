@@ -12,6 +12,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
+    DIAGNOSE,
     Fix,
     block,
     on_control_plane,
@@ -21,7 +22,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
 
 from ..._live.nodes import Node
 from ..._text.outside import word
-from ..commands import DIAGNOSE, journal, playbook, restart
+from ..commands import journal, playbook, restart
 from ..isolation import isolated, isolated_by_place
 from ..model import Finding, Unknown
 from . import control_plane, view

@@ -16,10 +16,15 @@ from ansible_collections.k8n.cluster.plugins.module_utils._cluster.pods import (
     NOT_READY,
     PULL_STATES,
 )
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, block, on_host, warn
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
+    DIAGNOSE,
+    Fix,
+    block,
+    on_host,
+    warn,
+)
 
 from ..._text.outside import word
-from ..commands import DIAGNOSE
 from ..isolation import isolated_by_place
 from ..model import Finding, Unknown
 from . import view

@@ -11,9 +11,14 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, block, on_host
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
+    DIAGNOSE,
+    Fix,
+    block,
+    on_host,
+)
 
-from ..commands import DIAGNOSE, journal
+from ..commands import journal
 from ..model import Finding, Stage, Unknown
 from .model import CLUSTER, Cluster, deployed
 

@@ -13,10 +13,15 @@ import ipaddress
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, block, on_host, warn
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
+    DIAGNOSE,
+    Fix,
+    block,
+    on_host,
+    warn,
+)
 
 from ..._text.outside import address, word
-from ..commands import DIAGNOSE
 from ..model import Check, Finding, Host, Skipped, Stage, Unknown
 from . import refusals
 

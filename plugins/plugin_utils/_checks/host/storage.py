@@ -14,6 +14,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
+    DIAGNOSE,
     Problem,
     block,
     on_host,
@@ -21,7 +22,6 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
 )
 
 from ..._text.outside import word
-from ..commands import DIAGNOSE
 from ..isolation import isolated
 from ..model import Check, Finding, Host, Stage, Unknown
 from ..reasons import NOT_READ

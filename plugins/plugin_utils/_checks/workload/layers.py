@@ -12,13 +12,13 @@ from __future__ import annotations
 from typing import NamedTuple
 
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
+    DIAGNOSE,
     Fix,
     on_control_plane,
     on_host,
 )
 from ansible_collections.k8n.cluster.plugins.module_utils._workload import kinds
 
-from ..commands import DIAGNOSE
 from ..deployed.model import deployed
 
 CHECKS = (

@@ -11,10 +11,15 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import Problem, block, warn
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
+    DIAGNOSE,
+    Problem,
+    block,
+    warn,
+)
 from ansible_collections.k8n.cluster.plugins.module_utils._workload import states
 
-from ..commands import DIAGNOSE, journal
+from ..commands import journal
 from ..deployed import view
 from ..deployed.model import CLUSTER, Cluster, deployed, listed
 from ..model import Finding, Skipped, Stage, Unknown
