@@ -30,6 +30,12 @@ def _binds_all(v: Variables) -> bool:
     return v.text("kube_apiserver_bind_address") in ("", "::", "0.0.0.0")
 
 
+def _endpoint_has_proxy_port(v: Variables) -> bool:
+    """False up to Kubespray 2.29, or if the user overrides it. The template may need facts, so it is not evaluated."""
+    template = v.values.raw("kube_apiserver_global_endpoint")
+    return template is None or "localhost:{{ loadbalancer_apiserver_port" in str(template)
+
+
 def _proxied_endpoint(v: Variables) -> str:
     """The endpoint, if the user's own no_proxy does not exempt it."""
     if not v.values.raw("https_proxy") or not v.values.text("no_proxy") or not v["https_proxy"]:
@@ -100,6 +106,7 @@ RULES = (
             and not v["loadbalancer_apiserver"]
             and v.on("loadbalancer_apiserver_localhost")
             and _other_port(v, "loadbalancer_apiserver_port")
+            and _endpoint_has_proxy_port(v)
             and v.text("kube_apiserver_bind_address") == "::"
         ),
         "The network plugin connects to the API at localhost:<loadbalancer_apiserver_port> on every node, but control "

@@ -102,4 +102,10 @@ RULES = (
         "Move the other entries to upstream_dns_servers.",
         "warn",
     ),
+    Rule(
+        lambda v: v.text("resolvconf_mode") == "host_resolvconf" and v.values.text("nameservers"),
+        "nameservers is a string instead of a list, so Kubespray fails on hosts that run systemd-resolved.",
+        "Set nameservers: [<nameservers>].",
+        "warn",
+    ),
 )

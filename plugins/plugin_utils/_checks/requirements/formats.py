@@ -43,6 +43,13 @@ def _list_of(expected: str, accepts: Callable[[Any], object]) -> Format:
     )
 
 
+def _flattened(form: Format) -> Format:
+    """Kubespray applies the flatten filter, so a single entry need not be in a list."""
+    return form._replace(
+        accepts=lambda value: form.accepts(value if isinstance(value, list) else [value])
+    )
+
+
 def _is_host(value: object) -> object:
     return address(str(value).strip("[]")) or re.fullmatch(_DOMAIN, str(value))
 
@@ -119,8 +126,9 @@ FORMATS: tuple[tuple[Condition, dict[Format, str]], ...] = (
             _HOST: "loadbalancer_apiserver.address",
             _IP: "kube_apiserver_bind_address",
             _NAME: "dns_domain",
-            _SANS: "supplementary_addresses_in_ssl_keys",
-            _FORWARDERS: "upstream_dns_servers nameservers",
+            _flattened(_SANS): "supplementary_addresses_in_ssl_keys",
+            _FORWARDERS: "upstream_dns_servers",
+            _flattened(_FORWARDERS): "nameservers",
             _ZONES: "coredns_external_zones",
             _STRINGS: "searchdomains tls_cipher_suites authorization_modes kubeadm_ignore_preflight_errors "
             "kube_apiserver_enable_admission_plugins",
@@ -217,7 +225,9 @@ FORMATS: tuple[tuple[Condition, dict[Format, str]], ...] = (
         {_NAMESPACE: "custom_cni_chart_namespace", _NAME: "custom_cni_chart_release_name"},
     ),
     (
-        _on("kube_oidc_auth"),
+        lambda v: (
+            v.on("kube_oidc_auth") and not v.on("kube_apiserver_use_authentication_config_file")
+        ),
         {
             _matching(
                 "an https:// URL without credentials or a query", r"https://[^\s@?#]+", hidden=True

@@ -44,6 +44,15 @@ def _peers(v: Variables, name: str) -> int:
     return len(v.text(name).split(",")) if v[name] else 0
 
 
+def _allocates_node_cidrs(v: Variables) -> bool:
+    """Only then does kubeadm validate the node prefix. With Kube-OVN it gets no pod subnet."""
+    return not (
+        v.uses("kube-ovn")
+        or (v.uses("calico") and not v.on("calico_ipam_host_local"))
+        or v.text("kube_kubeadm_controller_extra_args.allocate-node-cidrs") == "false"
+    )
+
+
 def _subnets(stack: str, suffix: str, bits: int) -> Iterator[Rule]:
     pods, services, prefix, pool = (
         name + suffix
@@ -62,7 +71,7 @@ def _subnets(stack: str, suffix: str, bits: int) -> Iterator[Rule]:
     yield Rule(
         lambda v: (
             v.on(stack)
-            and (not v.uses("calico") or v.on("calico_ipam_host_local"))
+            and _allocates_node_cidrs(v)
             and (net := v.network(pods))
             and v.text(prefix).isdecimal()
             and int(v.text(prefix)) - net.prefixlen > 16

@@ -43,8 +43,11 @@ def read(root: Path, values: Values, extra_vars: Collection[str]) -> dict[str, A
         "manages_host": mode != "none" and values.text("resolvconf_mode") == "host_resolvconf",
         "keeps_host_servers": not values.flag("disable_host_nameservers"),
         "disables_stub": bool(values.flag("systemd_resolved_disable_stub_listener")),
+        # Kubespray flattens them for /etc/resolv.conf, so a single address works too.
         "nameservers": [
-            str(each) for name in ("nameservers", "cloud_resolver") for each in _list(values, name)
+            str(each)
+            for name in ("nameservers", "cloud_resolver")
+            for each in _list(values, name) or filter(None, [values.text(name)])
         ],
         "upstream": None
         if unresolved

@@ -66,6 +66,7 @@ FAULTS = {
         "upstream_dns_servers: [dns.example.com]",
         "coredns_external_zones: [{zones: [example.com]}]",
         "supplementary_addresses_in_ssl_keys: [192.0.2.0/24]",
+        "supplementary_addresses_in_ssl_keys: '192.0.2.1,192.0.2.2'",
         "kube_feature_gates: [NodeSwap]",
         "kube_memory_reserved: 512MB",
         "event_ttl_duration: 1d",
@@ -105,6 +106,7 @@ FAULTS = {
     ],
     ("dns_misconfigured", "warn"): [
         "dns_mode: none",
+        "nameservers: 192.0.2.1",
         "resolvconf_mode: docker_dns",
         "searchdomains: [a, b, c, d, e]",
         "nameservers: [192.0.2.1, 192.0.2.2, 192.0.2.3]",
@@ -167,6 +169,13 @@ FAULTS = {
 }
 ROWS = [(text, expected) for expected, texts in FAULTS.items() for text in texts]
 VALID = [
+    "supplementary_addresses_in_ssl_keys: 192.0.2.1",
+    f"{LOCAL}, {CILIUM}, loadbalancer_apiserver_port: 8443, kube_apiserver_global_endpoint: 'https://192.0.2.2:6443'",
+    f"kube_network_plugin: kube-ovn, {IPV6}, kube_network_node_prefix_ipv6: 120",
+    f"{CILIUM}, {IPV6}, kube_network_node_prefix_ipv6: 120, "
+    "kube_kubeadm_controller_extra_args: {allocate-node-cidrs: 'false'}",
+    "kube_oidc_auth: true, kube_oidc_url: unused, kube_oidc_client_id: k8s, "
+    "kube_apiserver_use_authentication_config_file: true",
     f"{PROXY}, ip: 192.0.2.2, no_proxy: 'localhost,192.0.2.0/24'",
     f"{PROXY}, {BALANCER}, apiserver_loadbalancer_domain_name: api.example.com, no_proxy: .example.com",
     VIP,
@@ -217,6 +226,13 @@ def test_valid_settings_pass(text):
 @pytest.mark.parametrize("text", ["", VIP, CILIUM, "kube_network_plugin: kube-ovn"])
 def test_valid_settings_pass_with_the_real_defaults(text):
     assert evaluate.judge(host_values(ROOT, yaml.safe_load(f"{{{text}}}"))).problems == []
+
+
+@needs_kubespray
+def test_the_local_proxy_port_blocks_with_the_real_defaults():
+    given = yaml.safe_load(f"{{{CILIUM}, loadbalancer_apiserver_port: 8443}}")
+    (problem,) = evaluate.judge(host_values(ROOT, given)).problems
+    assert "localhost:8443" in problem["message"]
 
 
 def test_a_message_shows_the_value_unless_it_may_be_secret():
