@@ -88,6 +88,11 @@ def show(value: object, longest: int = _SHOWN) -> str:
     return text
 
 
+def is_vaulted(value: object) -> bool:
+    """Whether it is an inline !vault value, which is not a str."""
+    return type(value).__name__ in ("AnsibleVaultEncryptedUnicode", "EncryptedString")
+
+
 def _pieces(value: object, longest: int, depth: int = 0) -> Iterator[str]:
     """repr() of a value bit by bit, no deeper than a person could read."""
     if depth > MOST_DEPTH:
@@ -113,7 +118,7 @@ def _pieces(value: object, longest: int, depth: int = 0) -> Iterator[str]:
     elif isinstance(value, int) and not isinstance(value, bool):
         # Python writes no more than 4300 digits of a number, but reads more where they are hexadecimal.
         yield repr(value) if value.bit_length() <= 4 * longest else hex(value)
-    elif type(value).__name__ in ("AnsibleVaultEncryptedUnicode", "EncryptedString"):
+    elif is_vaulted(value):
         # Its repr() is the secret.
         yield "a value that is encrypted with ansible-vault"
     else:

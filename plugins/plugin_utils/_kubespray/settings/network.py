@@ -9,6 +9,7 @@
 
 from __future__ import annotations
 
+import re
 from typing import Any
 
 from .values import Values
@@ -74,8 +75,14 @@ def encapsulation(values: Values, plugin: str | None) -> str | None:
         return _named(values.text("flannel_backend_type"))
     if plugin == "kube-ovn":
         return _named(values.text("kube_ovn_tunnel_type"))
-    # kube-router puts packets to another subnet into IP-in-IP unless it is told not to.
-    return "ipip" if plugin == "kube-router" else None
+    return _kube_router(values) if plugin == "kube-router" else None
+
+
+def _kube_router(values: Values) -> str | None:
+    """It uses IP-in-IP between subnets unless its router or its overlay is off. The last flag counts."""
+    flags = re.findall(r"--enable-overlay=?(\w*)", str(values.get("kube_router_extra_args")))
+    overlay = not flags or values.truth(flags[-1]) is not False
+    return "ipip" if overlay and values.flag("kube_router_run_router") is not False else None
 
 
 def wireguard_of_cilium(values: Values) -> bool:

@@ -12,6 +12,7 @@ Evaluating is Ansible's own. What is not defined, or cannot be evaluated, is Non
 
 from __future__ import annotations
 
+import contextlib
 from collections.abc import Iterator, Mapping
 from typing import Any
 
@@ -19,6 +20,7 @@ from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.template import Templar
 
 from ..._ansible.templates import ERRORS, trusted
+from ..._text.outside import is_vaulted
 from ..assertions.judge import truth
 
 
@@ -71,6 +73,10 @@ class Values:
     def text(self, name: str) -> str | None:
         """A variable as text; None also where it is empty."""
         value = self.get(name)
+        # Before ansible-core 2.19, templating leaves it encrypted.
+        if is_vaulted(value):
+            with contextlib.suppress(*ERRORS):
+                value = str(value)
         return str(value).strip() or None if isinstance(value, (str, int, float)) else None
 
     def number(self, name: str) -> int | None:
