@@ -5,6 +5,8 @@
 kube_network_plugin: kube-router
 # The hosts share one subnet, and the lab's kernel may lack IPIP.
 kube_router_extra_args: [--enable-overlay=false]
+# Otherwise a pod cannot reach itself through a Service, which verify and the tests expect.
+kube_router_support_hairpin_mode: true
 kube_proxy_mode: nftables
 etcd_deployment_type: kubeadm
 kube_encrypt_secret_data: true
