@@ -80,16 +80,16 @@
     # Kubespray would not run it again, and fail later at the hosts that are to join. Without --skip-phases kubeadm
     # empties /var/lib/etcd below a member that Kubespray runs.
     - name: Stop where kubeadm init was broken off
-      ansible.builtin.fail:
+      k8n.cluster.fail_with_fix:
         msg: >-
           kubeadm init was interrupted on {{ inventory_hostname }} in an earlier run, and Kubespray does not run
           it again. Reset the host, then run the playbook again.
-
-          Run on {{ inventory_hostname }} as root:
-
-          {{ '  ' ~ (bin_dir | default('/usr/local/bin') | quote) }}/kubeadm reset -f
-          {{ '' if etcd_deployment_type | default('host') == 'kubeadm' else '--skip-phases=remove-etcd-member ' -}}
-          --cert-dir {{ kube_cert_dir | default(kube_config_dir | default('/etc/kubernetes') ~ '/ssl') | quote }}
+        host: "{{ inventory_hostname }}"
+        commands:
+          - >-
+            {{ bin_dir | default('/usr/local/bin') | quote }}/kubeadm reset -f
+            {{ '' if etcd_deployment_type | default('host') == 'kubeadm' else '--skip-phases=remove-etcd-member ' -}}
+            --cert-dir {{ kube_cert_dir | default(kube_config_dir | default('/etc/kubernetes') ~ '/ssl') | quote }}
       when: __k8n_kubeadm.initialized | default(none) is false
       ignore_errors: false
       any_errors_fatal: true

@@ -5,5 +5,5 @@
 - name: Know that it was planned
   ansible.builtin.assert:
     that: _k8n_step | length > 0
-    fail_msg: This is a step of k8n.cluster.apply, which ansible-playbook k8n.cluster.plan -b says beforehand.
+    fail_msg: This is a step of k8n.cluster.apply and cannot run alone. Start with k8n.cluster.plan.
     quiet: true

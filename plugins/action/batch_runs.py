@@ -15,6 +15,7 @@ from typing import Any, ClassVar
 from ansible import constants as C
 from ansible import context
 from ansible.utils.vars import load_extra_vars
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, on_control_node
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.refused import RefusedError
 from ansible_collections.k8n.cluster.plugins.plugin_utils._cluster_dir import record
 from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import (
@@ -128,7 +129,10 @@ def _mistakes(machines: list[str], here: Path) -> list[str]:
             found.append(f"k8n_batch_runners has {machine!r}, which is no command: {exc}.")
     if importlib.util.find_spec("ansible_runner") is None:
         found.append(
-            f"ansible-runner is missing here. Install it: {sys.executable} -m pip install ansible-runner"
+            Fix(
+                "ansible-runner is missing here.",
+                [on_control_node([sys.executable, "-m", "pip", "install", "ansible-runner"])],
+            )
         )
     if not ((here / record.FILE).is_file() and (here / payload.CONFIG).is_file()):
         found.append(

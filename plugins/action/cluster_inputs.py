@@ -25,6 +25,7 @@ from ansible.template import Templar
 from ansible.utils.display import Display
 from ansible.utils.vars import load_extra_vars
 from ansible.vars.manager import VariableManager
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, on_control_node
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible import (
     machine,
     settings,
@@ -56,6 +57,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action imp
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory.given import BASTION
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import collection
+from ansible_collections.k8n.cluster.plugins.plugin_utils._text.fixes import extended
 
 display = Display()
 _T = TypeVar("_T")
@@ -146,8 +148,11 @@ class ActionModule(ControllerAction):
         dropped = nodes.dropped(_known(place), hosts) if hosts is not None else ""
         if dropped and arguments["goes_on"]:
             mistakes.append(
-                f"{dropped}. For another cluster give another {directory.VARIABLE}; for one that was never made run "
-                "k8n.cluster.init with these nodes first."
+                extended(
+                    dropped,
+                    f" For another cluster give another {directory.VARIABLE}; for one that was never made run "
+                    "k8n.cluster.init with these nodes first.",
+                )
             )
         notes = [ignored] if ignored else []
         if hosts and not inventory.is_file():
@@ -161,6 +166,10 @@ class ActionModule(ControllerAction):
                 f"No cluster directory can be made from this; {len(mistakes)} to fix, each said above. "
                 "Nothing was written.",
             )
+        if dropped:
+            # Ansible wraps a warning, so the command is printed separately.
+            say(str(dropped))
+            dropped = Fix(dropped).text
         cores, memory = machine.cores(), machine.memory_mb()
         return {
             **({"warnings": [*([dropped] if dropped else []), *notes]} if dropped or notes else {}),
@@ -298,4 +307,14 @@ def _missing_programs(kubespray: source.Source | None) -> list[str]:
     packages = dict.fromkeys(
         package for program, package in wanted.items() if shutil.which(program) is None
     )
-    return [f"{package} is not installed here: apt-get install {package}" for package in packages]
+    return [
+        Fix(
+            f"{package} is not installed here.",
+            [
+                on_control_node(
+                    ["apt-get", "install", package], user="root", purpose="For Debian or Ubuntu"
+                )
+            ],
+        )
+        for package in packages
+    ]

@@ -303,4 +303,5 @@ class ActionModule(CheckAction):
             address=str(self._get_remote_addr(variables)),
             user=self._get_remote_user(),
             missing_key=key_file if key_file and not Path(key_file).expanduser().exists() else None,
+            key_file=str(Path(key_file).expanduser()) if key_file else None,
         )

@@ -70,6 +70,7 @@ from ansible import context
 from ansible.plugins.callback import CallbackBase
 from ansible.plugins.loader import callback_loader
 from ansible.release import __version__ as core_version
+from ansible_collections.k8n.cluster.plugins.plugin_utils._execution import fix_options
 from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state.store import StateError
 from ansible_collections.k8n.cluster.plugins.plugin_utils._progress import command, log
 from ansible_collections.k8n.cluster.plugins.plugin_utils._progress.report import Report, diffs
@@ -126,7 +127,7 @@ class CallbackModule(CallbackBase):
             self._display, self._log, self._screen.say, self._screen.unseen
         )
         columns = min(self._display.columns, _WIDEST)
-        report = Report(self._say, self._log.write, columns)
+        report = Report(self._say_with_options, self._log.write, columns)
         self._run = Run(
             playbook,
             call,
@@ -156,6 +157,9 @@ class CallbackModule(CallbackBase):
 
     def _say(self, text: str, color: str | None = None) -> None:
         self._screen.say(text, _COLORS.get(color or ""))
+
+    def _say_with_options(self, text: str, color: str | None = None) -> None:
+        self._say(fix_options.added(text), color)
 
     def _write(self, event: str, *arguments: Any, echo: bool = False) -> None:
         """Let the default callback write an event into the log, and onto the screen with echo."""

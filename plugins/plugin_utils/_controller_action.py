@@ -18,10 +18,11 @@ from typing import Any, ClassVar
 from ansible import constants as C
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import CONTROL_NODE, Fix
 
 from ._ansible import registered, without_facts
 from ._ansible.refused import RefusedError
+from ._execution import fix_options
 from ._files import private_file
 from ._files.state.store import StateError
 from ._text.outside import printable_lines
@@ -37,7 +38,7 @@ def bulleted(mistakes: Iterable[str]) -> str:
 
 def say(text: str, color: str | None = None) -> None:
     """Print a text of our own, which may hold names and words of others."""
-    display.display(printable_lines(text), color=color)
+    display.display(printable_lines(fix_options.added(text)), color=color)
 
 
 def columns() -> int:
@@ -92,6 +93,8 @@ class ControllerAction(ActionBase):
             if str(exc):
                 # Printed, since a task's result shows a line break as \n.
                 say(str(exc), C.COLOR_ERROR)
+            elif f" on {CONTROL_NODE}:\n" in exc.msg:
+                say(exc.msg, C.COLOR_ERROR)
             return {**result, **exc.values, "failed": True, "msg": printable_lines(exc.msg)}
         return {**result, "changed": False, **found}
 

@@ -12,7 +12,9 @@ from __future__ import annotations
 from typing import Any
 
 from ansible.plugins.action import ActionBase
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import DIAGNOSE, Fix, on_host
 
+from ._controller_action import say
 from ._ssh.module_result import cleaned
 
 
@@ -30,4 +32,16 @@ class HostModule(ActionBase):
         found = self._execute_module(task_vars=variables, wrap_async=self._task.async_val)
         host = str(self._task.delegate_to or variables.get("inventory_hostname"))
         python = self._discovered_interpreter if self._discovered_interpreter_key else None
-        return {**result, **cleaned(found, host, python)}
+        result = {**result, **cleaned(found, host, python)}
+        if result.get("failed") and (fix := journal_fix(str(result.get("msg")), host)):
+            say(str(fix))
+        return result
+
+
+def journal_fix(message: str, host: str) -> Fix | None:
+    """How to read the journal that a module's error refers to. The command takes no text from the host."""
+    for unit in ("etcd", "kubelet"):
+        if f"the {unit} journal" in message:
+            command = on_host(["journalctl", "-u", unit, "-n", "50"], host, purpose=DIAGNOSE)
+            return Fix(f"{unit} is not running on {host}.", [command])
+    return None

@@ -215,7 +215,7 @@ def test_a_missing_kubespray_is_explained_before_any_host(tmp_path: Path) -> Non
     assert (
         "ansible-galaxy collection install --force --no-deps git+https://"
         if TESTED_CORE_RUNS
-        else "Install it:  ansible-playbook k8n.cluster.controller -e k8n_dir=NAME"
+        else "on the control node:\n  ansible-playbook k8n.cluster.controller -e k8n_dir=NAME"
     ) in ran.output
 
 

@@ -53,9 +53,7 @@ class Service:
         try:
             output(["systemctl", "start", "etcd"], self._timeout, "systemctl", RecoveryError)
         except RecoveryError as exc:
-            raise RecoveryError(
-                "etcd has not started. Fix what 'journalctl -u etcd -n 50' says on this host"
-            ) from exc
+            raise RecoveryError("etcd has not started. Fix the error in the etcd journal") from exc
 
     def start_among(self, peers: Sequence[str]) -> None:
         """Start without data, in the cluster of these NAME=URL."""

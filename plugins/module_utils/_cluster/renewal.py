@@ -107,8 +107,8 @@ def _control_plane(places: Places, before: Mapping[str, int], timeout: float) ->
         _do(["systemctl", "is-active", "kubelet"])
     except RenewalError as exc:
         raise RenewalError(
-            "the kubelet does not run, and nothing else would start the API server again. Fix first what "
-            "'journalctl -u kubelet' says"
+            "the kubelet does not run, and nothing else would start the API server again. Fix the error in the "
+            "kubelet journal"
         ) from exc
     restarts.pods(places.bin_dir, RenewalError)
     old = _ends(places)

@@ -12,6 +12,8 @@ from __future__ import annotations
 import subprocess
 from pathlib import Path
 
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, on_control_node
+
 from .mistakes import InitError
 
 # The interpreter that k8n.cluster.controller has made for a cluster directory.
@@ -36,7 +38,10 @@ def callback_plugins(directory: Path, running: str) -> str:
         folder = ""
     if not Path(folder).is_absolute() or not Path(folder).is_dir():
         raise InitError(
-            f"k8n_ara: {interpreter} has no ARA. Install it: run k8n.cluster.controller with k8n_ara=true, or "
-            f"{interpreter} -m pip install 'ara[server]'."
+            Fix(
+                f"k8n_ara: {interpreter} has no ARA. Run k8n.cluster.controller with k8n_ara=true, "
+                "or install it with pip.",
+                [on_control_node([interpreter, "-m", "pip", "install", "ara[server]"])],
+            )
         )
     return folder

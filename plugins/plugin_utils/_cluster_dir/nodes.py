@@ -9,10 +9,13 @@
 
 from __future__ import annotations
 
+import shlex
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
+
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, on_control_node
 
 from .._inventory.cluster import build_cluster
 from .._inventory.items import split_words
@@ -154,10 +157,15 @@ def dropped(before: Iterable[Target], after: Iterable[Target]) -> str:
     names = _not_among(before, after)
     if not names:
         return ""
-    return (
+    remove = "ansible-playbook k8n.cluster.kubespray -b -e k8n_playbook=remove_node -e node="
+    return Fix(
         f"{VARIABLE} has fewer machines than {FILE} had: without {some(names, _NAMED)}. Kubespray does not remove a "
-        "node that is only taken out of the inventory; where one is in the cluster, put it back and run first: "
-        f"ansible-playbook k8n.cluster.kubespray -e k8n_playbook=remove_node -e node={','.join(names[:_NAMED])}"
+        "node that is only taken out of the inventory. If one is in the cluster, put it back and remove it first.",
+        [
+            on_control_node(
+                remove + shlex.quote(",".join(names)), purpose="In the cluster directory"
+            )
+        ],
     )
 
 

@@ -18,8 +18,12 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import on_control_node, on_host
+
 from .._kubespray.variable_names import Use
+from .._text.fixes import command_lines
 from .._text.lines import counted, table
+from .._text.outside import word
 from .._text.words import some
 from .ara import FOLDER as ARA_FOLDER
 from .directory import export_config
@@ -128,8 +132,17 @@ def host_keys(found: Found, check: bool) -> str:
     if found.added:
         rows = [(target.name, key.fingerprint, key.kind) for target, key in found.added]
         lines += [
-            f"HOST KEYS, {'to be' if check else 'now'} trusted as the hosts showed them. To be sure, compare",
-            "with each host's console: ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub",
+            f"HOST KEYS, {'to be' if check else 'now'} trusted as the hosts showed them.",
+            *command_lines(
+                [
+                    on_host(
+                        "ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub",
+                        "each host's console",
+                        user="",
+                        purpose="To compare",
+                    )
+                ]
+            ),
             "",
             *table(("HOST", "FINGERPRINT", "KIND"), rows),
         ]
@@ -145,8 +158,15 @@ def host_keys(found: Found, check: bool) -> str:
             "",
             "Another port is ansible_port, and another address ansible_host: of the host in cluster.k8n.yml, or in",
             "group_vars or host_vars. A host that only a jump host reaches is asked there where cluster.k8n.yml has",
-            "bastion: user@address, which this user's ssh must get into without a question. Else by hand:",
-            "  ssh JUMPHOST ssh-keyscan -t ed25519 ADDRESS > keys; then -e k8n_known_hosts=keys",
+            "bastion: user@address, which this user's ssh must get into without a question.",
+            "Otherwise, collect the keys manually and pass -e k8n_known_hosts=keys.",
+            *command_lines(
+                on_control_node(
+                    f"ssh JUMPHOST ssh-keyscan -t ed25519 -p {each.port} {word(each.address)} >> keys",
+                    purpose="With your jump host as JUMPHOST",
+                )
+                for each, _why in found.silent
+            ),
         ]
     return "\n".join(lines).lstrip("\n")
 

@@ -13,9 +13,12 @@ import re
 from dataclasses import dataclass
 from pathlib import Path
 
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix
+
 from .._kubespray import collection
 from .._kubespray.collection import SAMPLE
 from .._kubespray.installation import release
+from .._kubespray.installation.origin import STORE_CREDENTIALS
 from .._text import secrets
 from .mistakes import InitError, expand
 
@@ -62,8 +65,10 @@ def choose(
     elif secrets.in_url(repository):
         # git would get it as an argument, which every user of the machine can read; so not quoted here either.
         mistakes.append(
-            f"{_SOURCE}: the URL holds a login or a token; keep it in a credential helper of git (git config --global "
-            "credential.helper store) and leave out what stands before the @ or looks like a key."
+            Fix(
+                f"{_SOURCE}: the URL contains credentials. Remove them, and use a git credential helper.",
+                [STORE_CREDENTIALS],
+            )
         )
     elif repository.startswith("-") or re.search(r"\s", repository):
         mistakes.append(f"{_SOURCE}: {repository!r} is not a repository; give a git URL or a path.")

@@ -21,6 +21,16 @@ class Option(NamedTuple):
     words: tuple[str, ...]
 
 
+def of_command(argv: list[str]) -> list[Option]:
+    """The options of a command line that ansible-playbook has accepted."""
+    # Importing ansible.cli checks the standard streams, and exits if they are not those of a command.
+    from ansible.cli.playbook import PlaybookCLI
+
+    cli = PlaybookCLI(argv)
+    cli.init_parser()
+    return list(split(argv[1:], cli.parser._option_string_actions))
+
+
 def split(arguments: Sequence[str], actions: Mapping[str, Action]) -> Iterator[Option]:
     """The options among arguments that a parser with these actions, by flag, has accepted."""
     words = iter(arguments)

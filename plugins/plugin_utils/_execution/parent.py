@@ -44,11 +44,6 @@ class Parent:
 
     def argv(self, playbook: str, without: Collection[str]) -> list[str]:
         """This run's command without its playbooks and the named options. playbook is the one that starts the child."""
-        # Importing ansible.cli checks the standard streams, and exits if they are not those of a command.
-        from ansible.cli.playbook import PlaybookCLI
-
-        cli = PlaybookCLI(sys.argv)
-        cli.init_parser()
         dropped = {*without, "start_at_task"}
         if self._task:
             dropped.update(passwords.OPTIONS)
@@ -57,7 +52,7 @@ class Parent:
                 dropped.add("tags")
             if is_imported(playbook):
                 dropped.add("skip_tags")
-        found = options.split(sys.argv[1:], cli.parser._option_string_actions)
+        found = options.of_command(sys.argv)
         # python -m ansible takes the name of the command first.
         first = ["playbook"] if Path(sys.argv[0]).name == "__main__.py" else []
         kept = [word for each in found if each.name not in dropped for word in each.words]

@@ -23,7 +23,7 @@ from .._cluster_dir import up
 from .._files.state.store import DIRECTORY, StateError
 from .._lifecycle import model, run
 from .._progress.command import STEP, TYPED
-from . import streams
+from . import fix_options, streams
 from .child import StoppedError
 from .lock import holder
 from .parent import Parent
@@ -48,7 +48,12 @@ def steps(parent: Parent, path: Path, check_mode: bool = False) -> dict[str, Any
     # A run with --limit needs the facts that the previous one cached.
     program, *options = parent.argv("k8n.cluster.apply", without=("flush_cache",))
     command = [*up.program(program), *options, *([] if context.CLIARGS.get("become") else ["-b"])]
-    environment = {STEP: "1", **holder.shared(), **_fact_cache(directory)}
+    environment = {
+        STEP: "1",
+        fix_options.INHERITED: fix_options.of_run(),
+        **holder.shared(),
+        **_fact_cache(directory),
+    }
     messages = []
 
     def call(arguments: Sequence[str]) -> int:
@@ -56,7 +61,7 @@ def steps(parent: Parent, path: Path, check_mode: bool = False) -> dict[str, Any
 
     def say(text: str) -> None:
         messages.append(text.strip())
-        streams.say(text)
+        streams.say(fix_options.added(text))
 
     try:
         code = run.run(plan, list(context.CLIARGS["inventory"]), directory, call, say)
@@ -92,7 +97,13 @@ def site(parent: Parent, directory: Path, check_mode: bool = False) -> dict[str,
     playbook = str(directory / up.SITE)
     try:
         code = parent.run(
-            command.argv, playbook, {**command.environment, TYPED: json.dumps(sys.argv)}
+            command.argv,
+            playbook,
+            {
+                **command.environment,
+                TYPED: json.dumps(sys.argv),
+                fix_options.INHERITED: fix_options.of_run(without=("inventory",)),
+            },
         )
     except StoppedError as exc:
         raise RefusedError("", _INTERRUPTED, **result) from exc

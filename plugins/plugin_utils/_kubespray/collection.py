@@ -23,6 +23,11 @@ from pathlib import Path
 from typing import Any
 
 import yaml
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
+    Command,
+    Fix,
+    on_control_node,
+)
 
 SAMPLE = Path("inventory") / "sample" / "group_vars"
 
@@ -44,7 +49,7 @@ REF = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_./+-]*")
 _PINNED = re.compile(r"(?P<name>.+)@(?P<commit>[0-9a-f]{40}(?:[0-9a-f]{24})?)")
 NOT_INSTALLED = f"Kubespray is not installed: the collection {COLLECTION} is in none of Ansible's collection paths."
 # Kubespray and all that it asks for, whatever Python runs this.
-_IN_A_VENV = "ansible-playbook k8n.cluster.controller -e k8n_dir=NAME && . NAME/activate"
+IN_A_VENV = "ansible-playbook k8n.cluster.controller -e k8n_dir=NAME && . NAME/activate"
 # The variables of the play in playbooks/ansible_version.yml, to the operators its task applies to them.
 _WINDOW_VARIABLES = {"minimal_ansible_version": ">=", "maximal_ansible_version": "<"}
 
@@ -56,9 +61,11 @@ class KubesprayError(Exception):
     """
 
     def __init__(self, why: str, installed: Path | None = None) -> None:
-        cure = f" Install it again: {install_again(installed)}" if installed else ""
-        super().__init__(f"{why}{cure}")
-        self.why = why
+        text = why
+        if installed:
+            text = Fix(f"{why} Reinstall Kubespray.", [installing(install_again(installed))])
+        super().__init__(str(text))
+        self.why = Fix(why).text
 
 
 @dataclass(frozen=True)
@@ -180,9 +187,21 @@ def _unreadable(root: Path, path: Path, exc: Exception) -> KubesprayError:
 def unreadable(path: Path, exc: Exception) -> KubesprayError:
     """A file of Kubespray's roles or playbooks that cannot be read."""
     why = " ".join(str(exc).split())
-    return KubesprayError(
-        f"{path}: this file of Kubespray cannot be read: {why}. Install Kubespray again: {install_command()}"
-    )
+    return damaged(f"{path}: this file of Kubespray cannot be read: {why}.")
+
+
+def damaged(why: str) -> KubesprayError:
+    """An error that a reinstallation fixes."""
+    return KubesprayError(Fix(f"{why} Reinstall Kubespray.", [installing(install_command())]))
+
+
+def installing(line: str) -> Command:
+    """An installation command, with the cluster directory filled in if Ansible runs in one."""
+    if IN_A_VENV not in line:
+        return on_control_node(line)
+    if own_installation():
+        return on_control_node(line.replace(IN_A_VENV, IN_A_VENV.replace("NAME", ".")))
+    return on_control_node(line, purpose="With your cluster directory as NAME")
 
 
 def _takes_packages() -> bool:
@@ -200,7 +219,7 @@ def pip_install(packages: str) -> str:
     return (
         f"{shlex.quote(sys.executable)} -m pip install {packages}"
         if _takes_packages()
-        else _IN_A_VENV
+        else IN_A_VENV
     )
 
 
@@ -218,7 +237,7 @@ def install_command() -> str:
     Beside another ansible-core it would not run, and ansible-galaxy 2.21 refuses it: then it gets a venv of its own.
     """
     if not (_takes_packages() and _has_tested_core()):
-        return _IN_A_VENV
+        return IN_A_VENV
     return (
         f"{pip_install('distlib')} && "
         f"ansible-galaxy collection install --force --no-deps git+{SOURCE},{TESTED_VERSION}"
@@ -236,12 +255,12 @@ def install_again(path: Path) -> str:
 def not_installed() -> str:
     """What to say where there is no Kubespray."""
     script = own_installation()
-    cure = (
-        f"In each new shell:  . {shlex.quote(str(script))}"
+    command = (
+        on_control_node([".", str(script)], purpose="In each new shell")
         if script
-        else f"Install it:  {install_command()}"
+        else installing(install_command())
     )
-    return f"{NOT_INSTALLED}\n  {cure}"
+    return str(Fix(NOT_INSTALLED, [command]))
 
 
 def own_installation() -> Path | None:

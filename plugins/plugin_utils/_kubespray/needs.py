@@ -18,10 +18,13 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from pathlib import Path
 
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, on_control_node
+
 from .collection import (
     Kubespray,
     KubesprayError,
     find,
+    installing,
     metadata,
     not_installed,
     pip_install,
@@ -158,18 +161,22 @@ def usable(path: Path | None, core_version: str) -> Kubespray:
     kubespray = read(path)
     if not accepts(kubespray, core_version):
         raise KubesprayError(
-            f"Kubespray {kubespray.version} in {path} wants ansible-core {kubespray.window}; "
-            f"this is ansible-core {core_version}.\n"
-            f"  Make a venv of its own for it:  {venv_command(path)}\n"
-            f"  and run from there:  kubespray-venv/bin/ansible-playbook ...\n"
-            f"  or install a Kubespray for this core; its releases name theirs in meta/runtime.yml."
+            Fix(
+                f"Kubespray {kubespray.version} in {path} wants ansible-core {kubespray.window}; "
+                f"this is ansible-core {core_version}.\n"
+                "  Create a virtual environment for it, or install a Kubespray release whose meta/runtime.yml "
+                "accepts this ansible-core.",
+                [on_control_node(f"{venv_command(path)} && . kubespray-venv/bin/activate")],
+            )
         )
     missing = [need.name for need in needs(path) if need.found is None]
     if missing:
         requirements_file = shlex.quote(str(path / "requirements.txt"))
         raise KubesprayError(
-            f"Kubespray {kubespray.version} in {path} needs what this Python ({sys.executable}) does not have: "
-            f"{', '.join(missing)}.\n"
-            f"  Install it:  {pip_install(f'-r {requirements_file}')}"
+            Fix(
+                f"Kubespray {kubespray.version} in {path} needs what this Python ({sys.executable}) does not have: "
+                f"{', '.join(missing)}.",
+                [installing(pip_install(f"-r {requirements_file}"))],
+            )
         )
     return kubespray

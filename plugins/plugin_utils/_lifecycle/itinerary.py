@@ -15,6 +15,8 @@ from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any, NamedTuple
 
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix
+
 from .._checks.deployed.model import ADOPT, APPLY, PLAN
 from .._checks.settings.kept import UPGRADE
 from .._cluster_dir import record
@@ -22,6 +24,7 @@ from .._inventory import deployed
 from .._kubespray import versions
 from .._kubespray.collection import SOURCE
 from .._kubespray.settings.unread import Unread
+from .._text.fixes import command_lines
 from .._text.lines import counted, table, wrapped
 from .._text.outside import show
 from .._text.words import some
@@ -77,9 +80,10 @@ def lines(
         )
     for number, step in enumerate(found, 1):
         yield f"\n{number}. {step.before.tag} to {step.after.tag}"
-        for sentence in _sentences(step):
-            begin, *rest = wrapped(sentence, columns, "     ")
+        for fix in map(Fix, _sentences(step)):
+            begin, *rest = wrapped(fix.text, columns, "     ")
             yield from (f"   - {begin.lstrip()}", *rest)
+            yield from command_lines(fix.commands, "     ", columns)
         if step.after.python and not step.changes.plugin:
             yield ""
             yield from (f"   {each}" for each in _commands(step, source, folder))

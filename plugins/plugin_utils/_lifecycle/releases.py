@@ -15,6 +15,7 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from ansible.module_utils.parsing.convert_bool import boolean
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix
 
 from .._kubespray import collection, variable_names, versions
 from .._kubespray.installation import pythons
@@ -73,7 +74,8 @@ def read(tag: str, root: Path, values: Values, search_path: str) -> Release:
     try:
         python = pythons.wanted(kubespray, "", search_path).text
     except pythons.PythonError as exc:
-        trouble = " ".join(str(exc).split())
+        fix = Fix(exc.args[0])
+        trouble = Fix(" ".join(fix.text.split()), fix.commands)
         if pythons.is_too_old(kubespray.ansible_core):
             trouble = (
                 f"This collection does not run on ansible-core {kubespray.window}. Make this step with Kubespray's own "

@@ -332,6 +332,23 @@ def filled(fix: str, address: str, user: str | None = None) -> Fix:
     )
 
 
+def with_key(fix: Fix, found: Reason, key_file: str) -> Fix:
+    """The fix with the configured private key as FILE, unless ssh may mean another key."""
+    named = any(f"{quote}{key_file}{quote}" in found.text for quote in "'\"")
+    only_key = not found.of_jump_host and list(fix.commands) == _ONE_KEY
+    if not (named or only_key):
+        return fix
+    return Fix(
+        fix.text,
+        (
+            on_control_node(each["line"].replace("FILE", shlex.quote(key_file)))
+            if each["purpose"] in (_FILE, _KEY)
+            else each
+            for each in fix.commands
+        ),
+    )
+
+
 def find(lines: Sequence[str]) -> Reason:
     """The reason among the lines that ssh said."""
     jump = any(map(_THROUGH_A_PROGRAM.search, lines))

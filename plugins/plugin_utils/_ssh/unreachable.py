@@ -13,7 +13,7 @@ import re
 
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import Problem, block
 
-from .reasons import CHANGED, filled, find
+from .reasons import CHANGED, filled, find, with_key
 
 _MAX_LENGTH = 200
 # What ssh says beside the reason.
@@ -40,12 +40,17 @@ def lines_said(text: str) -> list[str]:
 
 
 def unreachable(
-    text: str, address: str, user: str | None = None, missing_key: str | None = None
+    text: str,
+    address: str,
+    user: str | None = None,
+    missing_key: str | None = None,
+    key_file: str | None = None,
 ) -> Problem:
     """The problem of a host that Ansible cannot connect to.
 
     text: the connection error; address and user: where and as whom it tried; missing_key: the
-    private key file that it was told to use and that is not there, of which ssh says nothing.
+    private key file that it was told to use and that is not there, of which ssh says nothing;
+    key_file: the configured private key file.
     """
     lines = [
         _PREFIX.sub("", line).rstrip(".") for line in lines_said(_PREFIX.sub("", text.strip()))
@@ -58,8 +63,9 @@ def unreachable(
         why += f", and there is no file {missing_key} here (ansible_ssh_private_key_file)"
     login = f"{user}@{address}" if user else address
     whose = " through its jump host" if found.of_jump_host else ""
+    fix = filled(found.fix, address, user)
     return block(
         "unreachable",
         f"Ansible cannot connect to {login}{whose}: {why}.",
-        filled(found.fix, address, user),
+        with_key(fix, found, key_file) if key_file else fix,
     )

@@ -9,24 +9,28 @@
 
 # Git writes the address into the folder, and that goes wherever the stick goes.
 - name: Check that no login gets into it
-  ansible.builtin.assert:
-    that: bundle_kubespray_source is not match('https?://[^/]*@')
-    fail_msg: >-
+  k8n.cluster.fail_with_fix:
+    msg: >-
       k8n_kubespray_source holds a login, which would be on the stick. Leave out what stands before its @, and give it
-      to git's own store: git config --global credential.helper store
-    quiet: true
+      to git's own store.
+    commands:
+      - git config --global credential.helper store
+  when: bundle_kubespray_source is match('https?://[^/]*@')
 
 - name: Ask which Kubespray this is
   k8n.cluster.kubespray_settings:
   register: __bundle_settings
 
 - name: Check that there is one
-  ansible.builtin.assert:
-    that: __bundle_settings.kubespray is mapping
-    fail_msg: >-
-      No Kubespray is in use here, and its version says what belongs into the bundle. In a cluster directory:
-      . ./activate - elsewhere: ansible-playbook k8n.cluster.controller -e k8n_dir=FOLDER && . FOLDER/activate
-    quiet: true
+  k8n.cluster.fail_with_fix:
+    msg: >-
+      No Kubespray is in use here, and its version says what belongs into the bundle. Install and activate one. If your
+      cluster directory already has one, skip the first command.
+    purpose: With your cluster directory as NAME
+    commands:
+      - ansible-playbook k8n.cluster.controller -e k8n_dir=NAME
+      - . NAME/activate
+  when: __bundle_settings.kubespray is not mapping
 
 - name: Check the tools and the pinned versions
   k8n.cluster.bundle:

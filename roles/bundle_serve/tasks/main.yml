@@ -7,10 +7,14 @@
   register: __bundle_serve_found
 
 - name: Check what was given
-  ansible.builtin.assert:
-    that: _bundle_serve_mistakes | length == 0
-    fail_msg: "{{ _bundle_serve_mistakes | join(' ') }}"
-    quiet: true
+  k8n.cluster.fail_with_fix:
+    msg: "{{ _bundle_serve_mistakes | join(' ') }}"
+    purpose: To create a bundle while you have internet access
+    commands: >-
+      {{ [] if __bundle_serve_found.stat.exists else
+         ['ansible-playbook k8n.cluster.bundle -e '
+          ~ ({'k8n_bundle': bundle_serve_dir or 'bundle'} | to_json | quote)] }}
+  when: _bundle_serve_mistakes | length > 0
 
 - name: Read what is in it
   ansible.builtin.slurp:

@@ -56,14 +56,16 @@
   delay: 1
 
 - name: Check that it may read the files
-  ansible.builtin.assert:
-    that: __bundle_serve_file.status == 200
-    fail_msg: >-
-      nginx cannot read {{ bundle_serve_dir }}/files (status {{ __bundle_serve_file.status }}): it has its own
-      login. Put the folder where every login may enter, such as /srv/bundle, and let every login read it:
-      chmod -R a+rX {{ bundle_serve_dir }}
-    quiet: true
-  when: __bundle_serve_file is not skipped
+  k8n.cluster.fail_with_fix:
+    msg: >-
+      nginx cannot read {{ bundle_serve_dir }}/files (status {{ __bundle_serve_file.status }}): it runs as another
+      user. Keep the bundle in a directory that all users can enter, such as /srv/bundle, and make it readable.
+    host: "{{ inventory_hostname }}"
+    commands:
+      - chmod -R a+rX {{ bundle_serve_dir | quote }}
+  when:
+    - __bundle_serve_file is not skipped
+    - __bundle_serve_file.status != 200
 
 - name: Tell Kubespray where they are
   ansible.builtin.copy:

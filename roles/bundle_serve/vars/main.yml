@@ -4,8 +4,8 @@
 _bundle_serve_mistakes: >-
   {{ []
      + ([] if __bundle_serve_found.stat.exists else
-        ["There is no bundle in '" ~ bundle_serve_dir ~ "': it has no manifest.json. Make one where there is internet"
-         " (ansible-playbook k8n.cluster.bundle -e k8n_bundle=FOLDER) and name its folder here, too."])
+        ["There is no bundle in '" ~ bundle_serve_dir ~ "': it has no manifest.json. Set k8n_bundle to the directory"
+         " of a bundle."])
      + ([] if ansible_facts.os_family == 'Debian' else
         ["This machine has " ~ ansible_facts.distribution ~ ", and the role installs packages of Debian and Ubuntu:"
          " serve the bundle with servers of your own, as docs/air-gapped.md says."])

@@ -52,6 +52,8 @@ argument_specs:
       prepare_sudo:
         description:
           - Install sudo and add the SSH user to the distribution's sudo group, C(sudo) or C(wheel).
+          - If become works without sudo on a host, for example with C(su), sudo is installed only if
+            O(prepare_passwordless_sudo=true) or O(prepare_grant_via) is not V(none).
           - If V(false), no privileges are granted, regardless of O(prepare_grant_via).
         type: bool
         default: true

@@ -48,10 +48,13 @@
       {{ dict(__prepare_probe.stdout | default('') | regex_findall('k8n_prepare ([^=\s]+)=([^\r\n]*)')) }}
 
 - name: Refuse a login that does not run commands
-  ansible.builtin.fail:
+  k8n.cluster.fail_with_fix:
     msg: >-
       The login could not run a shell command on this host, it answered '{{ __prepare_probe.stdout | trim }}'.
-      Give the login a shell (usermod -s /bin/bash LOGIN) or log in as another user (ansible_user).
+      Give the login a shell or log in as another user (ansible_user).
+    host: "{{ inventory_hostname }}"
+    commands:
+      - usermod -s /bin/bash {{ ansible_user | default('USER', true) | quote }}
   when: "'time_systemd-timesyncd' not in __prepare_host"
 
 # Where sudo asks for a password only Ansible itself can try: -K is in no variable.

@@ -3,8 +3,12 @@
 ---
 # Everything that would stop this role half-way, before the host is changed: one line for each mistake.
 - name: Refuse what cannot work
-  ansible.builtin.fail:
+  k8n.cluster.fail_with_fix:
     msg: "{{ _prepare_mistakes.splitlines() | join(' ') }}"
+    purpose: For Flatcar or Fedora CoreOS
+    commands: >-
+      {{ ['ansible-playbook kubernetes_sigs.kubespray.facts -b']
+         if prepare_python | bool and not __prepare_host.python and not __prepare_host.packages else [] }}
   when: _prepare_mistakes | default('', true) | trim | length > 0
   vars:
     _prepare_label_regex: '[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?'
@@ -30,8 +34,7 @@
       {% elif not __prepare_host.python and not __prepare_host.packages %}
       There is no Python 3.8 or later, and {{ __prepare_host.os }} has none of the package managers that could {# -#}
       install it (apt-get, dnf, yum, zypper). Install one by hand; on Flatcar and Fedora CoreOS Kubespray does {# -#}
-      it: ansible-playbook kubernetes_sigs.kubespray.facts -b, for Flatcar with {# -#}
-      ansible_python_interpreter: /opt/bin/python.
+      it. For Flatcar, set ansible_python_interpreter: /opt/bin/python.
       {% endif %}
       {% if (prepare_sshd_max_sessions is not none or prepare_sshd_max_startups is not none)
             and not __prepare_host.sshd_folder %}

@@ -32,13 +32,15 @@
   when: not ansible_check_mode
 
 - name: Refuse an sshd configuration that overrides the limits
-  ansible.builtin.fail:
+  k8n.cluster.fail_with_fix:
     msg: >-
       sshd uses {{ _prepare_sshd_limits | join(' and ') }} instead of the limits in
       /etc/ssh/sshd_config.d/00-k8n.conf. Look for MaxSessions and MaxStartups in /etc/ssh/sshd_config, which must hold
-      "Include /etc/ssh/sshd_config.d/*.conf" before them. Fix it and
-      run "systemctl reload {{ __prepare_host.sshd or 'ssh' }}", or leave
+      "Include /etc/ssh/sshd_config.d/*.conf" before them. Fix it and reload sshd, or leave
       prepare_sshd_max_sessions and prepare_sshd_max_startups unset.
+    host: "{{ inventory_hostname }}"
+    commands:
+      - systemctl reload {{ 'sshd' if __prepare_host.sshd == 'sshd' else 'ssh' }}
   when:
     - not ansible_check_mode
     - >-

@@ -103,7 +103,8 @@ def test_a_system_that_only_kubespray_brings_a_python_to(tmp_path: Path) -> None
     done = apart.ansible(tmp_path, "playbook", "site.yml")
     assert (
         "There is no Python 3.8 or later, and flatcar 4081.2.0 has none of the package managers that could install it "
-        "(apt-get, dnf, yum, zypper). Install one by hand; on Flatcar and Fedora CoreOS Kubespray does it: "
-        "ansible-playbook kubernetes_sigs.kubespray.facts -b, for Flatcar with ansible_python_interpreter: "
-        "/opt/bin/python."
+        "(apt-get, dnf, yum, zypper). Install one by hand; on Flatcar and Fedora CoreOS Kubespray does it. "
+        "For Flatcar, set ansible_python_interpreter: /opt/bin/python.\n"
+        "For Flatcar or Fedora CoreOS, run on the control node:\n"
+        "  ansible-playbook kubernetes_sigs.kubespray.facts -b\n"
     ) in done.stdout

@@ -176,7 +176,7 @@ def _common_args(ssh: Ssh, role_default: Callable[[str], bool]) -> Iterator[Find
     try:
         lost = elsewhere and role_default("ansible_ssh_common_args")
     except KubesprayError as exc:
-        yield Unknown("ssh_common_args_lost", str(exc))
+        yield Unknown("ssh_common_args_lost", exc.why)
         return
     if lost:
         yield warn(

@@ -143,10 +143,7 @@ def _core(kubespray: collection.Kubespray, core_version: str) -> Problem:
         f"this is ansible-core {core_version}.",
         "Create a virtual environment with a matching ansible-core.",
         [
-            on_control_node(
-                "ansible-playbook k8n.cluster.controller -e k8n_dir=NAME && . NAME/activate",
-                purpose="With your cluster directory as NAME",
-            ),
+            collection.installing(collection.IN_A_VENV),
             on_control_node(
                 f"{_needs.venv_command(kubespray.path)} && . kubespray-venv/bin/activate",
                 purpose="Without a cluster directory",

@@ -24,7 +24,7 @@ from typing import Any
 
 import yaml
 
-from ..collection import COLLECTION, SWITCH, KubesprayError, install_command, unreadable
+from ..collection import COLLECTION, SWITCH, KubesprayError, damaged, unreadable
 from ..loader import Loader
 from .names import slug
 
@@ -147,10 +147,9 @@ def read(root: Path) -> Catalog:
         for name in sets(text.task):
             catalog.setters.setdefault(name, set()).add(text.place.file)
     if all(gate.fixed for gate in catalog.gates.values()):
-        raise KubesprayError(
+        raise damaged(
             f"{root}: no task of roles/*/tasks depends on {SWITCH}, so that none of its checks could be audited. "
-            f"Either this is not a whole Kubespray, or this version of k8n.cluster is too old for it. "
-            f"Install it again: {install_command()}"
+            f"Either this is not a whole Kubespray, or this version of k8n.cluster is too old for it."
         )
     return catalog
 
@@ -171,17 +170,13 @@ def _document(path: Path) -> Iterator[tuple[int, Any]]:
         if node is None:
             return
         if not isinstance(node, yaml.SequenceNode):
-            raise KubesprayError(
-                f"{path}, line {node.start_mark.line + 1}: this is not a list of tasks. "
-                f"Install Kubespray again: {install_command()}"
-            )
+            raise damaged(f"{path}, line {node.start_mark.line + 1}: this is not a list of tasks.")
         for entry in node.value:
             yield entry.start_mark.line + 1, _with_lines(loader, entry)
     except yaml.MarkedYAMLError as exc:
         line = exc.problem_mark.line + 1 if exc.problem_mark else 1
-        raise KubesprayError(
-            f"{path}, line {line}: Kubespray's task file is not YAML: {exc.problem}. "
-            f"Install Kubespray again: {install_command()}"
+        raise damaged(
+            f"{path}, line {line}: Kubespray's task file is not YAML: {exc.problem}."
         ) from exc
     except (OSError, ValueError, yaml.YAMLError) as exc:  # the last: signs that YAML does not allow
         raise unreadable(path, exc) from exc

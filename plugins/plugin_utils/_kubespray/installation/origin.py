@@ -19,6 +19,8 @@ from dataclasses import dataclass
 from pathlib import Path
 from urllib.parse import urlsplit
 
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, on_control_node
+
 from ..._text import secrets
 from ..._text.outside import printable
 from .. import collection
@@ -32,11 +34,12 @@ _FETCH_SECONDS = 900
 _LONGEST_SAID = 300
 _TRUST = "git config --global --add safe.directory "
 _COMMIT = re.compile(r"[0-9a-f]{7,64}")
+STORE_CREDENTIALS = on_control_node("git config --global credential.helper store")
 # Of a URL; what it begins with is whose it is.
-_SECRET = (
+_SECRET = Fix(
     "holds a login or a token, which git would show to every login of this machine. Leave out of the URL what stands "
-    "before its @ or looks like a key in it, and give it to git's own store: "
-    "git config --global credential.helper store"
+    "before its @ or looks like a key in it, and give it to git's own store.",
+    [STORE_CREDENTIALS],
 )
 
 
@@ -141,7 +144,16 @@ def _git(command: list[str], source: str, proxy: str, seconds: int) -> str:
     """What git prints; raises OriginError where it cannot read the repository."""
     git = shutil.which("git")
     if not git:
-        raise OriginError("git is not installed, and Kubespray comes from git: apt-get install git")
+        raise OriginError(
+            Fix(
+                "git is not installed, and Kubespray comes from git.",
+                [
+                    on_control_node(
+                        "apt-get install git", user="root", purpose="For Debian or Ubuntu"
+                    )
+                ],
+            )
+        )
     try:
         done = subprocess.run(
             [git, *command],
@@ -165,14 +177,17 @@ def _git(command: list[str], source: str, proxy: str, seconds: int) -> str:
         lines = done.stderr.splitlines()
         said = next((line for line in lines if line.startswith("fatal:")), "")
         # Of a repository that belongs to another user.
-        trust = next((line.strip() for line in lines if _TRUST in line), "")
+        trust = next((line.strip() for line in lines if line.strip().startswith(_TRUST)), "")
         for secret in _proxy.secrets(proxy):
             said = said.replace(secret, "********")
         said = printable(secrets.without_url_secrets(said), _LONGEST_SAID)
         raise OriginError(
             f"k8n_kubespray_source: git cannot read {source}: {said.removeprefix('fatal: ') or done.returncode}\n"
             + (
-                f"  If you trust whose it is, run: {printable(trust, _LONGEST_SAID)}"
+                Fix(
+                    "  The repository belongs to another user.",
+                    [on_control_node(trust, purpose="If you trust its owner")],
+                )
                 if trust
                 else f"  Behind a proxy, give controller_proxy={_proxy.WANTED}; without the web, give a copy of the "
                 f"repository, or kubespray_version=/path/to/kubespray."

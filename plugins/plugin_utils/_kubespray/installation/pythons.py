@@ -20,6 +20,8 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from pathlib import Path
 
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, on_control_node
+
 from ..collection import TESTED_VERSION, Kubespray
 from .core_pythons import CORE_PYTHONS
 
@@ -138,9 +140,12 @@ def wanted(kubespray: Kubespray, asked_for: str, search_path: str) -> Python:
     pythons = list(candidates)
     chosen = choose(pythons, window)
     if chosen is None:
+        fix = none_fits(pythons, window, _apt_packages())
         raise PythonError(
-            f"Kubespray {kubespray.version} wants ansible-core {kubespray.window}, which "
-            + none_fits(pythons, window, _apt_packages())
+            Fix(
+                f"Kubespray {kubespray.version} wants ansible-core {kubespray.window}, which {fix.text}",
+                fix.commands,
+            )
         )
     return chosen
 
@@ -158,7 +163,7 @@ def choose(pythons: Iterable[Python], window: SpecifierSet) -> Python | None:
     return fitting[0] if fitting else None
 
 
-def none_fits(pythons: Iterable[Python], window: SpecifierSet, packages: Iterable[str]) -> str:
+def none_fits(pythons: Iterable[Python], window: SpecifierSet, packages: Iterable[str]) -> Fix:
     """What to say then: what is wanted, what was found, what to install; packages are those that apt offers."""
     low, high = bounds(window)
     span = f"3.{low} or later" if high is None else f"3.{low} to 3.{high}"
@@ -169,14 +174,17 @@ def none_fits(pythons: Iterable[Python], window: SpecifierSet, packages: Iterabl
     minors = range(low if high is None else high, low - 1, -1)
     offered = set(packages)
     by_apt = next((f"python3.{n}" for n in minors if f"python3.{n}-venv" in offered), None)
-    cure = (
-        f"apt-get install {by_apt} {by_apt}-venv"
+    commands = (
+        [on_control_node(f"apt-get install {by_apt} {by_apt}-venv", user="root")]
         if by_apt
-        else f"uv python install 3.{minors[0]}   (or: pyenv install 3.{minors[0]})"
+        else [
+            on_control_node(f"uv python install 3.{minors[0]}", purpose="With uv"),
+            on_control_node(f"pyenv install 3.{minors[0]}", purpose="Or with pyenv"),
+        ]
     )
-    return (
-        f"runs on Python {span} with venv; found {', '.join(found) or 'none'}.\n"
-        f"  Install one, and run this again:  {cure}"
+    return Fix(
+        f"runs on Python {span} with venv; found {', '.join(found) or 'none'}. Install one, and run this again.",
+        commands,
     )
 
 

@@ -24,7 +24,7 @@ from ansible.playbook.role.include import RoleInclude
 
 from ..._ansible import without_facts
 from ..._inventory.groups import CLUSTER_GROUPS
-from ..collection import KubesprayError, install_command
+from ..collection import damaged
 from .values import Values
 
 # Of two roles the later counts, as in a play, since a role's own defaults are stronger than those that all share.
@@ -127,8 +127,7 @@ class KubesprayVariables:
             role._load_role_data(include)
         except (AnsibleError, OSError, ValueError) as exc:
             why = " ".join(str(exc).split())
-            raise KubesprayError(
-                f"{path}: the variables of this role of Kubespray cannot be read: {why} "
-                f"Install Kubespray again: {install_command()}"
+            raise damaged(
+                f"{path}: the variables of this role of Kubespray cannot be read: {why}"
             ) from exc
         return role

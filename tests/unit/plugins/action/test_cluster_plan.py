@@ -108,8 +108,8 @@ def test_a_plan_is_carried_out_only_as_it_was_saved(directory: Path) -> None:
     assert planned.returncode == 0, planned.stdout
     assert f"1. Add the worker {NEW}" in planned.stdout
     assert (
-        "To carry it out, run on the control node:\n  ansible-playbook k8n.cluster.apply -b"
-        in planned.stdout
+        "To carry it out, run on the control node:\n"
+        "  ansible-playbook -i hosts.ini -e @recorded.json k8n.cluster.apply -b" in planned.stdout
     )
 
     # The group all has no localhost, which is told whether the steps may follow.

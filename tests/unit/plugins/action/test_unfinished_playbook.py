@@ -121,7 +121,7 @@ def test_a_broken_off_init_is_reset_without_the_data_of_a_member_that_kubespray_
     assert code == 2, output
     assert (
         "kubeadm init was interrupted on n1 in an earlier run, and Kubespray does not run it again. "
-        r"Reset the host, then run the playbook again.\nRun on n1 as root:\n  "
+        "Reset the host, then run the playbook again.\nRun on n1 as root:\n  "
         f"/usr/local/bin/kubeadm reset -f {keep}--cert-dir /etc/kubernetes/ssl"
     ) in output
     assert WAIT not in output

@@ -91,8 +91,8 @@ def test_trust_on_first_use(path):
         "ssh-keyscan", "-T", "10", "-p", "22", "-t", "ed25519,ecdsa,rsa", "--", "10.1.1.1",
     ]  # fmt: skip
     assert report.host_keys(found, check=False) == (
-        "HOST KEYS, now trusted as the hosts showed them. To be sure, compare\n"
-        "with each host's console: ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub\n"
+        "HOST KEYS, now trusted as the hosts showed them.\n"
+        "To compare, run on each host's console:\n  ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub\n"
         "\n"
         "HOST  FINGERPRINT                                         KIND\n"
         f"n1    {ED1.fingerprint}  ssh-ed25519\n"
@@ -105,8 +105,10 @@ def test_trust_on_first_use(path):
         "\n"
         "Another port is ansible_port, and another address ansible_host: of the host in cluster.k8n.yml, or in\n"
         "group_vars or host_vars. A host that only a jump host reaches is asked there where cluster.k8n.yml has\n"
-        "bastion: user@address, which this user's ssh must get into without a question. Else by hand:\n"
-        "  ssh JUMPHOST ssh-keyscan -t ed25519 ADDRESS > keys; then -e k8n_known_hosts=keys"
+        "bastion: user@address, which this user's ssh must get into without a question.\n"
+        "Otherwise, collect the keys manually and pass -e k8n_known_hosts=keys.\n"
+        "With your jump host as JUMPHOST, run on the control node:\n"
+        "  ssh JUMPHOST ssh-keyscan -t ed25519 -p 22 10.1.1.3 >> keys"
     )
 
 

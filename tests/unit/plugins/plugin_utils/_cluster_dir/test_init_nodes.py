@@ -149,8 +149,9 @@ def test_a_machine_that_is_left_out_is_named() -> None:
     assert nodes.dropped(some(1, 2, 3), some(3, 1, 2, 4)) == ""
     assert nodes.dropped(some(1, 2, 3), some(1, 3)) == (
         "k8n_nodes has fewer machines than cluster.k8n.yml had: without n2. Kubespray does not remove a node that is "
-        "only taken out of the inventory; where one is in the cluster, put it back and run first: ansible-playbook "
-        "k8n.cluster.kubespray -e k8n_playbook=remove_node -e node=n2"
+        "only taken out of the inventory. If one is in the cluster, put it back and remove it first.\n"
+        "In the cluster directory, run on the control node:\n"
+        "  ansible-playbook k8n.cluster.kubespray -b -e k8n_playbook=remove_node -e node=n2"
     )
     many = nodes.dropped(some(*range(1, 9)), some(1))
     assert "without n2, n3, n4, n5, n6 and 2 more." in many

@@ -153,8 +153,8 @@ def test_no_ara(tmp_path, python):
     with pytest.raises(InitError) as raised:
         ara.callback_plugins(tmp_path, python)
     assert raised.value.mistakes == (
-        f"k8n_ara: {python} has no ARA. Install it: run k8n.cluster.controller with k8n_ara=true, or "
-        f"{python} -m pip install 'ara[server]'.",
+        f"k8n_ara: {python} has no ARA. Run k8n.cluster.controller with k8n_ara=true, or install it with pip."
+        f"\nRun on the control node:\n  {python} -m pip install 'ara[server]'",
     )
 
 

@@ -63,10 +63,9 @@ def test_a_core_outside_the_window_names_both_and_the_commands(installed: Path, 
     assert str(caught.value) == (
         f"Kubespray 2.31.0 in {installed} wants ansible-core >=2.18.0,<2.19.0; "
         f"this is ansible-core {core}.\n"
-        f"  Make a venv of its own for it:  python3 -m venv kubespray-venv && "
-        f"kubespray-venv/bin/pip install distlib -r {installed}/requirements.txt\n"
-        f"  and run from there:  kubespray-venv/bin/ansible-playbook ...\n"
-        f"  or install a Kubespray for this core; its releases name theirs in meta/runtime.yml."
+        "  Create a virtual environment for it, or install a Kubespray release whose meta/runtime.yml accepts this "
+        "ansible-core.\nRun on the control node:\n  python3 -m venv kubespray-venv && "
+        f"kubespray-venv/bin/pip install distlib -r {installed}/requirements.txt && . kubespray-venv/bin/activate"
     )
 
 
@@ -76,7 +75,7 @@ def test_a_missing_kubespray_names_the_commands() -> None:
         needs.usable(None, "2.18.0")
     assert str(caught.value) == (
         "Kubespray is not installed: the collection kubernetes_sigs.kubespray is in none of "
-        f"Ansible's collection paths.\n  Install it:  {INSTALL}"
+        f"Ansible's collection paths.\nRun on the control node:\n  {INSTALL}"
     )
 
 
@@ -99,7 +98,9 @@ def test_where_pip_cannot_install_a_playbook_does(
     (installed / "requirements.txt").write_text("no-such-library==1\n")
     with pytest.raises(collection.KubesprayError) as caught:
         needs.usable(installed, "2.18.0")
-    assert str(caught.value).endswith(f"no-such-library.\n  Install it:  {PLAYBOOK}")
+    assert str(caught.value).endswith(
+        f"no-such-library.\nWith your cluster directory as NAME, run on the control node:\n  {PLAYBOOK}"
+    )
 
 
 @pytest.mark.parametrize(
@@ -174,7 +175,8 @@ def test_requirements_that_are_no_text_are_named(installed: Path) -> None:
         needs.usable(installed, "2.18.0")
     assert str(caught.value) == (
         f"Cannot read {installed}/requirements.txt of Kubespray: 'utf-8' codec can't decode byte 0xff in "
-        f'position 0: invalid start byte. Install it again: mv {installed} "$(mktemp -d ~/kubespray.XXXX)" && {INSTALL}'
+        f"position 0: invalid start byte. Reinstall Kubespray.\nRun on the control node:\n  "
+        f'mv {installed} "$(mktemp -d ~/kubespray.XXXX)" && {INSTALL}'
     )
 
 
@@ -209,7 +211,7 @@ def test_an_installation_beside_that_is_not_in_use_is_the_cure(
     monkeypatch.chdir(tmp_path)
     assert collection.not_installed() == (
         "Kubespray is not installed: the collection kubernetes_sigs.kubespray is in none of Ansible's collection "
-        f"paths.\n  In each new shell:  . {tmp_path}/activate"
+        f"paths.\nIn each new shell, run on the control node:\n  . {tmp_path}/activate"
     )
 
 

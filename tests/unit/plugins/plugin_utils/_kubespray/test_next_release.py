@@ -123,4 +123,4 @@ def test_a_file_of_another_form_is_named_with_what_to_do(
         each for each in findings if isinstance(each, dict) and each["id"] == "kubespray_unreadable"
     )
     assert found["message"].startswith(f"{next_one}: {said}")
-    assert found["fix"] == f"Run: {collection.install_again(next_one)}"
+    assert found["commands"][0]["line"] == collection.install_again(next_one)

@@ -224,7 +224,11 @@ cluster cannot take this step.
 
 3. v2.29.0 to v2.30.0
    - Kubespray 2.30.0 wants ansible-core >=2.20,<2.21, which runs on Python 3.12 to 3.14 with venv; found 3.11.2 \
-(/usr/bin/python3). Install one, and run this again: uv python install 3.14 (or: pyenv install 3.14)"""
+(/usr/bin/python3). Install one, and run this again.
+     With uv, run on the control node:
+       uv python install 3.14
+     Or with pyenv, run on the control node:
+       pyenv install 3.14"""
     )
 
 

@@ -17,6 +17,7 @@ from xml.etree import ElementTree as ET
 import ansible_collections.k8n.cluster
 import jsonschema
 import pytest
+import yaml
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
     Fix,
     block,
@@ -25,6 +26,8 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
     warn,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks import outcome
+from ansible_collections.k8n.cluster.plugins.plugin_utils._host_module import journal_fix
+from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import collection
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import health, text
 from ansible_collections.k8n.cluster.plugins.plugin_utils._report import (
     answers,
@@ -124,6 +127,28 @@ def test_ssh_commands_quote_inventory_values_and_take_nothing_from_the_host():
     assert "/etc/passwd" not in unreachable('Load key "/etc/passwd": bad permissions', "a")["fix"]
 
 
+@pytest.mark.parametrize(
+    ("named", "line"), [("/a {b}", "chmod 600 '/a {b}'"), ("/other", "chmod 600 FILE")]
+)
+def test_the_configured_key_is_filled_in_only_if_ssh_names_it(named, line):
+    problem = unreachable(f'Load key "{named}": bad permissions', "a", key_file="/a {b}")
+    assert [each.line for each in printed(problem["fix"])] == [line]
+
+
+def test_the_cluster_directory_is_filled_in(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    assert "NAME" in collection.installing(collection.IN_A_VENV)["purpose"]
+    (tmp_path / ".k8n/controller/current").mkdir(parents=True)
+    (tmp_path / "activate").touch()
+    assert collection.installing(collection.IN_A_VENV)["line"].endswith("k8n_dir=. && . ./activate")
+
+
+def test_only_a_known_journal_gets_a_command():
+    (command,) = printed(journal_fix("Fix the error in the etcd journal.", "n1"))
+    assert command[:3] == ("journalctl -u etcd -n 50", "n1", "root")
+    assert journal_fix("Fix the error in the other journal.", "n1") is None
+
+
 def test_a_problem_is_plain_data():
     """ansible-core 2.19 and later do not accept subclasses of str in a result."""
     assert type(warn("x", "Found.", Fix("Do this.", [on_host("true")]))["fix"]) is str
@@ -136,9 +161,10 @@ COMMAND = re.compile(
     r"\w+\.\w|ansible-galaxy collection"
     r"|(?:apt-get|dnf|pip) install|(?:chmod|chown|usermod|modprobe|setenforce) \S|ip (?:link|route) \w|export \w+="
     r"|(?:ssh|ssh-add|ssh-keygen|sysctl|mount|rm|df|du|dpkg|visudo|ulimit|firewall-cmd) "
-    r"-|\{(?:ADOPT|PLAN|APPLY|DEPLOY|BY_HAND)\})"
+    r"-|git config|(?:uv python|pyenv) install|\{(?:install_command|install_again|pip_install|venv_command)\("
+    r"|\{(?:ADOPT|PLAN|APPLY|DEPLOY|BY_HAND)\})"
 )
-SENTENCE = re.compile(r"(?:^|\. )[A-Z][a-z]*:? |\b[Rr]un\b|[^ =]\.$")
+SENTENCE = re.compile(r"(?:^|\. )[A-Z][a-z]*:? |\b[Rr]un\b|[^ =]\.$|^[^'\"]*[a-z]: ")
 
 
 def strings(node):
@@ -163,17 +189,13 @@ def in_sentences(source):
 def test_the_guard_tells_a_sentence_from_a_command():
     assert in_sentences("""fix = "On this host run 'systemctl start etcd'." """)
     assert in_sentences('fix = f"Then {ADOPT} records it"')
+    assert in_sentences('error = "git is missing: apt-get install git"')
+    assert in_sentences('error = f"Install it: {install_command()}"')
     assert not in_sentences('fix = Fix("Start etcd.", [on_host("systemctl start etcd")])')
 
 
-def test_no_finding_or_plan_has_a_command_inside_a_sentence():
-    patterns = (
-        "module_utils/*.py",
-        *(
-            f"plugin_utils/{name}/**/*.py"
-            for name in ("_checks", "_files", "_lifecycle", "_report", "_ssh", "_text")
-        ),
-    )
+def test_no_message_has_a_command_inside_a_sentence():
+    patterns = ("module_utils/**/*.py", "plugin_utils/**/*.py", "action/*.py")
     files = [path for pattern in patterns for path in (ROOT / "plugins").glob(pattern)]
     assert files
     assert [
@@ -181,3 +203,26 @@ def test_no_finding_or_plan_has_a_command_inside_a_sentence():
         for path in files
         for line in in_sentences(path.read_text(encoding="utf-8"))
     ] == []
+
+
+def messages(data, key=""):
+    if isinstance(data, dict):
+        for name, value in data.items():
+            yield from messages(value, str(name))
+    elif isinstance(data, list):
+        for each in data:
+            yield from messages(each, key)
+    elif key.endswith(("msg", "_mistakes")):
+        yield str(data)
+
+
+def test_no_role_or_playbook_has_a_command_in_a_message():
+    """The default callback escapes a message. Use k8n.cluster.fail_with_fix."""
+    found = [
+        (path.name, message)
+        for pattern in ("playbooks/**/*.yml", "roles/*/tasks/*.yml", "roles/*/vars/*.yml")
+        for path in ROOT.glob(pattern)
+        for message in messages(yaml.safe_load(path.read_text(encoding="utf-8")))
+    ]
+    assert found
+    assert [each for each in found if COMMAND.search(each[1]) or "Run on " in each[1]] == []

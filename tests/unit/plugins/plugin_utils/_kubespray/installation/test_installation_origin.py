@@ -103,8 +103,8 @@ def test_a_name_that_git_would_read_otherwise(version: str) -> None:
 def test_a_secret_in_the_url_is_refused_and_not_repeated(source: str) -> None:
     assert origin.source_mistakes(source) == [
         "k8n_kubespray_source holds a login or a token, which git would show to every login of this machine. Leave "
-        "out of the URL what stands before its @ or looks like a key in it, and give it to git's own store: "
-        "git config --global credential.helper store"
+        "out of the URL what stands before its @ or looks like a key in it, and give it to git's own store."
+        "\nRun on the control node:\n  git config --global credential.helper store"
     ]
 
 
@@ -190,7 +190,8 @@ def test_what_git_says_in_another_language_and_of_another_owner(
         origin.remote_refs("/srv/k.git", "")
     assert str(caught.value) == (
         "k8n_kubespray_source: git cannot read /srv/k.git: detected dubious ownership in repository at '/srv/k.git'\n"
-        "  If you trust whose it is, run: git config --global --add safe.directory /srv/k.git"
+        "  The repository belongs to another user.\nIf you trust its owner, run on the control node:\n"
+        "  git config --global --add safe.directory /srv/k.git"
     )
 
 
@@ -199,7 +200,8 @@ def test_no_git(monkeypatch: pytest.MonkeyPatch) -> None:
     with pytest.raises(origin.OriginError) as caught:
         origin.remote_refs(SOURCE, "")
     assert str(caught.value) == (
-        "git is not installed, and Kubespray comes from git: apt-get install git"
+        "git is not installed, and Kubespray comes from git.\n"
+        "For Debian or Ubuntu, run on the control node as root:\n  apt-get install git"
     )
 
 

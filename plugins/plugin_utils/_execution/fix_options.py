@@ -1,0 +1,74 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""Add this run's inventory and credential options to the playbook commands that it prints."""
+
+from __future__ import annotations
+
+import os
+import re
+import shlex
+import sys
+from collections.abc import Collection
+
+from ansible import context
+
+from .._progress import command
+from . import options
+
+# A child run has temporary inventories and passwords, so it prints the options of its parent.
+INHERITED = "K8N_FIX_OPTIONS"
+# Not --limit, --tags or --check, which apply to one run, nor SSH arguments, which can contain any secret.
+_REPEATED = frozenset({
+    "inventory", "vault_ids", "vault_password_files", "ask_vault_pass", "remote_user", "private_key_file", "ask_pass",
+    "connection_password_file", "become_method", "become_user", "become_ask_pass", "become_password_file",
+})  # fmt: skip
+# init, controller and up take a directory instead of an inventory.
+_PLAYBOOK = re.compile(
+    r"^ +ansible-playbook(?= (?:k8n\.cluster|kubernetes_sigs\.kubespray)\.(?!(?:init|controller|up)\b))",
+    re.MULTILINE,
+)
+# From here on, the commands are for a directory that has its own inventory.
+_ELSEWHERE = re.compile(r"^( +cd |In the cluster directory, )", re.MULTILINE)
+
+
+def added(text: str) -> str:
+    """The text with the options in each playbook command. They come first, so the command's own -e has precedence."""
+    here, *elsewhere = _ELSEWHERE.split(text, maxsplit=1)
+    if not _PLAYBOOK.search(here) or not (given := of_run()):
+        return text
+    return "".join([_PLAYBOOK.sub(lambda found: f"{found[0]} {given}", here), *elsewhere])
+
+
+def of_run(without: Collection[str] = ()) -> str:
+    """The options as shell text. Empty if one contains a secret or names a pipe, or outside ansible-playbook."""
+    if INHERITED in os.environ:
+        return os.environ[INHERITED]
+    if "start_at_task" not in context.CLIARGS:
+        return ""
+    try:
+        given = options.of_command(sys.argv)
+    except (KeyError, ValueError):
+        # A program that embeds Ansible has other arguments.
+        return ""
+    words = [
+        word
+        for each in given
+        if each.name not in without and _repeated(each)
+        for word in each.words
+    ]
+    argv = ["ansible-playbook", *words]
+    if command.masked(argv)[1] or command.only_once(argv) or not "".join(words).isprintable():
+        return ""
+    return shlex.join(words)
+
+
+def _repeated(option: options.Option) -> bool:
+    if option.name == "extra_vars":
+        # An inline value can be a secret, or a confirmation that was meant for this run only.
+        return option.words[-1].startswith("@")
+    return option.name in _REPEATED
