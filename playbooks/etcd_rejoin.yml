@@ -29,6 +29,8 @@
       k8n.cluster.etcd_recovery:
         state: checked
         required_bytes: 0
+        bin_dir: "{{ hostvars[item].bin_dir | default('/usr/local/bin') }}"
+        kube_config_dir: "{{ hostvars[item].kube_config_dir | default('/etc/kubernetes') }}"
       loop: "{{ groups['kube_control_plane'] }}"
       delegate_to: "{{ item }}"
       delegate_facts: true
