@@ -129,11 +129,14 @@ class Channel:
             self._process.wait()
 
     def send(self, data: bytes) -> None:
-        """Write all of it. Raises ChannelError if the channel is closed."""
+        """Write all of it. Raises ChannelError if the channel is closed or stops accepting data."""
         stdin = self._process.stdin
         try:
             while stdin and data:
-                data = data[stdin.write(data) :]
+                if not select.select([], [stdin], [], _OPEN_SECONDS)[1]:
+                    raise ChannelError("the host stopped reading from the channel")
+                # A writable pipe takes this much without blocking.
+                data = data[stdin.write(data[: select.PIPE_BUF]) :]
         except OSError as exc:
             raise ChannelError(str(exc)) from exc
 

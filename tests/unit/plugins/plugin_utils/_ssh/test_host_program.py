@@ -14,7 +14,7 @@ from typing import Any
 
 import pytest
 from ansible.plugins.shell.sh import ShellModule
-from ansible_collections.k8n.cluster.plugins.plugin_utils._ssh import program
+from ansible_collections.k8n.cluster.plugins.plugin_utils._ssh import channel, program
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ssh.latency import TOKEN, ChannelError
 
 REQUEST: dict[str, Any] = {
@@ -96,7 +96,7 @@ HEARS = "; exec >&-; cat > /dev/null"
         (ECHO + ":" + HEARS, "what came is no JSON"),
         (ECHO + "echo garbage" + HEARS, "what came is no JSON"),
         (
-            ECHO + "head -c 2000000 /dev/zero" + HEARS,
+            ECHO + "head -c 2000000 /dev/zero & :" + HEARS,
             "more than 1048576 bytes came through the channel",
         ),
         (ECHO + "cat > /dev/null", "no answer came through the channel"),
@@ -110,6 +110,14 @@ def test_anything_else_is_an_error(remote: str, reason: str) -> None:
         pipe(remote, samples=0, seconds=2.0 if reason.startswith("no answer") else 60.0)
 
     assert str(raised.value) == reason
+
+
+def test_sending_to_a_host_that_does_not_read_times_out(monkeypatch):
+    monkeypatch.setattr(channel, "_OPEN_SECONDS", 0.1)
+    monkeypatch.setattr(channel, "_END_SECONDS", 0)
+    stalled = channel.Channel([b"sleep", b"60"])
+    with stalled, pytest.raises(ChannelError, match="stopped reading"):
+        stalled.send(bytes(2**21))
 
 
 def test_nothing_of_it_is_in_an_argument_or_on_the_disk(tmp_path: Path) -> None:
