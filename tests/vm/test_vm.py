@@ -78,6 +78,13 @@ ENABLE = {
           chain routed { type filter hook forward priority 0; policy drop; }
         }'""",
 }
+# A login takes seconds under emulation.
+SHARED = (
+    "-oBatchMode=yes",
+    "-oControlMaster=auto",
+    "-oControlPersist=600",
+    f"-oControlPath={STATE}/control",
+)
 RESET = """
 if grep -q ENABLED=yes /etc/ufw/ufw.conf; then ufw disable; fi
 if systemctl -q is-active firewalld; then systemctl disable --now firewalld; fi
@@ -89,7 +96,7 @@ nft 'destroy table ip filter; destroy table ip6 filter; destroy table inet own'
 
 def ssh(script):
     done = subprocess.run(
-        ["ssh", "-F", STATE / "ssh_config", "-o", "BatchMode=yes", "root@vm1", "bash -es"],
+        ["ssh", "-F", STATE / "ssh_config", *SHARED, "root@vm1", "bash -es"],
         input=script, capture_output=True, text=True, check=False,
     )  # fmt: skip
     assert done.returncode == 0, done.stdout + done.stderr
@@ -157,7 +164,8 @@ def play(tmp_path):
         "COLUMNS": "80",
         "ANSIBLE_NOCOLOR": "1",
         "ANSIBLE_PIPELINING": "1",
-        "ANSIBLE_TIMEOUT": "90",
+        "ANSIBLE_TIMEOUT": "300",
+        "ANSIBLE_SSH_ARGS": "-o ControlMaster=auto -o ControlPersist=600",
     }
 
     def run(playbook, *options, **more):
@@ -216,8 +224,9 @@ def test_the_printed_fix_restores_traffic(firewall, preflight):
     output, status = preflight()
     assert status["firewall_active"] == "block"
 
-    finding = output.partition(f"{firewall} on this host drops")[2]
-    ssh(re.search(r"^( *)Run on .* as root:\n((?:\1  .*\n)+)", finding, re.MULTILINE)[2])
+    assert f"{firewall} on this host drops" in output
+    fix = output.partition("Allow this traffic")[2]
+    ssh(re.search(r"^( *)Run on .* as root:\n((?:\1  .*\n)+)", fix, re.MULTILINE)[2])
 
     assert_only_open(CLUSTER)
     assert preflight()[1]["firewall_active"] == "passed"
@@ -239,6 +248,7 @@ def test_prepare_survives_a_reboot(firewall, play, preflight):
     assert "k8n" not in ssh("systemctl list-timers --all")
     assert_only_open(CLUSTER | {"NodePort"})
 
+    subprocess.run(["ssh", *SHARED, "-O", "exit", "vm1"], check=True)
     subprocess.run([sys.executable, ROOT / "tests/lab/vm.py", "reboot"], check=True)
     start_pod()
     assert_only_open(CLUSTER | {"NodePort"})
