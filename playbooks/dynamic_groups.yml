@@ -1,8 +1,8 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Kubespray creates k8s_cluster at run time, and group_vars/k8s_cluster applies only from then on. Its group_by would miss
-# hosts outside --limit, whose variables we read too. If no group is missing, this play has no hosts and runs no task.
+# Kubespray creates k8s_cluster at run time, and group_vars/k8s_cluster applies only from then on. Its group_by would
+# miss hosts outside --limit, whose variables we read too. If no group is missing, this play has no hosts.
 - name: Create the groups that Kubespray creates
   hosts: "{{ 'all:localhost' if query('k8n.cluster.kubespray_groups') else 'all:!all' }}"
   gather_facts: false

@@ -56,7 +56,7 @@ def choose(
     k8n.cluster.controller has installed into directory, else the installed collection. last is the version whose
     sample the directory already has, if that will do.
     """
-    mistakes = []
+    mistakes: list[str] = []
     repository = repository or collection.SOURCE
     local = expand(repository, _SOURCE)
     if local.is_dir():
