@@ -10,7 +10,7 @@
 The commands of a fix are data, never part of a sentence:
 
     block(
-        "unit_stopped",
+        check.id,
         f"{unit} is not running.",
         "Correct the error in its log, then start it.",
         commands=[

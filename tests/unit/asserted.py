@@ -25,7 +25,12 @@ def findings(source: str) -> set[str]:
         if isinstance(statement, (ast.FunctionDef, ast.ClassDef)):
             named[statement.name] = statement
         elif isinstance(statement, ast.Assign):
-            names = [each.id for each in statement.targets if isinstance(each, ast.Name)]
+            names = [
+                each.id
+                for target in statement.targets
+                for each in ast.walk(target)
+                if isinstance(each, ast.Name)
+            ]
             named.update(dict.fromkeys(names, statement))
     wanted = [name for name in named if name.startswith("test_")]
     seen: set[str] = set()

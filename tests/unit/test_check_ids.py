@@ -36,6 +36,7 @@ SUFFIXES = {".py", ".yml", ".yaml", ".md", ".rst", ".j2", ".sh"}
 OTHER_WORDS = {
     "etcd_member",  # whether a host is one
     "node_taints",  # a variable of Kubespray
+    "on_control_plane",  # a function
     "package_broken",  # a fault of the lab
     "tmp_path",  # a fixture of pytest
     "out_path",  # an argument of Ansible's connections
@@ -167,7 +168,8 @@ def ids(checks: tuple[Check, ...], *more: str) -> set[str]:
     ("module", "wanted"),
     [
         ("hostname_check", ids(OF_NAMES)),
-        ("sudo_check", ids(OF_SUDO)),
+        # Only node_probe tries other become methods.
+        ("sudo_check", ids(OF_SUDO) - {"become_failed"}),
         ("ssh_latency", ids(OF_LOGIN, "probe_failed")),
         # Of members that are not known the task fails.
         ("quorum", ids(OF_QUORUM) - {"etcd_members"}),

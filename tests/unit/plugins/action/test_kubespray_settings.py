@@ -173,6 +173,7 @@ def test_no_password_is_returned_or_shown(ran: tuple[dict[str, Any], str]) -> No
         {
             **{"url": f"https://example.com/1.35.4/{machine}", "machines": [machine]},
             **{"what": "kubelet", "variable": "", "checksum": None, "on": ["k8s_cluster"]},
+            "credentials": True,
         }
         for machine in ("x86_64", "ppc64le")
     ]
@@ -220,7 +221,8 @@ def test_without_a_kubespray_that_can_be_read_everything_is_null(
     assert {each["id"] for each in found["settings"]["unknown"]} == {
         each.id for each in evaluate.CHECKS + wrong.CHECKS + downloads.CHECKS
     }
-    assert found["between"]["hosts"]["a"]["passed"] == []
+    # These need only the inventory.
+    assert found["between"]["hosts"]["a"]["passed"] == ["ip_wrong_family", "node_name_duplicate"]
 
 
 def test_a_text_is_named_where_this_ansible_would_misread_or_refuse_it(tmp_path: Path) -> None:

@@ -47,6 +47,7 @@ def test_every_value_of_kubespray_settings_is_documented(tmp_path: Path) -> None
                 "enabled": True,
                 "file": True,
                 "url": "https://example.com/a",
+                "username": "user",
                 "groups": ["etcd"],
             },
             "b": {"enabled": True, "container": True, "repo": "quay.io/b", "groups": ["etcd"]},
@@ -56,6 +57,8 @@ def test_every_value_of_kubespray_settings_is_documented(tmp_path: Path) -> None
     kubespray = collection.Kubespray(tmp_path, "9.9.9", SpecifierSet(">=2.17"))
     found = collect.settings(kubespray, collect.Cluster(values, values, {}))
     documented = shape(yaml.safe_load(kubespray_settings.RETURN))
+    # Only the images of add-ons have it, and this Kubespray has no roles.
+    del documented["downloads"]["images"]["optional"]
     judged = {"problems", "passed", "unknown", "not_applicable"}
     assert {key: documented[key] for key in documented if key not in judged} == keys(found)
     assert judged <= set(documented)

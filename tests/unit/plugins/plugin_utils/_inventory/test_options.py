@@ -71,7 +71,7 @@ def test_every_documented_option_is_read(defaults: dict[str, object]) -> None:
         (PLACEMENTS, "choices:\n      - near_control_plane\n      - spread\n      - first\n"),
         (LAYOUTS, "choices:\n      - stacked\n      - auto\n"),
         (LOCAL, "choices:\n      - never\n      - auto\n"),
-        (WORKERS, "V(all), V(exclude_control_plane) (all but those), V(exclude_etcd),"),
+        (WORKERS, "V(all), V(exclude_control_plane), V(exclude_etcd) and V(exclude_both)"),
     ],
 )
 def test_the_choices_are_those_of_the_documentation(choices: tuple[str, ...], text: str) -> None:

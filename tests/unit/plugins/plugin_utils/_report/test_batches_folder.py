@@ -367,7 +367,7 @@ def test_an_audit_knows_the_facts_that_all_batches_have_gathered(tmp_path: Path)
         "export ANSIBLE_CACHE_PLUGIN=jsonfile",
         f"export ANSIBLE_CACHE_PLUGIN_CONNECTION='{folder}/facts'",
     ]
-    run = f"k8n.cluster.audit --limit '@{folder}/1/hosts' -e "
+    run = f" k8n.cluster.audit --limit '@{folder}/1/hosts' -e "
     assert lines[2].startswith(f'ansible-playbook "$@"{run}')
     [batch] = json.loads((folder / "batches.json").read_text())["batches"]
     assert shlex.join(batch["command"]).startswith(
