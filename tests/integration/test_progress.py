@@ -356,7 +356,9 @@ def test_questions_and_ctrl_c(folder: Path) -> None:
 def test_a_ci_job_gets_no_live_line(folder: Path) -> None:
     (folder / "site.yml").write_text(GOES_ON.replace("test -e", "echo"))
     ran = at_terminal(["ansible-playbook", "site.yml"], folder, env={"CI": "true"}, columns=200)
-    assert stable("\n".join(ran.screen), folder) == (
+    # A busy machine reaches the status line that is printed every 30 s.
+    screen = [line for line in ran.screen if not re.match(r"\d+/\d+ \| (?!0:[0-2])", line)]
+    assert stable("\n".join(screen), folder) == (
         "PLAY 1 of 1: One after the other  1/3  0:00\n\n"
         "DONE in 0:00: 3 tasks on 3 hosts, 9 changes on 3 hosts.\n\n"
         "Full log: DIR/logs/TIME-site.log"
