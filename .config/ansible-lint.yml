@@ -9,3 +9,6 @@ exclude_paths:
   - .nox/
   - .venv/
   - changelogs/changelog.yaml
+  # They keep the released return value `values`, whose name ansible-test rejects from 2.21 on.
+  - tests/sanity/ignore-2.21.txt
+  - tests/sanity/ignore-2.22.txt

@@ -414,10 +414,17 @@ downloads:
           type: bool
           version_added: 0.2.0
         endpoints:
-          description: Each C(url) that the runtime tries, in order, with its TLS settings.
+          description: The endpoints that the runtime tries, in order. A mirror can have further TLS settings.
           type: list
           elements: dict
           version_added: 0.2.0
+          contains:
+            url:
+              description: The root of the registry API.
+              type: str
+            verify:
+              description: Whether the runtime verifies the certificate.
+              type: bool
         mirrors:
           description: The addresses that containerd is told to ask instead, in their order.
           type: list

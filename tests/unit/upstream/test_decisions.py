@@ -24,7 +24,7 @@ from ansible_collections.k8n.cluster.tests.unit.real_kubespray import REPOSITORY
 
 VARIABLES, REQUIREMENTS = (
     yaml.safe_load(Path(__file__).with_name(name).read_text(encoding="utf-8"))
-    for name in ("variables.yml", "requirements.yml")
+    for name in ("variables.yml", "prerequisites.yml")
 )
 PATTERNS = [name for row in VARIABLES for name in row["variables"].split()]
 TAG = f"v{TESTED_VERSION.removeprefix('v')}"
