@@ -392,8 +392,7 @@ def test_an_alarm_and_a_full_database(cluster):
     ("error", "message"),
     [
         ("memberID:161 alarm:CORRUPT ", "The etcd member a1 has raised the alarm CORRUPT: its database is "
-        "inconsistent with the other members"
-         "."),
+         "inconsistent with the other members."),
         ("memberID:161 alarm:NEWKIND ", "The etcd member a1 reports memberID:161 alarm:NEWKIND."),
         ("etcdserver: something is wrong", "Its etcd member reports etcdserver: something is wrong."),
     ],
@@ -445,19 +444,27 @@ def test_a_foreign_member_that_answers_counts(cluster):
 @pytest.mark.parametrize(
     ("service", "fix"),
     [
-        ("inactive", ("Start etcd.\n"
-"Run on this host as root:\n"
-"  systemctl start etcd")),
-        ("masked", ("Unmask and start etcd.\n"
-"Run on this host as root:\n"
-"  systemctl unmask etcd && systemctl start etcd")),
+        ("inactive", ("Start etcd.\nRun on this host as root:\n  systemctl start etcd")),
+        (
+            "masked",
+            (
+                "Unmask and start etcd.\n"
+                "Run on this host as root:\n"
+                "  systemctl unmask etcd && systemctl start etcd"
+            ),
+        ),
         ("activating", FIX_MEMBER),
         # kubeadm's is a pod.
-        (None, ("Correct the error in the etcd log. The configuration is in /etc/kubernetes/manifests/etcd.yaml.\n"
-"To find the cause, run on this host as root:\n"
-"  crictl logs --tail 50 $(crictl ps -a -q --name etcd | head -1)")),
+        (
+            None,
+            (
+                "Correct the error in the etcd log. The configuration is in /etc/kubernetes/manifests/etcd.yaml.\n"
+                "To find the cause, run on this host as root:\n"
+                "  crictl logs --tail 50 $(crictl ps -a -q --name etcd | head -1)"
+            ),
+        ),
     ],
-)  # fmt: skip
+)
 def test_how_a_member_comes_back(cluster, service, fix):
     cluster.found["n2"]["etcd"].update(service=service, status=None, members=None, health=None)
     cluster.found["n2"]["etcd"]["errors"] = {"status": "connection refused"}
