@@ -151,7 +151,7 @@ def test_only_a_known_journal_gets_a_command():
 
 def test_a_problem_is_plain_data():
     """ansible-core 2.19 and later do not accept subclasses of str in a result."""
-    assert type(warn("x", "Found.", Fix("Do this.", [on_host("true")]))["fix"]) is str
+    assert warn("x", "Found.", Fix("Do this.", [on_host("true")]))["fix"].__class__ is str
 
 
 COMMAND = re.compile(
