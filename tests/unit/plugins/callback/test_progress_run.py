@@ -17,7 +17,7 @@ SITE = """\
   gather_facts: false
   roles: [noise]
   tasks:
-    - name: Mine {{ secret | register_secret if secret is defined else '' }}
+    - name: Mine {{ [secret] | map('register_secret') | first if secret is defined else '' }}
       ansible.builtin.debug:
         var: mine
       vars: {mine: true}
