@@ -137,6 +137,7 @@
       delegate_facts: true
       run_once: true
       changed_when: true
+      # stdout holds the key, and no_log would hide the error too. The next task fails with stderr.
       failed_when: false
       no_log: true
       register: __k8n_uploaded

@@ -97,6 +97,7 @@ def closed(
             place = request.getfixturevalue("place")
             there = _closed.cluster(stack, place, kubespray, made, inventory)
         elif why := _closed.lacks(release):
+            # Another release can only be installed from Kubespray's repository.
             pytest.skip(why)
         else:
             there = _closed.cluster_of(release, stack, say, kubespray, made, inventory)

@@ -23,6 +23,7 @@ SECRET = "/registry/secrets/default/kept"
 @pytest.fixture(scope="module")
 def cluster(no_cluster, kubespray, say):
     release = f"v{version_of(kubespray)}"
+    # The sample inventory is only in Kubespray's repository, not in the installed collection.
     if reason := missing(release):
         pytest.skip(reason)
     settings = (HERE / "plain_kubespray.yml").read_text()

@@ -21,7 +21,7 @@ from typing import TYPE_CHECKING, Union
 from ansible_collections.k8n.cluster.plugins.module_utils._host import failures
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import Problem
 
-from .model import Check, Finding, Stage, Unknown
+from .model import Check, Finding, Stage, Unknown, finding_id
 
 if TYPE_CHECKING:
     from typing import ParamSpec
@@ -55,11 +55,11 @@ def isolated(
     reported = set()
     try:
         for finding in evaluate(*args, **kwargs):
-            reported.add(_id(finding))
+            reported.add(finding_id(finding))
             yield finding
     except Exception as exc:
         *unknown, problem = crashed(checks, describe(exc))
-        yield from (each for each in unknown if _id(each) not in reported)
+        yield from (each for each in unknown if finding_id(each) not in reported)
         yield problem
 
 
@@ -77,14 +77,16 @@ def isolated_by_place(
     reported = set()
     try:
         for place, finding in evaluate(*args, **kwargs):
-            reported.add((place, _id(finding)))
+            reported.add((place, finding_id(finding)))
             yield place, finding
     except Exception as exc:
         error = describe(exc)
         for place, affected in checks.items():
             if ids := _ids(affected):
                 *unknown, problem = crashed(ids, error)
-                yield from ((place, each) for each in unknown if (place, _id(each)) not in reported)
+                yield from (
+                    (place, each) for each in unknown if (place, finding_id(each)) not in reported
+                )
                 yield place, problem
 
 
@@ -149,7 +151,3 @@ def _ids(checks: Checks) -> list[str]:
     if isinstance(checks, str):
         return [checks]
     return [each if isinstance(each, str) else each.id for each in checks]
-
-
-def _id(finding: Finding) -> str:
-    return finding["id"] if isinstance(finding, dict) else finding.id

@@ -91,6 +91,11 @@ class Skipped(NamedTuple):
 Finding = Union[Problem, Unknown, Skipped]
 
 
+def finding_id(finding: Finding) -> str:
+    """The id of the check that reported it."""
+    return finding["id"] if isinstance(finding, dict) else finding.id
+
+
 def by_place(findings: Iterable[tuple[str, Finding]]) -> dict[str, list[Finding]]:
     """What was found, by its place; one of which nothing is said is not there."""
     found: dict[str, list[Finding]] = {}

@@ -23,7 +23,6 @@ NO_NODES: Refusal = (
 MORE_PODS = "Give their workloads more pods, or allow one disruption, then plan again."
 WHOLE_RUN = "A snapshot of etcd comes first. It is a whole run on all hosts: members of etcd restart one after another."
 NODES_GUIDE = "docs/operations/nodes.md of Kubespray"
-DEPLOY = "ansible-playbook k8n.cluster.deploy -b"
 FIX_TASK = "Fix what the failed task says above."
 SETTINGS_KEPT = f"What has its new settings keeps them. {FIX_TASK}"
 ETCD_RUNS = f"etcd goes on with the members that it has. {FIX_TASK}"

@@ -15,6 +15,7 @@ import pytest
 from ansible_collections.k8n.cluster.tests.unit import apart, static_etcd
 
 BINARIES = os.environ.get("K8N_ETCD_BIN", "")
+# Unit test environments have no etcd binaries, so `make test` skips this file.
 pytestmark = pytest.mark.skipif(not BINARIES, reason="K8N_ETCD_BIN is not set.")
 
 

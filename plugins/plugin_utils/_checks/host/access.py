@@ -17,7 +17,7 @@ from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import Problem, block
 
 from ..listed import ESSENTIAL, OF_ACCESS, OF_SUDO
-from ..model import Finding, Judged, Skipped, Stage, Unknown
+from ..model import Finding, Judged, Skipped, Stage, Unknown, finding_id
 from ..reasons import NOT_RUN
 
 _ESSENTIAL = frozenset(check.id for check in ESSENTIAL)
@@ -42,7 +42,7 @@ def judge(
     """
     findings = _findings(values, problems)
     if not renamed:
-        findings = (each for each in findings if _id(each) != _MISMATCH)
+        findings = (each for each in findings if finding_id(each) != _MISMATCH)
         findings = chain(findings, [Skipped(_MISMATCH, _KEEPS)])
     if not sudo and values["sudo"] is not None:
         findings = _without_sudo(findings)
@@ -62,15 +62,13 @@ def become_failed(method: str, error: str) -> Problem:
 def _without_sudo(findings: Iterator[Finding]) -> Iterator[Finding]:
     ids = [check.id for check in OF_SUDO]
     for each in findings:
-        if _id(each) not in ids or (isinstance(each, dict) and each["id"] == "become_failed"):
+        if finding_id(each) not in ids or (
+            isinstance(each, dict) and each["id"] == "become_failed"
+        ):
             yield each
     for name in ids:
         if name != "become_failed":
             yield Skipped(name, "The become method is not sudo.")
-
-
-def _id(finding: Finding) -> str:
-    return finding["id"] if isinstance(finding, dict) else finding.id
 
 
 def _findings(values: Mapping[str, Any], problems: Sequence[Problem]) -> Iterator[Finding]:

@@ -33,6 +33,7 @@ SITE = """\
         audit: {gates: ["{{ gate }}"], kubespray_version: 2.31.0}
         even_etcd_allowed: "{{ item }}"
       loop: [true, false]
+      # The second item is meant to be refused.
       failed_when: false
       register: decisions
     - k8n.cluster.controller_plan: {directory: new/prod, version: ./kubespray}

@@ -102,6 +102,7 @@ def test_a_released_snapshot_without_etcd_certificates_is_matched_by_the_kuberne
         archive.check_cluster(fingerprints, cas)
 
 
+# `make setup` installs age; `make check` must also work without it.
 @pytest.mark.skipif(not shutil.which("age"), reason="age is not installed.")
 def test_only_the_right_key_opens_a_complete_encrypted_snapshot(tmp_path):
     right, wrong = tmp_path / "right", tmp_path / "wrong"
