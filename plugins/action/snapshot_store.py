@@ -96,6 +96,10 @@ class ActionModule(ControllerAction):
         plain, content = store.load(path, staging, identity)
         return {
             "path": str(plain),
+            "source": str(path),
+            "cluster": dict(content.cluster),
+            "sha256": content.database_sha256,
+            "files": store.extract_keys(content, staging),
             "bytes": plain.stat().st_size,
             "database_bytes": content.database_bytes,
             "fingerprints": content.fingerprints,

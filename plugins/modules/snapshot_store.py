@@ -53,7 +53,7 @@ staging:
   type: str
 cluster:
   description: The time, and the cluster's recorded settings and versions, for the manifest.
-  returned: for O(state=prepared)
+  returned: for O(state=prepared) and O(state=opened)
   type: dict
 path:
   description: The stored file. For O(state=opened), the unencrypted archive, which may be temporary.
@@ -65,6 +65,18 @@ missing:
   type: list
   elements: str
   sample: [kubernetes/ca.key]
+source:
+  description: The absolute path of the snapshot.
+  returned: for O(state=opened)
+  type: str
+sha256:
+  description: The checksum of the database.
+  returned: for O(state=opened)
+  type: str
+files:
+  description: Temporary copies of the keys that a rebuild installs, as lists of paths under C(etcd) and C(kubernetes).
+  returned: for O(state=opened)
+  type: dict
 bytes:
   description: The size of the archive in bytes.
   returned: for O(state=opened)

@@ -31,6 +31,8 @@ IN_TURN = (
     "test_grows.py",
     "test_upgrade_three.py",
     "test_recovery.py",
+    # Leaves encryption at rest enabled.
+    "test_restore.py",
     # Leaves one host.
     "test_lost_hosts.py",
 )

@@ -166,6 +166,15 @@ def on(lab: Lab, guest: Guest) -> None:
     _started(lab, guest)
 
 
+def reinstall(lab: Lab, guest: Guest) -> None:
+    """Replace a guest whose power was cut by a blank one, and update the lab's known_hosts."""
+    podman("rm", "-f", "-v", "-t", "0", lab.container(guest))
+    public_key = (lab.state / "id_ed25519.pub").read_text(encoding="utf-8").strip()
+    line = boot(lab, guest, ensure_image(guest.release), public_key)
+    known = (lab.state / "known_hosts").read_text(encoding="utf-8").splitlines()
+    write_logins(lab, [line if each.startswith(f"{guest.address} ") else each for each in known])
+
+
 def _started(lab: Lab, guest: Guest) -> None:
     """Give a guest that has just been started its network, and wait for its sshd."""
     name = lab.container(guest)

@@ -29,7 +29,11 @@ def main() -> int:
     image = commands.add_parser("image", help="build the guest image")
     image.add_argument("release", nargs="?", choices=_spec.RELEASES, default="trixie")
     commands.add_parser("clean", help="remove the guest images that no lab uses")
-    for name, text in (("off", "cut the power of one host"), ("on", "start it again")):
+    for name, text in (
+        ("off", "cut the power of one host"),
+        ("on", "start it again"),
+        ("reinstall", "replace a host that is off by a blank one"),
+    ):
         power = commands.add_parser(name, help=text)
         power.add_argument("spec", type=Path)
         power.add_argument("host")
@@ -61,7 +65,7 @@ def main() -> int:
             if args.command == "exec":
                 print(_guests.podman("exec", lab.container(guest), *args.argv))
             else:
-                {"off": _guests.off, "on": _guests.on}[args.command](lab, guest)
+                getattr(_guests, args.command)(lab, guest)
     except _spec.LabError as exc:
         print(f"lab: {exc}", file=sys.stderr)
         return 2

@@ -48,6 +48,7 @@ class Archive:
     ca_paths: Mapping[str, str]
     cluster: Mapping[str, Any]
     database_bytes: int
+    database_sha256: str
 
     def key_files(self, kind: str) -> dict[str, bytes]:
         """The files of ETCD or KUBERNETES that a rebuild installs, by their base names."""
@@ -142,13 +143,13 @@ def read(path: Path, database: IO[bytes] | None = None) -> Archive:
     if not size:
         raise ArchiveError(f"contains no {DATABASE}")
     if MANIFEST not in files:
-        return Archive(files, _find_cas(files), {}, size)
+        return Archive(files, _find_cas(files), {}, size, checksums[DATABASE])
     manifest = _manifest(files.pop(MANIFEST))
     checksums.update((name, fingerprint(data)) for name, data in files.items())
     for name in sorted({*checksums, *manifest["sha256"]}):
         if checksums.get(name) != manifest["sha256"].get(name):
             raise ArchiveError(f"is damaged: {name!r} does not match the manifest")
-    return Archive(files, manifest["ca"], manifest["cluster"], size)
+    return Archive(files, manifest["ca"], manifest["cluster"], size, checksums[DATABASE])
 
 
 def _manifest(content: bytes) -> dict[str, dict[str, str]]:

@@ -27,17 +27,25 @@ from .waiting import until_well
 _ASK_SECONDS = 10.0
 # Whoever has seen a later revision than the restored one must read all again. etcd's guide takes this number.
 _BUMP = 1_000_000_000
+# A fixed bump would repeat revisions if a snapshot is restored twice, and watches would miss changes. So the new
+# revision comes from the clock, which outruns any cluster. _BUMP applies only if the data is ahead of the clock.
+_REVISIONS_PER_SECOND = 10_000
 # etcd preallocates two WAL segments.
-_WAL_BYTES = 128 * 2**20
+WAL_BYTES = 128 * 2**20
 _NEEDED = (
     "ETCD_NAME", "ETCD_INITIAL_ADVERTISE_PEER_URLS", "ETCD_INITIAL_CLUSTER", "ETCDCTL_CACERT", "ETCDCTL_CERT",
 )  # fmt: skip
 
 
-def check_space(directory: Path, size: int) -> None:
-    """Raise RecoveryError unless size bytes and a WAL fit into directory, which need not exist yet."""
+def free_bytes(directory: Path) -> int:
+    """The directory need not exist yet."""
     existing = next(each for each in (directory, *directory.parents) if each.exists())
-    free, required = shutil.disk_usage(str(existing)).free, size + _WAL_BYTES
+    return shutil.disk_usage(str(existing)).free
+
+
+def check_space(directory: Path, size: int) -> None:
+    """Raise RecoveryError unless size bytes and a WAL fit into directory."""
+    free, required = free_bytes(directory), size + WAL_BYTES
     if free < required:
         raise RecoveryError(
             f"{directory} has {free >> 20} MiB free, but the restore needs {required >> 20} MiB. Free disk space there"
@@ -93,13 +101,16 @@ class Member:
         database = etcd.database(self._env)
         if etcd.is_empty(database):
             return 0
-        argv = [f"{self._bin}/etcdutl", "--write-out=json", "snapshot", "status", str(database)]
+        return self._revision(
+            str(database), f"To go on without it, move {self._data}/member elsewhere"
+        )
+
+    def _revision(self, database: str, fix: str) -> int:
+        argv = [f"{self._bin}/etcdutl", "--write-out=json", "snapshot", "status", database]
         try:
             return int(ask(argv, self._timeout)["revision"])
         except (AskError, KeyError, TypeError, ValueError) as exc:
-            raise RecoveryError(
-                f"{database} cannot be read ({exc}). To go on without it, move {self._data}/member elsewhere"
-            ) from exc
+            raise RecoveryError(f"{database} cannot be read ({exc}). {fix}") from exc
 
     def empty(self) -> bool:
         """Put its data aside, so that it cannot go on with the old etcd; whether there was any."""
@@ -123,10 +134,13 @@ class Member:
                 # Only a snapshot ends with a hash.
                 else [str(etcd.database(self._env)), "--skip-hash-check"]
             )
+            floor = int(time.time()) * _REVISIONS_PER_SECOND
+            bump = floor - self._revision(source[0], "Restore from another snapshot")
             argv = [
                 f"{self._bin}/etcdutl", "snapshot", "restore", *source, f"--data-dir={work}/new",
                 f"--name={self._name}", f"--initial-cluster={self._name}={self._url}",
-                f"--initial-advertise-peer-urls={self._url}", f"--bump-revision={_BUMP}", "--mark-compacted",
+                f"--initial-advertise-peer-urls={self._url}",
+                f"--bump-revision={bump if bump > 0 else _BUMP}", "--mark-compacted",
                 # Another id for the cluster: it does not listen to old members that come back.
                 f"--initial-cluster-token=k8n-{_now()}",
             ]  # fmt: skip

@@ -11,7 +11,7 @@ from __future__ import annotations
 
 import json
 import sys
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from pathlib import Path
 from typing import Any
 
@@ -28,7 +28,7 @@ from .child import StoppedError
 from .lock import holder
 from .parent import Parent
 
-_INTERRUPTED = "Interrupted. To resume, run the same command again."
+INTERRUPTED = "Interrupted. To resume, run the same command again."
 
 
 def steps(parent: Parent, path: Path, check_mode: bool = False) -> dict[str, Any]:
@@ -45,19 +45,8 @@ def steps(parent: Parent, path: Path, check_mode: bool = False) -> dict[str, Any
     result = {"changed": bool(plan.steps), "steps": [step.title for step in plan.steps]}
     if check_mode or not plan.steps:
         return {**result, "rc": 0}
-    # A run with --limit needs the facts that the previous one cached.
-    program, *options = parent.argv("k8n.cluster.apply", without=("flush_cache",))
-    command = [*up.program(program), *options, *([] if context.CLIARGS.get("become") else ["-b"])]
-    environment = {
-        STEP: "1",
-        fix_options.INHERITED: fix_options.of_run(),
-        **holder.shared(),
-        **_fact_cache(directory),
-    }
+    call = caller(parent, "k8n.cluster.apply", directory)
     messages = []
-
-    def call(arguments: Sequence[str]) -> int:
-        return parent.run([*command, *arguments], arguments[0], environment)
 
     def say(text: str) -> None:
         messages.append(text.strip())
@@ -66,10 +55,24 @@ def steps(parent: Parent, path: Path, check_mode: bool = False) -> dict[str, Any
     try:
         code = run.run(plan, list(context.CLIARGS["inventory"]), directory, call, say)
     except StoppedError as exc:
-        raise RefusedError("", _INTERRUPTED, **result) from exc
+        raise RefusedError("", INTERRUPTED, **result) from exc
     if code:
         raise RefusedError("", messages[-1], **result, rc=code)
     return {**result, "rc": 0}
+
+
+def caller(parent: Parent, playbook: str, directory: Path) -> Callable[[Sequence[str]], int]:
+    """A function that runs one step of playbook with this run's options and lock. It raises StoppedError."""
+    # A run with --limit needs the facts that the previous one cached.
+    program, *options = parent.argv(playbook, without=("flush_cache",))
+    command = [*up.program(program), *options, *([] if context.CLIARGS.get("become") else ["-b"])]
+    environment = {
+        STEP: "1",
+        fix_options.INHERITED: fix_options.of_run(),
+        **holder.shared(),
+        **_fact_cache(directory),
+    }
+    return lambda arguments: parent.run([*command, *arguments], arguments[0], environment)
 
 
 def _fact_cache(directory: Path) -> dict[str, str]:
@@ -77,6 +80,7 @@ def _fact_cache(directory: Path) -> dict[str, str]:
     if C.CACHE_PLUGIN not in ("memory", "ansible.builtin.memory"):
         return {}
     facts = directory / DIRECTORY / "facts"
+    facts.parent.mkdir(mode=0o700, exist_ok=True)
     facts.mkdir(mode=0o700, exist_ok=True)
     (facts / ".gitignore").write_text("*\n", encoding="utf-8")
     return {"ANSIBLE_CACHE_PLUGIN": "jsonfile", "ANSIBLE_CACHE_PLUGIN_CONNECTION": str(facts)}
@@ -106,7 +110,7 @@ def site(parent: Parent, directory: Path, check_mode: bool = False) -> dict[str,
             },
         )
     except StoppedError as exc:
-        raise RefusedError("", _INTERRUPTED, **result) from exc
+        raise RefusedError("", INTERRUPTED, **result) from exc
     if code:
         message = f"{playbook} exited with status {code}. Fix the error above, then run the same command again."
         raise RefusedError("", message, **result, rc=code)

@@ -124,7 +124,7 @@ def _way(cluster: Cluster, found: Left, snapshot: Path | None) -> str:
         what = " and ".join([*kept, *([str(snapshot)] if snapshot else [])])
         return (
             "plan can recover a cluster only if an etcd host and a control plane host remain. "
-            f"Before anything else, save {what or 'what can still be read of their disks'}."
+            f"Otherwise use k8n.cluster.restore. First, save {what or 'what can still be read of their disks'}."
         )
     if not snapshot and len(parts) == len(cluster.etcd) and all(each.empty for each in parts):
         return (
@@ -134,7 +134,7 @@ def _way(cluster: Cluster, found: Left, snapshot: Path | None) -> str:
     if cluster.etcd_state.in_pods:
         return (
             "If a member's data is damaged, stop its pod and move its data away as docs/backup.md describes, then plan "
-            "again. plan does not replace hosts of kubeadm-managed etcd."
+            "again. plan does not replace hosts of kubeadm-managed etcd: k8n.cluster.restore rebuilds them."
         )
     return (
         "The safe way: take a host that is lost out of the inventory, and name another one in its place. Where only "

@@ -49,6 +49,8 @@ def test_an_encrypted_snapshot_restores_three_members_and_one_rejoins(tmp_path):
         assert all(host.manifest.exists() for host in hosts)
 
         run(tmp_path, "etcd_restore", **given)
+        # As after a lost disk, the member is down and the others elect a leader.
+        hosts[0].manifest.rename(hosts[0].root / "etcd.yaml.stopped")
         run(tmp_path, "etcd_rejoin", k8n_rejoin={"members": ["n1"]})
         for host in hosts:
             assert host.etcdctl("get", "/registry/a", "--print-value-only") == "before\n"

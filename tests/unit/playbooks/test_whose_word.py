@@ -125,7 +125,9 @@ def wrong(entry: Mapping[str, Any]) -> Iterator[str]:
         # A role reads what it is given.
         role = {"ansible.builtin.import_role", "ansible.builtin.include_role"} & task.keys()
         asked = {key: task[key] for key in task if key not in NO_TEMPLATES or (role and key == "vars")}  # fmt: skip
-        for name in sorted(free(asked, own, known | {"item"})):
+        # until reads the task's own result.
+        result = {task["register"]} if "until" in task else set()
+        for name in sorted(free(asked, own, known | result | {"item"})):
             if PLACE.fullmatch(name) or (not here and (of_all or DECIDES.fullmatch(name))):
                 yield f"{task['name']}: {name}"
         known |= {task.get("register", ""), *task.get("ansible.builtin.set_fact", ())}

@@ -24,6 +24,7 @@ from pathlib import Path
 
 from ansible_collections.k8n.cluster.plugins.module_utils._cluster import archive
 
+from .. import private_file
 from . import age
 from .options import IDENTITY, StoreError
 
@@ -111,6 +112,18 @@ def load(path: Path, staging: Path, identity: Path | None) -> tuple[Path, archiv
         raise StoreError(
             f"The snapshot {path} {exc}. Copy it again, or move it away and use an earlier one."
         ) from exc
+
+
+def extract_keys(content: archive.Archive, staging: Path) -> dict[str, list[str]]:
+    """Write the files that a rebuild installs. Returns their paths, for etcd and for Kubernetes."""
+    paths: dict[str, list[str]] = {}
+    for kind in (archive.ETCD, archive.KUBERNETES):
+        files = content.key_files(kind)
+        (staging / kind).mkdir(exist_ok=True)
+        for name, data in files.items():
+            private_file.write(staging / kind / name, data)
+        paths[kind] = [str(staging / kind / name) for name in files]
+    return paths
 
 
 def _legacy_keys(path: Path) -> Path:

@@ -11,9 +11,13 @@ import tarfile
 import pytest
 from ansible_collections.k8n.cluster.plugins.module_utils._cluster import etcd, recovery
 
-RESTORES = """for each; do
+STATUS = """[ "$3" != status ] || exec echo '{"revision": 7}'\n"""
+RESTORES = (
+    STATUS
+    + """for each; do
   case $each in --data-dir=*) to=${each#*=}/member/snap; mkdir -p $to; cp "$3" $to/db;; esac
 done"""
+)
 OLD = "/registry/old"
 
 
@@ -60,10 +64,11 @@ def refusal(made, source, folder):
     return str(caught.value)
 
 
-def test_what_was_there_stays_beside_what_is_restored(member, tmp_path):
+def test_what_was_there_stays_beside_what_is_restored(member, tmp_path, monkeypatch):
+    monkeypatch.setattr(recovery.time, "time", lambda: 1_800_000_000)
     member().restore(archive(tmp_path, "ours"))
     assert databases(tmp_path) == {"member": "saved", "member.before": OLD}
-    assert "--bump-revision=1000000000 --mark-compacted" in (tmp_path / "ran").read_text()
+    assert "--bump-revision=17999999999993 --mark-compacted" in (tmp_path / "ran").read_text()
 
 
 def test_the_snapshot_of_an_earlier_cluster_is_refused(member, tmp_path):
@@ -103,7 +108,7 @@ def test_no_second_etcd_starts_beside_one_that_runs(member, tmp_path):
 
 
 def test_a_full_disk_leaves_the_data_in_its_place(member, tmp_path):
-    made = member(etcdutl="echo no space left >&2; false")
+    made = member(etcdutl=f"{STATUS}echo no space left >&2; false")
     assert refusal(made, None, tmp_path) == "etcdutl ended with 1: no space left"
 
 

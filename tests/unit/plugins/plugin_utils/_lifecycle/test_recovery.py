@@ -42,7 +42,7 @@ FIRSTS = {ETCD[0], HEAD}
 PLAYBOOK = "Kubespray's recover_control_plane.yml"
 SAVE = (
     "plan can recover a cluster only if an etcd host and a control plane host remain. "
-    "Before anything else, save "
+    "Otherwise use k8n.cluster.restore. First, save "
 )
 SAFE = (
     "The safe way: take a host that is lost out of the inventory, and name another one in its place. Where only the "

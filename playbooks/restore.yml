@@ -1,0 +1,75 @@
+---
+# SPDX-FileCopyrightText: 2026 k8n contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+- name: Check the command line and the installed Kubespray
+  ansible.builtin.import_playbook: k8n.cluster.check_kubespray
+
+- name: Open the snapshot
+  hosts: all:localhost
+  gather_facts: false
+  become: false
+  any_errors_fatal: true
+  strategy: linear
+  vars:
+    _k8n_snapshot: "{{ hostvars['localhost'].k8n_snapshot | default('') }}"
+  tasks:
+    - name: Require a snapshot
+      ansible.builtin.fail:
+        msg: "No snapshot was named. Add: -e k8n_snapshot=FILE"
+      when: not _k8n_snapshot
+      run_once: true
+
+    - name: Require all hosts
+      ansible.builtin.fail:
+        msg: A restore applies to the whole cluster. Remove --limit.
+      when: ansible_limit is defined
+      run_once: true
+
+    - name: Decrypt and verify the snapshot
+      k8n.cluster.snapshot_store:
+        state: opened
+        name: "{{ _k8n_snapshot }}"
+      run_once: true
+      register: __k8n_opened
+
+- name: Reach the hosts and lock the cluster
+  ansible.builtin.import_playbook: k8n.cluster.lock
+
+- name: Inspect the hosts
+  hosts: k8s_cluster:kube_control_plane:kube_node:etcd:calico_rr
+  gather_facts: false
+  become: true
+  # The next play reports the hosts that it needs and could not inspect.
+  ignore_errors: true
+  ignore_unreachable: true
+  strategy: linear
+  tasks:
+    - name: Read what is installed
+      k8n.cluster.restore_probe:
+        kube_config_dir: "{{ kube_config_dir | default(omit) }}"
+        kube_cert_dir: "{{ kube_cert_dir | default(kube_config_dir | default('/etc/kubernetes') ~ '/ssl') }}"
+        etcd_cert_dir: "{{ etcd_cert_dir | default(etcd_config_dir | default('/etc/ssl/etcd') ~ '/ssl') }}"
+        etcd_data_dir: "{{ etcd_data_dir | default(omit) }}"
+      register: __k8n_installed
+
+- name: Restore the cluster
+  hosts: all:localhost
+  gather_facts: false
+  become: false
+  any_errors_fatal: true
+  strategy: linear
+  tasks:
+    - name: Read Kubespray's settings
+      k8n.cluster.kubespray_settings:
+      run_once: true
+      register: __k8n_settings
+
+    - name: Confirm and run the steps
+      k8n.cluster.cluster_restore:
+        snapshot: __k8n_opened
+        probes: __k8n_installed
+        settings: __k8n_settings
+      run_once: true
+
+- name: Unlock the cluster
+  ansible.builtin.import_playbook: k8n.cluster.unlock

@@ -1,0 +1,95 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Restore a cluster from a snapshot."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from pathlib import Path
+from typing import Any, ClassVar
+
+from ansible.module_utils.parsing.convert_bool import boolean
+from ansible.utils.display import Display
+from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.refused import RefusedError
+from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.settled import Settled
+from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.settings.wanted import wanted_by
+from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import (
+    ControllerAction,
+    say,
+)
+from ansible_collections.k8n.cluster.plugins.plugin_utils._execution import runs, streams
+from ansible_collections.k8n.cluster.plugins.plugin_utils._execution.child import StoppedError
+from ansible_collections.k8n.cluster.plugins.plugin_utils._execution.parent import Parent
+from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import groups, roles
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import text
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.restore import (
+    model,
+    refusals,
+    run,
+)
+
+display = Display()
+_PROBE = {"control_plane": bool, "etcd": bool, "fingerprints": Mapping, "free_bytes": int}
+
+
+class ActionModule(ControllerAction):
+    """Glue: the inventory and registered results to plugin_utils/_lifecycle/restore."""
+
+    spec: ClassVar = {
+        "snapshot": {"type": "raw", "required": True},
+        "probes": {"type": "raw", "required": True},
+        "settings": {"type": "raw", "required": True},
+    }
+    results = ("snapshot", "settings")
+    results_of_hosts = ("probes",)
+
+    def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+        request = _request(arguments, task_vars["groups"], task_vars["hostvars"])
+        directory = Path(str(task_vars["hostvars"][request.control_plane[0]]["inventory_dir"]))
+        rebuild = model.rebuild_progress(request, model.STATE.read(directory))
+        if refused := [*refusals.find(request, rebuild)]:
+            raise RefusedError(
+                "\n".join(text.refusals(refused)), "The restore was refused. Nothing changed."
+            )
+        say("\n".join(run.describe(request, rebuild)))
+        if not self._task.check_mode:
+            parent = Parent(self._loader, self._task)
+            # Only an extra variable: in group_vars it would confirm every run.
+            run.confirm(
+                str(request.settings["cluster_name"]), parent.extra_vars.get(run.VARIABLE), display
+            )
+            call = runs.caller(parent, "k8n.cluster.restore", directory)
+            try:
+                run.execute(request, rebuild, directory, call, streams.say)
+            except StoppedError as exc:
+                raise RefusedError("", runs.INTERRUPTED, changed=True) from exc
+        return {"changed": True, "rebuild": rebuild is not None}
+
+
+def _request(
+    arguments: Mapping[str, Any], inventory: Mapping[str, Any], hostvars: Mapping[str, Any]
+) -> model.Request:
+    wanted = wanted_by(inventory, {}, arguments["settings"])
+    if "cluster_name" not in wanted.settings:
+        raise RefusedError(
+            "", "Cannot evaluate Kubespray's settings. k8n.cluster.preflight reports why."
+        )
+    control_plane = [*inventory[roles.CONTROL_PLANE]]
+    variables = Settled(hostvars[control_plane[0]])
+    encrypts = boolean(variables.get("kube_encrypt_secret_data", False), strict=False)
+    return model.Request(
+        arguments["snapshot"],
+        {host: _probe(arguments["probes"].get(host) or {}) for host in groups.hosts(inventory)},
+        control_plane,
+        roles.etcd_members(inventory, hostvars),
+        {**wanted.settings, "kubernetes": wanted.kubernetes},
+        variables.get("kube_encryption_algorithm", "secretbox") if encrypts else None,
+    )
+
+
+def _probe(result: Mapping[str, Any]) -> Mapping[str, Any] | None:
+    return (
+        result if all(isinstance(result.get(key), kind) for key, kind in _PROBE.items()) else None
+    )

@@ -1,0 +1,99 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""Describe a restore, have it confirmed, and run what is left of it."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Sequence
+from pathlib import Path
+from typing import Any
+
+from ..._ansible import terminal
+from ..._ansible.refused import RefusedError
+from ..._files.state import git
+from ..._text.outside import printable, show
+from ..._text.words import some
+from . import phases
+from .model import STATE, Progress, Request
+
+VARIABLE = "k8n_restore_cluster"
+
+
+def _phases(request: Request, rebuild: Progress | None) -> list[phases.Phase]:
+    return phases.rebuild(request) if rebuild else phases.in_place(request)
+
+
+def describe(request: Request, rebuild: Progress | None) -> Iterator[str]:
+    """What is lost, and the steps."""
+    snapshot = request.snapshot
+    yield f"\nRESTORE: the cluster {request.settings['cluster_name']} from {snapshot['source']}"
+    taken = printable(snapshot["cluster"].get("taken", "the snapshot"))
+    yield (
+        f"ALL CHANGES TO KUBERNETES OBJECTS SINCE {taken} ARE LOST. Newer pods are stopped, and deleted objects "
+        "return. Persistent volumes are not restored."
+    )
+    if kept := request.having("etcd", request.members):
+        yield f"Existing etcd data on {some(kept)} is kept in its data directory as member.before-TIME."
+    if rebuild:
+        yield f"The control plane is rebuilt on {some(request.control_plane)}. Keep the old machines powered off."
+    else:
+        yield "The API is down until etcd is restored and the control plane has restarted."
+    if rebuild and request.by_kubeadm:
+        yield "Until etcd is restored, the API serves an empty cluster and the workers' kubelets are stopped."
+    if not request.has_comparable_ca:
+        yield "No host has a CA to compare with the snapshot's. Check that the snapshot is of this cluster."
+    yield ""
+    for number, phase in enumerate(_phases(request, rebuild), 1):
+        yield f"{number}. {phase.title}{' (done)' if rebuild and phase.name in rebuild.done else ''}"
+
+
+def confirm(name: str, given: object, display: Any) -> None:
+    """given is the extra variable, or None. Raises RefusedError unless the user names this cluster."""
+    try:
+        answer = given or terminal.ask(display, "To restore it, type the name of the cluster:")
+    except terminal.StoppedError as exc:
+        raise RefusedError("", "Interrupted. Nothing changed.") from exc
+    if answer is None:
+        raise RefusedError(
+            "",
+            f"No terminal to confirm the restore. Nothing changed. To confirm it, add: -e {VARIABLE}={name}",
+        )
+    if answer != name:
+        raise RefusedError("", f"This cluster is not called {show(answer)}. Nothing changed.")
+
+
+def execute(
+    request: Request,
+    rebuild: Progress | None,
+    directory: Path,
+    call: Callable[[Sequence[str]], int],
+    say: Callable[[str], None],
+) -> None:
+    """call runs ansible-playbook and returns its status. Raises RefusedError at the first failure."""
+    planned = _phases(request, rebuild)
+    done = [*rebuild.done] if rebuild else []
+    git.protect(directory)
+    for number, phase in enumerate(planned, 1):
+        if phase.name in done:
+            continue
+        if rebuild:
+            STATE.write(directory, STATE.dumps({"snapshot": rebuild.snapshot, "done": done}))
+        step = f"{number} of {len(planned)}"
+        say(f"\nSTEP {step}: {phase.title}")
+        if any(call(command) for command in phase.commands):
+            advice = (
+                "The data is restored. Fix the findings above, then run k8n.cluster.verify."
+                if phase.name == "verify"
+                else "Fix the error above, then run the same command again to resume."
+            )
+            raise RefusedError(
+                "", f"STOPPED in step {step} ({phase.title}). {advice}", changed=True
+            )
+        done.append(phase.name)
+    (directory / STATE.path).unlink(missing_ok=True)
+    say("\nDONE: the snapshot is restored, and the cluster is verified.")
