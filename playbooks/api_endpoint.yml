@@ -2,17 +2,17 @@
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 # A step of apply, before the first control plane host leaves. It is no longer in the inventory then.
-- name: Reach the hosts
+- name: Configure SSH access to the hosts
   ansible.builtin.import_playbook: k8n.cluster.reach
 
-- name: Let the control plane do without the host that was its first
+- name: Point the control plane away from its former first host
   hosts: kube_control_plane
   gather_facts: false
   become: true
   serial: 1
   any_errors_fatal: true
   tasks:
-    - name: Write the address of this host in its place
+    - name: Replace the old API server address with this host's
       k8n.cluster.api_endpoint:
         first: "{{ inventory_hostname == groups['kube_control_plane'] | first }}"
         bin_dir: "{{ bin_dir | default(omit) }}"

@@ -11,16 +11,16 @@
     _k8n_lock_required: false
 
 # Always from where things are now: what is left of a plan that was interrupted is a plan of its own.
-- name: What is left to be done, and whether that is still what was planned
+- name: Plan the remaining steps and compare them with the saved plan
   ansible.builtin.import_playbook: k8n.cluster.plan
   vars:
     k8n_apply: true
 
-- name: Require the lock
+- name: Require the cluster lock
   ansible.builtin.import_playbook: k8n.cluster.lock
 
 # The hosts of the plan's play: all get the result, and after a failure none is left for later plays.
-- name: The steps
+- name: Apply the plan
   hosts: all:localhost
   gather_facts: false
   become: false
@@ -30,7 +30,7 @@
     # If the plan was skipped. A fact of a host would override default().
     __k8n_plan: {}
   tasks:
-    - name: Run the steps
+    - name: Run the planned steps
       k8n.cluster.cluster_apply:
         path: "{{ __k8n_plan.path if __k8n_plan.go | default(false) else '' }}"
       run_once: true

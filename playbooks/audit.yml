@@ -4,11 +4,11 @@
 - name: Check the command line and the installed Kubespray
   ansible.builtin.import_playbook: k8n.cluster.check_kubespray
 
-- name: Reach the hosts
+- name: Configure SSH access to the hosts
   ansible.builtin.import_playbook: k8n.cluster.reach
 
 # A host that cannot be looked at does not end this: the checks that need its facts are then unknown, never passed.
-- name: What Kubespray's own checks would see
+- name: Collect the inputs of Kubespray's own checks
   hosts: k8s_cluster:kube_control_plane:kube_node:etcd:calico_rr
   gather_facts: false
   ignore_errors: true
@@ -32,14 +32,14 @@
       register: __k8n_plan
       run_once: true
 
-    - name: Run those that are commands
+    - name: Run Kubespray's command-based checks
       k8n.cluster.kubespray_commands:
         requests: "{{ __k8n_plan.requests[inventory_hostname] }}"
       register: __k8n_commands
       when: inventory_hostname in (__k8n_plan.requests | default({}))
 
     # Chosen before anything runs: a run that is no batch has no task for it.
-    - name: Judge what the hosts answered; in a batch k8n.cluster.merge does
+    - name: Evaluate the host results (k8n.cluster.merge does this for batches)
       ansible.builtin.import_tasks: "tasks/{{ 'keep' if k8n_batch | default(false) | bool else 'decide' }}.yml"
       vars:
         _k8n_kept: {commands: __k8n_commands}

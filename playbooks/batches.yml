@@ -5,15 +5,15 @@
   ansible.builtin.import_playbook: k8n.cluster.dynamic_groups
 
 # It contacts no host. On localhost, since a fact of another host would decide where it writes.
-- name: The inventory in batches
+- name: Split the inventory into batches
   hosts: localhost
   gather_facts: false
   become: false
   tasks:
-    - name: Check that there is something to look at
+    - name: Validate the inventory and the host selection
       ansible.builtin.import_tasks: tasks/inventory.yml
 
-    - name: Say which hosts are a batch
+    - name: List the hosts of each batch
       k8n.cluster.batches:
         size: "{{ k8n_batch_size | default(omit) }}"
         playbook: "{{ k8n_batch_playbook | default(omit) }}"

@@ -5,7 +5,7 @@
   ansible.builtin.import_playbook: k8n.cluster.dynamic_groups
 
 # Where there is internet; no host of the inventory is contacted.
-- name: A bundle for a place without internet
+- name: Create a bundle for an air-gapped installation
   hosts: localhost
   connection: local
   gather_facts: false
@@ -15,10 +15,10 @@
     ansible_become: false
     ansible_python_interpreter: "{{ ansible_playbook_python }}"
   tasks:
-    - name: The inventory is read as it is meant
+    - name: Validate the inventory
       k8n.cluster.inventory_check:
 
-    - name: Fetch what is missing in it
+    - name: Download what the bundle is missing
       ansible.builtin.import_role:
         name: k8n.cluster.bundle
       vars:

@@ -5,7 +5,7 @@
   ansible.builtin.import_playbook: k8n.cluster.dynamic_groups
 
 # In the closed place, on the machine that has the bundle.
-- name: Serve a bundle
+- name: Serve an offline bundle
   hosts: localhost
   connection: local
   gather_facts: true
@@ -14,11 +14,11 @@
     ansible_connection: local
     ansible_python_interpreter: "{{ ansible_playbook_python }}"
   tasks:
-    - name: The inventory is read as it is meant
+    - name: Validate the inventory
       k8n.cluster.inventory_check:
       register: __k8n_inventory
 
-    - name: Serve it, and tell Kubespray where it is
+    - name: Serve the bundle and point Kubespray to it
       ansible.builtin.import_role:
         name: k8n.cluster.bundle_serve
       vars:

@@ -6,13 +6,13 @@
 
 # On one host only, without contacting it: also with --limit, and also where the inventory holds no cluster. Not on
 # localhost beside a cluster: it would run there on, after all hosts of the cluster have failed.
-- name: Kubespray and this command line
+- name: Check Kubespray and the command line
   hosts: "{{ groups['all'] | default(['localhost'], true) }}"
   gather_facts: false
   become: false
   any_errors_fatal: true
   tags: [always]
   tasks:
-    - name: Can Kubespray run here, and are the waivers valid
+    - name: Check that Kubespray can run and the waivers are valid
       k8n.cluster.kubespray_check:
       run_once: true

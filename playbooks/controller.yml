@@ -2,7 +2,7 @@
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 # On this machine, with the Python that runs this: whatever the inventory says of localhost, or of all.
-- name: What Kubespray runs with
+- name: Set up Kubespray on the control node
   hosts: localhost
   connection: local
   gather_facts: false

@@ -14,24 +14,24 @@
   vars:
     _k8n_lock_required: false
 
-- name: Check the hosts; what prepare will fix does not block
+- name: Check the hosts, tolerating problems that prepare fixes
   ansible.builtin.import_playbook: k8n.cluster.preflight_before_prepare
 
-- name: Require the lock
+- name: Require the cluster lock
   ansible.builtin.import_playbook: k8n.cluster.lock
   tags: [always]
 
 - name: Prepare the hosts
   ansible.builtin.import_playbook: k8n.cluster.prepare
 
-- name: Check the hosts again, strictly
+- name: Check the hosts again after prepare
   ansible.builtin.import_playbook: k8n.cluster.preflight
 
 - name: Kubespray installs the cluster
   ansible.builtin.import_playbook: k8n.cluster.kubespray
 
 # Kubespray can end with success and a member or a node missing.
-- name: Check that the cluster is what the inventory says
+- name: Verify that the cluster matches the inventory
   ansible.builtin.import_playbook: k8n.cluster.verify
   vars:
     k8n_verify_after_deploy: true

@@ -2,10 +2,10 @@
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 # A step of apply, which gives k8n_rejoin: the hosts of the members that have lost their data.
-- name: Reach the hosts
+- name: Configure SSH access to the hosts
   ansible.builtin.import_playbook: k8n.cluster.reach
 
-- name: Give members of etcd the data of the others
+- name: Rejoin etcd members that lost their data
   hosts: "{{ (k8n_rejoin | default({})).members | default('localhost') }}"
   gather_facts: false
   become: true
@@ -22,7 +22,7 @@
     _k8n_step: "{{ k8n_rejoin }}"
     _k8n_peers: "{{ __k8n_others.results | selectattr('peer_url', 'defined') | map(attribute='peer_url') | list }}"
   tasks:
-    - name: Know what was planned
+    - name: Check that this step was planned
       ansible.builtin.import_tasks: tasks/step.yml
 
     - name: Find the other members of kubeadm-managed etcd
@@ -38,13 +38,13 @@
       register: __k8n_others
 
     # All of them first: etcd lets nobody join while a member is silent.
-    - name: Take them out of etcd
+    - name: Remove the members without data from the etcd cluster
       k8n.cluster.etcd_recovery:
         state: left
         peers: "{{ _k8n_peers }}"
       throttle: 1
 
-    - name: Let them join, one after another
+    - name: Rejoin the etcd members one at a time
       k8n.cluster.etcd_recovery:
         state: joined
         peers: "{{ _k8n_peers }}"

@@ -3,10 +3,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # A step of apply, which gives k8n_restore: the hosts of all members, those of which one becomes the new etcd (sources),
 # the control plane (heads), and a snapshot where no member has data.
-- name: Reach the hosts and lock the cluster
+- name: Configure SSH access and lock the cluster
   ansible.builtin.import_playbook: k8n.cluster.lock
 
-- name: Start a new etcd from what is left
+- name: Restore etcd from the remaining data or a snapshot
   hosts: "{{ (k8n_restore | default({})).members | default('localhost') }}"
   gather_facts: false
   become: true
@@ -29,7 +29,7 @@
     _k8n_peers: "{{ ansible_play_hosts | map('extract', hostvars, ['__k8n_member', 'peer_url']) | list }}"
     _k8n_archive: /var/lib/k8n-etcd-snapshot.tar.gz
   tasks:
-    - name: Know what was planned
+    - name: Check that this step was planned
       ansible.builtin.import_tasks: tasks/step.yml
 
     - name: Decrypt and verify the snapshot
@@ -49,7 +49,7 @@
              else __k8n_opened.database_bytes | default(omit) }}
       register: __k8n_member
 
-    - name: Replace the data
+    - name: Replace the etcd data
       block:
         - name: Upload the snapshot
           ansible.builtin.copy:
@@ -60,13 +60,13 @@
           diff: false
           when: _k8n_unpacks | bool
 
-        - name: Stop all members
+        - name: Stop all etcd members
           k8n.cluster.etcd_recovery:
             state: stopped
           register: __k8n_stopped
 
         # Before the new etcd starts: wherever this is cut off, the next plan finds one host with data.
-        - name: Put aside what the others have
+        - name: Move the data of the other etcd members aside
           k8n.cluster.etcd_recovery:
             state: empty
             peers: "{{ _k8n_peers }}"
@@ -79,12 +79,12 @@
             peers: "{{ _k8n_peers }}"
           when: inventory_hostname == _k8n_source
       always:
-        - name: Leave no snapshot on the host
+        - name: Delete the uploaded snapshot from the host
           ansible.builtin.file:
             path: "{{ _k8n_archive }}"
             state: absent
 
-    - name: Let the others join, one after another
+    - name: Join the other etcd members one at a time
       k8n.cluster.etcd_recovery:
         state: joined
         peers: "{{ _k8n_peers }}"
@@ -92,12 +92,12 @@
       when: inventory_hostname != _k8n_source
 
 # All at once: none of them has worked. The kubelet may wait five minutes before it starts one that has failed often.
-- name: Have the control plane read the restored etcd
+- name: Reconnect the control plane to the restored etcd
   hosts: "{{ (k8n_restore | default({})).heads | default('all:!all', true) }}"
   gather_facts: false
   become: true
   tasks:
-    - name: Restart it
+    - name: Restart the control plane
       k8n.cluster.etcd_recovery:
         state: followed
         bin_dir: "{{ bin_dir | default(omit) }}"

@@ -1,18 +1,18 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Reach the hosts
+- name: Configure SSH access to the hosts
   ansible.builtin.import_playbook: k8n.cluster.reach
 
 # One after another, and none while the API server of the one before does not answer.
-- name: Tell the API servers who the members of etcd are
+- name: Update the etcd endpoints of the API servers
   hosts: kube_control_plane
   gather_facts: false
   become: true
   serial: 1
   any_errors_fatal: true
   tasks:
-    - name: Tell the one of this host
+    - name: Update the etcd endpoints of this host's API server
       k8n.cluster.etcd_servers:
         first: "{{ inventory_hostname == groups['kube_control_plane'] | first }}"
         bin_dir: "{{ bin_dir | default(omit) }}"
@@ -20,7 +20,7 @@
       register: __k8n_told
 
     # Kubespray's haproxy on the nodes looks every 15 s, and believes what it has seen twice.
-    - name: Let the nodes find this API server again before the next one restarts
+    - name: Wait for the nodes to reconnect before the next API server restarts
       ansible.builtin.wait_for:
         timeout: 30
       when:

@@ -3,24 +3,24 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # A step of apply, before members of etcd go from 3.5 to 3.6 one at a time. With the old API on, a member of 3.5 that is
 # asked for /health writes an entry at which one of 3.6 ends. Kubernetes does not use that API.
-- name: Reach the hosts
+- name: Configure SSH access to the hosts
   ansible.builtin.import_playbook: k8n.cluster.reach
 
-- name: Switch off the old API of etcd
+- name: Disable the etcd v2 API
   hosts: etcd
   gather_facts: false
   become: true
   serial: 1
   any_errors_fatal: true
   tasks:
-    - name: Write it down
+    - name: Disable the v2 API in etcd.env
       ansible.builtin.replace:
         path: /etc/etcd.env
         regexp: ^ETCD_ENABLE_V2=.*
         replace: ETCD_ENABLE_V2=false
 
     # Also where nothing has changed: an earlier run may have ended between the two. It returns when the member serves.
-    - name: Restart the member
+    - name: Restart the etcd member
       ansible.builtin.systemd_service:
         name: etcd
         state: restarted

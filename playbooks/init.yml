@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # On this machine, with the Python that runs this: whatever the inventory says of localhost, or the cluster's own
 # group_vars/all of every host. Without an inventory Ansible has a localhost all the same.
-- name: The cluster directory
+- name: Set up the cluster directory
   hosts: localhost
   connection: local
   gather_facts: false
@@ -13,7 +13,7 @@
     ansible_become: false
     ansible_python_interpreter: "{{ ansible_playbook_python }}"
   tasks:
-    - name: Make it, or bring it up to date
+    - name: Create or update the cluster directory
       ansible.builtin.import_role:
         name: k8n.cluster.init
       vars:

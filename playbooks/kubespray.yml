@@ -5,7 +5,7 @@
 - name: Evaluate Kubespray's own checks
   ansible.builtin.import_playbook: k8n.cluster.audit
 
-- name: Protect stored data and access
+- name: Guard against settings that break stored data or API access
   hosts: >-
     {{ 'k8s_cluster:kube_control_plane:kube_node:etcd:calico_rr'
        if k8n_playbook | default('cluster') in ['cluster', 'upgrade_cluster', 'recover_control_plane']
@@ -35,7 +35,7 @@
 
 # Where its kubelet.env is, Kubespray takes kubelet for installed, and restarts it after a change of resolv.conf. The
 # systemd unit comes later: a run that ended between the two has left nothing to restart, and the next one would fail.
-- name: What an earlier run has left of the kubelet
+- name: Recover from an interrupted kubelet installation
   hosts: >-
     {{ 'k8s_cluster:kube_control_plane:kube_node'
        if k8n_playbook | default('cluster') in ['cluster', 'scale', 'upgrade_cluster'] else 'all:!all' }}
@@ -47,7 +47,7 @@
   strategy: linear
   tags: [always]
   tasks:
-    - name: Have Kubespray write its settings again
+    - name: Remove a leftover kubelet.env so that Kubespray writes it again
       ansible.builtin.command:
         argv: [rm, "{{ kube_config_dir | default('/etc/kubernetes') }}/kubelet.env"]
         creates: /etc/systemd/system/kubelet.service
@@ -55,7 +55,7 @@
 
 # Kubespray waits for Ready nodes wherever kubeadm has run before, and installs the network plugin, without which none
 # is Ready, after that. As in a first run it needs not wait: its own variable says how often it looks.
-- name: What an earlier run has left unfinished
+- name: Recover from an interrupted control plane installation
   hosts: >-
     {{ 'kube_control_plane' if k8n_playbook | default('cluster') in ['cluster', 'upgrade_cluster'] else 'all:!all' }}
   gather_facts: false
@@ -70,7 +70,7 @@
       {{ ansible_play_hosts | map('extract', hostvars) | selectattr('__k8n_kubeadm.without_network', 'defined')
          | selectattr('__k8n_kubeadm.without_network') | map(attribute='inventory_hostname') | list }}
   tasks:
-    - name: How far has kubeadm come
+    - name: Check how far kubeadm init got
       k8n.cluster.kubeadm_state:
         bin_dir: "{{ bin_dir | default(omit) }}"
         kube_config_dir: "{{ kube_config_dir | default(omit) }}"
@@ -79,7 +79,7 @@
 
     # Kubespray would not run it again, and fail later at the hosts that are to join. Without --skip-phases kubeadm
     # empties /var/lib/etcd below a member that Kubespray runs.
-    - name: Stop where kubeadm init was broken off
+    - name: Stop if kubeadm init was interrupted
       k8n.cluster.fail_with_fix:
         msg: >-
           kubeadm init was interrupted on {{ inventory_hostname }} in an earlier run, and Kubespray does not run
@@ -94,16 +94,16 @@
       ignore_errors: false
       any_errors_fatal: true
 
-    - name: Do not wait for what the network plugin makes
+    - name: Skip the wait for Ready nodes if the network plugin is missing
       ansible.builtin.set_fact:
         control_plane_node_become_ready_tries: 0
       when: _k8n_without_network | length > 0
 
-    - name: Say so
+    - name: Report that the interrupted installation resumes
       ansible.builtin.debug:
         msg: >-
-          An earlier run ended after kubeadm init and before the network plugin on
-          {{ _k8n_without_network | join(', ') }}. Kubespray goes on now, without waiting for Ready nodes first, and
+          An earlier run stopped after kubeadm init and before the network plugin on
+          {{ _k8n_without_network | join(', ') }}. Kubespray now resumes without waiting for Ready nodes first, and
           installs the plugin.
       when: _k8n_without_network | length > 0
       run_once: true
@@ -150,7 +150,7 @@
       when: __k8n_uploaded.rc | default(0) != 0
       run_once: true
 
-    - name: Pass their key to Kubespray
+    - name: Pass the certificate key to Kubespray
       ansible.builtin.set_fact:
         kubeadm_certificate_key: "{{ __k8n_uploaded.stdout_lines | select('match', '[0-9a-fA-F]{64}$') | last }}"
       when: __k8n_uploaded is not skipped
@@ -159,7 +159,7 @@
 
 # Resolved before anything runs: where Kubespray is not usable this names check_kubespray, which has then stopped the
 # run above.
-- name: Kubespray
+- name: Run Kubespray
   ansible.builtin.import_playbook: "{{ lookup('k8n.cluster.kubespray_playbook', k8n_playbook | default('cluster')) }}"
   vars:
     ignore_assert_errors: "{{ __k8n_ignore_assert_errors }}"

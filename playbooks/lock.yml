@@ -1,7 +1,7 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Reach the hosts
+- name: Configure SSH access to the hosts
   ansible.builtin.import_playbook: k8n.cluster.reach
 
 # With localhost, so that a refusal leaves no host for later plays.
@@ -15,7 +15,7 @@
     _k8n_lock_required: true
   tasks:
     # Delegated, to include hosts outside --limit. Sorted, so that competing runs meet on the first host.
-    - name: Claim the control plane and etcd hosts
+    - name: Acquire the lock on the control plane and etcd hosts
       k8n.cluster.cluster_lock:
         state: claimed
       loop: "{{ groups['kube_control_plane'] | default([]) | union(groups['etcd'] | default([])) | sort }}"

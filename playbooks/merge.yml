@@ -4,17 +4,17 @@
 - name: Create Kubespray's groups
   ansible.builtin.import_playbook: k8n.cluster.dynamic_groups
 
-- name: The inventory
+- name: Check the inventory
   hosts: all:localhost
   gather_facts: false
   become: false
   any_errors_fatal: true
   tags: [always, preflight, verify]
   tasks:
-    - name: Check that there is something to look at
+    - name: Validate the inventory and the host selection
       ansible.builtin.import_tasks: tasks/inventory.yml
 
-    - name: Read what the batches have left
+    - name: Read the batch reports
       k8n.cluster.batch_reports:
         # Not of this host, a fact of which would decide what is read.
         src: "{{ hostvars['localhost'].k8n_batches_dir | default('batches') }}"
@@ -22,7 +22,7 @@
       run_once: true
 
     # Apart from the answers, all of which a template would go through that reads any of this.
-    - name: Know what ran in them
+    - name: Determine which playbook the batches ran
       ansible.builtin.set_fact:
         __k8n_batches:
           playbook: "{{ __k8n_parts.playbook }}"
@@ -31,12 +31,12 @@
           left_out: "{{ __k8n_parts.left_out }}"
       run_once: true
 
-- name: Reach the hosts
+- name: Configure SSH access to the hosts
   ansible.builtin.import_playbook: k8n.cluster.reach
 
 # Of the next three plays that one has hosts whose playbook ran in the batches.
 # As preflight, except that the hosts have been looked at.
-- name: One report of all batches
+- name: Merge the batches into one report
   hosts: >-
     {{ k8n_hosts | default('k8s_cluster:kube_control_plane:kube_node:etcd:calico_rr')
        if (hostvars['localhost'].__k8n_batches | default({})).playbook | default('') == 'k8n.cluster.preflight'
@@ -48,10 +48,10 @@
   strategy: linear
   tags: [always, preflight]
   tasks:
-    - name: Know what is wanted
+    - name: Load the check settings
       ansible.builtin.import_tasks: tasks/wanted.yml
 
-    - name: Say what is wrong
+    - name: Report the findings
       ansible.builtin.import_tasks: tasks/report.yml
       vars:
         _k8n_fixed_by_prepare: {}
@@ -59,7 +59,7 @@
         _k8n_started: "{{ hostvars['localhost'].__k8n_batches.started }}"
 
 # As verify, except that the hosts have been asked.
-- name: The cluster is what the inventory says
+- name: Verify that the cluster matches the inventory
   hosts: >-
     {{ 'all:localhost'
        if (hostvars['localhost'].__k8n_batches | default({})).playbook | default('') == 'k8n.cluster.verify'
@@ -83,11 +83,11 @@
     _k8n_started: "{{ hostvars['localhost'].__k8n_batches.started }}"
     _k8n_asked_since: "{{ hostvars['localhost'].__k8n_batches.asked_since }}"
   tasks:
-    - name: Judge what the hosts said
+    - name: Evaluate the host results
       ansible.builtin.import_tasks: tasks/judge.yml
 
 # As audit, except that the hosts have answered; their facts are in the cache that all batches share.
-- name: What Kubespray's own checks would see
+- name: Collect the inputs of Kubespray's own checks
   hosts: >-
     {{ 'k8s_cluster:kube_control_plane:kube_node:etcd:calico_rr'
        if (hostvars['localhost'].__k8n_batches | default({})).playbook | default('') == 'k8n.cluster.audit'
@@ -101,18 +101,18 @@
     _k8n_audited: ""
     __k8n_preflight: {}
   tasks:
-    - name: Judge what the hosts answered
+    - name: Evaluate the host results
       ansible.builtin.import_tasks: tasks/decide.yml
       vars:
         _k8n_measured: __k8n_parts.commands
 
-- name: All batches
+- name: Check that all batches are complete
   hosts: localhost
   gather_facts: false
   become: false
   tags: [always, preflight, verify]
   tasks:
-    - name: Stop if something is missing
+    - name: Stop if any host has no result
       ansible.builtin.fail:
-        msg: Not every host was looked at. What is missing is said above the report, with the command for it.
+        msg: Some hosts were not checked. The missing batches and their commands are listed above the report.
       when: __k8n_batches.left_out | length > 0

@@ -4,10 +4,10 @@
 - name: Check the command line and the installed Kubespray
   ansible.builtin.import_playbook: k8n.cluster.check_kubespray
 
-- name: Reach the hosts
+- name: Configure SSH access to the hosts
   ansible.builtin.import_playbook: k8n.cluster.reach
 
-- name: What the hosts say of the cluster
+- name: Collect the cluster state from the hosts
   hosts: k8s_cluster:kube_control_plane:kube_node:etcd:calico_rr
   gather_facts: false
   become: true
@@ -18,10 +18,10 @@
   vars:
     _k8n_wait: 0
   tasks:
-    - name: Ask each host
+    - name: Query each host
       ansible.builtin.import_tasks: tasks/ask.yml
 
-- name: What is to be done
+- name: Plan the changes
   hosts: all:localhost
   gather_facts: false
   become: false
@@ -43,19 +43,19 @@
       {{ __k8n_cluster.nodes | map(attribute='name')
          | difference([] if __k8n_deployed.upgrade | default(false) else _k8n_cluster) }}
   tasks:
-    - name: What the cluster is
+    - name: Read the current cluster state
       k8n.cluster.cluster_check:
         probes: "{{ _k8n_probes }}"
         left_out: "{{ _k8n_left_out }}"
       run_once: true
       register: __k8n_cluster
 
-    - name: Know what Kubespray would install
+    - name: Read the versions and settings that Kubespray would install
       k8n.cluster.kubespray_settings:
       run_once: true
       register: __k8n_settings
 
-    - name: Compare the inventory with what runs
+    - name: Compare the inventory with the running cluster
       k8n.cluster.deployed_check:
         probes: "{{ dict(_k8n_asked | zip(_k8n_asked | map('extract', hostvars, '__k8n_kubeadm'))) }}"
         settings: __k8n_settings
@@ -64,7 +64,7 @@
       run_once: true
       register: __k8n_deployed
 
-    - name: What a drain would mean
+    - name: Predict the effects of draining the nodes
       k8n.cluster.drain_forecast:
         nodes: "{{ _k8n_drained }}"
         # Kubespray reads it only in an upgrade.
@@ -86,7 +86,7 @@
       run_once: true
       register: __k8n_forecast
 
-    - name: Say what is to be done, in order
+    - name: Compute and show the plan
       k8n.cluster.cluster_plan:
         probes: "{{ _k8n_probes }}"
         left_out: "{{ _k8n_left_out }}"

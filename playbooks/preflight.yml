@@ -5,17 +5,17 @@
   ansible.builtin.import_playbook: k8n.cluster.dynamic_groups
 
 # Without this an inventory that could not be read ends with "no hosts matched" and success.
-- name: The inventory
+- name: Check the inventory
   hosts: all:localhost
   gather_facts: false
   become: false
   any_errors_fatal: true
   tags: [always, preflight]
   tasks:
-    - name: Check that there is something to look at
+    - name: Validate the inventory and the host selection
       ansible.builtin.import_tasks: tasks/inventory.yml
 
-- name: Reach the hosts
+- name: Configure SSH access to the hosts
   ansible.builtin.import_playbook: k8n.cluster.reach
 
 # Every host is looked at, whatever is wrong with another: an unreachable host is a row of the table, not an abort.
@@ -28,10 +28,10 @@
   strategy: linear
   tags: [always, preflight]
   tasks:
-    - name: Look at each host
+    - name: Inspect each host
       ansible.builtin.import_tasks: tasks/look.yml
 
-    - name: Say what is wrong
+    - name: Report the findings
       ansible.builtin.import_tasks: tasks/report.yml
       vars:
         _k8n_fixed_by_prepare: {}

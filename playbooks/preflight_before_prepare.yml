@@ -5,21 +5,21 @@
   ansible.builtin.import_playbook: k8n.cluster.dynamic_groups
 
 # Without this an inventory that could not be read ends with "no hosts matched" and success.
-- name: The inventory
+- name: Check the inventory
   hosts: all:localhost
   gather_facts: false
   become: false
   any_errors_fatal: true
   tags: [always, preflight]
   tasks:
-    - name: Check that there is something to look at
+    - name: Validate the inventory and the host selection
       ansible.builtin.import_tasks: tasks/inventory.yml
 
-- name: Reach the hosts
+- name: Configure SSH access to the hosts
   ansible.builtin.import_playbook: k8n.cluster.reach
 
 # As in preflight, except for what prepare fixes.
-- name: Preflight, before prepare fixes what it can
+- name: Run the preflight checks before prepare
   hosts: "{{ k8n_hosts | default('k8s_cluster:kube_control_plane:kube_node:etcd:calico_rr') }}"
   gather_facts: false
   become: false
@@ -31,15 +31,15 @@
   vars:
     _k8n_fixed_by_prepare: __prepare_fixes
   tasks:
-    - name: Look at each host
+    - name: Inspect each host
       ansible.builtin.import_tasks: tasks/look.yml
 
-    - name: Know what prepare fixes
+    - name: List the problems that prepare fixes
       ansible.builtin.include_role:
         name: k8n.cluster.prepare
         tasks_from: fixes
 
-    - name: Say what is wrong
+    - name: Report the findings
       ansible.builtin.import_tasks: tasks/report.yml
       vars:
         _k8n_probes: __k8n_probe

@@ -5,19 +5,19 @@
   ansible.builtin.import_playbook: k8n.cluster.dynamic_groups
 
 # Without this hosts in groups with an outdated name are passed over, with success.
-- name: The inventory
+- name: Check the inventory
   hosts: all:localhost
   gather_facts: false
   become: false
   any_errors_fatal: true
   tasks:
-    - name: Check that there is something to prepare
+    - name: Validate the inventory and the host selection
       k8n.cluster.inventory_check:
         # New workers may have an inventory of their own until they join.
         control_plane: false
       run_once: true
 
-- name: Reach the hosts
+- name: Configure SSH access to the hosts
   ansible.builtin.import_playbook: k8n.cluster.reach
 
 # Facts are not gathered: that needs Python, and with become a sudo that answers in time.
@@ -25,6 +25,6 @@
   hosts: "{{ k8n_hosts | default('k8s_cluster:kube_control_plane:kube_node:etcd:calico_rr') }}"
   gather_facts: false
   tasks:
-    - name: Prepare
+    - name: Run the prepare role
       ansible.builtin.import_role:
         name: k8n.cluster.prepare

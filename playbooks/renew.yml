@@ -7,20 +7,20 @@
   ansible.builtin.import_playbook: k8n.cluster.dynamic_groups
 
 # Without this hosts in groups with an outdated name are passed over, with success.
-- name: The inventory
+- name: Check the inventory
   hosts: all:localhost
   gather_facts: false
   become: false
   any_errors_fatal: true
   tasks:
-    - name: Check that there is something to renew
+    - name: Validate the inventory and the host selection
       ansible.builtin.import_tasks: tasks/inventory.yml
 
-- name: Reach the hosts and lock the cluster
+- name: Configure SSH access and lock the cluster
   ansible.builtin.import_playbook: k8n.cluster.lock
 
 # First: such a kubelet does not start, and so starts no API server. Kubernetes' "Troubleshooting kubeadm" has this way.
-- name: Let kubelets in again whose certificates have ended
+- name: Replace expired kubelet client certificates
   hosts: k8s_cluster:kube_control_plane:kube_node:calico_rr
   gather_facts: false
   become: true
@@ -29,11 +29,11 @@
   vars:
     _k8n_signer: "{{ groups['kube_control_plane'] | first }}"
   tasks:
-    - name: Know whether this one is locked out
+    - name: Check whether the kubelet client certificate has expired
       k8n.cluster.kubelet_login:
       register: __k8n_locked_out
 
-    - name: Let it in
+    - name: Replace the kubelet client certificate
       when: __k8n_locked_out.ended | default(false) is true
       block:
         - name: Have the first control plane host sign a certificate
@@ -54,23 +54,23 @@
           no_log: true
           register: __k8n_signed
 
-        - name: Give it to the kubelet
+        - name: Install the new certificate for the kubelet
           k8n.cluster.kubelet_login:
             kubeconfig: "{{ __k8n_signed.stdout | default('') }}"
 
 # One after another, and none while the API server of the one before does not answer.
-- name: Renew the certificates of the control plane that end soon
+- name: Renew control plane certificates that expire soon
   hosts: kube_control_plane
   gather_facts: false
   become: true
   serial: 1
   any_errors_fatal: true
   tasks:
-    - name: Renew them
+    - name: Renew the certificates
       ansible.builtin.import_tasks: tasks/renew.yml
 
     # Kubespray's haproxy on the nodes looks every 15 s, and believes what it has seen twice.
-    - name: Let the nodes find this API server again before the next one restarts
+    - name: Wait for the nodes to reconnect before the next API server restarts
       ansible.builtin.wait_for:
         timeout: 30
       when:
@@ -78,12 +78,12 @@
         - not ansible_check_mode
         - inventory_hostname != ansible_play_hosts_all | last
 
-- name: Renew the certificates of the other nodes that end soon
+- name: Renew worker certificates that expire soon
   hosts: k8s_cluster:kube_node:calico_rr:!kube_control_plane
   gather_facts: false
   become: true
   tasks:
-    - name: Renew them
+    - name: Renew the certificates
       ansible.builtin.import_tasks: tasks/renew.yml
 
 - name: Unlock the cluster

@@ -5,19 +5,19 @@
   ansible.builtin.import_playbook: k8n.cluster.check_kubespray
 
 # Whatever the tags. What follows asks for its result, so that nothing goes where it did not run.
-- name: What goes, and whether that is meant
+- name: Confirm the cluster reset
   hosts: all
   gather_facts: false
   become: false
   strategy: linear
   tags: [always]
   tasks:
-    - name: Know what the cluster is called
+    - name: Read the cluster name
       k8n.cluster.kubespray_settings:
       run_once: true
       register: __k8n_settings
 
-    - name: Ask for its name
+    - name: Ask for the cluster name as confirmation
       k8n.cluster.cluster_reset:
         settings: __k8n_settings
       run_once: true
@@ -29,7 +29,7 @@
   tags: [always]
 
 # It has one host, so that a snapshot that fails ends the run.
-- name: A snapshot of etcd, if it is wanted
+- name: Take an etcd snapshot if requested
   ansible.builtin.import_playbook: k8n.cluster.snapshot
   when: __k8n_reset.snapshot | default(false)
   # Where the question was left out. Not with default(), since a fact of a host beats that.
@@ -41,7 +41,7 @@
   vars:
     _k8n_audited: reset
 
-- name: Kubespray takes the cluster off its hosts
+- name: Reset the hosts with Kubespray
   ansible.builtin.import_playbook: "{{ lookup('k8n.cluster.kubespray_playbook', 'reset') }}"
   when: __k8n_reset.confirmed | default(false)
   vars:
@@ -50,7 +50,7 @@
     __k8n_ignore_assert_errors: false
     reset_confirmation: true
 
-- name: The next deploy is a first one
+- name: Clear the recorded cluster state
   hosts: k8s_cluster:kube_control_plane:kube_node:etcd:calico_rr
   gather_facts: false
   become: false
@@ -58,7 +58,7 @@
     __k8n_reset: {}
   tasks:
     # A host that was not reached still has its part of the cluster, and the inventory must keep to that.
-    - name: Forget what the cluster was made with
+    - name: Remove the cluster's state files
       ansible.builtin.file:
         path: "{{ __k8n_reset.directory }}/.k8n/{{ item }}"
         state: absent

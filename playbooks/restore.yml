@@ -32,7 +32,7 @@
       run_once: true
       register: __k8n_opened
 
-- name: Reach the hosts and lock the cluster
+- name: Configure SSH access and lock the cluster
   ansible.builtin.import_playbook: k8n.cluster.lock
 
 - name: Inspect the hosts

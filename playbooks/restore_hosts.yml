@@ -2,7 +2,7 @@
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Steps of k8n.cluster.restore, which passes k8n_rebuild: the snapshot, and the hosts of each play.
-- name: Reach the hosts
+- name: Configure SSH access to the hosts
   ansible.builtin.import_playbook: k8n.cluster.reach
 
 # Kubespray and kubeadm reuse these files, and issue all other certificates from them.
@@ -58,17 +58,17 @@
   any_errors_fatal: true
   strategy: linear
   tasks:
-    - name: Stop them
+    - name: Stop the etcd members
       k8n.cluster.etcd_recovery:
         state: stopped
         bin_dir: "{{ bin_dir | default(omit) }}"
 
-    - name: Move their data aside
+    - name: Move the etcd data aside
       k8n.cluster.etcd_recovery:
         state: empty
         bin_dir: "{{ bin_dir | default(omit) }}"
 
-- name: Hide the empty API from the workers
+- name: Keep the workers from connecting until etcd is restored
   hosts: "{{ (k8n_rebuild | default({})).stop | default('all:!all', true) }}"
   gather_facts: false
   become: true

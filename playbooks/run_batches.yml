@@ -5,19 +5,19 @@
   ansible.builtin.import_playbook: k8n.cluster.dynamic_groups
 
 # On localhost, since a fact of another host would decide what it runs.
-- name: The batches on other machines
+- name: Run the batches on runner machines
   hosts: localhost
   gather_facts: false
   become: false
   any_errors_fatal: true
   tasks:
-    - name: Check that there is something to look at
+    - name: Validate the inventory and the host selection
       ansible.builtin.import_tasks: tasks/inventory.yml
 
-    - name: Run those that have no report yet
+    - name: Run the batches that have no report yet
       k8n.cluster.batch_runs:
         src: "{{ k8n_batches_dir | default('batches') }}"
         runners: "{{ k8n_batch_runners | default([]) }}"
 
-- name: One report of all batches
+- name: Merge the batches into one report
   ansible.builtin.import_playbook: k8n.cluster.merge

@@ -1,14 +1,14 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Reach the hosts
+- name: Configure SSH access to the hosts
   ansible.builtin.import_playbook: k8n.cluster.reach
 
 # On a member that is control plane, too, where there is one: that has all certificates. A limit chooses another one,
 # such as where the first is lost. Never on no host, which Ansible passes over with success: kubeadm's etcd needs no
 # group, and reset goes on after this. Here ansible_play_hosts_all is all that the limit leaves; the lookup
 # inventory_hostnames would find no host for --limit @FILE.
-- name: A snapshot of etcd
+- name: Take an etcd snapshot
   hosts: >-
     {{ (groups['etcd'] | default([]) | select('in', groups['kube_control_plane'] | default([])) | list
         + groups['etcd'] | default([]) + groups['kube_control_plane'] | default([])
@@ -27,10 +27,10 @@
         state: prepared
       register: __k8n_store
 
-    - name: Take it and keep it on the control node
+    - name: Take the snapshot and store it on the control node
       when: not ansible_check_mode
       block:
-        - name: Save it, restore it beside etcd, and count its keys
+        - name: Save the snapshot and verify it with a test restore
           k8n.cluster.etcd_snapshot:
             path: "{{ _k8n_folder }}"
             cluster: "{{ __k8n_store.cluster }}"
@@ -40,20 +40,20 @@
           register: __k8n_snapshot
 
         # With become fetch takes a file into memory, eight times its size, on a host that needs that for etcd itself.
-        - name: Know who logs in
+        - name: Determine the SSH user
           ansible.builtin.command: id -u
           changed_when: false
           vars:
             ansible_become: false
           register: __k8n_login
 
-        - name: Let that login fetch it
+        - name: Make the snapshot readable for the SSH user
           ansible.builtin.file:
             path: "{{ _k8n_folder }}"
             owner: "{{ __k8n_login.stdout }}"
             recurse: true
 
-        - name: Fetch it
+        - name: Fetch the snapshot
           ansible.builtin.fetch:
             src: "{{ _k8n_folder }}/etcd.tar.gz"
             dest: "{{ __k8n_store.staging }}/etcd.tar.gz"
@@ -63,26 +63,26 @@
           # Where it is taken into memory after all, -vvv would print every secret of the cluster.
           no_log: true
 
-        - name: Keep the keys of Kubernetes, which only the control plane has
+        - name: Back up the Kubernetes CAs and keys from the control plane
           ansible.builtin.import_tasks: tasks/pki.yml
           when: inventory_hostname not in _k8n_heads
           vars:
             _k8n_heads: "{{ groups['kube_control_plane'] | default([inventory_hostname], true) }}"
             _k8n_pki: "{{ __k8n_store.staging }}/pki"
 
-        - name: Verify and store it
+        - name: Verify and store the snapshot
           k8n.cluster.snapshot_store:
             state: stored
             name: "{{ __k8n_store.name }}"
           register: __k8n_stored
 
-        - name: Say where it is
+        - name: Show the snapshot's path
           ansible.builtin.debug:
             msg: >-
-              A snapshot of etcd with {{ __k8n_snapshot.key_count }} keys, restored and counted, and its certificates
-              are in {{ __k8n_stored.path }}. It holds every secret of the cluster.
+              An etcd snapshot with {{ __k8n_snapshot.key_count }} keys, verified by a test restore, and the
+              certificates are in {{ __k8n_stored.path }}. It holds every secret of the cluster.
       always:
-        - name: Leave nothing on the host
+        - name: Delete the temporary files from the host
           ansible.builtin.file:
             path: "{{ _k8n_folder }}"
             state: absent

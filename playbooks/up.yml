@@ -2,7 +2,7 @@
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 # As in init: on this machine, with the Python that runs this, whatever an inventory says of localhost.
-- name: The cluster directory
+- name: Set up the cluster directory
   hosts: localhost
   connection: local
   gather_facts: false
@@ -13,14 +13,14 @@
     ansible_become: false
     ansible_python_interpreter: "{{ ansible_playbook_python }}"
   tasks:
-    - name: What is to be done, and where
+    - name: Determine the cluster directory and the steps to run
       k8n.cluster.cluster_up:
         path: "{{ k8n_dir | default('') }}"
         nodes: "{{ k8n_nodes | default([]) }}"
         kubespray_version: "{{ kubespray_version | default('') }}"
       register: __k8n_up
 
-    - name: What Kubespray runs with
+    - name: Set up Kubespray on the control node
       ansible.builtin.include_role:
         name: k8n.cluster.controller
         apply:
@@ -32,7 +32,7 @@
         controller_ara: "{{ k8n_ara | default(false) }}"
       when: __k8n_up.controller
 
-    - name: Make the directory, or bring it up to date
+    - name: Create or update the cluster directory
       ansible.builtin.import_role:
         name: k8n.cluster.init
       vars:
@@ -54,7 +54,7 @@
 
 # A child run: Ansible reads ansible.cfg, the inventory and group_vars only when it starts. The child inherits the vars
 # of this play, so it has none of its own.
-- name: From the hosts to a cluster
+- name: Deploy the cluster
   hosts: localhost
   strategy: linear
   connection: local
@@ -62,10 +62,10 @@
   become: false
   tags: [always]
   tasks:
-    - name: Say how it goes on
+    - name: Show the next command
       ansible.builtin.debug:
         msg: >-
-          {{ 'Without check mode it would go on with:' if ansible_check_mode else 'It goes on with:' }}
+          {{ 'Without check mode, the next command would be:' if ansible_check_mode else 'Continuing with:' }}
           {{ __k8n_up.command }}
 
     - name: Run site.yml of the cluster directory

@@ -5,12 +5,12 @@
   ansible.builtin.import_playbook: k8n.cluster.dynamic_groups
 
 # It contacts no host: what it says comes from the inventory and from Kubespray's repository.
-- name: The way to another Kubespray
+- name: Compute the Kubespray upgrade path
   hosts: localhost
   gather_facts: false
   become: false
   tasks:
-    - name: Say through which releases it goes, and what changes
+    - name: List the releases to upgrade through and their changes
       k8n.cluster.upgrade_path:
         made_by: "{{ k8n_upgrade_from | default('') }}"
         version: "{{ kubespray_version | default('') }}"

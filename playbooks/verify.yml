@@ -1,10 +1,10 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Reach the hosts
+- name: Configure SSH access to the hosts
   ansible.builtin.import_playbook: k8n.cluster.reach
 
-- name: What the hosts say of the cluster
+- name: Collect the cluster state from the hosts
   hosts: k8s_cluster:kube_control_plane:kube_node:etcd:calico_rr
   gather_facts: false
   become: true
@@ -22,7 +22,7 @@
       {{ __k8n_wanted.run.verify_wait_seconds
          | default(120 if k8n_verify_after_deploy | bool or k8n_verify_after_step | bool else 0, true) }}
   tasks:
-    - name: Ask each host
+    - name: Query each host
       ansible.builtin.import_tasks: tasks/ask.yml
 
     - name: Test that the cluster runs pods and carries traffic
@@ -30,7 +30,7 @@
 
 # With localhost, which is still there when every host of the cluster has failed: the plays after that are empty, and
 # nobody would say so.
-- name: The cluster is what the inventory says
+- name: Verify that the cluster matches the inventory
   hosts: all:localhost
   gather_facts: false
   become: false
@@ -63,7 +63,7 @@
     _k8n_workload: "{{ '__k8n_traffic' if _k8n_asked else {} }}"
   tasks:
     # Chosen before anything runs: a run that is no batch has no task for it.
-    - name: Judge what the hosts said; in a batch k8n.cluster.merge does
+    - name: Evaluate the host results (k8n.cluster.merge does this for batches)
       ansible.builtin.import_tasks: "tasks/{{ 'keep' if k8n_batch | default(false) | bool else 'judge' }}.yml"
       vars:
         _k8n_kept: {probes: __k8n_cluster_probe, states: __k8n_kubeadm, workload: __k8n_traffic}

@@ -2,7 +2,7 @@
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 # What verify and plan ask each host of a cluster; _k8n_wait says for how long what is still starting may do so.
-- name: Know which checks are wanted
+- name: Determine which checks are enabled
   k8n.cluster.preflight_settings:
     hosts: "{{ ansible_play_hosts_all }}"
   register: __k8n_wanted
@@ -10,7 +10,7 @@
   ignore_errors: false
   any_errors_fatal: true
 
-- name: Ask the host
+- name: Collect the cluster state from the host
   k8n.cluster.cluster_probe:
     name: "{{ inventory_hostname }}"
     etcd: "{{ inventory_hostname in __k8n_wanted.etcd_members }}"
@@ -30,7 +30,7 @@
   timeout: "{{ _k8n_wait | float | round(0, 'ceil') | int + __k8n_wanted.run.probe_timeout }}"
   register: __k8n_cluster_probe
 
-- name: Ask with what the control plane and etcd were made
+- name: Read the settings of the running control plane and etcd
   k8n.cluster.kubeadm_state:
     bin_dir: "{{ bin_dir | default(omit) }}"
     kube_config_dir: "{{ kube_config_dir | default(omit) }}"

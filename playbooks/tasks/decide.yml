@@ -10,7 +10,7 @@
   register: __k8n_audit
   run_once: true
 
-- name: Which of them are waived
+- name: Apply the waivers to the failing checks
   k8n.cluster.kubespray_decision:
     audit: "{{ __k8n_audit }}"
     told: "{{ __k8n_preflight.problems | default(omit) }}"

@@ -1,11 +1,11 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: The inventory is read as it is meant
+- name: Validate the inventory
   k8n.cluster.inventory_check:
   run_once: true
 
-- name: There are hosts to look at
+- name: Check that k8n_hosts matches at least one host
   ansible.builtin.assert:
     that: query('ansible.builtin.inventory_hostnames', _k8n_pattern) | length > 0
     fail_msg: "k8n_hosts is '{{ _k8n_pattern }}', which is neither a host nor a group of this inventory."

@@ -10,13 +10,13 @@
 # _k8n_started: when the run began, and _k8n_asked_since: since when the hosts were asked.
 
 # Anew, since this play's own first host may be none of the cluster.
-- name: Know what is wanted of the whole
+- name: Load the cluster-wide check settings
   k8n.cluster.preflight_settings:
     hosts: "{{ _k8n_hosts }}"
   run_once: true
   register: __k8n_whole
 
-- name: Judge what the hosts said
+- name: Evaluate the host results
   k8n.cluster.cluster_check:
     probes: "{{ _k8n_probes }}"
     left_out: "{{ _k8n_left_out }}"
@@ -28,12 +28,12 @@
   run_once: true
   register: __k8n_cluster
 
-- name: Know what Kubespray would install
+- name: Read the versions and settings that Kubespray would install
   k8n.cluster.kubespray_settings:
   run_once: true
   register: __k8n_settings
 
-- name: Compare the inventory with what runs
+- name: Compare the inventory with the running cluster
   k8n.cluster.deployed_check:
     probes: "{{ _k8n_states }}"
     settings: __k8n_settings
@@ -43,7 +43,7 @@
   register: __k8n_deployed
 
 # Before anything can block: what Kubespray has changed must not be found as a change later.
-- name: Compare the hosts with what was deployed on them
+- name: Check the hosts for configuration drift
   k8n.cluster.host_drift:
     probes: "{{ _k8n_probes }}"
     installed: "{{ k8n_verify_after_deploy | bool }}"
@@ -53,7 +53,7 @@
   run_once: true
   register: __k8n_drift
 
-- name: All hosts and all problems
+- name: Report the findings of all hosts
   k8n.cluster.preflight_report:
     report: verify
     probes: "{{ __k8n_cluster.hosts }}"
@@ -80,7 +80,7 @@
     # From 2.19 on ansible-core looks whom to delegate to before it looks whether to skip.
     _k8n_source: "{{ (__k8n_cluster.api_server or {}).host | default(inventory_hostname) }}"
   block:
-    - name: Read it
+    - name: Read admin.conf
       ansible.builtin.slurp:
         src: "{{ hostvars[_k8n_source].kube_config_dir | default('/etc/kubernetes') }}/admin.conf"
       delegate_to: "{{ _k8n_source }}"
@@ -91,23 +91,23 @@
       register: __k8n_kubeconfig
 
     # By its name, so that no argument of a task has it.
-    - name: Write what kubeadm has put into it
+    - name: Write the kubeconfig on the control node
       k8n.cluster.admin_kubeconfig:
         slurped: __k8n_kubeconfig
         host: "{{ _k8n_source }}"
         address: "{{ __k8n_cluster.api_server.address }}"
       register: __k8n_fetched
 
-- name: Stop if anything blocks
+- name: Stop if there are blocking findings
   ansible.builtin.fail:
     msg: >-
-      The cluster is not what the inventory says, or does not work as it should: {{ __k8n_verified.blocking }}
+      The cluster is unhealthy or differs from the inventory: {{ __k8n_verified.blocking }}
       problem{{ '' if __k8n_verified.blocking == 1 else 's' }} to fix; the table above says where and how.
   when: __k8n_verified.blocking | int > 0
   run_once: true
   any_errors_fatal: true
 
-- name: Take the hosts as they are
+- name: Record the current host configuration as the drift baseline
   k8n.cluster.host_drift:
     probes: "{{ _k8n_probes }}"
     adopt: true
@@ -115,7 +115,7 @@
   run_once: true
 
 # Of a cluster that was looked at as a whole, and with which nothing is wrong.
-- name: Remember what the cluster was made with
+- name: Record the deployed hosts and settings in the state files
   k8n.cluster.cluster_record:
     settings: __k8n_settings
     etcd_names: "{{ __k8n_cluster.etcd_names }}"
@@ -127,7 +127,7 @@
     - _k8n_left_out | length == 0
   run_once: true
 
-- name: Say what there is, and what to do next
+- name: Show the cluster summary and next steps
   k8n.cluster.cluster_summary:
     nodes: "{{ __k8n_cluster.nodes }}"
     host: "{{ __k8n_cluster.api_server.host }}"

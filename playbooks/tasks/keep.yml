@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # What a batch does in place of judging, which takes the answers of all hosts. Who imports it gives _k8n_kept, the names
 # of the answers, and _k8n_started, when the hosts began to be asked.
-- name: Keep what the hosts answered
+- name: Save the host results of this batch
   k8n.cluster.batch_answers:
     results: "{{ _k8n_kept }}"
     started: "{{ _k8n_started }}"

@@ -2,10 +2,10 @@
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 # What preflight does on each host.
-- name: Know what is wanted
+- name: Load the check settings
   ansible.builtin.import_tasks: wanted.yml
 
-- name: Look at the host
+- name: Inspect the host
   k8n.cluster.node_probe:
     fail: false
     settings: __k8n_settings

@@ -5,18 +5,18 @@
 # node. Not through the member of etcd that this runs for, which is not to have them. With delegate_facts, since facts
 # in an answer would otherwise be those of the member.
 
-- name: Fetch the keys of Kubernetes where that is possible
+- name: Fetch the Kubernetes CAs and keys if available
   ignore_errors: true  # noqa: ignore-errors # a snapshot is needed most when the control plane is ill
   ignore_unreachable: true
   block:
-    - name: Reach the control plane
+    - name: Connect to the control plane hosts
       ansible.builtin.ping:
       loop: "{{ _k8n_heads }}"
       delegate_to: "{{ item }}"
       delegate_facts: true
       register: __k8n_reached
 
-    - name: Fetch the keys of Kubernetes from the first host that answers
+    - name: Fetch the Kubernetes CAs and keys from the first reachable host
       ansible.builtin.fetch:
         src: "{{ hostvars[_k8n_head].kube_cert_dir | default(_k8n_config ~ '/ssl') }}/{{ item }}"
         dest: "{{ _k8n_pki }}/{{ item }}"

@@ -1,13 +1,13 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Know how long a certificate must be good for
+- name: Read the certificate expiry threshold
   k8n.cluster.preflight_settings:
     hosts: "{{ ansible_play_hosts_all }}"
   register: __k8n_wanted
   run_once: true
 
-- name: Renew what ends before that
+- name: Renew certificates that expire within the threshold
   k8n.cluster.certificate_renewal:
     days: "{{ __k8n_wanted.run.thresholds.certificate_days | default(omit) }}"
     bin_dir: "{{ bin_dir | default(omit) }}"

@@ -3,12 +3,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # What preflight makes of what was found on each host. Who imports it gives _k8n_fixed_by_prepare, _k8n_probes and
 # _k8n_started: without that, facts of these names would say what does not block.
-- name: What etcd survives
+- name: Check etcd quorum and fault tolerance
   k8n.cluster.quorum:
   register: __k8n_quorum
   run_once: true
 
-- name: Look at the control node and its settings
+- name: Check the control node and its settings
   k8n.cluster.controller_check:
     probes: "{{ _k8n_probes }}"
   register: __k8n_controller
@@ -21,7 +21,7 @@
   register: __k8n_compared
   run_once: true
 
-- name: Compare the inventory with a cluster that is there already
+- name: Compare the inventory with the existing cluster, if any
   k8n.cluster.deployed_check:
     probes: "{{ _k8n_probes }}"
     settings: __k8n_settings
@@ -32,7 +32,7 @@
   register: __k8n_deployed
   run_once: true
 
-- name: Measure between the hosts
+- name: Test the network between the hosts
   k8n.cluster.peer_probe:
     fail: false
     probes: "{{ _k8n_probes }}"
@@ -46,7 +46,7 @@
 
 # One host that answered looks for all: it fetches as much as Kubespray's downloads on it will. In deploy the preflight
 # before prepare has done so, and what was whole then is not fetched again.
-- name: Prove that a closed place has everything
+- name: Check that the offline mirrors have all files and images
   k8n.cluster.mirror_check:
     probes: "{{ _k8n_probes }}"
     settings: __k8n_settings
@@ -69,7 +69,7 @@
       or __k8n_wanted.run.levels.mirror_image_missing | default('') != 'off'
   run_once: true
 
-- name: All hosts and all problems
+- name: Report the findings of all hosts
   k8n.cluster.preflight_report:
     probes: "{{ _k8n_probes }}"
     fixed_by_prepare: "{{ _k8n_fixed_by_prepare }}"
@@ -89,12 +89,12 @@
   run_once: true
   register: __k8n_preflight
 
-- name: Stop if anything blocks
+- name: Stop if there are blocking findings
   ansible.builtin.fail:
     msg: >-
       {{ __k8n_preflight.blocking }} problem{{ '' if __k8n_preflight.blocking == 1 else 's' }} to fix before
-      Kubespray may start; the table above says where and how. k8n.cluster.deploy fixes by itself what
-      k8n.cluster.prepare fixes.
+      Kubespray may start; the table above says where and how. k8n.cluster.deploy applies the fixes of
+      k8n.cluster.prepare automatically.
   when: __k8n_preflight.blocking | int > 0
   run_once: true
   ignore_errors: false

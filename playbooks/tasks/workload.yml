@@ -24,7 +24,7 @@
       run_once: true
       register: __k8n_test_pods
 
-    - name: Listen in the test pods
+    - name: Start listeners in the test pods
       k8n.cluster.workload_test:
         step: listen
         plan: __k8n_test

@@ -272,7 +272,9 @@ def _with_path(command: str) -> str:
 
 def probes(output: str) -> dict[str, Any]:
     """What cluster_probe returned of each host, in what `ansible-playbook -v` printed."""
-    asked = output.partition("TASK [Ask the host]")[2].partition("\nTASK [")[0]
+    asked = output.partition("TASK [Collect the cluster state from the host]")[2].partition(
+        "\nTASK ["
+    )[0]
     return {host: json.loads(text) for host, text in _PROBED.findall(asked)}
 
 

@@ -110,7 +110,7 @@ def test_the_sudo_password_is_asked_once(cluster):
     ran = at_terminal(
         [*APPLY, "-K"],
         cluster.directory,
-        [("BECOME password", f"{PASSWORD}\n"), ("Carry this out?", "y\r")],
+        [("BECOME password", f"{PASSWORD}\n"), ("Apply this plan?", "y\r")],
         {**cluster._environment(os.devnull), "CI": "", "TERM": "xterm", "COLUMNS": "120"},
         columns=120,
         seconds=RUN_AT_MOST,

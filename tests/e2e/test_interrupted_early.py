@@ -16,7 +16,7 @@ pytestmark = pytest.mark.first_day
 
 HOST = "node-10-107-4-11"
 PLACES = [
-    Place("preflight", '"task": "Look at the host"'),
+    Place("preflight", '"task": "Inspect the host"'),
     Place("prepare", "/roles/prepare/tasks/hosts_line.yml:", power=HOST),
     Place("container engine", 'Containerd | Unpack containerd archive"', power=HOST),
     # Within the next task, which goes on on the host: an image is pulled, certificates are made.
@@ -29,7 +29,7 @@ PLACES = [
     Place("kubeadm init", 'Initialize first control plane node (1st try)"'),
     Place("after kubeadm init", "/roles/kubernetes-apps/cluster_roles/"),
     Place("apps", "/roles/kubernetes-apps/ansible/"),
-    Place("verify", '"task": "Ask the host"'),
+    Place("verify", '"task": "Collect the cluster state from the host"'),
 ]
 
 

@@ -46,10 +46,12 @@ def assert_whole(cluster: LabCluster) -> None:
 def test_a_new_host_takes_the_place_of_the_first_one(cluster: LabCluster) -> None:
     with all_keys_kept(cluster, SECOND, *OF_NODES):
         cluster.off(FIRST)
-        assert "2 of 3 members answer, 2 must" in " ".join(cluster.run(*VERIFY).output.split())
+        assert "2 of 3 members respond, quorum is 2" in " ".join(
+            cluster.run(*VERIFY).output.split()
+        )
         refused = cluster.run(*PLAN).output
         assert f"\nREFUSED: Lost, or down: {FIRST}." in refused
-        assert "The safe way: take a host that is lost out of the inventory" in refused
+        assert "Recommended: replace each lost host in the inventory" in refused
         assert settles(lambda: silent(cluster, SECOND) == {FIRST})
         only(cluster, STACKED[1:])
         assert titles(cluster) == [
@@ -79,11 +81,11 @@ def test_one_host_is_left_of_three(cluster: LabCluster) -> None:
         only(cluster, [cluster.hosts[left]])
         assert settles(lambda: cluster.run(*PLAN).code == 0)
         assert titles(cluster) == [f"Restore etcd on {left}"]
-        assert "does not have the hosts of the inventory yet" in well(cluster.run(*APPLY))
+        assert "cluster's hosts do not match the inventory yet" in well(cluster.run(*APPLY))
         assert settles(lambda: silent(cluster, left) == {*lost})
         assert titles(cluster) == [
             *(f"Remove the dead control plane host {host}" for host in lost),
-            f"Tell all hosts that etcd is {left}",
+            f"Set the etcd endpoints on all hosts to {left}",
         ]
         assert "DONE: 3 of 3 steps, and the cluster is verified." in well(cluster.run(*APPLY))
     assert_whole(cluster)

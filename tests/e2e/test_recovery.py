@@ -56,7 +56,7 @@ def test_one_member_has_lost_its_disk(cluster: LabCluster) -> None:
     with all_keys_kept(cluster, FIRST):
         lose_disks(cluster, FIRST)
         assert "The member has no data. If its disk is not mounted" in found(cluster)
-        assert f"\n1. Give {FIRST} the data of etcd again\n" in well(cluster.run(*PLAN))
+        assert f"\n1. Rejoin {FIRST} to etcd\n" in well(cluster.run(*PLAN))
         with outages(cluster, SECOND, api(STACKED[:3])) as away:
             assert DONE in well(cluster.run(*APPLY))
     assert_etcd_healthy(cluster, ALL)
@@ -69,7 +69,7 @@ def test_two_members_have_lost_their_disks(cluster: LabCluster) -> None:
         assert "The member has no data." in found(cluster)
         planned = well(cluster.run(*PLAN))
         assert f"\n1. Restore etcd on {', '.join(ALL)}\n" in planned
-        assert f"A new etcd starts from the data of {SECOND}." in planned
+        assert f"etcd is rebuilt from the data of {SECOND}." in planned
         assert DESTROYS in planned
         assert DONE in well(cluster.run(*APPLY))
     assert_etcd_healthy(cluster, ALL)
@@ -99,7 +99,7 @@ def test_kubespray_destroys_the_last_member_and_a_snapshot_brings_all_back(
 
         assert "VERIFY: 0 of 3 hosts with nothing wrong." in found(cluster)
         newest = max((cluster.directory / ".k8n" / "snapshots").iterdir())
-        said = f"A new etcd starts from {newest}. ALL THAT WAS WRITTEN SINCE IS LOST."
+        said = f"etcd is restored from {newest}. ALL CHANGES SINCE THAT SNAPSHOT ARE LOST."
         assert said in well(cluster.run(*PLAN))
         assert DONE in well(cluster.run(*APPLY))
     assert_etcd_healthy(cluster, ALL)

@@ -84,7 +84,8 @@ def test_an_addon_that_is_switched_off_is_removed_by_hand(cluster: LabCluster) -
     refused = cluster.run(*PLAN)
     assert refused.code == 2
     assert (
-        "REFUSED: registry_enabled is off, and what the add-on registry has made" in refused.output
+        "REFUSED: registry_enabled is disabled, but the resources of the add-on registry remain"
+        in refused.output
     )
     assert cluster.said(HOST, "ls /etc/kubernetes/addons/registry")
     kubectl(

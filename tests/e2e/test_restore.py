@@ -126,7 +126,7 @@ def test_blank_hosts_are_rebuilt_after_an_interruption(cluster: LabCluster) -> N
         reinstall(cluster, CONTROL_PLANE)
         lose_uncommitted_state(cluster)
         assert_refusals(cluster)
-        killed = restore(cluster, Watch("Stop all members", kill))
+        killed = restore(cluster, Watch("Stop all etcd members", kill))
         assert "ALL CHANGES TO KUBERNETES OBJECTS SINCE" in killed.output
         output = well(restore(cluster))
         assert "3. Install etcd (done)" in output

@@ -16,7 +16,7 @@ from _shared import five
 pytestmark = pytest.mark.first_day
 
 FIRST = "node-10-107-6-11"
-STANDING = "2 of 3 members answer, 2 must: no other may fail."
+STANDING = "2 of 3 members respond, quorum is 2: one more failure loses quorum."
 # As each kubelet does: by its kubeconfig, which names the node's own balancer, and its certificate. kubectl is not on
 # every node.
 ASK = (

@@ -107,7 +107,7 @@ def test_half_way_the_older_kubespray_is_refused(
 
 
 def test_it_goes_on_to_the_end(cluster: LabCluster, place: Place) -> None:
-    assert "An interrupted upgrade goes on: " in well(cluster.run(*PLAN))
+    assert "An interrupted upgrade resumes: " in well(cluster.run(*PLAN))
     with outages(cluster, FIRST, api(ADDRESSES[:1])) as away:
         assert "DONE: 1 of 1 steps" in well(cluster.run(*APPLY, *KEEP_ONE))
     assert_upgraded(cluster, place)

@@ -18,7 +18,7 @@ from _shared import three
 pytestmark = pytest.mark.first_day
 
 PASSED = "Workload test passed: pods ran on 3 of 3 nodes"
-LISTENING = "Listen in the test pods"
+LISTENING = "Start listeners in the test pods"
 
 
 @pytest.fixture(scope="module")

@@ -252,7 +252,7 @@ def test_a_failure_in_the_middle_leaves_everything_as_it_was(
         directory, kubespray_version=str(small), controller_wheelhouse=str(tmp_path / "wheels")
     )
     assert failed.code == 2
-    assert "Nothing is changed: what this run had made is removed again (" in failed.output
+    assert "Nothing is changed: the incomplete installation was removed (" in failed.output
     assert 'It failed at the task \\"Install the packages\\", as said above.' in failed.output
     assert "No matching distribution found for ansible-core==2.18.19" in failed.output
     assert "Traceback" not in failed.output

@@ -70,14 +70,14 @@ def test_kubesprays_own_plays_ran_up_to_the_first_download(demo: Ran) -> None:
     assert "Kubespray runs with all of its checks on." in demo.output
 
 
-CHECK = "Can Kubespray run here, and are the waivers valid"
+CHECK = "Check that Kubespray can run and the waivers are valid"
 AUDIT = [
     CHECK,
     "Gather the facts that Kubespray gathers",
     "Read Kubespray's own checks",
-    "Run those that are commands",
+    "Run Kubespray's command-based checks",
     "Evaluate Kubespray's own checks",
-    "Which of them are waived",
+    "Apply the waivers to the failing checks",
 ]
 
 
@@ -259,11 +259,11 @@ def test_kubespray_does_not_start_without_a_host_on_which_prepare_failed() -> No
     ran = deploy("-b")
     (refused / "refused.yml").unlink()
     assert ran.code == 2
-    assert "prepare_sshd_max_sessions is '0', wanted is a number from 1 on." in ran.output
+    assert "prepare_sshd_max_sessions is '0'; expected a number of at least 1." in ran.output
     assert (
         "probe_failed: The check did not run: this host failed earlier in this run." in ran.output
     )
-    assert ran.tasks()[-1] == "Stop if anything blocks"
+    assert ran.tasks()[-1] == "Stop if there are blocking findings"
 
 
 @pytest.mark.usefixtures("demo")

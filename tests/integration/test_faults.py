@@ -132,16 +132,16 @@ def test_nothing_that_a_host_sent_reaches_the_terminal_or_the_page_as_it_is(look
 @pytest.mark.parametrize(
     ("task", "pipelining"),
     [
-        ("Look at the host", "true"),
+        ("Inspect the host", "true"),
         # As it is by default.
-        ("Look at the host", "false"),
-        ("Measure between the hosts", "true"),
+        ("Inspect the host", "false"),
+        ("Test the network between the hosts", "true"),
     ],
 )
 def test_nothing_remains_on_the_hosts_of_a_run_that_is_killed(
     lab: Path, task: str, pipelining: str, request: pytest.FixtureRequest
 ) -> None:
-    if task == "Measure between the hosts":
+    if task == "Test the network between the hosts":
         # Without it there are no ports that hosts are measured with.
         request.getfixturevalue("kubespray")
     hosts = list(table.HEALTHY)
@@ -154,7 +154,7 @@ def test_nothing_remains_on_the_hosts_of_a_run_that_is_killed(
     def is_under_way() -> bool:
         if f"TASK [{task}]" not in (lab / "killed").read_text():
             return False
-        if task == "Look at the host":
+        if task == "Inspect the host":
             return runs_python(namespace)
         return listens(f"{table.SUBNET}.11", KUBELET)
 

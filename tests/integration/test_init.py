@@ -139,7 +139,7 @@ def test_every_setting_is_one_that_ansible_knows(made: tuple[Path, Ran]) -> None
 def test_site_yml_is_the_whole_way(made: tuple[Path, Ran]) -> None:
     ran = run("ansible-playbook", "site.yml", "-b", "--list-tasks", cwd=made[0], env=PLAIN)
     assert ran.code == 0, ran.output
-    assert "Can Kubespray run here, and are the waivers valid" in ran.output
+    assert "Check that Kubespray can run and the waivers are valid" in ran.output
     assert "kubernetes_sigs.kubespray.kubernetes/preinstall" in ran.output or (
         "kubernetes/preinstall" in ran.output
     )

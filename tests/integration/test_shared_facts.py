@@ -68,7 +68,7 @@ def whole(prod: Path) -> str:
 
 
 def decided(output: str) -> str:
-    _before, task, rest = output.partition("TASK [Which of them are waived]")
+    _before, task, rest = output.partition("TASK [Apply the waivers to the failing checks]")
     assert task, output
     return rest.partition("PLAY RECAP")[0]
 

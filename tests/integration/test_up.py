@@ -56,7 +56,7 @@ def test_it_asks_once_and_stops_where_the_hosts_are_not_ready(
     assert "10.94.1.3 ssh-ed25519 " in (directory / "known_hosts").read_text()
     assert stat.S_IMODE(directory.stat().st_mode) == 0o700
     # The second run has its own callback, and ends this one.
-    assert "It goes on with: ansible-playbook" in screen
+    assert "Continuing with: ansible-playbook" in screen
     assert "FAILED after " in screen
     assert "download_unreachable" in screen
     assert ran.code == 2

@@ -254,8 +254,8 @@ def test_a_member_that_never_started_passes_kubesprays_own_test_and_is_named(
         "ver3": ["etcd_member_missing"]
     }
     assert re.fullmatch(
-        r"This host is in the group etcd, but it is a registered member that has never started "
-        r"\(etcd\.service is (activating|failed)\)\. 2 of 3 members answer, 2 must: no other may fail\.",
+        r"This host is in the group etcd, but it is a registered member that has never started \(etcd\.service is "
+        r"(activating|failed)\)\. 2 of 3 members respond, quorum is 2: one more failure loses quorum\.",
         found["ver3"]["etcd_member_missing"],
     )
     assert said(cluster, "unknown")["ver3"] == {
@@ -460,7 +460,7 @@ def test_deploy_refuses_localhost_among_the_hosts_before_any_host(cluster: Path)
     ran = run("ansible-playbook", "-b", "k8n.cluster.deploy", cwd=cluster)
 
     assert ran.code == 2
-    assert ran.tasks() == ["Can Kubespray run here, and are the waivers valid"]
+    assert ran.tasks() == ["Check that Kubespray can run and the waivers are valid"]
     assert (
         "- localhost is a host of the inventory, though in no group of Kubespray: Kubespray's checks that run once, "
         "for all, may run there with its variables instead of the cluster's, and pass what fails there. Take localhost "

@@ -97,15 +97,15 @@ def find(chosen: History, before: Digests, drifted: Sequence[str]) -> Changes:
 
 def come_too(names: Iterable[str]) -> str:
     """What a run that is for something else brings as well."""
-    return f"Changed settings come in the same run: {some(names)}."
+    return f"The same run applies the changed settings: {some(names)}."
 
 
 def _stays(name: str, addon: str, folders: Sequence[str], config: str) -> Refusal:
     places = " and ".join(f"{config}/addons/{folder}" for folder in folders)
     # Not as one command: a namespace among them, or what the add-on keeps, may be of use to others.
-    what = f"what is listed in {places} on the first control plane host" if places else "it"
+    what = f"the resources listed in {places} on the first control plane host" if places else "it"
     return (
-        f"{name} is off, and what the add-on {addon} has made stays: Kubespray removes no add-on.",
+        f"{name} is disabled, but the resources of the add-on {addon} remain: Kubespray does not uninstall add-ons.",
         Fix(
             f"Apply the rest of the plan. Then delete {what} manually, unless something else needs it.",
             [playbook("adopt", purpose="Then")],

@@ -65,7 +65,7 @@ def obstacle(drain: Mapping[str, Any]) -> Refusal | None:
         # -e replaces the whole list.
         names = ",".join(map(word, [*drain.get("accepted", ()), *forbidden]))
         return (
-            f"PodDisruptionBudgets let none of its pods go: {some(forbidden)}.",
+            f"PodDisruptionBudgets block the eviction of its pods: {some(forbidden)}.",
             f"{MORE_PODS} If an operator releases them during a drain, accept them: -e {ACCEPT_BUDGETS}={names}",
         )
     return None

@@ -114,8 +114,8 @@ def refusals(risks: Sequence[Risk], confirmed: Collection[str]) -> list[Refusal]
     """One for each risk that is not confirmed."""
     names = ",".join(dict.fromkeys(risk.variable for risk in risks))
     fix = (
-        "Set it as the cluster has it; a missing -e @FILE is a common cause. To make the change anyway, add: "
-        f"-e {CONFIRM}={names}"
+        "Restore the value that the cluster uses; a missing -e @FILE is a common cause. To make the change anyway, "
+        f"add: -e {CONFIRM}={names}"
     )
     return [(_sentence(risk), fix) for risk in risks if risk.variable not in confirmed]
 

@@ -23,10 +23,10 @@ from .._text.words import some
 
 # By the keys of a drain's forecast.
 LOSSES = {
-    "single": "away until they run elsewhere, since there is only one",
-    "lost": "gone for good, since nothing makes them again",
-    "data": "what they keep in an emptyDir is lost",
-    "bound": "away until the host is back, since their volumes are there",
+    "single": "unavailable until rescheduled (single replica)",
+    "lost": "permanently deleted (no controller recreates them)",
+    "data": "their emptyDir data is lost",
+    "bound": "unavailable until the node returns (local volumes)",
 }
 
 
@@ -35,15 +35,15 @@ def of_upgrade(
 ) -> Iterator[str]:
     """changes has the versions of Kubespray, Kubernetes and etcd, before and after; drains a forecast for each host."""
     named = (f"{what} {was} to {now}" for what, (was, now) in changes.items() if was != now)
-    yield f"{', '.join(named)}. A snapshot of etcd comes first."
+    yield f"{', '.join(named)}. An etcd snapshot is taken first."
     yield from _begun(cluster, changes["Kubernetes"][1], len(drains))
     yield from _etcd(cluster, *changes["etcd"])
     if len(cluster.control_plane) > 1:
-        yield "The API servers are replaced one after another, and the API goes on."
+        yield "The API servers are replaced one at a time, and the API stays available."
     else:
         yield (
-            "There is no API while kubeadm replaces the only API server: for up to a minute, or 20 seconds where it "
-            "runs with shutdown-send-retry-after (docs/upgrade.md). Pods go on."
+            "The API is down while kubeadm replaces the only API server: for up to a minute, or 20 seconds if it "
+            "runs with shutdown-send-retry-after (docs/upgrade.md). Pods keep running."
         )
     workers = len([host for host in drains if host not in cluster.control_plane])
     # Kubespray's own share, where serial is not given.
@@ -51,8 +51,8 @@ def of_upgrade(
     evicted = sum(drain["pods"] for drain in drains.values())
     then = f", then {counted(workers, 'worker')}, by default {at_once} at a time" if workers else ""
     yield (
-        f"Each node is drained, upgraded and opened again: the control plane one by one{then}. Pods to evict, as it is "
-        f"now: {evicted}."
+        f"Each node is drained, upgraded and uncordoned: the control plane one by one{then}. Pods to evict at "
+        f"present: {evicted}."
     )
     notes: dict[str, list[str]] = {}
     for host, drain in drains.items():
@@ -79,19 +79,19 @@ def _begun(cluster: Cluster, kubernetes: str, count: int) -> Iterator[str]:
             ],
         )
     elif has_it:
-        yield f"An interrupted upgrade goes on: Kubernetes {kubernetes} is already on {some(has_it)}."
+        yield f"An interrupted upgrade resumes: Kubernetes {kubernetes} is already on {some(has_it)}."
 
 
 def _etcd(cluster: Cluster, was: str, now: str) -> Iterator[str]:
     is_other = versions.minor(was) != versions.minor(now)
     if is_other:
-        yield f"etcd {now} cannot be undone: the snapshot restores only the data."
+        yield f"The upgrade to etcd {now} cannot be undone: the snapshot restores only the data."
     if cluster.etcd_state.in_pods:
         downtime = "" if quorum.losses(len(cluster.etcd)) else " The API is down meanwhile."
         yield f"kubeadm may restart the etcd pods, one at a time.{downtime}"
     elif is_other or (was != now and not quorum.losses(len(cluster.etcd))):
         # Before another minor release Kubespray restarts the old one, to empty its store of version 2.
         twice = ", which it does twice" if is_other else ""
-        yield f"There is no API for about 25 seconds while etcd restarts{twice}."
+        yield f"The API is down for about 25 seconds while etcd restarts{twice}."
     elif was != now:
-        yield "The members of etcd restart one after another."
+        yield "The etcd members restart one at a time."

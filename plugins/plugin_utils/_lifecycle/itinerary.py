@@ -33,7 +33,7 @@ from .releases import Changes, Release
 from .route import WANTED
 
 _HEAD = ("", "KUBESPRAY", "KUBERNETES", "ETCD", "ENGINE", "ANSIBLE-CORE", "PYTHON")
-_RULE = "No minor release can be left out, patch releases can: docs/operations/upgrades.md of Kubespray."
+_RULE = "You can skip patch releases, but not minor releases: see Kubespray's docs/operations/upgrades.md."
 _MOST = 8
 
 
@@ -76,7 +76,9 @@ def lines(
     yield from wrapped(_RULE, columns, "")
     if pins:
         yield from wrapped(
-            f"Set here, so that no release brings its own: {_named(pins)}.", columns, ""
+            f"Pinned in your inventory, so not upgraded with Kubespray: {_named(pins)}.",
+            columns,
+            "",
         )
     for number, step in enumerate(found, 1):
         yield f"\n{number}. {step.before.tag} to {step.after.tag}"
@@ -100,7 +102,8 @@ def _sentences(step: Step) -> Iterator[str]:
         yield new.trouble
     if new.kubernetes.missing:
         etcd = (
-            " Then run this again: which etcd comes with it, and whether there is a way back from that, depends on it."
+            " Then run this again: the etcd version, and whether it can be rolled back, depend on the Kubernetes "
+            "version."
             if not versions.minor(new.etcd)
             else ""
         )
@@ -114,31 +117,31 @@ def _sentences(step: Step) -> Iterator[str]:
         yield _etcd(old, new)
     if changes.add_ons:
         yield (
-            f"On here, and no longer in Kubespray: {_named(changes.add_ons)}. What is installed stays, and nothing "
-            "upgrades it any longer."
+            f"Enabled in your inventory, but removed from Kubespray: {_named(changes.add_ons)}. These add-ons stay "
+            "installed and are no longer upgraded."
         )
     if changes.settings:
-        yield f"Set here, and no longer read: {_named(changes.settings)}."
+        yield f"Set in your inventory, but no longer used by Kubespray: {_named(changes.settings)}."
     if changes.defaults:
         values = (
             # Of a list or a mapping too little could be shown.
             f"{name} ({show(was)}, then {show(now)})" if isinstance(now, (str, int)) else name
             for name, (was, now) in changes.defaults.items()
         )
-        yield f"Not set here, and another value from then on: {some(values, _MOST)}."
+        yield f"Changed defaults that your inventory does not override: {some(values, _MOST)}."
     if changes.others:
-        yield f"Gone, and set nowhere here: {counted(changes.others, 'variable')}."
+        yield f"Removed from Kubespray, and not set in your inventory: {counted(changes.others, 'variable')}."
 
 
 def _etcd(old: Release, new: Release) -> str:
     was, now = versions.minor(old.etcd), versions.minor(new.etcd)
     least = next((each for each in new.etcd_from if versions.minor(each) == was), "")
-    before = f" Every member must run {least} or newer before; {old.tag} installs {old.etcd}."
+    before = f" Every member must first run {least} or newer; {old.tag} installs {old.etcd}."
     if versions.order(old.etcd) < versions.order(least):
         before += f" So set etcd_version: {least}, and run its upgrade_cluster again."
     return (
-        f"etcd {old.etcd} to {new.etcd} cannot be undone: the snapshot restores only the data."
-        f"{before if least else ''} etcd itself may ask for more: "
+        f"etcd {old.etcd} to {new.etcd} cannot be undone: the snapshot restores only the "
+        f"data.{before if least else ''} See also etcd's upgrade requirements: "
         f"https://etcd.io/docs/v{now[0]}.{now[1]}/upgrades/upgrade_{now[0]}_{now[1]}/"
     )
 
@@ -147,7 +150,7 @@ def _named(variables: Sequence[Unread]) -> str:
     """Each with the first line that sets it, and what may be meant now."""
 
     def named(each: Unread) -> str:
-        meant = [f"now {each.meant}, at a guess"] if each.meant else []
+        meant = [f"possibly renamed to {each.meant}"] if each.meant else []
         known = "; ".join((*each.places[:1], *meant))
         return f"{each.name} ({known})" if known else each.name
 

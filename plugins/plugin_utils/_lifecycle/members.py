@@ -121,11 +121,11 @@ def refused(cluster: Cluster, record: Deployed | None, change: Change) -> Iterat
         )
         return
     if cluster.etcd_state.in_pods:
-        yield "The members of etcd are pods of kubeadm's, which no plan changes.", _KEEP
+        yield "plan cannot change the members of kubeadm-managed etcd.", _KEEP
         return
     if change.strangers:
         yield (
-            f"etcd has members whose hosts neither the inventory nor {FILE} knows: {some(change.strangers)}.",
+            f"etcd has members whose hosts are in neither the inventory nor {FILE}: {some(change.strangers)}.",
             Fix(
                 "Add the hosts to the inventory, or remove their members from etcd.",
                 [
@@ -149,7 +149,10 @@ def refused(cluster: Cluster, record: Deployed | None, change: Change) -> Iterat
                 _KEEP,
             )
         if variables.get("etcd_events_cluster_enabled"):
-            yield f"{host}: events have an etcd of their own, whose members no plan changes.", _KEEP
+            yield (
+                f"{host}: plan cannot change etcd members if there is a separate etcd cluster for events.",
+                _KEEP,
+            )
 
 
 def _too_much(change: Change, was: Sequence[str]) -> Iterator[Refusal]:
@@ -158,21 +161,22 @@ def _too_much(change: Change, was: Sequence[str]) -> Iterator[Refusal]:
     order = [*kept, *(host for host in wanted if host not in kept)]
     if not change.stay:
         yield (
-            f"All members of etcd would be new: {some(wanted)}.",
-            f"First add new members to the current ones ({', '.join(was)}), an odd number in all. When these have "
-            "joined, take the others out.",
+            f"All etcd members would be replaced at once: {some(wanted)}.",
+            f"First add new members to the current ones ({', '.join(was)}), an odd number in all. After they have "
+            "joined, remove the old ones.",
         )
     elif len(change.leave) > 1 and change.join:
         first = min(change.leave)
         now = [*(host for host in was if host != first), change.join[0]]
         yield (
-            f"{some(change.leave)} would leave etcd, and {some(change.join)} join: one member at a time is replaced.",
-            f"First write the group etcd as {', '.join(now)}, in this order.",
+            f"{some(change.leave)} would leave etcd, and {some(change.join)} join: only one member can be replaced "
+            "at a time.",
+            f"First set the etcd group to {', '.join(now)}, in this order.",
         )
     elif order != [*wanted]:
         yield (
-            f"The members of etcd are in another order than the group etcd: {', '.join(wanted)}.",
-            f"Write it as {', '.join(order)}. New members come last.",
+            f"The etcd group lists the members in a different order than they were deployed in: {', '.join(wanted)}.",
+            f"Order the group as {', '.join(order)}. New members come last.",
         )
 
 
@@ -195,6 +199,6 @@ def _called_otherwise(cluster: Cluster, change: Change) -> Iterator[Refusal]:
         else:
             continue
         yield (
-            f"{host} would be called {given} in etcd, which is {'another name' if names[host] else 'taken'}.",
+            f"{host} would get the etcd member name {given}, which is {'not its name' if names[host] else 'taken'}.",
             f"Set etcd_member_name: {name} for this host in the inventory.",
         )

@@ -20,14 +20,15 @@ VERIFY = Fix("Verify the cluster, and fix what that finds.", [playbook("verify")
 NO_NODES: Refusal = (
     "No API server has listed the nodes, so nothing can be planned.", VERIFY
 )  # fmt: skip
-MORE_PODS = "Give their workloads more pods, or allow one disruption, then plan again."
-WHOLE_RUN = "A snapshot of etcd comes first. It is a whole run on all hosts: members of etcd restart one after another."
-NODES_GUIDE = "docs/operations/nodes.md of Kubespray"
-FIX_TASK = "Fix what the failed task says above."
-SETTINGS_KEPT = f"What has its new settings keeps them. {FIX_TASK}"
-ETCD_RUNS = f"etcd goes on with the members that it has. {FIX_TASK}"
-CONTROL_PLANE_RUNS = f"What ran goes on. {FIX_TASK}"
-MOUNT = "If a disk is only not mounted, mount it instead."
-DATA_KEPT = (
-    "Nothing is deleted: what a member has now stays in its data folder, as member.before-TIME."
+MORE_PODS = "Scale up the affected workloads, or allow one disruption, then plan again."
+WHOLE_RUN = (
+    "An etcd snapshot is taken first. Kubespray runs in full on all hosts, and the etcd members restart one at a "
+    "time."
 )
+NODES_GUIDE = "docs/operations/nodes.md of Kubespray"
+FIX_TASK = "Fix the error of the failed task above."
+SETTINGS_KEPT = f"Components that already have the new settings keep them. {FIX_TASK}"
+ETCD_RUNS = f"etcd keeps running with its current members. {FIX_TASK}"
+CONTROL_PLANE_RUNS = f"Running components keep running. {FIX_TASK}"
+MOUNT = "If the data disk is just unmounted, mount it instead."
+DATA_KEPT = "Nothing is deleted: each member's current data is kept in its data directory as member.before-TIME."

@@ -42,7 +42,7 @@ _PATH = on_control_node(
 # Half way there is no going back for it.
 _DEAD = on_control_plane(
     "kubectl delete node NAME",
-    purpose="If only a permanently lost worker NAME leaves, neither is needed. To delete it",
+    purpose="Neither is needed to remove a permanently lost worker. To delete its node NAME",
 )
 _DELETE_V2 = (
     "(. /etc/etcd.env; curl --cacert $ETCDCTL_CACERT --cert $ETCDCTL_CERT --key $ETCDCTL_KEY -X DELETE "
@@ -97,30 +97,31 @@ def _too_far(made: str, runs: str, release: Release) -> Iterator[Refusal]:
     """Neither back, nor over a minor release."""
     if not made:
         yield (
-            f"{FILE} does not say which Kubespray made this cluster.",
+            f"{FILE} does not record which Kubespray release deployed this cluster.",
             Fix("Install the release that deployed it.", [playbook("adopt", purpose="Then")]),
         )
         return
     now = release.kubespray
     if versions.order(now) < versions.order(made):
         yield (
-            f"Kubespray {now} is installed, and the cluster was made with {made}: there is no way back.",
+            f"Kubespray {now} is installed, but the cluster was deployed with {made}: downgrades are not supported.",
             Fix(f"Use Kubespray {made}.", [on_control_node(controller(made))]),
         )
     elif _skips(made, now):
         yield (
-            f"Kubespray {now} is installed, and the cluster was made with {made}: a minor release in between cannot be "
-            "left out.",
+            f"Kubespray {now} is installed, but the cluster was deployed with {made}: an upgrade cannot skip a minor "
+            "release.",
             Fix("Upgrade one minor release at a time.", [_PATH]),
         )
     if versions.order(release.kubernetes) < versions.order(runs):
         yield (
-            f"The cluster runs Kubernetes {runs}, and {release.kubernetes} would be installed: there is no way back.",
-            f"Set kube_version: {runs}, or take it out.",
+            f"The cluster runs Kubernetes {runs}, and {release.kubernetes} would be installed: downgrades are not "
+            "supported.",
+            f"Set kube_version: {runs}, or remove the variable.",
         )
     elif _skips(runs, release.kubernetes):
         yield (
-            f"The cluster runs Kubernetes {runs}, and {release.kubernetes} would be installed: kubeadm leaves out no "
+            f"The cluster runs Kubernetes {runs}, and {release.kubernetes} would be installed: kubeadm cannot skip a "
             "minor release.",
             Fix(
                 "Upgrade one minor release at a time: pass -e kube_version=VERSION to plan and apply.",
@@ -157,10 +158,10 @@ def _moves(
         *([f"{some(sorted(leaves))} would leave it"] if leaves else []),
     ]
     if not what and members.change(cluster, record, groups):
-        what = ["The members of etcd would change"]
+        what = ["The etcd members would change"]
     if what:
         yield (
-            f"{' and '.join(what)}: not together with an upgrade.",
+            f"{' and '.join(what)}: this cannot be combined with an upgrade.",
             Fix(
                 "Restore the previous hosts in the inventory, and change them after the upgrade. To change them "
                 f"first, go back to Kubespray {made}.",
@@ -188,7 +189,7 @@ def _unwell(cluster: Cluster, lost: Mapping[str, Problem]) -> Iterator[Refusal]:
         elif node.cordoned:
             since = f" since {node.cordoned_since}" if node.cordoned_since else ""
             yield (
-                f"{host} is cordoned{since}, by somebody or by a killed upgrade. Kubespray would leave it so.",
+                f"{host} is cordoned{since}, manually or by an interrupted upgrade. Kubespray would not uncordon it.",
                 Fix(
                     "Uncordon the node.",
                     [view.on_admin(cluster, f"kubectl uncordon {word(node.name)}")],
@@ -213,7 +214,7 @@ def _etcd_untold(cluster: Cluster) -> Iterator[Refusal]:
     for what, hosts in untold.items():
         if hosts:
             yield (
-                f"etcd on {some(hosts)} has not said {what}, on which the upgrade depends.",
+                f"etcd on {some(hosts)} did not report {what}, on which the upgrade depends.",
                 Fix(
                     "It may have been busy: plan again. If this persists, check the etcd log.",
                     [journal("etcd", host) for host in hosts],
@@ -231,7 +232,7 @@ def _etcd_too_old(cluster: Cluster, release: Release, made: str) -> Iterator[Ref
             old.setdefault(least, []).append(f"{host} ({version})")
     for least, hosts in old.items():
         yield (
-            f"etcd must be {least} or newer before it becomes {release.etcd}, and is older on {some(hosts)}.",
+            f"etcd must be {least} or newer before the upgrade to {release.etcd}, and is older on {some(hosts)}.",
             Fix(
                 f"Set etcd_version: {least}, go back to Kubespray {made}, and upgrade etcd with it.",
                 [
@@ -266,6 +267,6 @@ def _undrained(there: Mapping[str, Node], forecast: Mapping[str, Any]) -> Iterat
             unknown.append(host)
         elif obstacle := drains.obstacle(drain):
             why, fix = obstacle
-            yield f"{host} cannot be drained: {why} Kubespray would wait, and fail.", fix
+            yield f"{host} cannot be drained: {why} The drain would time out.", fix
     if unknown:
-        yield f"What a drain of {some(unknown)} would do is not known.", VERIFY
+        yield f"Cannot predict the effects of draining {some(unknown)}.", VERIFY

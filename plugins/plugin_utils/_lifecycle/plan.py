@@ -27,7 +27,7 @@ from .messages import NO_NODES, VERIFY, Refusal
 from .model import Plan
 from .step import Step
 
-_GONE = "A worker that is gone for good can be taken out of the inventory."
+_GONE = "If a worker is permanently lost, remove it from the inventory."
 
 
 def make(

@@ -157,8 +157,8 @@ def _whole_cluster(
     left_out = [host for host in cluster.hosts if host in arguments["left_out"]]
     # No group of hosts has localhost, whose play is to have the steps follow.
     if left_out or (arguments["apply"] and limited):
-        without = f", and {some(left_out)} was left out" if left_out else ""
-        raise RefusedError("", f"A plan is about the whole cluster{without}. Leave --limit out.")
+        without = f", but --limit excludes {some(left_out)}" if left_out else ""
+        raise RefusedError("", f"A plan covers the whole cluster{without}. Remove --limit.")
     return cluster, lost
 
 

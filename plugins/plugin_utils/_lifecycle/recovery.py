@@ -104,12 +104,12 @@ def judge(
     if not found.lost:
         return None
     etcd = cluster.etcd_state
-    state = etcd.standing if etcd.members else "No member answers."
+    state = etcd.standing if etcd.members else "No member responds."
     return Lost(
         f"Lost, or down: {some(found.lost)}. etcd: {state}",
         _FIRST,
-        f"RECOVERY, only where a host or its data is lost for good: {some(found.lost)}",
-        f"{_PLAYBOOK} does nothing for an etcd that is a pod of kubeadm's."
+        f"RECOVERY, only if a host or its data is permanently lost: {some(found.lost)}",
+        f"{_PLAYBOOK} does not support kubeadm-managed etcd."
         if cluster.etcd_state.in_pods
         else _verdict(cluster, found, firsts),
         _way(cluster, found, snapshot),
@@ -129,7 +129,7 @@ def _way(cluster: Cluster, found: Left, snapshot: Path | None) -> str:
     if not snapshot and len(parts) == len(cluster.etcd) and all(each.empty for each in parts):
         return (
             "No member has data, and the snapshot directory is empty. Put a snapshot there, or a copy of member/ "
-            "into the data folder of one member, and plan again."
+            "into the data directory of one member, and plan again."
         )
     if cluster.etcd_state.in_pods:
         return (
@@ -137,9 +137,8 @@ def _way(cluster: Cluster, found: Left, snapshot: Path | None) -> str:
             "again. plan does not replace hosts of kubeadm-managed etcd: k8n.cluster.restore rebuilds them."
         )
     return (
-        "The safe way: take a host that is lost out of the inventory, and name another one in its place. Where only "
-        "the data of a member is damaged, stop etcd there and move the folder member out of its data folder. Then plan "
-        "again."
+        "Recommended: replace each lost host in the inventory with a new one. If only a member's data is damaged, "
+        "stop etcd there and move member/ out of its data directory. Then plan again."
     )
 
 
@@ -147,23 +146,23 @@ def _verdict(cluster: Cluster, found: Left, firsts: Collection[str]) -> str:
     """What the playbook would do to what is left."""
     if not found.majority:
         return (
-            f"DO NOT RUN {_PLAYBOOK}. Without a majority of etcd it deletes the data of the first host in the group "
-            "etcd, then fails to restore it: etcd 3.6 has no 'etcdctl snapshot restore'."
+            f"DO NOT RUN {_PLAYBOOK}. Without etcd quorum it deletes the data of the first host in the group etcd, "
+            "then fails to restore it: etcd 3.6 has no 'etcdctl snapshot restore'."
         )
     healthy, count = len(found.members), len(cluster.etcd)
     answer = f"{healthy} of {count} hosts in the group etcd answer"
     if deletes_data(healthy, count - healthy):
         return (
-            f"DO NOT RUN {_PLAYBOOK}. Only {answer}, new ones counted. It takes that for a lost majority, which etcd "
-            "still has, and deletes the data of the first host there."
+            f"DO NOT RUN {_PLAYBOOK}. Only {answer}, including new hosts. The playbook mistakes that for lost "
+            "quorum, and deletes the data of the first etcd host."
         )
     if out := [host for host in found.lost if host in firsts]:
         return (
-            f"{_PLAYBOOK} would delete no data, since {answer}, and not help: it works on the first host of each "
-            f"group, and {some(out)} is lost."
+            f"{_PLAYBOOK} would delete no data, since {answer}, but it would not help: it runs on the first host of "
+            f"each group, and {some(out)} is lost."
         )
     broken = f"broken_etcd: {some(found.lost_members) or 'none'}; broken_kube_control_plane: "
     return (
-        f"{_PLAYBOOK} would help ({broken}{some(found.lost_heads) or 'none'}), and delete no data of those that are "
-        f"left, since {answer}."
+        f"{_PLAYBOOK} would help ({broken}{some(found.lost_heads) or 'none'}), and delete no data on the remaining "
+        f"hosts, since {answer}."
     )

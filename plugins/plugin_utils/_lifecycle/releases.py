@@ -78,8 +78,9 @@ def read(tag: str, root: Path, values: Values, search_path: str) -> Release:
         trouble = Fix(" ".join(fix.text.split()), fix.commands)
         if pythons.is_too_old(kubespray.ansible_core):
             trouble = (
-                f"This collection does not run on ansible-core {kubespray.window}. Make this step with Kubespray's own "
-                f"upgrade-cluster.yml, in a venv with its requirements.txt; then go on with -e {MADE_BY}={tag}."
+                f"This collection does not run on ansible-core {kubespray.window}. Run this step with Kubespray's "
+                "own upgrade-cluster.yml, in a venv with its requirements.txt; then continue with -e "
+                f"{MADE_BY}={tag}."
             )
     return Release(
         tag,

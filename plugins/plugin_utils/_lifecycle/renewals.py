@@ -25,8 +25,8 @@ from .messages import Refusal
 def api(cluster: Cluster) -> str:
     """What it means for the API that the API servers restart."""
     if len(cluster.control_plane) > 1:
-        return "one host after another, and the API goes on"
-    return "and there is no API for some seconds, since it is the only one"
+        return "one host at a time, and the API stays available"
+    return "with a few seconds of API downtime, because there is only one API server"
 
 
 def ended(cluster: Cluster, new: Collection[str]) -> Iterator[Refusal]:

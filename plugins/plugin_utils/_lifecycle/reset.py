@@ -36,18 +36,18 @@ def lines(name: str, hosts: Sequence[str], record: Deployed | None) -> Iterator[
     known = [member.name for member in record.hosts] if record else []
     if left := [host for host in known if host not in hosts]:
         yield (
-            f"Not reset, since the inventory no longer has it: {some(left, _MOST)}. What runs there goes on, and "
-            "nothing here will know of it; to reset it as well, write it back first."
+            f"Not reset, because no longer in the inventory: {some(left, _MOST)}. These hosts keep running "
+            "unmanaged. To reset them too, add them to the inventory first."
         )
     if known and (new := [host for host in hosts if host not in known]):
         yield f"Reset as well, though never verified as part of this cluster: {some(new, _MOST)}."
-    yield "\nThis goes for good:"
-    yield "- etcd's data, and with it all that Kubernetes knows: workloads, Secrets, which volume belongs to whom"
-    yield "- on each host all containers and images, and what pods keep in an emptyDir"
-    yield "- on each host all rules of iptables, also those that are not of Kubernetes, unless flush_iptables is false;"
-    yield "  everything is let in then"
-    yield "- programs, certificates and settings of Kubernetes, etcd and the container engine; root's .kube and .helm"
-    yield "\nThe network service of each host restarts. What pods keep in a hostPath or on volumes elsewhere stays."
+    yield "\nPermanently deleted:"
+    yield "- the etcd data, with all Kubernetes objects: workloads, Secrets and volume bindings"
+    yield "- on each host, all containers, images and emptyDir data"
+    yield "- on each host, all iptables rules, including those unrelated to Kubernetes, unless flush_iptables is false;"
+    yield "  the host then accepts all traffic"
+    yield "- binaries, certificates and settings of Kubernetes, etcd and the container engine; root's .kube and .helm"
+    yield "\nThe network service of each host restarts. Data in hostPath and external volumes is kept."
 
 
 def confirmed(name: str, given: object, display: Any) -> bool:
@@ -73,7 +73,8 @@ def named(name: str, given: object, display: Any, what: str) -> None:
             raise RefusedError("", _STOPPED) from exc
     if said is None:
         raise RefusedError(
-            "", f"Nobody is there to be asked. {_NOTHING} To reset {what}: -e {VARIABLE}={name}"
+            "",
+            f"No terminal to confirm the reset. {_NOTHING} To reset {what}: -e {VARIABLE}={name}",
         )
     if said != name:
         raise RefusedError("", f"This cluster is not called {show(said)}. {_NOTHING}")

@@ -45,7 +45,7 @@ class Review:
         saved = stored if go and stored and stored.steps else None
         left = made if saved is None else made.left_of(saved)
         if left is None:
-            stale = f"The plan in {path} no longer fits: the cluster, the inventory or the settings have changed since."
+            stale = f"The plan in {path} is out of date: the cluster, the inventory or the settings have changed since."
             summary = result.of(
                 made._replace(steps=(), refused=((stale, ""),)), findings, settings.lines
             )
@@ -61,7 +61,7 @@ class Review:
         self._report(folder, summary)
         if made.refused and not made.steps:
             raise RefusedError(
-                "", "Nothing was done; what is refused, and why, is said above.", **summary
+                "", "Nothing was done. See REFUSED above for the reasons.", **summary
             )
         if go and saved is None:
             _ask(self.display)
@@ -78,7 +78,7 @@ class Review:
                         f"The plan is in {path}.",
                         [
                             on_control_node(
-                                APPLY + proposal.given.arguments(), purpose="To carry it out"
+                                APPLY + proposal.given.arguments(), purpose="To apply it"
                             )
                         ],
                     )
@@ -118,9 +118,11 @@ class Review:
 def _ask(display: Any) -> None:
     """Without a saved plan somebody has to have seen this one."""
     try:
-        agreed = terminal.agreed(display, "Carry this out?", default=False)
+        agreed = terminal.agreed(display, "Apply this plan?", default=False)
     except terminal.StoppedError:
         agreed = False
     if not agreed:
-        said = "Nobody has agreed" if agreed is None else "Stopped"
-        raise RefusedError("", f"{said}. Nothing was done. Run k8n.cluster.plan first, then this.")
+        said = "No saved plan, and no terminal to confirm one" if agreed is None else "Stopped"
+        raise RefusedError(
+            "", f"{said}. Nothing was done. Run k8n.cluster.plan first, then k8n.cluster.apply."
+        )

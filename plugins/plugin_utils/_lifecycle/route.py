@@ -79,13 +79,15 @@ def _made_by(
     kind = "" if given or current.get("kubespray") != found else current["origin"]["kind"]
     if not found:
         mistakes.append(
-            f"{folder / deployed.FILE} does not say which Kubespray made this cluster. Adopt it, or name the release "
-            f"with -e {MADE_BY}=TAG." + Fix("", [playbook("adopt", purpose="With that Kubespray")])
+            f"{folder / deployed.FILE} does not record which Kubespray release deployed this cluster. Adopt it, or "
+            f"name the release with -e {MADE_BY}=TAG."
+            + Fix("", [playbook("adopt", purpose="With that Kubespray")])
         )
     elif kind in ("path", "branch"):
         mistakes.append(
-            f"This cluster was made from {current['origin']['place']} ({current['origin']['version']}) and not from a "
-            f"release, and what was changed there is in none. If nothing was: -e {MADE_BY}=v{found}."
+            f"This cluster was deployed from {current['origin']['place']} ({current['origin']['version']}), not from "
+            "a Kubespray release, so an upgrade would drop any local changes. If there are none, add: -e "
+            f"{MADE_BY}=v{found}."
         )
     else:
         # After an upgrade by hand the record is of the time before.
@@ -105,18 +107,18 @@ def between(
     releases = {tuple(map(int, numbers)): tag for tag, *numbers in found}
     order = {releases[version]: version for version in sorted(releases)}
     if not order:
-        mistakes.append(f"k8n_kubespray_source: {source} has no tag of a release.")
+        mistakes.append(f"k8n_kubespray_source: {source} has no release tags.")
         return ()
     newest = next(reversed(order))
     goal, commit = collection.pinned(wanted or newest)
     if made_by and made_by not in order:
         mistakes.append(
-            f"This cluster was made by Kubespray {made_by}, which is no release in {source}. Name the one that it is "
-            f"nearest to: -e {MADE_BY}=TAG."
+            f"This cluster was deployed with Kubespray {made_by}, which is not a release in {source}. Name the "
+            f"closest release: -e {MADE_BY}=TAG."
         )
     if goal not in order:
         mistakes.append(
-            f"{WANTED} is '{goal}', which is no release in {source}; the newest is {newest}."
+            f"{WANTED} is '{goal}', which is not a release in {source}; the newest is {newest}."
         )
         return ()
     try:
@@ -128,8 +130,8 @@ def between(
     first, last = order[made_by], order[goal]
     if last < first:
         mistakes.append(
-            f"{WANTED} is {goal}, and this cluster was made by {made_by}: Kubespray has no way back. Name a later "
-            "release, or none for the newest."
+            f"{WANTED} is {goal}, but this cluster was deployed with {made_by}: Kubespray cannot downgrade. Name a "
+            "later release, or omit the variable for the newest."
         )
     latest = {version[:2]: tag for tag, version in order.items()}
     return (made_by, *(tag for minor, tag in latest.items() if first[:2] < minor < last[:2]), goal)

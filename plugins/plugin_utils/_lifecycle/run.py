@@ -95,9 +95,7 @@ def run(
     end = (
         ", and the cluster is verified."
         if plan.steps[-1].verifies
-        else Fix(
-            ". The cluster does not have the hosts of the inventory yet.", [on_control_node(PLAN)]
-        )
+        else Fix(". The cluster's hosts do not match the inventory yet.", [on_control_node(PLAN)])
     )
     say(f"\nDONE: {len(plan.steps)} of {len(plan.steps)} steps{end}")
     return 0

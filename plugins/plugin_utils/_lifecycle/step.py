@@ -39,6 +39,8 @@ class Step(ABC):
     what: ClassVar[str]
     # The title, with {} for the hosts.
     heading: ClassVar[str]
+    # The key in steps.json, if the heading was reworded after a release.
+    stored_kind: ClassVar[str] = ""
     # Whether an interrupted step continues with the remaining hosts.
     resumes_by_host: ClassVar[bool] = False
     changes_etcd_members: ClassVar[bool] = False
@@ -122,7 +124,7 @@ class Step(ABC):
     @property
     def kind(self) -> str:
         """The key of its duration in steps.json."""
-        return self.heading.format("...")
+        return self.stored_kind or self.heading.format("...")
 
     @property
     def is_ours(self) -> bool:

@@ -38,7 +38,7 @@ def lines(
     if plan.steps:
         yield f"PLAN: {counted(len(plan.steps), 'step')}. Nothing was changed."
     elif plan.refused:
-        yield "PLAN: nothing can be done as it is."
+        yield "PLAN: no step can run. See the reasons below."
     elif found.blocking:
         yield "PLAN: no steps, but the cluster is unhealthy."
     elif found.drift:
@@ -69,8 +69,7 @@ def lines(
         yield f"\netcd: {plan.etcd}{'' if moves else ' No step changes its members.'}"
     if not compared:
         yield Fix(
-            f"\nWhether settings have changed is not known: there is no {changes.FILE} yet. The next "
-            f"k8n.cluster.deploy writes it.",
+            f"\nCannot detect changed settings: there is no {changes.FILE} yet. The next k8n.cluster.deploy writes it.",
             [on_control_node(ADOPT, purpose="If the cluster already has the current settings")],
         )
     # Otherwise the checks also report what the plan is about, such as a host that has not joined yet.

@@ -70,7 +70,7 @@ class Cluster:
 
     def why_unseen(self, host: str) -> str:
         """Why a part of what could have been found on a host is not known."""
-        return self.unseen.get(host, "nothing was asked on this host.")
+        return self.unseen.get(host, "no data was collected from this host.")
 
     @cached_property
     def control_plane(self) -> list[str]:

@@ -132,18 +132,20 @@ class EtcdState:
     def standing(self) -> str:
         """What is left, which Kubespray's own test does not count."""
         if self.members is None:
-            return "How many members are left is not known."
+            return "The number of responding members is unknown."
         count = len(self.members)
         answering = len(self.answering)
         spare = answering - quorum.majority(count)
         left = (
-            "etcd has stopped"
+            "etcd has lost quorum"
             if spare < 0
-            else "no other may fail"
+            else "one more failure loses quorum"
             if spare == 0
             else f"{spare} more may fail"
         )
-        return f"{answering} of {count} members answer, {quorum.majority(count)} must: {left}."
+        return (
+            f"{answering} of {count} members respond, quorum is {quorum.majority(count)}: {left}."
+        )
 
 
 def combine(addresses: Mapping[str, set[str]], reports: Mapping[str, EtcdHost]) -> EtcdState:

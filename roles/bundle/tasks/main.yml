@@ -1,30 +1,30 @@
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Check what was given
+- name: Validate the options
   ansible.builtin.assert:
     that: bundle_dir | length > 0
-    fail_msg: "Say where the bundle is to be: -e k8n_bundle=FOLDER."
+    fail_msg: "No bundle directory was given. Add: -e k8n_bundle=DIRECTORY"
     quiet: true
 
 # Git writes the address into the folder, and that goes wherever the stick goes.
-- name: Check that no login gets into it
+- name: Check that the Kubespray URL has no credentials
   k8n.cluster.fail_with_fix:
     msg: >-
-      k8n_kubespray_source holds a login, which would be on the stick. Leave out what stands before its @, and give it
-      to git's own store.
+      k8n_kubespray_source contains credentials, which would be copied into the bundle. Remove them from the URL and
+      use git's credential store.
     commands:
       - git config --global credential.helper store
   when: bundle_kubespray_source is match('https?://[^/]*@')
 
-- name: Ask which Kubespray this is
+- name: Read the active Kubespray version
   k8n.cluster.kubespray_settings:
   register: __bundle_settings
 
-- name: Check that there is one
+- name: Check that Kubespray is installed
   k8n.cluster.fail_with_fix:
     msg: >-
-      No Kubespray is in use here, and its version says what belongs into the bundle. Install and activate one. If your
+      No Kubespray is active, and the bundle's contents depend on its version. Install and activate one. If your
       cluster directory already has one, skip the first command.
     purpose: With your cluster directory as NAME
     commands:
@@ -37,7 +37,7 @@
     path: "{{ _bundle_dir }}"
     validate_only: true
 
-- name: Make the folder
+- name: Create the bundle directory
   ansible.builtin.file:
     path: "{{ _bundle_dir }}/{{ item }}"
     state: directory
@@ -51,7 +51,7 @@
     version: "v{{ __bundle_settings.kubespray.version }}"
     depth: 1
 
-- name: Get the Python packages that it runs with
+- name: Download Kubespray's Python packages
   ansible.builtin.command:
     argv:
       - "{{ ansible_playbook_python }}"
@@ -65,13 +65,13 @@
   changed_when: "'Saved ' in __bundle_pip.stdout"
 
 # Of a checkout, from which a collection has to be built, an older one would stay.
-- name: Remove this collection of an earlier time
+- name: Remove the previous copy of k8n.cluster from the bundle
   ansible.builtin.file:
     path: "{{ _bundle_dir }}/collections/ansible_collections/k8n/cluster"
     state: absent
   when: (_bundle_own ~ '/MANIFEST.json') is not exists
 
-- name: Put this collection beside it
+- name: Add k8n.cluster to the bundle
   ansible.builtin.include_role:
     name: k8n.cluster.controller
     tasks_from: collection.yml
@@ -88,7 +88,7 @@
     machines: "{{ bundle_machines }}"
   register: __bundle
 
-- name: List the packages of the system
+- name: List the required OS packages
   ansible.builtin.copy:
     content: "{{ __bundle.manifest.packages | join('\n') }}\n"
     dest: "{{ _bundle_dir }}/packages.txt"

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Ask for the images that are there
+- name: Check which images the registry already has
   ansible.builtin.uri:
     url: >-
       http://127.0.0.1:{{ _bundle_serve_filled_port }}/v2/{{ item.key | regex_replace(':[^:]*$', '') }}/manifests/{{

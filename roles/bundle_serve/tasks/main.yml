@@ -6,7 +6,7 @@
     path: "{{ bundle_serve_dir }}/manifest.json"
   register: __bundle_serve_found
 
-- name: Check what was given
+- name: Validate the options
   k8n.cluster.fail_with_fix:
     msg: "{{ _bundle_serve_mistakes | join(' ') }}"
     purpose: To create a bundle while you have internet access
@@ -16,7 +16,7 @@
           ~ ({'k8n_bundle': bundle_serve_dir or 'bundle'} | to_json | quote)] }}
   when: _bundle_serve_mistakes | length > 0
 
-- name: Read what is in it
+- name: Read the bundle manifest
   ansible.builtin.slurp:
     src: "{{ bundle_serve_dir }}/manifest.json"
   register: __bundle_serve_manifest
@@ -29,12 +29,12 @@
       this release reads up to version 1. Install the release of k8n.cluster that wrote it, or a newer one.
     quiet: true
 
-- name: Look whether nginx is there already
+- name: Check whether nginx is already installed
   ansible.builtin.stat:
     path: /etc/nginx
   register: __bundle_serve_nginx
 
-- name: Install a web server, a registry and what fills it
+- name: Install a web server, a registry and skopeo
   ansible.builtin.apt:
     name: [nginx, docker-registry, skopeo]
     install_recommends: false
@@ -42,13 +42,13 @@
     policy_rc_d: 101
   register: __bundle_serve_packages
 
-- name: Leave out the example that nginx brings along, which takes port 80
+- name: Disable the default nginx site, which uses port 80
   ansible.builtin.file:
     path: /etc/nginx/sites-enabled/default
     state: absent
   when: not __bundle_serve_nginx.stat.exists
 
 # In check mode there is nothing to set up before the packages are there.
-- name: Serve
+- name: Serve the bundle
   ansible.builtin.include_tasks: serve.yml
   when: not (ansible_check_mode and __bundle_serve_packages is changed)

@@ -31,20 +31,20 @@
     backup: true
   notify: Restart docker-registry
 
-- name: Restart what has changed
+- name: Restart the services whose configuration changed
   ansible.builtin.meta: flush_handlers
 
-- name: Start what does not run
+- name: Start the web server and the registry
   ansible.builtin.service:
     name: "{{ item }}"
     state: started
     enabled: true
   loop: [nginx, docker-registry]
 
-- name: Fill the registry
+- name: Push the images to the registry
   ansible.builtin.include_tasks: images.yml
 
-- name: Ask the web server for a file
+- name: Request a test file from the web server
   ansible.builtin.uri:
     url: "http://127.0.0.1:{{ bundle_serve_files_port }}/{{ _bundle_serve_manifest.files | first }}"
     method: HEAD
@@ -55,7 +55,7 @@
   retries: 10
   delay: 1
 
-- name: Check that it may read the files
+- name: Check that nginx can read the files
   k8n.cluster.fail_with_fix:
     msg: >-
       nginx cannot read {{ bundle_serve_dir }}/files (status {{ __bundle_serve_file.status }}): it runs as another
@@ -67,7 +67,7 @@
     - __bundle_serve_file is not skipped
     - __bundle_serve_file.status != 200
 
-- name: Tell Kubespray where they are
+- name: Write the mirror addresses to Kubespray's variables
   ansible.builtin.copy:
     content: |
       # Made by k8n.cluster.bundle_serve, which writes it again: put your own variables into another file.

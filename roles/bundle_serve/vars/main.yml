@@ -13,8 +13,8 @@ _bundle_serve_mistakes: >-
         ["This machine has no default route, so its address is not known: set bundle_serve_address to the one at which"
          " the cluster's hosts reach it."])
      + ([] if not bundle_serve_group_vars or (bundle_serve_group_vars | dirname) is exists else
-        ["There is no folder " ~ (bundle_serve_group_vars | dirname) ~ " for Kubespray's variables: make it, and move"
-         " a file " ~ (bundle_serve_group_vars | dirname) ~ ".yml into it, which Ansible does not read beside it."]) }}
+        ["There is no directory " ~ (bundle_serve_group_vars | dirname) ~ " for Kubespray's variables. Create it. Move"
+         " any " ~ (bundle_serve_group_vars | dirname) ~ ".yml into it, or Ansible will ignore that file."]) }}
 _bundle_serve_manifest: "{{ __bundle_serve_manifest.content | b64decode | from_json }}"
 # By their names below the registry, as Kubespray's own sample for a closed place has them.
 _bundle_serve_images: >-

@@ -21,7 +21,7 @@
     PYTHONPATH: ""
   when: (_controller_collection.path ~ '/MANIFEST.json') is not exists
 
-- name: Make the namespace's folder
+- name: Create the collection namespace directory
   ansible.builtin.file:
     path: "{{ _controller_collections }}/ansible_collections/{{ _controller_collection.name | dirname }}"
     state: directory

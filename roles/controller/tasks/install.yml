@@ -1,17 +1,17 @@
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Install, or leave everything as it was
+- name: Install Kubespray, and roll back on failure
   # The plan has shown it; here it would be every file of an installation.
   diff: false
   block:
-    - name: Make the folders of this installation
+    - name: Create the installation directories
       k8n.cluster.controller_folders:
         directory: "{{ __controller_plan.directory }}"
         release: "{{ _controller_release }}"
       register: __controller_folders
 
-    - name: Make a folder for the collections
+    - name: Create the collections directory
       ansible.builtin.file:
         path: "{{ _controller_collections }}/ansible_collections"
         state: directory
@@ -40,13 +40,13 @@
         loop_var: _controller_collection
         label: "{{ _controller_collection.name }}"
 
-    - name: Check that all that Kubespray asks for is there
+    - name: Verify that Kubespray's requirements are installed
       k8n.cluster.controller_verify:
         path: "{{ _controller_release }}"
         ara: "{{ controller_ara }}"
       register: __controller_verified
 
-    - name: Write down what this installation is
+    - name: Record the installed versions
       ansible.builtin.copy:
         content: "{{ _controller_record | to_nice_json }}\n"
         dest: "{{ _controller_release }}/release.json"
@@ -63,7 +63,7 @@
           ara: "{{ controller_ara | bool }}"
   rescue:
     # Others may have put something beside it meanwhile.
-    - name: Remove what this run has made
+    - name: Remove the incomplete installation
       k8n.cluster.controller_folders:
         directory: "{{ __controller_plan.directory }}"
         release: "{{ _controller_release }}"
@@ -71,14 +71,14 @@
         state: absent
       register: __controller_removed
 
-    - name: Say that everything is as it was
+    - name: Report the failure and the rollback
       ansible.builtin.fail:
         msg: >-
-          Nothing is changed: what this run had made is removed again
+          Nothing is changed: the incomplete installation was removed
           ({{ __controller_removed.removed | default([]) | join(', ') | default('nothing', true) }}). It failed at the
-          task "{{ ansible_failed_task.name }}", as said above.
+          task "{{ ansible_failed_task.name }}"; see the error above.
           {{ _controller_index if ansible_failed_task.name == 'Install the packages' else '' }}
       vars:
         _controller_index: >-
-          If pip has found no index: it asks the one that 'pip config list' names. Behind a proxy give controller_proxy;
-          without the web, controller_wheelhouse=FOLDER, with what 'pip download' has put there.
+          If pip could not reach its index, check 'pip config list'. Behind a proxy, set controller_proxy.
+          Without internet access, set controller_wheelhouse to a directory filled by 'pip download'.

@@ -14,17 +14,17 @@
   when: __controller_plan.origin.kind in ['tag', 'branch']
 
 # It was asked for by its name, and what has that name can change between two questions.
-- name: It is the commit that was looked up
+- name: Verify the fetched Kubespray commit
   ansible.builtin.assert:
     that: __controller_git.after == __controller_plan.origin.identity
     fail_msg: >-
-      {{ __controller_plan.repository }} has given the commit {{ __controller_git.after }} for
-      {{ __controller_plan.origin.version }}, and before that it was {{ __controller_plan.origin.identity }}. Run it
-      again where a branch has moved; a tag does not move by itself.
+      {{ __controller_plan.repository }} returned the commit {{ __controller_git.after }} for
+      {{ __controller_plan.origin.version }}, but earlier it returned {{ __controller_plan.origin.identity }}. If this
+      is a branch, run the playbook again. If it is a tag, find out who moved it.
     quiet: true
   when: __controller_plan.origin.kind in ['tag', 'branch']
 
-- name: Copy the folder with Kubespray
+- name: Copy the Kubespray directory
   ansible.builtin.copy:
     src: "{{ __controller_plan.origin.place }}/"
     dest: "{{ _controller_kubespray }}"
@@ -33,7 +33,7 @@
   when: __controller_plan.origin.kind == 'path'
 
 # Its history may be larger than all the rest.
-- name: Leave out the folder's history
+- name: Remove the git history from the copy
   ansible.builtin.file:
     path: "{{ _controller_kubespray }}/.git"
     state: absent

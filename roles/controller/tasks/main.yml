@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Work out what to do
+- name: Plan the Kubespray installation
   k8n.cluster.controller_plan:
     directory: "{{ controller_dir }}"
     version: "{{ controller_kubespray_version }}"
@@ -13,7 +13,7 @@
     ara: "{{ controller_ara }}"
   register: __controller_plan
 
-- name: Remove what interrupted runs left
+- name: Remove the leftovers of interrupted runs
   ansible.builtin.file:
     path: "{{ item }}"
     state: absent
@@ -21,12 +21,12 @@
   # The plan above has it; file would list every file that goes.
   diff: false
 
-- name: Install
+- name: Install Kubespray
   ansible.builtin.include_tasks: install.yml
   when:
     - not __controller_plan.ready
     - not ansible_check_mode
 
-- name: Take it into use
+- name: Activate the installation
   ansible.builtin.include_tasks: use.yml
   when: __controller_plan.ready or not ansible_check_mode

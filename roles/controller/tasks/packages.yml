@@ -12,7 +12,7 @@
       - "{{ _controller_venv }}"
     creates: "{{ _controller_venv }}/bin/pip"
 
-- name: Write down which packages are wanted
+- name: Write the Python requirements file
   ansible.builtin.copy:
     content: |
       -r {{ (_controller_kubespray ~ '/requirements.txt') | quote }}

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Write the file to source
+- name: Write the activate script
   ansible.builtin.template:
     src: activate.j2
     dest: "{{ __controller_plan.directory }}/activate"
@@ -20,7 +20,7 @@
   loop: "{{ __controller_plan.obsolete }}"
   diff: false
 
-- name: Say how to use it
+- name: Show how to activate the installation
   k8n.cluster.controller_verify:
     path: "{{ _controller_release }}"
     ara: "{{ controller_ara }}"

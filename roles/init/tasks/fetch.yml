@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: A place for what is fetched
+- name: Create a temporary download directory
   ansible.builtin.tempfile:
     state: directory
     prefix: k8n-kubespray-
@@ -15,7 +15,7 @@
     GIT_TERMINAL_PROMPT: "0"
   block:
     # Where there is no such version, the next task would fetch the whole history before it says so.
-    - name: Ask for Kubespray {{ __init_inputs.kubespray_version }}
+    - name: Look up Kubespray {{ __init_inputs.kubespray_version }}
       ansible.builtin.command:
         argv:
           - git
@@ -41,19 +41,19 @@
       changed_when: false
       register: __init_git
   rescue:
-    - name: Say what to give instead
+    - name: Report that Kubespray could not be fetched
       ansible.builtin.fail:
         msg: >-
           Kubespray {{ __init_inputs.kubespray_version }} could not be fetched from
           {{ __init_inputs.kubespray_repository }}. Nothing was written. Give kubespray_version=PATH of a checkout, or
           k8n_kubespray_source=URL or path of a repository that has this tag or branch.
 
-- name: It is the commit that was wanted
+- name: Verify the fetched Kubespray commit
   ansible.builtin.assert:
     that: __init_git.after == __init_inputs.kubespray_commit
     fail_msg: >-
       kubespray_version: {{ __init_inputs.kubespray_version }} of {{ __init_inputs.kubespray_repository }} is the commit
-      {{ __init_git.after }}, and not {{ __init_inputs.kubespray_commit }}. Nothing was written. Somebody has moved it,
-      or this is not the repository that you mean.
+      {{ __init_git.after }}, and not {{ __init_inputs.kubespray_commit }}. Nothing was written. The tag or branch was
+      moved, or this is the wrong repository.
     quiet: true
   when: __init_inputs.kubespray_commit | length > 0

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Check all that is given
+- name: Validate the options
   k8n.cluster.cluster_inputs:
     path: "{{ init_dir }}"
     nodes: "{{ init_nodes }}"
@@ -20,7 +20,7 @@
     goes_on: "{{ init_goes_on }}"
   register: __init_inputs
 
-- name: Work out the known_hosts of the cluster
+- name: Collect the SSH host keys for known_hosts
   k8n.cluster.host_keys:
     path: "{{ __init_inputs.path }}/known_hosts"
     hosts: "{{ __init_inputs.targets }}"
@@ -29,13 +29,13 @@
     goes_on: "{{ init_goes_on }}"
   register: __init_keys
 
-- name: The directory
+- name: Write the cluster directory
   block:
-    - name: Fetch Kubespray where it is not on this machine
+    - name: Fetch Kubespray if there is no local copy
       ansible.builtin.include_tasks: fetch.yml
       when: __init_inputs.kubespray_version | length > 0
 
-    - name: Make or update the files of the directory
+    - name: Create or update the files of the cluster directory
       k8n.cluster.cluster_directory:
         path: "{{ __init_inputs.path }}"
         kubespray: "{{ __init_inputs.kubespray_path or (__init_scratch | default({})).path | default(omit) }}"
@@ -48,7 +48,7 @@
         again: "{{ _init_again }}"
         goes_on: "{{ init_goes_on }}"
   always:
-    - name: Remove what was fetched
+    - name: Remove the temporary download
       ansible.builtin.file:
         path: "{{ __init_scratch.path }}"
         state: absent

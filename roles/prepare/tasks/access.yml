@@ -1,15 +1,15 @@
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Python
+- name: Ensure that Python is installed
   ansible.builtin.include_tasks: python.yml
   when: __prepare_host.python | length == 0
 
 # Modules need Python, so a check of a host without it ends here.
-- name: Name and sudo
+- name: Configure the hostname and sudo
   when: __prepare_host.python | length > 0 or not ansible_check_mode
   block:
-    - name: Own line in the hosts file
+    - name: Add the host's own entry to /etc/hosts
       ansible.builtin.include_tasks: hosts_line.yml
       when: prepare_hosts_line | bool
 
@@ -20,7 +20,7 @@
         name: "{{ inventory_hostname }}"
       when: prepare_hostname | bool
 
-    - name: Sudo
+    - name: Configure sudo
       ansible.builtin.include_tasks: sudo.yml
       when:
         - prepare_sudo | bool

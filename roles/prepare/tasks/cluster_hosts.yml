@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Write the names of the cluster to /etc/hosts
+- name: Add the cluster's hosts to /etc/hosts
   become: true
   ansible.builtin.blockinfile:
     path: /etc/hosts

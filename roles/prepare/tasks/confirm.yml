@@ -15,6 +15,6 @@
     - name: Explain the missing password
       ansible.builtin.fail:
         msg: >-
-          The login '{{ __prepare_host.login }}' was granted sudo, but it could not become root with what
-          this run knows: {{ ansible_failed_result.msg | default('become failed') }}. Give the login's password with -K
+          The SSH user '{{ __prepare_host.login }}' was granted sudo, but it could not become root with the
+          given credentials: {{ ansible_failed_result.msg | default('become failed') }}. Pass its password with -K
           or ansible_become_password, or set prepare_passwordless_sudo to true, and run again.

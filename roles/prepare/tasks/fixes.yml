@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Changes nothing: for preflight, which lets pass what this role is going to fix with its variables on this host. Which
 # problems a part of it fixes the checks say themselves (fixed_by_prepare in plugin_utils/_checks/model.py).
-- name: Name the parts of this role that run here
+- name: List the enabled parts of the prepare role
   ansible.builtin.set_fact:
     __prepare_fixes: >-
       {{ {'python': prepare_python | bool,

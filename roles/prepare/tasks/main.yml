@@ -9,7 +9,7 @@
   when: prepare_allow_unsupported_os | bool
 
 # Taken before the blocks below set the variables it is read from: inside them it would refer to itself.
-- name: Note the connection settings in force
+- name: Save the current connection settings
   ansible.builtin.set_fact:
     __prepare_timeout: >-
       {{ [prepare_timeout | int,
@@ -25,18 +25,18 @@
               | default('', true) }}
 
 # A sudo that waits for a dead name server takes 20 to 40 s, Ansible's own timeout is 10 s.
-- name: Prepare the host with patience for a slow sudo
+- name: Prepare the host with a longer timeout for slow sudo
   vars:
     ansible_ssh_timeout: "{{ __prepare_timeout }}"
     ansible_local_become_success_timeout: "{{ __prepare_timeout }}"
   block:
-    - name: Look at the host
+    - name: Inspect the host
       ansible.builtin.include_tasks: probe.yml
 
-    - name: Refuse what cannot work
+    - name: Validate the role's settings for this host
       ansible.builtin.include_tasks: refuse.yml
 
-    - name: Make the host reachable by name and sudo
+    - name: Set up Python, the hostname and sudo
       ansible.builtin.include_tasks: "via_{{ _prepare_via }}.yml"
       vars:
         _prepare_file: access.yml
@@ -49,7 +49,7 @@
         - not ansible_check_mode
 
     # In check mode nothing was granted, so the way taken above is still the only one.
-    - name: Settle the rest
+    - name: Configure /etc/hosts, time sync, sshd and the firewall
       ansible.builtin.include_tasks: "via_{{ _prepare_via }}.yml"
       when: __prepare_host.python | length > 0 or not ansible_check_mode
       vars:

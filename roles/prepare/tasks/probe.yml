@@ -3,7 +3,7 @@
 ---
 # One command, read-only and without Python or sudo, so that it works on every host and in check mode.
 # sudo -k: whether it asks for a password must not depend on what someone typed a minute ago.
-- name: Read what the role decides on
+- name: Detect the OS, Python, sudo and services
   ansible.builtin.raw: |
     PATH=/usr/sbin:/usr/bin:/sbin:/bin LC_ALL=C
     export PATH LC_ALL
@@ -42,23 +42,23 @@
   failed_when: false
 
 # Of whatever else the login printed only the lines "k8n_prepare KEY=VALUE" count.
-- name: Keep what was read
+- name: Save the detected host facts
   ansible.builtin.set_fact:
     __prepare_host: >-
       {{ dict(__prepare_probe.stdout | default('') | regex_findall('k8n_prepare ([^=\s]+)=([^\r\n]*)')) }}
 
-- name: Refuse a login that does not run commands
+- name: Stop if the SSH user cannot run commands
   k8n.cluster.fail_with_fix:
     msg: >-
-      The login could not run a shell command on this host, it answered '{{ __prepare_probe.stdout | trim }}'.
-      Give the login a shell or log in as another user (ansible_user).
+      The SSH user could not run a shell command on this host. The output was '{{ __prepare_probe.stdout | trim }}'.
+      Give the user a shell or log in as another user (ansible_user).
     host: "{{ inventory_hostname }}"
     commands:
       - usermod -s /bin/bash {{ ansible_user | default('USER', true) | quote }}
   when: "'time_systemd-timesyncd' not in __prepare_host"
 
 # Where sudo asks for a password only Ansible itself can try: -K is in no variable.
-- name: Try become
+- name: Test privilege escalation
   when:
     - __prepare_host.login_uid != '0'
     - __prepare_host.sudo_rc != '0'
@@ -70,8 +70,8 @@
       check_mode: false
       changed_when: false
   rescue:
-    - name: Say what happens with a login that cannot become root
+    - name: Report that the SSH user cannot become root
       ansible.builtin.debug:
         msg: >-
-          The login '{{ __prepare_host.login }}' cannot become root.
+          The SSH user '{{ __prepare_host.login }}' cannot become root.
           prepare_grant_via is {{ prepare_grant_via }}.

@@ -1,11 +1,11 @@
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Say that Python would be installed
+- name: Report that Python would be installed
   ansible.builtin.debug:
     msg: >-
       {{ _prepare_python_packages | replace(' ', ' and ') }} would be installed.
-      What follows needs it and cannot be checked before.
+      The remaining tasks need Python, so check mode skips them.
   changed_when: true
   when: ansible_check_mode
 
@@ -37,5 +37,5 @@
   when: not ansible_check_mode
 
 # An earlier play that failed without Python has cached the interpreter it did not find.
-- name: Forget the interpreter that was not found
+- name: Reset Python interpreter discovery
   ansible.builtin.meta: clear_facts

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 # Everything that would stop this role half-way, before the host is changed: one line for each mistake.
-- name: Refuse what cannot work
+- name: Validate the role's settings for this host
   k8n.cluster.fail_with_fix:
     msg: "{{ _prepare_mistakes.splitlines() | join(' ') }}"
     purpose: For Flatcar or Fedora CoreOS
@@ -42,7 +42,7 @@
       prepare_sshd_max_startups unset, and write MaxSessions and MaxStartups into /etc/ssh/sshd_config by hand.
       {% endif %}
       {% if _prepare_route == 'none' %}
-      The login '{{ __prepare_host.login }}' (groups {{ __prepare_host.groups }}) cannot become root, {# -#}
+      The SSH user '{{ __prepare_host.login }}' (groups {{ __prepare_host.groups }}) cannot become root, {# -#}
       Ansible says: {{ _prepare_become_failure }}. If it has sudo with a password, give that with -K or {# -#}
       ansible_become_password. If it has none, set prepare_grant_via to su (with prepare_su_password) {# -#}
       or to root_login (with prepare_root_private_key_file or prepare_root_password) {# -#}
@@ -53,22 +53,22 @@
       {% endif %}
       {% if _prepare_route in ['su', 'root_login'] and not prepare_passwordless_sudo | bool
             and 'Missing sudo password' in _prepare_become_failure %}
-      The login '{{ __prepare_host.login }}' can be granted sudo, but sudo would then ask for its password, which {# -#}
+      The SSH user '{{ __prepare_host.login }}' can be granted sudo, but sudo would ask for its password, which {# -#}
       this run does not know. Give it with -K or ansible_become_password, or set prepare_passwordless_sudo to true.
       {% endif %}
       {% if prepare_sshd_max_sessions is not none and prepare_sshd_max_sessions | int < 1 %}
-      prepare_sshd_max_sessions is '{{ prepare_sshd_max_sessions }}', wanted is a number from 1 on.
+      prepare_sshd_max_sessions is '{{ prepare_sshd_max_sessions }}'; expected a number of at least 1.
       {% endif %}
       {% if prepare_sshd_max_startups is not none
             and prepare_sshd_max_startups | string is not match('^[0-9]+(:[0-9]+:[0-9]+)?$') %}
-      prepare_sshd_max_startups is '{{ prepare_sshd_max_startups }}', wanted is a number, {# -#}
+      prepare_sshd_max_startups is '{{ prepare_sshd_max_startups }}'; expected a number, {# -#}
       or three as in 100:30:200.
       {% endif %}
     _prepare_become_failure: >-
       {{ __prepare_become.stdout | default('') | trim or __prepare_become.msg | default('become failed') }}
 
 # Before any host is changed: a line for one host is written to all others.
-- name: The names of the cluster
+- name: Collect the names of the cluster's hosts
   ansible.builtin.include_tasks: cluster_names.yml
   when: prepare_cluster_hosts | bool
 
@@ -76,7 +76,7 @@
   ansible.builtin.include_tasks: firewall_rules.yml
   when: prepare_firewall != 'none'
 
-- name: Try the way to root
+- name: Test root access
   ansible.builtin.include_tasks: "via_{{ _prepare_via }}.yml"
   when: _prepare_route in ['su', 'root_login']
   vars:

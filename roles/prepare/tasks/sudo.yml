@@ -7,7 +7,7 @@
   vars:
     _prepare_package: sudo
 
-- name: Say what a check cannot look at before sudo is installed
+- name: Report the sudo changes that check mode cannot simulate
   ansible.builtin.debug:
     msg: >-
       {{ __prepare_host.login }} would be added to the group {{ __prepare_host.sudo_group | default('sudo', true) }}{{
@@ -15,30 +15,30 @@
   changed_when: true
   when: __prepare_host.sudo | length == 0 and ansible_check_mode
 
-- name: Let the login use sudo
+- name: Grant sudo to the SSH user
   become: true
   when: __prepare_host.sudo | length > 0 or not ansible_check_mode
   block:
     # The package sudo, which may have come only now, makes the group.
-    - name: Add the login to the group that may use sudo
+    - name: Add the SSH user to the sudo group
       ansible.builtin.user:
         name: "{{ __prepare_host.login }}"
         groups: "{{ __prepare_host.sudo_group or 'sudo' }}"
         append: true
       when: __prepare_host.sudo_group | length > 0 or __prepare_host.packages == 'apt-get'
 
-    - name: Say what was left
+    - name: Report that the host has no sudo group
       ansible.builtin.debug:
         msg: >-
-          {{ __prepare_host.os }} has neither a group sudo nor a group wheel, so that
-          {{ __prepare_host.login }} was added to none; prepare_passwordless_sudo would write a line of its own for it.
+          {{ __prepare_host.os }} has neither a sudo nor a wheel group, so
+          {{ __prepare_host.login }} was not added to one. Set prepare_passwordless_sudo to give it a sudoers entry.
       when:
         - __prepare_host.sudo_group | length == 0
         - __prepare_host.packages != 'apt-get'
         - not prepare_passwordless_sudo | bool
 
     # sudo ignores files in that directory with a dot or a tilde in the name.
-    - name: Let the login use sudo without a password
+    - name: Grant passwordless sudo to the SSH user
       ansible.builtin.copy:
         content: |
           # Written by k8n.cluster.prepare

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Keep the clock
+- name: Set up a time service
   vars:
     _prepare_time_services: >-
       {{ __prepare_host | dict2items | selectattr('key', 'match', 'time_') }}
@@ -34,7 +34,7 @@
         - _prepare_time_installed | length > 0 or not ansible_check_mode
   rescue:
     # A clock that nobody keeps is a warning of preflight, and no reason to end a deploy.
-    - name: Say what was left
+    - name: Report that no time service could be set up
       ansible.builtin.debug:
         msg: >-
           {{ __prepare_host.os }} was left without a time service that works: {{ _prepare_reason | trim('.') }}.

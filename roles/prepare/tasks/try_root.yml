@@ -1,9 +1,9 @@
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Try to be root
+- name: Try to become root
   block:
-    - name: Ask for the user id
+    - name: Read the user ID
       become: true
       ansible.builtin.raw: id -u
       register: __prepare_root
@@ -11,14 +11,14 @@
       changed_when: false
       ignore_unreachable: true
   rescue:
-    - name: Note the refusal
+    - name: Report that root access failed
       ansible.builtin.debug:
-        msg: The host stays as it is.
+        msg: Root access failed. The host was not changed.
 
-- name: Refuse to go on without root
+- name: Stop without root access
   ansible.builtin.fail:
     msg: >-
-      prepare_grant_via is {{ _prepare_via }}, but the user id it led to is not 0:
+      prepare_grant_via is {{ _prepare_via }}, but that did not give root access (user ID 0):
       {{ __prepare_root.stdout | default('') | trim or __prepare_root.msg }} -
       check {{ 'prepare_su_password' if _prepare_via == 'su' else
                'prepare_root_user, prepare_root_private_key_file and prepare_root_password' }}.

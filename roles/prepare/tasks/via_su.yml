@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 # Where a setting has several variable names, the one set here is the last that Ansible reads, which counts.
-- name: With su
+- name: Run as root through su
   ansible.builtin.include_tasks: "{{ _prepare_file }}"
   vars:
     ansible_become: true

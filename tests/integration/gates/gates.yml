@@ -32,7 +32,7 @@
       register: plan
       run_once: true
 
-    - name: Run those that are commands
+    - name: Run Kubespray's command-based checks
       k8n.cluster.kubespray_commands:
         requests: "{{ plan.requests[inventory_hostname] }}"
       register: commands

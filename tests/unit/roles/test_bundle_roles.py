@@ -48,13 +48,15 @@ def test_no_login_gets_into_a_bundle(tmp_path: Path) -> None:
     said = refused(
         tmp_path, "bundle", bundle_dir=f"{tmp_path}/bundle", bundle_kubespray_source=source
     )
-    assert "k8n_kubespray_source holds a login, which would be on the stick." in said
+    assert (
+        "k8n_kubespray_source contains credentials, which would be copied into the bundle." in said
+    )
     assert not (tmp_path / "bundle").exists()
 
 
 def test_without_kubespray_nobody_knows_what_belongs_into_a_bundle(tmp_path: Path) -> None:
     said = refused(tmp_path, "bundle", bundle_dir=f"{tmp_path}/bundle")
-    assert "No Kubespray is in use here, and its version says what belongs into the bundle." in said
+    assert "No Kubespray is active, and the bundle's contents depend on its version." in said
     assert not (tmp_path / "bundle").exists()
 
 

@@ -70,24 +70,28 @@ class MembershipStep(Step):
 
 def quorum_after(count: int) -> str:
     may = losses(count) or "none"
-    return (
-        f"etcd then has {counted(count, 'member')}: {majority(count)} must answer, {may} may fail."
-    )
+    return f"etcd then has {counted(count, 'member')}: quorum is {majority(count)}, and {may} may fail."
 
 
 def reconfigure_effects(cluster: Cluster, change: Change, new: Collection[str]) -> Iterator[str]:
     """The effects of the full run that follows the removal of members."""
     before = len(cluster.etcd_state.members or ()) - len(change.leave)
     count = len(change.wanted)
-    yield f"{WHOLE_RUN} Then the API servers restart to know them, {renewals.api(cluster)}."
+    yield f"{WHOLE_RUN} Then the API servers restart with the new etcd endpoints, {renewals.api(cluster)}."
     if change.join:
         yield quorum_after(count)
     if change.join and before == 1:
-        yield "Until the second member has started, neither etcd nor the API answers, for some seconds."
+        yield "etcd and the API are down for a few seconds, until the second member has started."
     if change.join and len(change.stay) == 2 and len(cluster.control_plane) > 1:
-        yield "Until then the API servers know only two members: there may be no API for some seconds as these restart."
+        yield (
+            "Until then the API servers use only two etcd members: the API may be down for a few seconds while these "
+            "restart."
+        )
     if count % 2 == 0:
-        yield "Of an even number Kubespray restarts half at once: for some seconds neither etcd nor the API answers."
+        yield (
+            "With an even member count, Kubespray restarts half of the members at once: etcd and the API are down "
+            "for a few seconds."
+        )
     if others := [host for host in new if host not in change.join]:
         yield f"New nodes join in the same run: {some(others)}."
     etcd = cluster.etcd_state

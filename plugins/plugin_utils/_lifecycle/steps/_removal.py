@@ -119,12 +119,12 @@ def candidates(context: PlanContext) -> Iterator[Candidate | Refusal]:
         where = {name, *map(normal, node.addresses), normal(addresses.get(name, ""))}
         if name not in free and member_at & where:
             yield (
-                f"{name} is not removed: it is a member of etcd, and by the inventory stays one.",
-                "Write it back into the group kube_node, or take it out of the group etcd, too.",
+                f"{name} is not removed: the inventory still lists it as an etcd member.",
+                "Add it back to the kube_node group, or remove it from the etcd group too.",
             )
         elif name not in addresses:
             yield (
-                f"{name} is not removed: it is a node of the cluster, and neither the inventory nor {FILE} knows it.",
+                f"{name} is not removed: it is a node of the cluster, but neither the inventory nor {FILE} lists it.",
                 Fix(
                     "Add it to the inventory, or delete the node.",
                     [
@@ -140,7 +140,7 @@ def candidates(context: PlanContext) -> Iterator[Candidate | Refusal]:
     for member in record.control_plane if record and not change else ():
         if member.name not in names and member.name not in cluster.hosts:
             yield (
-                f"{member.name} has left the cluster, and {FILE} still has it.",
+                f"{member.name} has left the cluster, but {FILE} still lists it.",
                 Fix(
                     "Remove it from the load balancers on the nodes, then record the cluster.",
                     [on_control_node(_BALANCERS), playbook("adopt")],

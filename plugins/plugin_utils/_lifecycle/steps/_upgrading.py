@@ -23,4 +23,4 @@ class Upgrading(Step):
         return [*super()._snapshot(), *extra_vars(k8n_snapshots_kept=0)]
 
     def advice(self) -> str:
-        return f"The cluster goes on, some of it upgraded and some not: run nothing else on it. {FIX_TASK}"
+        return f"The cluster is partly upgraded: make no other changes until the upgrade is finished. {FIX_TASK}"

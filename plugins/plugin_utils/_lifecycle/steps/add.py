@@ -46,7 +46,7 @@ class Add(NodeStep):
             if host in there
         ]
         if heads:
-            effects = [WHOLE_RUN, "The balancers of the API on the nodes restart, too."]
+            effects = [WHOLE_RUN, "The API load balancers on the nodes also restart."]
             if workers:
                 effects.append(f"New workers join in the same run: {some(workers)}.")
             yield cls(heads, "cluster", {}, {}, (*effects, *again), control_plane=True)
@@ -66,16 +66,17 @@ class Add(NodeStep):
         alive = {node.name for node in cluster.nodes or () if node.ready != "Unknown"}
         if new and left and not change:
             yield (
-                f"{some(new)} would join while {some(left)} leaves the control plane: one after the other.",
+                f"{some(new)} would join while {some(left)} leaves the control plane: these changes must be applied "
+                "separately.",
                 f"Take {some(new)} out of the inventory until {some(left)} has left, then plan again.",
             )
         # Kubespray waits until exactly as many nodes of the control plane are Ready as the inventory has.
         if change and (stays := [name for name in left if name in alive]):
             yield (
-                f"{some(stays)} would leave the control plane while the members of etcd change: "
-                "one after the other.",
-                f"Write {some(stays)} back into the inventory, everywhere but in etcd, and plan again. "
-                "Then take it out.",
+                f"{some(stays)} would leave the control plane while the etcd members change: these changes must be "
+                "applied separately.",
+                f"Add {some(stays)} back to all its inventory groups except etcd, and plan again. Remove it after "
+                "that plan is applied.",
             )
         for host in new:
             if host in lost:
@@ -87,7 +88,7 @@ class Add(NodeStep):
                 continue
             elif host in cluster.etcd:
                 yield (
-                    f"{host} is not added: it is a member of etcd and no node, and scale.yml works on no member.",
+                    f"{host} is not added: it is a dedicated etcd host, and scale.yml does not run on etcd members.",
                     Fix(
                         f"Follow {NODES_GUIDE}, unless the first installation was interrupted.",
                         [playbook("deploy", purpose="If it was interrupted")],
@@ -95,8 +96,8 @@ class Add(NodeStep):
                 )
             elif not {"kube_node", "kube_control_plane"} & cluster.hosts[host].groups:
                 yield (
-                    f"{host} is not added: it is not in the group kube_node, "
-                    "and Kubespray's scale.yml works on no other.",
+                    f"{host} is not added: it is not in the group kube_node, and Kubespray's scale.yml adds only "
+                    "hosts of that group.",
                     Fix(
                         "Add it to kube_node, or deploy on all hosts.",
                         [playbook("deploy", purpose="To deploy")],
@@ -114,4 +115,7 @@ class Add(NodeStep):
         if self.control_plane:
             return CONTROL_PLANE_RUNS
         hosts = ", ".join(self.hosts)
-        return f"The cluster goes on as it was: only {hosts} and the facts of the others were touched. {FIX_TASK}"
+        return (
+            f"The existing nodes are unaffected: only {hosts} changed, and the other hosts only had facts gathered. "
+            f"{FIX_TASK}"
+        )

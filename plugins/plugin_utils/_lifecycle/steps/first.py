@@ -57,21 +57,21 @@ def _handover(cluster: Cluster, record: deployed.Deployed | None) -> Iterator[Pl
     heads = tuple(each.name for each in record.control_plane if each.name in cluster.control_plane)
     bound = [host for host in cluster.kubelets if host not in heads and _asks(cluster, host, old)]
     if not heads or cluster.etcd_state.in_pods:
-        why = "its member of etcd is a pod of kubeadm's" if heads else "it is the only one"
+        why = "its etcd member is managed by kubeadm" if heads else "it is the only one"
         yield (
             f"{old.name} stays the first control plane host: {why}.",
-            "Write it back into the inventory.",
+            "Add it back to the inventory.",
         )
     elif bound:
         yield (
-            f"{old.name} stays the first control plane host: the kubelets of {some(bound)} know no other API server.",
-            "Write it back, set loadbalancer_apiserver_localhost: true, and apply that first.",
+            f"{old.name} stays the first control plane host: the kubelets of {some(bound)} use no other API server.",
+            "Add it back to the inventory, set loadbalancer_apiserver_localhost: true, and apply that first.",
         )
     else:
         effects = (
-            f"A snapshot of etcd comes first. What leads to {old.address} then leads to hosts that stay: the "
-            "kubeconfigs of the control plane, and what new hosts join by.",
-            "Copies of admin.conf elsewhere keep the old address, but for artifacts/admin.conf.",
+            f"An etcd snapshot is taken first. The address {old.address} is replaced with that of a remaining host "
+            "in the control plane's kubeconfigs and in the join configuration.",
+            "Copies of admin.conf keep the old address, except artifacts/admin.conf.",
         )
         members = [*cluster.etcd_state.status]
         through = min(members, key=lambda host: host not in heads, default="")

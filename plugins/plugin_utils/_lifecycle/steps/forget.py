@@ -21,9 +21,9 @@ from .remove import Remove
 # Kubespray would wait for six minutes.
 _DEAD = {"reset_nodes": False, "allow_ungraceful_removal": True, "drain_timeout": "30s"}
 _EFFECT = (
-    "Nothing is heard of its kubelet: it is taken out of the cluster, and nothing is done on the host. Make "
-    "sure that it is off: what still runs there would write to the same volumes as the pods that replace it. "
-    "If it comes back, reset it before it joins again."
+    "Its kubelet is not responding: the node is deleted from the cluster, and the host is not touched. Make sure "
+    "that it is powered off: pods still running there would write to the same volumes as their replacements. If it "
+    "comes back, reset it before it joins again."
 )
 
 

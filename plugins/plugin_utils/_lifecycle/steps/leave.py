@@ -32,11 +32,11 @@ class Leave(MembershipStep):
         # The dead first: while they count, fewer of the others may fail.
         for host in sorted(change.leave, key=lambda name: change.leave[name] in etcd.answering):
             count -= 1
-            effects = [f"A snapshot of etcd comes first. {quorum_after(count)}"]
+            effects = [f"An etcd snapshot is taken first. {quorum_after(count)}"]
             there = host if host in cluster.hosts else ""
             if there:
                 effects.append(
-                    "Its data of etcd is deleted there; the host stays what it is besides."
+                    "The etcd data on that host is deleted. The host keeps its other roles."
                 )
             variables = {"member": change.leave[host], "host": there}
             yield cls._for_change(change, (host,), "etcd_leave", variables, effects)

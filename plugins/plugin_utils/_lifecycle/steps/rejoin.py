@@ -23,7 +23,8 @@ from ..step import Planned, Step
 
 class Rejoin(Step):
     what = "rejoin"
-    heading = "Give {} the data of etcd again"
+    heading = "Rejoin {} to etcd"
+    stored_kind = "Give ... the data of etcd again"
     changes_etcd_members = True
     resumes_by_host = True
 
@@ -37,8 +38,7 @@ class Rejoin(Step):
         if silent:
             names = some(sorted(etcd.members[each].name for each in silent))
             return (
-                f"{some(empty)} cannot get the data of etcd again: "
-                f"etcd lets nobody join while {names} does not answer.",
+                f"{some(empty)} cannot rejoin etcd: etcd accepts no new member while {names} is not responding.",
                 Fix(
                     "Bring that member back.",
                     [
@@ -51,9 +51,9 @@ class Rejoin(Step):
                 ),
             )
         effects = (
-            f"No data of etcd, or not all of it, is on {some(empty)}. {MOUNT}",
-            f"A snapshot of etcd comes first. Each such member leaves, and joins again under its name; "
-            f"it votes once it has the data of {some(led)}. The API goes on.",
+            f"The etcd data is missing or incomplete on {some(empty)}. {MOUNT}",
+            "An etcd snapshot is taken first. Each affected member is removed and added again under the same name. "
+            f"It votes once it has synced from {some(led)}. The API stays available.",
             DATA_KEPT,
         )
         through = min(led, key=lambda host: host not in cluster.control_plane)

@@ -51,10 +51,10 @@ class Remove(Removal):
 def _with_drain(step: Step, drain: object) -> Planned:
     name = step.hosts[0]
     if not isinstance(drain, Mapping) or not fits(drain, DRAIN):
-        return f"{name} is not removed: what a drain would do is not known.", VERIFY
+        return f"{name} is not removed: the effects of draining it cannot be predicted.", VERIFY
     if obstacle := drains.obstacle(drain):
         why, fix = obstacle
-        return f"{name} is not removed: {why} The drain would wait, and fail.", fix
+        return f"{name} is not removed: {why} The drain would time out.", fix
     return replace(step, effects=tuple(_evicted(drain)), loses=(*drain["lost"], *drain["bound"]))
 
 
@@ -66,7 +66,7 @@ def _evicted(drain: Mapping[str, Any]) -> Iterator[str]:
     )
     yield from drain.get("notes", ())
     # The host does not come back.
-    bound = "not started anywhere else, since their volumes are on this host"
+    bound = "cannot be rescheduled (local volumes on this host)"
     for key, text in {**LOSSES, "bound": bound}.items():
         if drain[key]:
             yield f"{view.capital(text)}: {some(drain[key])}."

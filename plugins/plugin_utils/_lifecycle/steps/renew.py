@@ -52,8 +52,9 @@ class Renew(Step):
             if any(each.ended and each.maker in makers for each in ending(cluster, host))
         )
         effect = (
-            "They have ended; nothing is lost. Kubelets that can no longer log in get a new certificate and restart. "
-            "Then the control plane restarts wherever its own are renewed, one host after another."
+            "The certificates have expired; no data is lost. Kubelets that can no longer authenticate get a new "
+            "certificate and restart. Then the control plane restarts on each host with renewed certificates, one "
+            "host at a time."
         )
         return cls(hosts, "renew", {}, {}, (effect,)) if hosts else None
 
@@ -70,7 +71,7 @@ class Renew(Step):
             step = cls(hosts, "renew", {}, {}, tuple(_effects(cluster, heads, kubelets)))
             if heads:
                 through = min(cluster.etcd, key=lambda host: host not in cluster.control_plane)
-                effects = ("A snapshot of etcd comes first.", *step.effects)
+                effects = ("An etcd snapshot is taken first.", *step.effects)
                 step = replace(step, through=through, effects=effects)
             yield step
         if ETCD in by:
@@ -92,11 +93,11 @@ class Renew(Step):
         yield from self._own_playbook() if self.is_ours else self._deploy()
 
     def advice(self) -> str:
-        return f"What is renewed stays so, and the rest goes on until it ends. {FIX_TASK}"
+        return f"Renewed certificates stay in place. The others remain valid until they expire. {FIX_TASK}"
 
 
 def _effects(cluster: Cluster, heads: Collection[str], kubelets: Collection[str]) -> Iterator[str]:
     if heads:
-        yield f"The control plane of {some(heads)} restarts, {renewals.api(cluster)}. Pods go on."
+        yield f"The control plane of {some(heads)} restarts, {renewals.api(cluster)}. Pods keep running."
     if kubelets:
-        yield f"The kubelet restarts on {some(kubelets)}. Its pods go on."
+        yield f"The kubelet restarts on {some(kubelets)}. Its pods keep running."

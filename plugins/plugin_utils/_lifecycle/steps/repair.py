@@ -66,5 +66,7 @@ def step(drifted: Mapping[str, Sequence[Difference]]) -> Step | None:
         variables["upgrade_cluster_setup"] = True
         effects.append("The control plane restarts on all its hosts at once: expect API downtime.")
     if others := [f"{host}: {each}" for host, each in found if not _is_repairable(each)]:
-        effects.append(f"May remain, and is then recorded as deployed: {some(others)}.")
+        effects.append(
+            f"This step may not repair the following drift, which then becomes the new baseline: {some(others)}."
+        )
     return Repair(tuple(dict(repaired)), "cluster", variables, {}, tuple(effects))

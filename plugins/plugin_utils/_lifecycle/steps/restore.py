@@ -38,25 +38,28 @@ class Restore(Step):
             return None
         if others := [host for host in _may_have_data(cluster, record) if host not in hosts]:
             return (
-                f"etcd is not restored: {some(others)} may have its data, too, and would go on with the old etcd.",
-                "Start etcd there, with the host in the group etcd. If it is lost for good, switch it off, "
-                "and take it out of the inventory.",
+                f"etcd is not restored: {some(others)} may also have etcd data, and would keep running the old etcd "
+                "cluster.",
+                "Start etcd there, with the host in the group etcd. If it is permanently lost, power it off and "
+                "remove it from the inventory.",
             )
-        effects = [f"No data of etcd is on {some(empty)}. {MOUNT}"] if empty else []
+        effects = [f"There is no etcd data on {some(empty)}. {MOUNT}"] if empty else []
         if gone := [member.name for member in record.etcd if member.name not in hosts]:
             effects.append(
-                f"Keep {some(gone)} off for good: the API servers would write to the old etcd there, too."
+                f"Keep {some(gone)} powered off permanently: the API servers would write to the old etcd there, too."
             )
         if sources:
             which = (
-                sources[0] if len(sources) == 1 else f"{' or '.join(sources)}, whichever has more"
+                sources[0]
+                if len(sources) == 1
+                else f"{' or '.join(sources)}, whichever is more recent"
             )
             effects.append(
-                f"A new etcd starts from the data of {which}. The last writes are lost if they had not come there yet."
+                f"etcd is rebuilt from the data of {which}. Writes that had not been replicated there are lost."
             )
         else:
             effects.append(
-                f"A new etcd starts from {snapshot}. ALL THAT WAS WRITTEN SINCE IS LOST."
+                f"etcd is restored from {snapshot}. ALL CHANGES SINCE THAT SNAPSHOT ARE LOST."
             )
         then = "The other members join it one after another, then the" if hosts[1:] else "Then the"
         effects += [f"{then} control plane restarts.", DATA_KEPT]
@@ -70,8 +73,8 @@ class Restore(Step):
 
     def advice(self) -> str:
         return (
-            "No data was deleted. Fix what the failed task says above, and run k8n.cluster.plan, which says what is "
-            "left."
+            "No data was deleted. Fix the error of the failed task above, then run k8n.cluster.plan to see the "
+            "remaining steps."
         )
 
 

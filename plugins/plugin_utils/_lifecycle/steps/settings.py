@@ -27,11 +27,11 @@ _ENGINE, _NODE = "container-engine", "node"
 # which may be gone from the hosts' /tmp. Only the container engine fetches its own.
 _FACTS, _FILES = "facts", "download"
 _EFFECTS = {
-    _ENGINE: "The container engine restarts where its own configuration changes; containers go on, except Docker's.",
-    _NODE: "The kubelet restarts where its configuration changes; pods go on.",
+    _ENGINE: "The container engine restarts if its configuration changes; containers keep running, except with Docker.",
+    _NODE: "The kubelet restarts if its configuration changes; pods keep running.",
 }
-_WITH_ETCD_PODS = "A snapshot of etcd comes first. Kubespray runs on all hosts, and may restart all etcd pods at once."
-_ADDONS = "Pods of add-ons are replaced where their manifests change."
+_WITH_ETCD_PODS = "An etcd snapshot is taken first. Kubespray runs on all hosts, and may restart all etcd pods at once."
+_ADDONS = "Add-on pods are replaced if their manifests change."
 
 
 class Settings(Step):
@@ -92,15 +92,18 @@ def _step(
             # Other than upgrade_cluster.yml, cluster.yml does not take one host after another.
             at_once = " on all its hosts at once" if len(cluster.control_plane) > 1 else ""
             restarts = (
-                f"The control plane restarts{at_once}, and there is no API for some seconds. "
-                f"Without {UPGRADE_SETUP} it would not change."
+                f"The control plane restarts{at_once}, and the API is down for a few seconds. The step sets "
+                f"{UPGRADE_SETUP} so that Kubespray reconfigures it."
             )
             first = _WITH_ETCD_PODS if cluster.etcd_state.in_pods else WHOLE_RUN
             return replace(step, variables={UPGRADE_SETUP: True}, effects=(first, restarts))
         return replace(step, effects=(WHOLE_RUN,))
     if drifted:
         # What a part of it leaves as it is would be taken for Kubespray's.
-        why = f"A part of it would do, but {some(drifted)} is no longer what was deployed, as verify says."
+        why = (
+            f"A full Kubespray run is needed because of configuration drift on {some(drifted)}. k8n.cluster.verify "
+            "shows the details."
+        )
         return replace(step, effects=(WHOLE_RUN, why))
     needed = frozenset(tag for each in tags for tag in each or ())
     effects = [_EFFECTS[tag] for tag in (_ENGINE, _NODE) if tag in needed]

@@ -19,7 +19,8 @@ from ._membership import MembershipStep, reconfigure_effects
 
 class Settle(MembershipStep):
     what = "settle"
-    heading = "Tell all hosts that etcd is {}"
+    heading = "Set the etcd endpoints on all hosts to {}"
+    stored_kind = "Tell all hosts that etcd is ..."
 
     @classmethod
     def plan(cls, context: PlanContext) -> Iterator[Planned]:

@@ -53,7 +53,8 @@ class Upgrade(Upgrading):
         only_heads = len(there) == len(cluster.control_plane) > 1
         if only_heads:
             effects.append(
-                "In the end each kube-proxy restarts, to ask its own host and not the first one."
+                "Finally, each kube-proxy restarts to use its local API endpoint instead of the first control plane "
+                "host."
             )
         variables: dict[str, object] = {**VARIABLES}
         if not losses(len(cluster.etcd)):

@@ -34,8 +34,8 @@ class UpgradeEtcd(Upgrading):
             effects = (
                 f"etcd {runs[old[0]]} to {wanted}. That cannot be undone: "
                 "a snapshot, taken first, restores only the data.",
-                "Each member restarts without etcd's old API. Then each gets a run of its own, by --limit: the others "
-                "keep the majority, and the API goes on.",
+                "Each member restarts with the v2 API disabled. The members are then upgraded one at a time with "
+                "--limit: etcd keeps quorum, and the API stays available.",
             )
             yield cls(
                 old,

@@ -125,13 +125,13 @@ def test_no_fact_of_a_host_says_what_is_audited(hostile: Site) -> None:
     [
         ("plan", "No API server has listed the nodes, so nothing can be planned."),
         # Which only an apply refuses.
-        ("apply", "A plan is about the whole cluster. Leave --limit out."),
+        ("apply", "A plan covers the whole cluster. Remove --limit."),
     ],
 )
 def test_no_fact_of_a_host_makes_an_apply_of_a_plan(
     hostile: Site, playbook: str, said: str
 ) -> None:
-    arguments = ("--limit", "all,localhost", "--start-at-task", "What the cluster is")
+    arguments = ("--limit", "all,localhost", "--start-at-task", "Read the current cluster state")
     assert said in hostile.play(f"k8n.cluster.{playbook}", *arguments)[1]
 
 
@@ -363,7 +363,9 @@ def test_a_merged_audit_is_that_of_one_run(site: Site) -> None:
     code, said = site.play("k8n.cluster.audit")
 
     def decided(output: str) -> str:
-        return output.partition("TASK [Which of them are waived]")[2].partition("PLAY RECAP")[0]
+        return output.partition("TASK [Apply the waivers to the failing checks]")[2].partition(
+            "PLAY RECAP"
+        )[0]
 
     assert merged.returncode == code == 2
     whole = decided(said)

@@ -102,7 +102,7 @@ def test_mistakes_are_said(folder: Path) -> None:
         "k8n.cluster.init.\n"
         f"- {folder}/batches/batches.json cannot be read: No such file or directory. "
     ) in output
-    assert "Read what the batches have left" not in output
+    assert "Read the batch reports" not in output
 
 
 def test_the_documented_options_are_those_of_the_action() -> None:

@@ -102,7 +102,10 @@ def test_the_merged_report_is_that_of_one_run(folder: Path) -> None:
         "- Batch 2 has no report of n1.\nRun on the control node:\n  ansible-playbook -i " in output
     )
     assert "Left out of this run: n1; nothing is known of it, nor of its connections." in output
-    assert "Not every host was looked at. What is missing is said above the report" in output
+    assert (
+        "Some hosts were not checked. The missing batches and their commands are listed above the report"
+        in output
+    )
 
 
 @pytest.mark.usefixtures("no_cluster")
@@ -168,7 +171,7 @@ def test_mistakes_are_said(folder: Path) -> None:
     code, output = play(folder, "merge")
     assert code == 2
     assert f"- {folder}/batches/batches.json cannot be read: No such file or directory. " in output
-    assert "Know which checks are wanted" not in output
+    assert "Determine which checks are enabled" not in output
 
 
 def test_a_cluster_directory_as_the_inventory_does_not_take_the_batches_for_hosts(

@@ -102,20 +102,20 @@ def test_a_plan_is_carried_out_only_as_it_was_saved(directory: Path) -> None:
     inventory.write_text(f"{before}[kube_node]\n{NEW} ip=10.107.32.99 ansible_host=192.0.2.1\n")
     unseen = run(directory, "apply.yml")
     assert unseen.returncode == 2
-    assert "Nobody has agreed. Nothing was done." in unseen.stdout
+    assert "No saved plan, and no terminal to confirm one. Nothing was done." in unseen.stdout
 
     planned = run(directory, "plan.yml")
     assert planned.returncode == 0, planned.stdout
     assert f"1. Add the worker {NEW}" in planned.stdout
     assert (
-        "To carry it out, run on the control node:\n"
+        "To apply it, run on the control node:\n"
         "  ansible-playbook -i hosts.ini -e @recorded.json k8n.cluster.apply -b" in planned.stdout
     )
 
     # The group all has no localhost, which is told whether the steps may follow.
     limited = run(directory, "apply.yml", "--limit", "all")
     assert limited.returncode == 2, limited.stdout
-    assert "A plan is about the whole cluster. Leave --limit out." in limited.stdout
+    assert "A plan covers the whole cluster. Remove --limit." in limited.stdout
 
     # Nobody answers there, so that its first run fails.
     applied = run(directory, "apply.yml")
@@ -140,7 +140,7 @@ def test_a_plan_is_carried_out_only_as_it_was_saved(directory: Path) -> None:
     inventory.write_text(inventory.read_text().replace("32.99", "32.98"))
     changed = run(directory, "apply.yml")
     assert changed.returncode == 2
-    assert "no longer fits" in " ".join(changed.stdout.split())
+    assert "is out of date" in " ".join(changed.stdout.split())
     assert "STEP" not in changed.stdout
 
 
@@ -165,7 +165,7 @@ def test_a_host_is_reset_only_for_who_names_the_cluster(directory: Path) -> None
     (directory / "group_vars").mkdir()
     (directory / "group_vars" / "all.yml").write_text("k8n_reset: prod")
     for options, why in (
-        ([], "Nobody is there to be asked. Nothing was done. To reset it: -e k8n_reset=prod"),
+        ([], "No terminal to confirm the reset. Nothing was done. To reset it: -e k8n_reset=prod"),
         (["-e", "k8n_reset=test"], "This cluster is not called 'test'. Nothing was done."),
     ):
         refused = run(directory, "apply.yml", *options)
@@ -221,7 +221,7 @@ def test_where_another_kubespray_is_installed_the_plan_is_the_upgrade(directory:
     (directory / "plan.yml").write_text(play(False, **given))
     refused = run(directory, "plan.yml")
     assert refused.returncode == 2
-    assert "REFUSED: etcd must be 3.6.99 or newer before it becomes 3.7.0" in refused.stdout
+    assert "REFUSED: etcd must be 3.6.99 or newer before the upgrade to 3.7.0" in refused.stdout
 
 
 def test_a_changed_setting_is_planned(directory: Path) -> None:
@@ -247,7 +247,7 @@ def test_a_changed_setting_is_planned(directory: Path) -> None:
 
     # The same name with another value is another plan.
     settings.write_text("kubelet_max_pods: 98")
-    assert "no longer fits" in " ".join(run(directory, "apply.yml").stdout.split())
+    assert "is out of date" in " ".join(run(directory, "apply.yml").stdout.split())
 
     kept.write_text("{")
     broken = run(directory, "plan.yml")
@@ -273,7 +273,7 @@ def test_a_lost_control_plane_is_no_plan_and_what_is_left_is_said(directory: Pat
         found = run(directory, playbook)
         assert found.returncode == 2, found.stdout
         assert f"REFUSED: Lost, or down: {lost}. etcd: 2 of 3 members answer" in found.stdout
-        assert f"RECOVERY, only where a host or its data is lost for good: {lost}" in found.stdout
+        assert f"RECOVERY, only if a host or its data is permanently lost: {lost}" in found.stdout
         newest = f"{directory}/.k8n/snapshots/2026-01-02T00-00-00Z.tar.gz"
         assert f" and {newest}.\n" in found.stdout
 

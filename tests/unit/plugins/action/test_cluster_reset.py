@@ -41,7 +41,7 @@ def directory(tmp_path: Path) -> Path:
 @pytest.mark.parametrize(
     ("more", "code", "said"),
     [
-        ((), 2, "Nobody is there to be asked. Nothing was done. To reset it: -e k8n_reset=prod"),
+        ((), 2, "No terminal to confirm the reset. Nothing was done. To reset it: -e k8n_reset=prod"),
         (("-e", "k8n_reset=cluster.local"), 2, "This cluster is not called 'cluster.local'."),
         (("-e", "k8n_reset=prod", "--limit", "a"), 2, "A reset is about the whole cluster: leave --limit out."),
         (("-e", "k8n_reset=prod"), 0, "RESET: the whole cluster prod. Its hosts are a."),
@@ -70,7 +70,7 @@ def test_hosts_that_are_not_of_the_recorded_cluster_are_named_before_anything_go
     )
     said = " ".join(ran.stdout.split())
     assert (
-        "Not reset, since the inventory no longer has it: gone. What runs there goes on, and nothing here will know of "
-        "it; to reset it as well, write it back first." in said
+        "Not reset, because no longer in the inventory: gone. These hosts keep running unmanaged. To reset them too, "
+        "add them to the inventory first." in said
     )
     assert "Reset as well, though never verified as part of this cluster: new." in said

@@ -135,7 +135,7 @@ def test_verify_goes_by_the_levels_of_the_clusters_hosts(tmp_path: Path) -> None
     assert data["host_levels"] == [{"levels": {"swap_on": "off"}, "hosts": ["node"]}]
     assert places["cp"]["etcd_member_missing"] == "off"
     # To the end, though no API server has answered from which a kubeconfig could come.
-    assert "The cluster is not what the inventory says" in output
+    assert "The cluster is unhealthy or differs from the inventory" in output
 
 
 def hostile(folder: Path) -> dict[str, Any]:

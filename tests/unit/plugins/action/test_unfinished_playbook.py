@@ -19,14 +19,14 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._progress.causes.compo
 from ansible_collections.k8n.cluster.plugins.plugin_utils._progress.run import _KNOWS_OF_NETWORK
 from ansible_collections.k8n.cluster.tests.unit import apart, real_kubespray
 
-NAME = "What an earlier run has left unfinished"
-OF_KUBELET = "What an earlier run has left of the kubelet"
+NAME = "Recover from an interrupted control plane installation"
+OF_KUBELET = "Recover from an interrupted kubelet installation"
 WAIT = "Wait for new control plane nodes to be Ready"
 SECONDARY = "roles/kubernetes/control-plane/tasks/kubeadm-secondary.yml"
 FACTS = "roles/kubernetes/preinstall/tasks/0020-set_facts.yml"
 KUBELET = "roles/kubernetes/node/tasks/kubelet.yml"
 SAID = (
-    "An earlier run ended after kubeadm init and before the network plugin on {hosts}. Kubespray goes on now, without "
+    "An earlier run stopped after kubeadm init and before the network plugin on {hosts}. Kubespray now resumes without "
     "waiting for Ready nodes first, and installs the plugin."
 )
 PLAIN = {
@@ -96,7 +96,7 @@ def test_kubespray_does_not_wait_for_what_comes_later(
     code, output = run(tmp_path, found, variables={})
     assert code == 0, output
     assert SAID.format(hosts=hosts) in output
-    assert output.count("An earlier run ended") == 1
+    assert output.count("An earlier run stopped") == 1
 
 
 @pytest.mark.parametrize("found", [{"n1": WITH, "n2": WITH}, {"n1": {"failed": True}}, {}])
@@ -105,7 +105,7 @@ def test_it_waits_where_the_network_is_there_or_nothing_is_known(
 ) -> None:
     code, output = run(tmp_path, found, variables={})
     assert code == 2, output
-    assert "An earlier run ended" not in output
+    assert "An earlier run stopped" not in output
     # How many are left each ansible-core counts in its own way.
     assert "FAILED - RETRYING: [n1]: Wait for new control plane nodes to be Ready (" in output
 
@@ -133,7 +133,7 @@ def test_a_playbook_that_installs_no_control_plane_is_left_alone(
 ) -> None:
     code, output = run(tmp_path, {"n1": WITHOUT}, "-e", f"k8n_playbook={playbook}", variables={})
     assert code == 2, output
-    assert "An earlier run ended" not in output
+    assert "An earlier run stopped" not in output
 
 
 @real_kubespray.needs_kubespray

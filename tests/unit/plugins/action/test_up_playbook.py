@@ -90,7 +90,7 @@ def test_the_run_in_the_directory_takes_its_place(tmp_path: Path) -> None:
     done = up(tmp_path, *given)
     assert done.returncode == 2, done.stdout
     assert (
-        f"It goes on with: ansible-playbook {directory}/site.yml -e k8n_nodes=10.1.1.2-3 -e k8n_known_hosts=keys "
+        f"Continuing with: ansible-playbook {directory}/site.yml -e k8n_nodes=10.1.1.2-3 -e k8n_known_hosts=keys "
         "-u admin -b -e" in done.stdout.replace("\\", "")
     )
     assert "node-10-1-1-2: node-10-1-1-2 /usr/local/bin True True 2\n" in done.stdout
@@ -109,7 +109,7 @@ def test_check_mode_writes_nothing_and_goes_nowhere(tmp_path: Path) -> None:
     (tmp_path / "keys").write_text(f"10.1.1.2 ssh-ed25519 {KEY}\n")
     done = up(tmp_path, "-e", "k8n_nodes=10.1.1.2", "-e", "k8n_known_hosts=keys", "--check")
     assert done.returncode == 0, done.stdout
-    assert "Without check mode it would go on with: ansible-playbook" in done.stdout
+    assert "Without check mode, the next command would be: ansible-playbook" in done.stdout
     assert not (directory / "site.yml").exists()
 
 

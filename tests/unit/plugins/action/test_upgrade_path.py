@@ -55,12 +55,15 @@ def test_the_way_from_2_29_to_2_31(tmp_path: Path) -> None:
     assert [re.sub(r"\.\d+$", "", row[1]) for row in rows] == ["v2.29", "v2.30", "v2.31"]
     assert rows[2] == ["2.", "v2.31.0", "1.35.4", "3.6.10"]
     plain = " ".join(said.split())
-    assert "Every member must run 3.5.26 or newer before; v2.30." in plain
+    assert "Every member must first run 3.5.26 or newer; v2.30." in plain
     assert (
         "apiserver_loadbalancer_domain_name ('lb-apiserver.kubernetes.local', then 'localhost')"
         in plain
     )
-    assert "On here, and no longer in Kubespray: ingress_nginx_enabled (hosts.ini:8)." in plain
+    assert (
+        "Enabled in your inventory, but removed from Kubespray: ingress_nginx_enabled (hosts.ini:8)."
+        in plain
+    )
     assert not (tmp_path / ".k8n").exists()
 
 
@@ -69,5 +72,7 @@ def test_mistakes_are_said_together(tmp_path: Path) -> None:
     assert status == 2
     assert "- k8n_upgrad_from: nothing reads this variable; did you mean k8n_upgrade_from?" in said
     assert "- k8n_kubespray_source: git cannot read /nowhere: " in said
-    assert "/.k8n/deployed.json does not say which Kubespray made this cluster." in said
+    assert (
+        "/.k8n/deployed.json does not record which Kubespray release deployed this cluster." in said
+    )
     assert "The way cannot be said; 3 to fix, each said above." in said

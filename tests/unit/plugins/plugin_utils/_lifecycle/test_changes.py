@@ -48,8 +48,8 @@ dependencies: [{role: kubernetes-apps/registry, when: registry_on, tags: registr
     "roles/kubernetes-apps/registry/tasks/main.yml": "- file: {path: '{{ kube_config_dir }}/addons/registry'}",
 }
 HEAD = HOSTS[0]
-ENGINE = "The container engine restarts where its own configuration changes; containers go on, except Docker's."
-KUBELET = "The kubelet restarts where its configuration changes; pods go on."
+ENGINE = "The container engine restarts if its configuration changes; containers keep running, except with Docker."
+KUBELET = "The kubelet restarts if its configuration changes; pods keep running."
 
 
 class Settings:
@@ -117,7 +117,7 @@ def test_the_smallest_part_runs_on_all_hosts(root: Path, tmp_path: Path) -> None
         "   Kubespray's cluster.yml --tags container-engine,download,facts,node,registry",
         f"   {ENGINE}",
         f"   {KUBELET}",
-        "   Pods of add-ons are replaced where their manifests change.",
+        "   Add-on pods are replaced if their manifests change.",
     ]
     assert commands(step, ["a.yml"], tmp_path) == [
         ["k8n.cluster.preflight"],
@@ -138,8 +138,8 @@ def test_the_control_plane_is_told_to_take_it(root: Path) -> None:
     (step,) = steps(set_to(root, feature_gates="X=true"), set_to(root))
     assert step.variables == {"upgrade_cluster_setup": True}
     assert step.effects[1] == (
-        "The control plane restarts, and there is no API for some seconds. Without upgrade_cluster_setup it would not "
-        "change."
+        "The control plane restarts, and the API is down for a few seconds. The step sets upgrade_cluster_setup so "
+        "that Kubespray reconfigures it."
     )
 
 
@@ -148,7 +148,7 @@ def test_a_part_does_not_do_where_somebody_else_has_changed_a_host(root: Path) -
     assert step.tags == ""
     assert step.effects == (
         messages.WHOLE_RUN,
-        "A part of it would do, but b is no longer what was deployed, as verify says.",
+        "A full Kubespray run is needed because of configuration drift on b. k8n.cluster.verify shows the details.",
     )
 
 
@@ -167,10 +167,11 @@ def test_an_addon_that_is_switched_off_stays(root: Path) -> None:
     assert made.steps == ()
     assert made.refused == (
         (
-            "registry_on is off, and what the add-on registry has made stays: Kubespray removes no add-on.",
+            "registry_on is disabled, but the resources of the add-on registry remain: Kubespray does not uninstall "
+            "add-ons.",
             Fix(
-                "Apply the rest of the plan. Then delete what is listed in /etc/kubernetes/addons/registry on the "
-                "first control plane host manually, unless something else needs it.",
+                "Apply the rest of the plan. Then delete the resources listed in /etc/kubernetes/addons/registry on "
+                "the first control plane host manually, unless something else needs it.",
                 [on_control_node("ansible-playbook k8n.cluster.adopt -b", purpose="Then")],
             ),
         ),
@@ -191,11 +192,9 @@ def test_settings_come_with_a_whole_run_that_is_planned_anyway(root: Path) -> No
     assert [step.title for step in saved.steps] == [
         f"Add the control plane host {NEW}", "Apply the settings feature_gates"
     ]  # fmt: skip
-    assert saved.steps[0].effects[-1] == "Changed settings come in the same run: mtu, max_pods."
+    assert saved.steps[0].effects[-1] == "The same run applies the changed settings: mtu, max_pods."
     # cluster.yml does not take one after another.
-    at_once = (
-        "The control plane restarts on all its hosts at once, and there is no API for some seconds."
-    )
+    at_once = "The control plane restarts on all its hosts at once, and the API is down for a few seconds."
     assert at_once in saved.steps[1].effects[1]
     # Interrupted after that.
     written = changes.to_record(now, before.digests, True)
@@ -237,8 +236,8 @@ def test_a_plan_says_where_no_settings_were_written_down(root: Path) -> None:
     assert list(text.lines(planned(cluster(), changed=unknown), {}, unknown.compared)) == [
         "PLAN: nothing to do. The cluster has the hosts of the inventory.",
         Fix(
-            "\nWhether settings have changed is not known: there is no .k8n/settings.json yet. The next "
-            "k8n.cluster.deploy writes it.",
+            "\nCannot detect changed settings: there is no .k8n/settings.json yet. The next k8n.cluster.deploy "
+            "writes it.",
             [
                 on_control_node(
                     "ansible-playbook k8n.cluster.adopt -b",

@@ -44,7 +44,7 @@ def test_each_budget_is_accepted_by_name():
 def test_overlapping_budgets_and_unknown_forecasts_are_refused():
     both = {**DRAIN, "overlapping": [{"pod": "ns/db", "budgets": ["ns/a", "ns/b"]}]}
     assert "more than one PodDisruptionBudget: ns/db (ns/a, ns/b)" in removal(both).refused[0][0]
-    assert "is not known" in removal({**DRAIN, "overlapping": 3}).refused[0][0]
+    assert "cannot be predicted" in removal({**DRAIN, "overlapping": 3}).refused[0][0]
 
 
 def test_the_inventory_can_accept_but_not_confirm_or_repair():

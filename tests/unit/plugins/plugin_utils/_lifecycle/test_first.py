@@ -54,5 +54,5 @@ def test_it_stays_where_workers_know_no_other_api_server() -> None:
     made = planned(cluster(found={**dead_first(), HOSTS[0]: worker}), known=KNOWN)
     assert made.steps == ()
     assert made.refused[0][0] == (
-        f"{NEW} stays the first control plane host: the kubelets of {HOSTS[0]} know no other API server."
+        f"{NEW} stays the first control plane host: the kubelets of {HOSTS[0]} use no other API server."
     )

@@ -119,18 +119,18 @@ UPGRADE PATH: Kubespray v2.30.0 to v2.31.0, 1 step. Nothing was changed.
 now  v2.30.0    1.34.1      3.5.26  containerd 2.1.4  >=2.18,<2.19  3.11.2
 1.   v2.31.0    1.35.4      3.6.10  containerd 2.1.4  >=2.18,<2.19  3.11.2
 
-No minor release can be left out, patch releases can: docs/operations/upgrades.md of Kubespray.
-Set here, so that no release brings its own: etcd_version.
+You can skip patch releases, but not minor releases: see Kubespray's docs/operations/upgrades.md.
+Pinned in your inventory, so not upgraded with Kubespray: etcd_version.
 
 1. v2.30.0 to v2.31.0
-   - etcd 3.5.26 to 3.6.10 cannot be undone: the snapshot restores only the data. \
-Every member must run 3.5.26 or newer \
-before; v2.30.0 installs 3.5.26. etcd itself may ask for more: https://etcd.io/docs/v3.6/upgrades/upgrade_3_6/
-   - On here, and no longer in Kubespray: ingress_enabled (group_vars/all.yml:2). What is installed stays, and \
-nothing upgrades it any longer.
-   - Set here, and no longer read: dashboard_port, dashboard_skin (host_vars/b.yml:1).
-   - Not set here, and another value from then on: admin_password, api_name ('lb.local', then 'localhost'), node_taints.
-   - Gone, and set nowhere here: 1 variable.
+   - etcd 3.5.26 to 3.6.10 cannot be undone: the snapshot restores only the data. Every member must first run 3.5.26 \
+or newer; v2.30.0 installs 3.5.26. See also etcd's upgrade requirements: https://etcd.io/docs/v3.6/upgrades/upgrade_3_6/
+   - Enabled in your inventory, but removed from Kubespray: ingress_enabled (group_vars/all.yml:2). These add-ons \
+stay installed and are no longer upgraded.
+   - Set in your inventory, but no longer used by Kubespray: dashboard_port, dashboard_skin (host_vars/b.yml:1).
+   - Changed defaults that your inventory does not override: admin_password, api_name ('lb.local', then 'localhost'), \
+node_taints.
+   - Removed from Kubespray, and not set in your inventory: 1 variable.
 
    ansible-playbook k8n.cluster.snapshot -b
    ansible-playbook k8n.cluster.controller -e k8n_dir=. -e kubespray_version=v2.31.0 -e k8n_kubespray_source=/srv/k.git
@@ -155,10 +155,13 @@ def test_what_the_inventory_sets_is_the_same_in_both(tmp_path: Path, folder: Pat
         in said
     )
     assert (
-        " Every member must run 3.5.26 or newer before; v2.30.0 installs 3.5.21. So set etcd_version: 3.5.26, and run "
+        " Every member must first run 3.5.26 or newer; v2.30.0 installs 3.5.21. So set etcd_version: 3.5.26, and run "
         "its upgrade_cluster again. " in said
     )
-    assert "another value from then on: admin_password, node_taints.\n" in said
+    assert (
+        "Changed defaults that your inventory does not override: admin_password, node_taints.\n"
+        in said
+    )
     assert (
         "upgrade_cluster -e kube_version=1.34.3\n   ansible-playbook k8n.cluster.kubespray -b -e "
         "k8n_playbook=upgrade_cluster\n" in said
@@ -196,8 +199,8 @@ def test_an_etcd_that_depends_on_a_kubernetes_it_does_not_have_is_not_passed_ove
         release(tmp_path, "v2.31.0", new, "weave", kube_version="1.33.9"),
     ]
     assert (
-        "or take a Kubespray that has 1.33.9. Then run this again: which etcd comes with it, and whether there is a "
-        "way back from that, depends on it.\n" in text(stops, folder)
+        "or take a Kubespray that has 1.33.9. Then run this again: the etcd version, and whether it can be rolled "
+        "back, depend on the Kubernetes version.\n" in text(stops, folder)
     )
 
 
@@ -215,8 +218,8 @@ def test_steps_that_cannot_be_taken_with_this_have_no_commands(
         text(stops, folder).partition("\n\n1. ")[2]
         == """\
 v2.27.0 to v2.28.0
-   - This collection does not run on ansible-core >=2.16,<2.17. Make this step with Kubespray's own \
-upgrade-cluster.yml, in a venv with its requirements.txt; then go on with -e k8n_upgrade_from=v2.28.0.
+   - This collection does not run on ansible-core >=2.16,<2.17. Run this step with Kubespray's own \
+upgrade-cluster.yml, in a venv with its requirements.txt; then continue with -e k8n_upgrade_from=v2.28.0.
 
 2. v2.28.0 to v2.29.0
    - The network plugin weave is no longer in Kubespray, which has no playbook to replace it on a live cluster: this \

@@ -43,8 +43,9 @@ FRESH = {
 NAMES = {ONE: "etcd1", TWO: "etcd2", HEAD: "etcd3", NEW: "etcd4", OTHER: "etcd5"}
 IDS = {each["name"]: each["id"] for each in RECORDED["whole"][ONE]["etcd"]["members"]}
 WHOLE_RUN = (
-    "A snapshot of etcd comes first. It is a whole run on all hosts: members of etcd restart one after another. Then "
-    "the API servers restart to know them, and there is no API for some seconds, since it is the only one."
+    "An etcd snapshot is taken first. Kubespray runs in full on all hosts, and the etcd members restart one at a "
+    "time. Then the API servers restart with the new etcd endpoints, with a few seconds of API downtime, because "
+    "there is only one API server."
 )
 
 
@@ -98,7 +99,9 @@ def test_the_id_of_a_member_is_no_template() -> None:
     )
     made = plan(wanting(ONE, HEAD, NEW, found=found), ONE, HEAD, NEW)
     assert made.steps == ()
-    assert made.refused[0][0].startswith("etcd has members whose hosts neither the inventory nor ")
+    assert made.refused[0][0].startswith(
+        "etcd has members whose hosts are in neither the inventory nor "
+    )
 
 
 def titles(made: model.Plan) -> list[str]:
@@ -112,13 +115,13 @@ def test_who_leaves_goes_first_and_who_comes_joins_in_a_whole_run(tmp_path: Path
         "PLAN: 2 steps. Nothing was changed.",
         f"\n1. Take {TWO} out of etcd",
         "   k8n.cluster.etcd_leave",
-        "   A snapshot of etcd comes first. etcd then has 2 members: 2 must answer, none may fail.",
-        "   Its data of etcd is deleted there; the host stays what it is besides.",
+        "   An etcd snapshot is taken first. etcd then has 2 members: quorum is 2, and none may fail.",
+        "   The etcd data on that host is deleted. The host keeps its other roles.",
         f"\n2. Add {NEW} to etcd",
         """   Kubespray's cluster.yml -e '{"etcd_retries": 10}'""",
         f"   {WHOLE_RUN}",
-        "   etcd then has 3 members: 2 must answer, 1 may fail.",
-        "\netcd: 3 of 3 members answer, 2 must: 1 more may fail.",
+        "   etcd then has 3 members: quorum is 2, and 1 may fail.",
+        "\netcd: 3 of 3 members respond, quorum is 2: 1 more may fail.",
     ]
     ran: list[Sequence[str]] = []
     told: list[str] = []
@@ -175,7 +178,8 @@ def test_several_api_servers_may_be_away_too_while_a_member_is_replaced() -> Non
     second = replace(inventory.hosts[ONE], groups=inventory.hosts[HEAD].groups)
     made = plan(replace(inventory, hosts={**inventory.hosts, ONE: second}), ONE, HEAD, NEW)
     assert made.steps[1].effects[2] == (
-        "Until then the API servers know only two members: there may be no API for some seconds as these restart."
+        "Until then the API servers use only two etcd members: the API may be down for a few seconds while these "
+        "restart."
     )
 
 
@@ -208,18 +212,18 @@ def test_members_join_one_after_another_in_one_run() -> None:
     made = plan(wanting(ONE, TWO, HEAD, hosts=HOSTS, found=found), ONE, TWO, HEAD, known=known)
     assert titles(made) == [f"Add {TWO}, {HEAD} to etcd"]
     assert made.steps[0].effects[1:] == (
-        "etcd then has 3 members: 2 must answer, 1 may fail.",
-        "Until the second member has started, neither etcd nor the API answers, for some seconds.",
+        "etcd then has 3 members: quorum is 2, and 1 may fail.",
+        "etcd and the API are down for a few seconds, until the second member has started.",
     )
 
 
 def test_without_a_new_member_all_hosts_are_told_who_is_left(tmp_path: Path) -> None:
     made = plan(wanting(ONE, hosts=HOSTS), ONE)
     assert titles(made) == [
-        f"Take {TWO} out of etcd", f"Take {HEAD} out of etcd", f"Tell all hosts that etcd is {ONE}"
+        f"Take {TWO} out of etcd", f"Take {HEAD} out of etcd", f"Set the etcd endpoints on all hosts to {ONE}"
     ]  # fmt: skip
     assert (
-        made.steps[1].effects[0].endswith("etcd then has 1 member: 1 must answer, none may fail.")
+        made.steps[1].effects[0].endswith("etcd then has 1 member: quorum is 1, and none may fail.")
     )
     assert commands(made.steps[2], [], tmp_path, checked=True)[1] == ["k8n.cluster.kubespray"]
 
@@ -243,7 +247,9 @@ def test_api_servers_with_other_members_are_told(servers: list[str], told: bool)
     }
     found = {HEAD: {**RECORDED["whole"][HEAD], "settings": [row]}}
     made = plan(wanting(ONE, TWO, HEAD, hosts=HOSTS, found=found), ONE, TWO, HEAD)
-    assert titles(made) == ([] if told else [f"Tell all hosts that etcd is {ONE}, {TWO}, {HEAD}"])
+    assert titles(made) == (
+        [] if told else [f"Set the etcd endpoints on all hosts to {ONE}, {TWO}, {HEAD}"]
+    )
 
 
 @pytest.mark.parametrize(
@@ -251,24 +257,24 @@ def test_api_servers_with_other_members_are_told(servers: list[str], told: bool)
     [
         (
             [NEW],
-            f"All members of etcd would be new: {NEW}.",
-            f"First add new members to the current ones ({ONE}, {TWO}, {HEAD}), an odd number in all. When these have "
-            "joined, take the others out.",
+            f"All etcd members would be replaced at once: {NEW}.",
+            f"First add new members to the current ones ({ONE}, {TWO}, {HEAD}), an odd number in all. After they "
+            "have joined, remove the old ones.",
         ),
         (
             [HEAD, NEW, OTHER],
-            f"{ONE}, {TWO} would leave etcd, and {NEW}, {OTHER} join: one member at a time is replaced.",
-            f"First write the group etcd as {TWO}, {HEAD}, {NEW}, in this order.",
+            f"{ONE}, {TWO} would leave etcd, and {NEW}, {OTHER} join: only one member can be replaced at a time.",
+            f"First set the etcd group to {TWO}, {HEAD}, {NEW}, in this order.",
         ),
         (
             [NEW, ONE, HEAD],
-            f"The members of etcd are in another order than the group etcd: {NEW}, {ONE}, {HEAD}.",
-            f"Write it as {ONE}, {HEAD}, {NEW}. New members come last.",
+            f"The etcd group lists the members in a different order than they were deployed in: {NEW}, {ONE}, {HEAD}.",
+            f"Order the group as {ONE}, {HEAD}, {NEW}. New members come last.",
         ),
         (
             [TWO, ONE, HEAD],
-            f"The members of etcd are in another order than the group etcd: {TWO}, {ONE}, {HEAD}.",
-            f"Write it as {ONE}, {TWO}, {HEAD}. New members come last.",
+            f"The etcd group lists the members in a different order than they were deployed in: {TWO}, {ONE}, {HEAD}.",
+            f"Order the group as {ONE}, {TWO}, {HEAD}. New members come last.",
         ),
     ],
     ids=["all", "several", "new first", "order"],
@@ -283,7 +289,7 @@ def test_nothing_changes_while_somebody_who_stays_is_unwell() -> None:
     made = plan(wanting(ONE, HEAD, NEW, found=said(silent=[ONE])), ONE, HEAD, NEW)
     assert made.steps == ()
     assert made.refused[0][0] == (
-        "Not every etcd member is healthy. 2 of 3 members answer, 2 must: no other may fail."
+        "Not every etcd member is healthy. 2 of 3 members respond, quorum is 2: one more failure loses quorum."
     )
 
 
@@ -292,7 +298,7 @@ def test_nobody_leaves_an_etcd_that_has_no_majority() -> None:
     made = plan(wanting(ONE, hosts=HOSTS, found=said(silent=[TWO, HEAD])), ONE)
     assert made.steps == ()
     assert made.refused[0][0] == (
-        "Not every etcd member is healthy. 1 of 3 members answer, 2 must: etcd has stopped."
+        "Not every etcd member is healthy. 1 of 3 members respond, quorum is 2: etcd has lost quorum."
     )
 
 
@@ -302,15 +308,15 @@ def test_kubespray_would_rename_members_of_an_inventory_that_keeps_no_names() ->
     assert made.steps == ()
     assert made.refused == (
         (
-            f"{TWO} would be called etcd1 in etcd, which is another name.",
+            f"{TWO} would get the etcd member name etcd1, which is not its name.",
             "Set etcd_member_name: etcd2 for this host in the inventory.",
         ),
         (
-            f"{HEAD} would be called etcd2 in etcd, which is another name.",
+            f"{HEAD} would get the etcd member name etcd2, which is not its name.",
             "Set etcd_member_name: etcd3 for this host in the inventory.",
         ),
         (
-            f"{NEW} would be called etcd3 in etcd, which is taken.",
+            f"{NEW} would get the etcd member name etcd3, which is taken.",
             "Set etcd_member_name: etcd4 for this host in the inventory.",
         ),
     )
@@ -320,7 +326,7 @@ def test_kubespray_would_rename_members_of_an_inventory_that_keeps_no_names() ->
     ("variables", "why"),
     [
         ({"access_ip": "203.0.113.9"}, "has an access_ip that is not its ip"),
-        ({"etcd_events_cluster_enabled": True}, "events have an etcd of their own"),
+        ({"etcd_events_cluster_enabled": True}, "separate etcd cluster for events"),
     ],
 )
 def test_what_kubespray_cannot_join_is_refused(variables: dict[str, Any], why: str) -> None:
@@ -334,7 +340,7 @@ def test_members_in_pods_of_kubeadm_are_not_changed() -> None:
     for host in HOSTS:
         found[host]["etcd"]["urls"] = []
     made = plan(wanting(ONE, HEAD, NEW, found=found), ONE, HEAD, NEW)
-    assert made.refused[0][0] == "The members of etcd are pods of kubeadm's, which no plan changes."
+    assert made.refused[0][0] == "plan cannot change the members of kubeadm-managed etcd."
 
 
 def test_a_member_that_nobody_knows_is_not_taken_out() -> None:
@@ -343,7 +349,7 @@ def test_a_member_that_nobody_knows_is_not_taken_out() -> None:
     made = plan(inventory, ONE, HEAD, NEW, known=known)
     assert made.steps == ()
     assert (
-        f"etcd has members whose hosts neither the inventory nor .k8n/deployed.json knows: {ip(TWO)}."
+        f"etcd has members whose hosts are in neither the inventory nor .k8n/deployed.json: {ip(TWO)}."
         in [what for what, _fix in made.refused]
     )
 
@@ -357,8 +363,10 @@ def test_the_control_plane_loses_no_living_host_meanwhile() -> None:
     assert made.steps == ()
     assert made.refused == (
         (
-            f"{TWO} would leave the control plane while the members of etcd change: one after the other.",
-            f"Write {TWO} back into the inventory, everywhere but in etcd, and plan again. Then take it out.",
+            f"{TWO} would leave the control plane while the etcd members change: these changes must be applied "
+            "separately.",
+            f"Add {TWO} back to all its inventory groups except etcd, and plan again. Remove it after that plan is "
+            "applied.",
         ),
     )
 
@@ -376,7 +384,7 @@ def test_changed_settings_come_in_the_same_run() -> None:
     changed = changes.Changes({"mtu": Reach(None, False)}, {"mtu": HOSTS}, (), ())
     made = plan(wanting(ONE, HEAD, NEW), ONE, HEAD, NEW, changed=changed)
     assert titles(made) == [f"Take {TWO} out of etcd", f"Add {NEW} to etcd"]
-    assert made.steps[1].effects[-1] == "Changed settings come in the same run: mtu."
+    assert made.steps[1].effects[-1] == "The same run applies the changed settings: mtu."
 
 
 def test_a_first_installation_that_was_interrupted_is_no_change() -> None:

@@ -45,12 +45,12 @@ SAVE = (
     "Otherwise use k8n.cluster.restore. First, save "
 )
 SAFE = (
-    "The safe way: take a host that is lost out of the inventory, and name another one in its place. Where only the "
-    "data of a member is damaged, stop etcd there and move the folder member out of its data folder. Then plan again."
+    "Recommended: replace each lost host in the inventory with a new one. If only a member's data is damaged, stop "
+    "etcd there and move member/ out of its data directory. Then plan again."
 )
 DESTROYS = (
-    f"DO NOT RUN {PLAYBOOK}. Without a majority of etcd it deletes the data of the first host in the group etcd, then "
-    "fails to restore it: etcd 3.6 has no 'etcdctl snapshot restore'."
+    f"DO NOT RUN {PLAYBOOK}. Without etcd quorum it deletes the data of the first host in the group etcd, then fails "
+    "to restore it: etcd 3.6 has no 'etcdctl snapshot restore'."
 )
 
 
@@ -71,9 +71,9 @@ def test_nothing_is_lost() -> None:
 
 def test_the_first_control_plane_host_is_lost() -> None:
     assert told(without(HEAD)) == [
-        f"RECOVERY, only where a host or its data is lost for good: {HEAD}",
-        f"{PLAYBOOK} would delete no data, since 2 of 3 hosts in the group etcd answer, and not help: it works on the "
-        f"first host of each group, and {HEAD} is lost.",
+        f"RECOVERY, only if a host or its data is permanently lost: {HEAD}",
+        f"{PLAYBOOK} would delete no data, since 2 of 3 hosts in the group etcd answer, but it would not help: it "
+        f"runs on the first host of each group, and {HEAD} is lost.",
         f"{SAVE}etcd's data on {', '.join(host for host in ETCD if host != HEAD)} and {ARCHIVE}.",
     ]
 
@@ -82,9 +82,9 @@ def test_the_first_control_plane_host_is_lost() -> None:
 def test_one_of_three_members_is_lost(up: bool) -> None:
     lost = ETCD[1]
     assert told(without(lost, up=up))[:2] == [
-        f"RECOVERY, only where a host or its data is lost for good: {lost}",
-        f"{PLAYBOOK} would help (broken_etcd: {lost}; broken_kube_control_plane: none), and delete no data of those "
-        "that are left, since 2 of 3 hosts in the group etcd answer.",
+        f"RECOVERY, only if a host or its data is permanently lost: {lost}",
+        f"{PLAYBOOK} would help (broken_etcd: {lost}; broken_kube_control_plane: none), and delete no data on the "
+        "remaining hosts, since 2 of 3 hosts in the group etcd answer.",
     ]
 
 
@@ -103,7 +103,7 @@ def test_two_of_three_members_are_lost(up: bool) -> None:
     found = recovery.judge(inventory, record(), FIRSTS, None)
     assert found is not None
     assert found.lost == (
-        f"Lost, or down: {', '.join(OTHERS)}. etcd: 1 of 3 members answer, 2 must: etcd has stopped."
+        f"Lost, or down: {', '.join(OTHERS)}. etcd: 1 of 3 members respond, quorum is 2: etcd has lost quorum."
     )
     assert (found.verdict, found.way) == (DESTROYS, SAFE)
 
@@ -112,7 +112,7 @@ def test_the_data_of_all_members_is_lost_and_there_is_no_snapshot() -> None:
     assert told(without(*ETCD, up=True), None)[1:] == [
         DESTROYS,
         "No member has data, and the snapshot directory is empty. Put a snapshot there, or a copy of member/ into "
-        "the data folder of one member, and plan again.",
+        "the data directory of one member, and plan again.",
     ]
 
 
@@ -139,8 +139,8 @@ def test_new_hosts_in_the_group_make_the_playbook_delete_the_data_of_a_healthy_e
     }
     said = told(without(ETCD[1], inventory=replace(inventory, hosts=hosts)))
     assert said[1] == (
-        f"DO NOT RUN {PLAYBOOK}. Only 2 of 5 hosts in the group etcd answer, new ones counted. It takes that for a "
-        "lost majority, which etcd still has, and deletes the data of the first host there."
+        f"DO NOT RUN {PLAYBOOK}. Only 2 of 5 hosts in the group etcd answer, including new hosts. The playbook "
+        "mistakes that for lost quorum, and deletes the data of the first etcd host."
     )
 
 
@@ -148,7 +148,7 @@ def test_that_playbook_does_nothing_for_the_etcd_of_kubeadm() -> None:
     inventory = without(ETCD[1])
     inventory.found[ETCD[0]]["etcd"]["urls"].clear()
     said = told(inventory)
-    assert said[1] == f"{PLAYBOOK} does nothing for an etcd that is a pod of kubeadm's."
+    assert said[1] == f"{PLAYBOOK} does not support kubeadm-managed etcd."
 
 
 def test_half_of_the_hosts_are_enough_for_the_playbook() -> None:

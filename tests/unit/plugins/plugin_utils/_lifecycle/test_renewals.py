@@ -63,10 +63,10 @@ def test_those_of_kubeadm_and_kubelet_are_renewed_a_month_before_their_end(tmp_p
         "PLAN: 1 step. Nothing was changed.",
         f"\n1. Renew the certificates of Kubernetes on {hosts}",
         "   k8n.cluster.renew",
-        "   A snapshot of etcd comes first.",
-        f"   The control plane of {HEAD} restarts, and there is no API for some seconds, since it is the only one. "
-        "Pods go on.",
-        f"   The kubelet restarts on {hosts}. Its pods go on.",
+        "   An etcd snapshot is taken first.",
+        f"   The control plane of {HEAD} restarts, with a few seconds of API downtime, because there is only one API "
+        "server. Pods keep running.",
+        f"   The kubelet restarts on {hosts}. Its pods keep running.",
         "   The last step of this kind took 1:01.",
     ]
     assert commands(step, [], tmp_path) == [

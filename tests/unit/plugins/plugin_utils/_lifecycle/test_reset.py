@@ -53,7 +53,7 @@ def test_the_variable_stands_for_all_answers() -> None:
         (
             None,
             AnsiblePromptNoninteractive("x"),
-            "Nobody is there to be asked. Nothing was done. To reset it: -e k8n_reset=prod",
+            "No terminal to confirm the reset. Nothing was done. To reset it: -e k8n_reset=prod",
         ),
     ],
 )

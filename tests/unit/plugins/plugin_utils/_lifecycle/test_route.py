@@ -110,8 +110,8 @@ def test_the_repository_is_that_of_the_installed_release(folder: Path) -> None:
 def test_what_was_changed_in_a_folder_is_in_no_release(folder: Path) -> None:
     installed(folder, "path", "/srv/mine")
     assert mistakes(folder) == [
-        "This cluster was made from /srv/mine (?) and not from a release, and what was changed there is in none. If "
-        "nothing was: -e k8n_upgrade_from=v2.9.0."
+        "This cluster was deployed from /srv/mine (?), not from a Kubespray release, so an upgrade would drop any "
+        "local changes. If there are none, add: -e k8n_upgrade_from=v2.9.0."
     ]
     assert find(folder, made_by="v2.9.0").source == SOURCE
 
@@ -119,11 +119,11 @@ def test_what_was_changed_in_a_folder_is_in_no_release(folder: Path) -> None:
 def test_all_mistakes_at_once(folder: Path) -> None:
     (folder / deployed.FILE).unlink()
     assert mistakes(folder, version="master") == [
-        f"{folder}/.k8n/deployed.json does not say which Kubespray made this cluster. Adopt it, or name the "
-        f"release with -e k8n_upgrade_from=TAG.\nWith that Kubespray, run on the control node:\n  ansible-playbook "
-        f"k8n.cluster.adopt -b"
-        "",
-        f"kubespray_version is 'master', which is no release in {SOURCE}; the newest is v3.0.0.",
+        f"{folder}/.k8n/deployed.json does not record which Kubespray release deployed this cluster. Adopt it, or "
+        "name the release with -e k8n_upgrade_from=TAG.\n"
+        "With that Kubespray, run on the control node:\n"
+        "  ansible-playbook k8n.cluster.adopt -b",
+        f"kubespray_version is 'master', which is not a release in {SOURCE}; the newest is v3.0.0.",
     ]
     (folder / deployed.FILE).write_text("{}")
     wrong, damaged = mistakes(folder, source="two words")
@@ -133,12 +133,12 @@ def test_all_mistakes_at_once(folder: Path) -> None:
 
 def test_no_way_from_what_is_no_release_and_none_back(folder: Path) -> None:
     assert mistakes(folder, made_by="2.10.7") == [
-        f"This cluster was made by Kubespray v2.10.7, which is no release in {SOURCE}. Name the one that it is nearest "
-        "to: -e k8n_upgrade_from=TAG."
+        f"This cluster was deployed with Kubespray v2.10.7, which is not a release in {SOURCE}. Name the closest "
+        "release: -e k8n_upgrade_from=TAG."
     ]
     assert mistakes(folder, made_by="v2.12.0", version="v2.11.0") == [
-        "kubespray_version is v2.11.0, and this cluster was made by v2.12.0: Kubespray has no way back. Name a later "
-        "release, or none for the newest."
+        "kubespray_version is v2.11.0, but this cluster was deployed with v2.12.0: Kubespray cannot downgrade. Name "
+        "a later release, or omit the variable for the newest."
     ]
     (moved,) = mistakes(folder, version=f"v2.11.0@{'f' * 40}")
     assert moved.startswith(f"kubespray_version: the tag v2.11.0 of {SOURCE} is the commit 3333")
@@ -148,7 +148,7 @@ def test_a_repository_that_does_not_answer_or_has_no_release(
     folder: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(origin, "remote_refs", lambda *_: {"refs/heads/master": "e" * 40})
-    assert mistakes(folder) == [f"k8n_kubespray_source: {SOURCE} has no tag of a release."]
+    assert mistakes(folder) == [f"k8n_kubespray_source: {SOURCE} has no release tags."]
 
     def silent(*_: str) -> dict[str, str]:
         raise origin.OriginError("it does not answer")

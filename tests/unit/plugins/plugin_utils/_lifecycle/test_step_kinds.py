@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import json
+import re
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -19,6 +20,12 @@ from recorded_cluster import HEAD, HOSTS, NEW, cluster, planned
 
 # Written by commit 80658399: each plan.json, with the title, steps.json key and commands of its steps.
 RELEASED = json.loads(Path(__file__).with_name("released_plans.json").read_text(encoding="utf-8"))
+
+
+def reworded(title):
+    """The current wording of a released title. Its steps.json key must not change with it."""
+    title = re.sub("Give (.*) the data of etcd again", r"Rejoin \1 to etcd", title)
+    return title.replace("Tell all hosts that etcd is", "Set the etcd endpoints on all hosts to")
 
 
 @dataclass(frozen=True)
@@ -75,7 +82,7 @@ def test_a_released_plan_loads_and_runs_the_same_commands(case):
     assert json.loads(saved.text()) == json.loads(case["file"])
     assert [
         [step.title, step.kind, commands(step, ["hosts.ini"], Path("prod"))] for step in saved.steps
-    ] == case["steps"]
+    ] == [[reworded(title), *rest] for title, *rest in case["steps"]]
 
 
 @pytest.mark.parametrize(

@@ -115,17 +115,17 @@ def test_an_upgrade_says_what_it_interrupts(tmp_path: Path) -> None:
         "   Kubespray's upgrade_cluster.yml --tags download,etcd,facts -e "
         """'{"force_etcd_cert_refresh": false, "download_container": false}'""",
         "   etcd 3.6.10 to 3.7.1. That cannot be undone: a snapshot, taken first, restores only the data.",
-        "   Each member restarts without etcd's old API. Then each gets a run of its own, by --limit: the others keep "
-        "the majority, and the API goes on.",
+        "   Each member restarts with the v2 API disabled. The members are then upgraded one at a time with --limit: "
+        "etcd keeps quorum, and the API stays available.",
         "\n2. Upgrade the cluster",
         """   Kubespray's upgrade_cluster.yml -e '{"force_etcd_cert_refresh": false}'""",
-        "   Kubespray 2.31.0 to 2.32.0, Kubernetes 1.35.4 to 1.36.0. A snapshot of etcd comes first.",
-        "   There is no API while kubeadm replaces the only API server: for up to a minute, or 20 seconds where it "
-        "runs with shutdown-send-retry-after (docs/upgrade.md). Pods go on.",
-        "   Each node is drained, upgraded and opened again: the control plane one by one, then 2 workers, by default "
-        "1 at a time. Pods to evict, as it is now: 9.",
-        f"   {LAST}: gone for good, since nothing makes them again: default/bare; what they keep in an emptyDir is "
-        "lost: default/cache-0; away until the host is back, since their volumes are there: default/db-0.",
+        "   Kubespray 2.31.0 to 2.32.0, Kubernetes 1.35.4 to 1.36.0. An etcd snapshot is taken first.",
+        "   The API is down while kubeadm replaces the only API server: for up to a minute, or 20 seconds if it runs "
+        "with shutdown-send-retry-after (docs/upgrade.md). Pods keep running.",
+        "   Each node is drained, upgraded and uncordoned: the control plane one by one, then 2 workers, by default "
+        "1 at a time. Pods to evict at present: 9.",
+        f"   {LAST}: permanently deleted (no controller recreates them): default/bare; their emptyDir data is lost: "
+        "default/cache-0; unavailable until the node returns (local volumes): default/db-0.",
         "   weave_x is set, and nothing reads it.",
         "   The last step of this kind took 13:00.",
         f"\netcd: {made.etcd} No step changes its members.",
@@ -168,7 +168,7 @@ def test_without_workers_kube_proxy_is_taken_off_the_first_host(tmp_path: Path) 
         for name, host in cluster().hosts.items()
     }
     step = planned(replace(cluster(), hosts=heads)).steps[-1]
-    assert "opened again: the control plane one by one. Pods to evict" in step.effects[-2]
+    assert "uncordoned: the control plane one by one. Pods to evict" in step.effects[-2]
     assert commands(step, [], tmp_path)[2] == [
         "k8n.cluster.kubespray",
         "--tags",
@@ -188,13 +188,13 @@ def test_the_only_member_of_etcd_takes_the_api_with_it(etcd: str, end: str) -> N
     known = made_with()._replace(etcd=made_with().control_plane)
     alone = replace(cluster(found=found), hosts=hosts)
     (step,) = planned(alone, RELEASE._replace(etcd=etcd), known).steps
-    assert f"There is no API for about 25 seconds while etcd restarts{end}" in step.effects
+    assert f"The API is down for about 25 seconds while etcd restarts{end}" in step.effects
     assert step.variables["upgrade_node_pause_seconds"] == 60
 
 
 def test_a_new_patch_of_etcd_restarts_one_member_after_another() -> None:
     (step,) = planned(release=RELEASE._replace(etcd="3.6.12")).steps
-    assert step.effects[1] == "The members of etcd restart one after another."
+    assert step.effects[1] == "The etcd members restart one at a time."
 
 
 @pytest.mark.parametrize(
@@ -204,16 +204,17 @@ def test_a_new_patch_of_etcd_restarts_one_member_after_another() -> None:
             "2.33.0",
             RELEASE,
             [
-                "Kubespray 2.32.0 is installed, and the cluster was made with 2.33.0: there is no way back.",
+                "Kubespray 2.32.0 is installed, but the cluster was deployed with 2.33.0: downgrades are not "
+                "supported.",
             ],
         ),
         (
             "2.30.0",
             RELEASE._replace(kubernetes="1.37.2"),
             [
-                "Kubespray 2.32.0 is installed, and the cluster was made with 2.30.0: a minor release in between "
-                "cannot be left out.",
-                "The cluster runs Kubernetes 1.35.4, and 1.37.2 would be installed: kubeadm leaves out no minor "
+                "Kubespray 2.32.0 is installed, but the cluster was deployed with 2.30.0: an upgrade cannot skip a "
+                "minor release.",
+                "The cluster runs Kubernetes 1.35.4, and 1.37.2 would be installed: kubeadm cannot skip a minor "
                 "release.",
             ],
         ),
@@ -221,10 +222,14 @@ def test_a_new_patch_of_etcd_restarts_one_member_after_another() -> None:
             "2.31.0",
             RELEASE._replace(kubernetes="1.35.3"),
             [
-                "The cluster runs Kubernetes 1.35.4, and 1.35.3 would be installed: there is no way back."
+                "The cluster runs Kubernetes 1.35.4, and 1.35.3 would be installed: downgrades are not supported."
             ],
         ),
-        ("", RELEASE, [".k8n/deployed.json does not say which Kubespray made this cluster."]),
+        (
+            "",
+            RELEASE,
+            [".k8n/deployed.json does not record which Kubespray release deployed this cluster."],
+        ),
     ],
     ids=["back", "two minors", "an older Kubernetes", "unknown"],
 )
@@ -252,19 +257,19 @@ def test_hosts_neither_come_nor_go_meanwhile() -> None:
     )
     left = block("control_plane_left", "One has left.", "Plan.")
     assert planned(cluster([*HOSTS, NEW]), differences=[left]).refused == (
-        (f"{NEW} would join the cluster: not together with an upgrade.", back),
+        (f"{NEW} would join the cluster: this cannot be combined with an upgrade.", back),
     )
     known = made_with("2.31.0", NEW)
     dead = on_control_plane(
         "kubectl delete node NAME",
-        purpose="If only a permanently lost worker NAME leaves, neither is needed. To delete it",
+        purpose="Neither is needed to remove a permanently lost worker. To delete its node NAME",
     )
     assert planned(cluster(found=with_worker()), known=known).refused == (
-        (f"{NEW} would leave it: not together with an upgrade.", Fix(back, [dead])),
+        (f"{NEW} would leave it: this cannot be combined with an upgrade.", Fix(back, [dead])),
     )
     assert planned(known=known).refused == ()
     assert planned(etcd=HOSTS[:1]).refused == (
-        ("The members of etcd would change: not together with an upgrade.", back),
+        ("The etcd members would change: this cannot be combined with an upgrade.", back),
     )
 
 
@@ -281,7 +286,8 @@ def test_no_upgrade_begins_while_a_node_is_not_ready_or_cordoned() -> None:
     since = "2026-12-22T18:00:00Z"
     assert planned(cluster(found=head(cordoned=True, cordoned_since=since))).refused == (
         (
-            f"{LAST} is cordoned since {since}, by somebody or by a killed upgrade. Kubespray would leave it so.",
+            f"{LAST} is cordoned since {since}, manually or by an interrupted upgrade. Kubespray would not uncordon "
+            "it.",
             f"Uncordon the node.\nRun on {HEAD} as root:\n  kubectl uncordon {LAST}",
         ),
     )
@@ -299,7 +305,7 @@ def test_no_upgrade_begins_while_a_member_of_etcd_or_a_host_is_away() -> None:
     assert made.steps == ()
     assert [what for what, _fix in made.refused] == [
         f"{LAST}: Ansible cannot connect to it.",
-        "Not every etcd member is healthy. 2 of 3 members answer, 2 must: no other may fail.",
+        "Not every etcd member is healthy. 2 of 3 members respond, quorum is 2: one more failure loses quorum.",
     ]
 
 
@@ -320,7 +326,7 @@ def test_no_upgrade_is_planned_without_what_a_busy_member_has_not_said(
     assert made.steps == ()
     assert made.refused == (
         (
-            f"etcd on {LAST} has not said {what}, on which the upgrade depends.",
+            f"etcd on {LAST} did not report {what}, on which the upgrade depends.",
             Fix(
                 "It may have been busy: plan again. If this persists, check the etcd log.",
                 [
@@ -341,12 +347,12 @@ def test_no_upgrade_begins_where_a_drain_would_fail_or_is_not_known() -> None:
     made = planned(forecast={first: QUIET, second: guarded})
     assert made.refused == (
         (
-            f"{second} cannot be drained: PodDisruptionBudgets let none of its pods go: default/web. Kubespray would "
-            "wait, and fail.",
-            "Give their workloads more pods, or allow one disruption, then plan again. If an operator releases them "
+            f"{second} cannot be drained: PodDisruptionBudgets block the eviction of its pods: default/web. The "
+            "drain would time out.",
+            "Scale up the affected workloads, or allow one disruption, then plan again. If an operator releases them "
             "during a drain, accept them: -e k8n_accept_budgets=default/web",
         ),
-        (f"What a drain of {last} would do is not known.", messages.VERIFY),
+        (f"Cannot predict the effects of draining {last}.", messages.VERIFY),
     )
 
 
@@ -354,7 +360,10 @@ def test_an_etcd_that_kubespray_would_refuse_in_the_middle_is_refused_before() -
     made = planned(release=RELEASE._replace(etcd_from=["3.5.26", "3.6.11"]))
     ((what, fix),) = made.refused
     hosts = ", ".join(f"{host} (3.6.10)" for host in HOSTS)
-    assert what == f"etcd must be 3.6.11 or newer before it becomes 3.7.1, and is older on {hosts}."
+    assert (
+        what
+        == f"etcd must be 3.6.11 or newer before the upgrade to 3.7.1, and is older on {hosts}."
+    )
     assert fix == (
         Fix(
             "Set etcd_version: 3.6.11, go back to Kubespray 2.31.0, and upgrade etcd with it.",
@@ -404,14 +413,16 @@ def test_changed_settings_come_with_it_and_what_no_run_does_is_said() -> None:
     stays = ("registry_enabled is off, and what it has made stays.", "Delete it by hand.")
     reached = {"kubelet_max_pods": Reach(frozenset({"node"}), False)}
     made = planned(changed=changes.Changes(reached, {}, (), (stays,)))
-    assert made.steps[-1].effects[-1] == "Changed settings come in the same run: kubelet_max_pods."
+    assert (
+        made.steps[-1].effects[-1] == "The same run applies the changed settings: kubelet_max_pods."
+    )
     assert made.refused == (stays,)
 
 
 def test_an_interrupted_upgrade_is_what_is_left_of_its_plan(tmp_path: Path) -> None:
     saved = planned(forecast={**dict.fromkeys(HOSTS, QUIET), LAST: LOSING})
     now = planned(cluster(found=head(version="v1.36.0")))
-    assert f"An interrupted upgrade goes on: Kubernetes 1.36.0 is already on {LAST}." in (
+    assert f"An interrupted upgrade resumes: Kubernetes 1.36.0 is already on {LAST}." in (
         now.steps[-1].effects
     )
     assert now.left_of(model.read(saved.text())) == now
@@ -440,7 +451,7 @@ def test_after_a_run_that_failed_the_nodes_are_opened_again(tmp_path: Path) -> N
         )
         assert ran[ran.index(fails) + 1 :] == after
     assert said[1] == (
-        "\nSTOPPED in step 1 of 1 (Upgrade the cluster), at k8n.cluster.kubespray. The cluster goes on, some of it "
-        "upgraded and some not: run nothing else on it. Fix what the failed task says above. Then run "
+        "\nSTOPPED in step 1 of 1 (Upgrade the cluster), at k8n.cluster.kubespray. The cluster is partly upgraded: "
+        "make no other changes until the upgrade is finished. Fix the error of the failed task above. Then run "
         "k8n.cluster.apply again: it resumes from the current state."
     )

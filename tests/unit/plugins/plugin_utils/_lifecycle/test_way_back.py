@@ -61,7 +61,7 @@ def test_the_members_of_kubeadm_are_the_recorded_control_plane_hosts() -> None:
 
 def test_one_member_without_data_joins_again(tmp_path: Path) -> None:
     step = step_for(without(ONE, up=True))
-    assert step.title == f"Give {ONE} the data of etcd again"
+    assert step.title == f"Rejoin {ONE} to etcd"
     assert commands(step, [], tmp_path) == [
         ["k8n.cluster.snapshot", "--limit", HEAD],
         ["k8n.cluster.etcd_rejoin", "-e", json.dumps({"k8n_rejoin": {"members": [ONE]}})],
@@ -74,7 +74,7 @@ def test_a_member_that_was_cut_off_as_a_learner_joins_again() -> None:
     for said in inventory.found.values():
         for member in said["etcd"]["members"]:
             member["learner"] = member["name"] == "etcd2"
-    assert step_for(inventory).title == f"Give {TWO} the data of etcd again"
+    assert step_for(inventory).title == f"Rejoin {TWO} to etcd"
 
 
 def test_nobody_joins_while_another_member_is_silent() -> None:
@@ -82,7 +82,7 @@ def test_nobody_joins_while_another_member_is_silent() -> None:
     more = {"id": "abc", "name": "etcd4", "urls": [], "started": True, "learner": False}
     inventory.found[TWO]["etcd"]["members"].append(more)
     assert way_back.planned(inventory, record(), ARCHIVE) == (
-        f"{ONE} cannot get the data of etcd again: etcd lets nobody join while etcd4 does not answer.",
+        f"{ONE} cannot rejoin etcd: etcd accepts no new member while etcd4 is not responding.",
         Fix(
             "Bring that member back.",
             [on_host("etcdctl.sh member remove abc", TWO, purpose="If it is permanently lost")],
@@ -96,7 +96,7 @@ def test_nobody_joins_while_another_member_is_silent() -> None:
 def test_the_last_member_counts_before_a_snapshot(inventory: Cluster, tmp_path: Path) -> None:
     step = step_for(inventory)
     assert step.effects[1] == (
-        f"A new etcd starts from the data of {TWO}. The last writes are lost if they had not come there yet."
+        f"etcd is rebuilt from the data of {TWO}. Writes that had not been replicated there are lost."
     )
     given = {"sources": [TWO], "snapshot": "", "members": ETCD, "heads": [HEAD]}
     assert commands(step, [], tmp_path) == [
@@ -109,7 +109,8 @@ def test_only_the_snapshot_that_was_planned_is_restored() -> None:
     inventory = without(*ETCD, up=True)
     step = step_for(inventory)
     assert (
-        step.effects[1] == f"A new etcd starts from {ARCHIVE}. ALL THAT WAS WRITTEN SINCE IS LOST."
+        step.effects[1]
+        == f"etcd is restored from {ARCHIVE}. ALL CHANGES SINCE THAT SNAPSHOT ARE LOST."
     )
     (saved,) = model.read(model.Plan((step,), (), "", "").text()).steps
     assert step.left_of(saved) == step
@@ -122,7 +123,7 @@ def test_hosts_that_have_left_the_inventory_are_lost_for_good(tmp_path: Path) ->
     inventory = without(ONE, TWO)
     step = step_for(replace(inventory, hosts={HEAD: inventory.hosts[HEAD]}))
     assert step.title == f"Restore etcd on {HEAD}"
-    assert step.effects[0].startswith(f"Keep {ONE}, {TWO} off for good: ")
+    assert step.effects[0].startswith(f"Keep {ONE}, {TWO} powered off permanently: ")
     assert VERIFY not in commands(step, [], tmp_path)
     (tmp_path / ".k8n").mkdir()
     (tmp_path / run.SAVED).touch()
@@ -130,7 +131,7 @@ def test_hosts_that_have_left_the_inventory_are_lost_for_good(tmp_path: Path) ->
     assert run.run(model.Plan((step,), (), "", ""), [], tmp_path, lambda _: 0, said.append) == 0
     assert said[-1] == (
         "\n"
-        "DONE: 1 of 1 steps. The cluster does not have the hosts of the inventory yet.\n"
+        "DONE: 1 of 1 steps. The cluster's hosts do not match the inventory yet.\n"
         "Run on the control node:\n"
         "  ansible-playbook k8n.cluster.plan -b"
     )
@@ -154,5 +155,5 @@ def test_no_second_etcd_starts_beside_hosts_that_could_go_on_with_the_first() ->
         refused = way_back.planned(inventory, known, ARCHIVE)
         assert refused is not None
         assert refused[0] == (
-            f"etcd is not restored: {ONE}, {TWO} may have its data, too, and would go on with the old etcd."
+            f"etcd is not restored: {ONE}, {TWO} may also have etcd data, and would keep running the old etcd cluster."
         )

@@ -67,7 +67,7 @@ def test_one_of_three_has_not_started_which_kubespray_lets_pass(cluster):
             block(
                 "etcd_member_unhealthy",
                 "Its etcd member does not answer (etcd.service is failed): context deadline exceeded. "
-                "2 of 3 members answer, 2 must: no other may fail.",
+                "2 of 3 members respond, quorum is 2: one more failure loses quorum.",
                 FIX_MEMBER,
             ),
         ),
@@ -92,7 +92,9 @@ def test_two_of_three_are_gone(cluster):
         ("n3", "etcd_member_unhealthy"),
         (CLUSTER, "etcd_no_leader"),
     ]
-    assert found[0][1]["message"].endswith("1 of 3 members answer, 2 must: etcd has stopped.")
+    assert found[0][1]["message"].endswith(
+        "1 of 3 members respond, quorum is 2: etcd has lost quorum."
+    )
     assert dict(found)[CLUSTER] == Unknown(
         "etcd_raft_terms_differ", "1 of 3 etcd hosts reported their raft term."
     )
@@ -122,7 +124,7 @@ def test_a_host_that_is_down_is_known_from_the_others(cluster):
             block(
                 "etcd_member_unhealthy",
                 "Its etcd member does not answer n1, n3: context deadline exceeded. "
-                "2 of 3 members answer, 2 must: no other may fail.",
+                "2 of 3 members respond, quorum is 2: one more failure loses quorum.",
                 Fix(
                     "Open TCP ports 2379 and 2380 between the etcd hosts. If they are open, check the etcd log.",
                     [on_host("journalctl -u etcd -n 50 --no-pager", purpose="To find the cause")],
@@ -194,7 +196,7 @@ def test_a_member_that_the_others_do_not_know(cluster):
         block(
             "etcd_member_missing",
             "This host is in the group etcd, but it is not among etcd's members, which are etcd1 (10.0.0.1), etcd2 "
-            "(10.0.0.2). 2 of 2 members answer, 2 must: no other may fail.",
+            "(10.0.0.2). 2 of 2 members respond, quorum is 2: one more failure loses quorum.",
             Fix(
                 "Correct the error in the etcd log and start etcd, or add the member as described in Kubespray's "
                 "docs/operations/nodes.md.",
@@ -216,7 +218,7 @@ def test_a_member_that_has_never_started_which_kubespray_does_not_ask(cluster):
     assert (place, found["id"]) == ("n3", "etcd_member_missing")
     assert found["message"] == (
         "This host is in the group etcd, but it is a registered member that has never started (etcd.service is "
-        "failed). 2 of 3 members answer, 2 must: no other may fail."
+        "failed). 2 of 3 members respond, quorum is 2: one more failure loses quorum."
     )
 
     lose(cluster, "n3")
@@ -296,8 +298,8 @@ def test_a_member_that_answers_only_itself(cluster):
             "n3",
             block(
                 "etcd_member_unhealthy",
-                "Its etcd member does not answer n1, n2: connection refused. 3 of 3 members answer, 2 must: 1 more may "
-                "fail.",
+                "Its etcd member does not answer n1, n2: connection refused. 3 of 3 members respond, quorum is 2: 1 "
+                "more may fail.",
                 Fix(
                     "Open TCP ports 2379 and 2380 between the etcd hosts. If they are open, check the etcd log.",
                     [on_host("journalctl -u etcd -n 50 --no-pager", purpose="To find the cause")],
@@ -436,7 +438,7 @@ def test_a_foreign_member_that_answers_counts(cluster):
     }
 
     assert found["etcd_member_missing"].endswith(
-        " 3 of 4 members answer, 3 must: no other may fail."
+        " 3 of 4 members respond, quorum is 3: one more failure loses quorum."
     )
     assert [*found] == ["etcd_member_missing", "etcd_member_foreign"]
 
