@@ -61,16 +61,22 @@ def steps(parent: Parent, path: Path, check_mode: bool = False) -> dict[str, Any
     return {**result, "rc": 0}
 
 
-def caller(parent: Parent, playbook: str, directory: Path) -> Callable[[Sequence[str]], int]:
+def caller(
+    parent: Parent,
+    playbook: str,
+    directory: Path,
+    without: Sequence[str] = (),
+    cache_facts: bool = True,
+) -> Callable[[Sequence[str]], int]:
     """A function that runs one step of playbook with this run's options and lock. It raises StoppedError."""
     # A run with --limit needs the facts that the previous one cached.
-    program, *options = parent.argv(playbook, without=("flush_cache",))
+    program, *options = parent.argv(playbook, without=("flush_cache", *without))
     command = [*up.program(program), *options, *([] if context.CLIARGS.get("become") else ["-b"])]
     environment = {
         STEP: "1",
         fix_options.INHERITED: fix_options.of_run(),
         **holder.shared(),
-        **_fact_cache(directory),
+        **(_fact_cache(directory) if cache_facts else {}),
     }
     return lambda arguments: parent.run([*command, *arguments], arguments[0], environment)
 

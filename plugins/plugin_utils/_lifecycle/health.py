@@ -46,6 +46,7 @@ def evaluate(
     drifted: Mapping[str, Sequence[drift.Difference]],
     checks: Mapping[str, str],
     host_checks: Mapping[str, Mapping[str, str]],
+    workload: Mapping[str, Judged] | None = None,
 ) -> Health:
     """Run every check of a deployed cluster. host_checks replaces checks for the hosts that it names."""
 
@@ -57,7 +58,7 @@ def evaluate(
         ]
 
     hosts, whole = check.judge(
-        cluster, lost, levels_at=lambda place: host_checks.get(place, checks)
+        cluster, lost, workload, levels_at=lambda place: host_checks.get(place, checks)
     )
     found = located({**hosts, CLUSTER: whole})
     return Health(

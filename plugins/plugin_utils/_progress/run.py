@@ -25,7 +25,7 @@ from .report import Report, has_rescue, once
 from .state import State
 
 # Their child runs show their own progress, and a failure comes with its own advice.
-_PARENTS = ("k8n.cluster.cluster_apply", "k8n.cluster.cluster_restore", "k8n.cluster.cluster_site")
+_PARENTS = tuple(f"k8n.cluster.cluster_{name}" for name in ("apply", "maintain", "restore", "site"))
 
 # They wait for a person, or for a time: the line would come between.
 _PAUSE = frozenset(
