@@ -35,7 +35,7 @@ class Change(NamedTuple):
     """wanted are the hosts of the group etcd, heads those of kube_control_plane, each in their order.
 
     Of wanted, stay are members, and join are none yet, or were not finished. leave has the ids of the members that go,
-    by the names of their hosts; of strangers nobody knows the host.
+    by the names of their hosts; strangers has the addresses of members without a known host, by id.
     """
 
     wanted: tuple[str, ...]
@@ -43,7 +43,7 @@ class Change(NamedTuple):
     stay: tuple[str, ...]
     join: tuple[str, ...]
     leave: Mapping[str, str]
-    strangers: tuple[str, ...]
+    strangers: Mapping[str, str]
 
 
 def change(
@@ -56,7 +56,7 @@ def change(
         # Only those in the group are asked.
         were = {member.name for member in (record.etcd if record else ())}
         is_new = bool(were) and were.isdisjoint(wanted)
-        return Change(wanted, heads, (), wanted, {}, ()) if is_new else None
+        return Change(wanted, heads, (), wanted, {}, {}) if is_new else None
     host_at = _host_at(cluster, record)
     started = [host for host in wanted if (found := etcd.of(host)) and found.started]
     # kubeadm reads no group etcd, whose hosts are written down.
@@ -64,7 +64,7 @@ def change(
     known = tuple(started if written is None else (member.name for member in written))
     join = tuple(host for host in wanted if host not in started or host not in known)
     own = {etcd.member_of.get(host) for host in wanted}
-    leave, strangers = {}, []
+    leave, strangers = {}, {}
     for member_id, member in etcd.members.items():
         if member_id in own:
             continue
@@ -74,11 +74,11 @@ def change(
         if name and name not in wanted and is_word(member_id):
             leave[name] = member_id
         else:
-            strangers.append(", ".join(sorted(where)))
+            strangers[member_id] = ", ".join(sorted(where))
     if known == wanted and not (join or leave or strangers) and _told(cluster, host_at, wanted):
         return None
     stay = tuple(host for host in wanted if host not in join)
-    return Change(wanted, heads, stay, join, dict(sorted(leave.items())), tuple(strangers))
+    return Change(wanted, heads, stay, join, dict(sorted(leave.items())), strangers)
 
 
 def _host_at(cluster: Cluster, record: Deployed | None) -> dict[str, str]:
@@ -124,17 +124,19 @@ def refused(cluster: Cluster, record: Deployed | None, change: Change) -> Iterat
         yield "plan cannot change the members of kubeadm-managed etcd.", _KEEP
         return
     if change.strangers:
+        healthy = next(iter(cluster.etcd_state.status), "a healthy etcd host")
         yield (
-            f"etcd has members whose hosts are in neither the inventory nor {FILE}: {some(change.strangers)}.",
+            f"etcd has members whose hosts are in neither the inventory nor {FILE}: {some(change.strangers.values())}.",
             Fix(
                 "Add the hosts to the inventory, or remove their members from etcd.",
                 [
                     on_host(
-                        "etcdctl.sh member list", "a healthy etcd host", purpose="To find their IDs"
-                    ),
-                    on_host(
-                        "etcdctl.sh member remove ID", "a healthy etcd host", purpose="For each ID"
-                    ),
+                        f"etcdctl.sh member remove {member_id}",
+                        healthy,
+                        purpose=f"To remove the member at {where}",
+                    )
+                    for member_id, where in change.strangers.items()
+                    if is_word(member_id)
                 ],
             ),
         )

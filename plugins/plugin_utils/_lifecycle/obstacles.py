@@ -39,11 +39,6 @@ from .messages import NO_NODES, VERIFY, Refusal
 _PATH = on_control_node(
     "ansible-playbook k8n.cluster.upgrade_path", purpose="To list the releases in between"
 )
-# Half way there is no going back for it.
-_DEAD = on_control_plane(
-    "kubectl delete node NAME",
-    purpose="Neither is needed to remove a permanently lost worker. To delete its node NAME",
-)
 _DELETE_V2 = (
     "(. /etc/etcd.env; curl --cacert $ETCDCTL_CACERT --cert $ETCDCTL_CERT --key $ETCDCTL_KEY -X DELETE "
     '"$ETCDCTL_ENDPOINTS/v2/keys/KEY?recursive=true")'
@@ -167,7 +162,13 @@ def _moves(
                 f"first, go back to Kubespray {made}.",
                 [
                     on_control_node(controller(made), purpose="To go back"),
-                    *([_DEAD] if leaves else []),
+                    *(
+                        on_control_plane(
+                            f"kubectl delete node {word(name)}",
+                            purpose=f"If {word(name)} is a permanently lost worker, delete its node instead. To do so",
+                        )
+                        for name in sorted(set(leaves) - holders)
+                    ),
                 ],
             ),
         )

@@ -352,6 +352,10 @@ def test_a_member_that_nobody_knows_is_not_taken_out() -> None:
         f"etcd has members whose hosts are in neither the inventory nor .k8n/deployed.json: {ip(TWO)}."
         in [what for what, _fix in made.refused]
     )
+    (member,) = inventory.etcd_state.members.keys() - inventory.etcd_state.member_of.values()
+    assert any(
+        fix.endswith(f"\n  etcdctl.sh member remove {member}") for _what, fix in made.refused
+    )
 
 
 def test_the_control_plane_loses_no_living_host_meanwhile() -> None:

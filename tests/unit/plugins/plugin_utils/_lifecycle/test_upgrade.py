@@ -261,8 +261,8 @@ def test_hosts_neither_come_nor_go_meanwhile() -> None:
     )
     known = made_with("2.31.0", NEW)
     dead = on_control_plane(
-        "kubectl delete node NAME",
-        purpose="Neither is needed to remove a permanently lost worker. To delete its node NAME",
+        f"kubectl delete node {NEW}",
+        purpose=f"If {NEW} is a permanently lost worker, delete its node instead. To do so",
     )
     assert planned(cluster(found=with_worker()), known=known).refused == (
         (f"{NEW} would leave it: this cannot be combined with an upgrade.", Fix(back, [dead])),
