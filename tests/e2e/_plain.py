@@ -20,6 +20,7 @@ from _release import REPOSITORY
 USER = "k8n-e2e-operator"
 PASSWORD = "sudo-password-in-the-vault"
 INVENTORY = "inventory/mycluster"
+SPEED_CALLBACKS = ("compiled_templates", "compiled_modules", "loaded_filters", "cleaned_facts")
 
 
 @contextmanager
@@ -117,6 +118,11 @@ class PlainCluster(LabCluster):
         environment = super()._environment(record)
         for path in (record, environment["ANSIBLE_SSH_CONTROL_PATH_DIR"]):
             shutil.chown(path, USER)
+        # The installation and the adoption run with Kubespray's own callbacks.
+        if self.is_deployed:
+            environment["ANSIBLE_CALLBACKS_ENABLED"] = ",".join(
+                f"k8n.cluster.{name}" for name in SPEED_CALLBACKS
+            )
         return {
             **environment,
             "HOME": str(self.folder),

@@ -37,7 +37,16 @@ def cluster(no_cluster, kubespray, say):
         made.image = place.tools(made.gateway)
         made.set_up(release, {**place.group_vars(made.gateway), "zz-plain.yml": settings})
         made.listed(ADDRESSES[:2])
+        # Here, so that after a failure no test waits for a cluster that is not there.
+        well(made.playbook("cluster.yml"))
+        assert_settled(made)
         yield made
+
+
+def assert_settled(cluster):
+    """While the metrics API is down, verify warns and its namespace cannot be deleted."""
+    assert_ready(cluster)
+    assert settles(lambda: "node2" in kubectl(cluster, "top nodes"))
 
 
 def ours(cluster, name, *options):
@@ -46,8 +55,7 @@ def ours(cluster, name, *options):
 
 def test_kubespray_installs_it(cluster):
     assert "k8s_cluster" not in (cluster.inventory / "inventory.ini").read_text()
-    well(cluster.playbook("cluster.yml"))
-    assert_ready(cluster)
+    assert ready(cluster) == {"node1", "node2"}
 
 
 def test_it_differs_from_the_other_clusters(cluster):
@@ -56,7 +64,6 @@ def test_it_differs_from_the_other_clusters(cluster):
         assert name in pods
     assert cluster.said("node2", "curl -s http://127.0.0.1:10249/proxyMode") == "nftables"
     assert cluster.on_host("node2", "su server -c 'sudo -n true'").returncode
-    assert settles(lambda: "node2" in kubectl(cluster, "top nodes"))
     kubectl(cluster, "create secret generic kept --from-literal=key=value")
     cluster.said("node1", f"/usr/local/bin/etcdctl.sh get {SECRET} | grep -qa k8s:enc:secretbox")
 
@@ -75,9 +82,9 @@ def test_verify_passes_until_pod_traffic_is_dropped(cluster):
         broken = cluster.playbook("k8n.cluster.verify")
     finally:
         cluster.said("node2", f"iptables -D {rule}")
-    assert broken.code == 2
-    assert "pod_network" in broken.output
-    assert_ready(cluster)
+    assert_settled(cluster)
+    assert broken.code == 2, broken.output[-5000:]
+    assert "pod_network_broken" in broken.output
 
 
 def test_a_worker_is_added(cluster):
@@ -92,9 +99,23 @@ def test_a_setting_is_changed(cluster):
     (cluster.inventory / "group_vars/k8s_cluster/pods.yml").write_text("kubelet_max_pods: 99\n")
     assert "kubelet_max_pods" in ours(cluster, "plan")
     assert "DONE: 1 of 1 steps" in ours(cluster, "apply")
-    assert {node["status"]["capacity"]["pods"] for node in items(cluster, "nodes")} == {"99"}
+    assert settles(
+        lambda: {node["status"]["capacity"]["pods"] for node in items(cluster, "nodes")} == {"99"}
+    )
     assert kubectl(cluster, "get secret kept -o jsonpath={.data.key} | base64 -d") == "value"
     assert "RESULT: no_changes" in ours(cluster, "plan")
+
+
+def test_a_snapshot_is_restored(cluster):
+    kubectl(cluster, "create secret generic before --from-literal=key=value")
+    ours(cluster, "snapshot")
+    snapshot = max((cluster.inventory / ".k8n/snapshots").glob("*.tar.gz"))
+    kubectl(cluster, "delete secret before")
+    kubectl(cluster, "create secret generic after")
+    given = f"k8n_snapshot={snapshot} k8n_restore_cluster=cluster.local"
+    assert "DONE: the snapshot is restored" in ours(cluster, "restore", "-e", given)
+    assert kubectl(cluster, "get secret before -o jsonpath={.data.key} | base64 -d") == "value"
+    assert kubectl(cluster, "get secret after --ignore-not-found") == ""
 
 
 def test_no_file_holds_the_sudo_password(cluster):
