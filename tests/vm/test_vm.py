@@ -38,8 +38,10 @@ SETTINGS = {
     "kube_service_addresses_ipv6": "fd00:5::/116",
     "prepare_timeout": 900,
     "k8n_probe_timeout": 900,
+    "k8n_between": False,
     "k8n_checks": dict.fromkeys(
-        ("name_server_missing", "download_unreachable", "registry_unreachable"), "off"
+        ("name_server_missing", "download_unreachable", "registry_unreachable", "etcd_disk_slow"),
+        "off",
     ),
 }
 # Source, destination and port. Without a source, the VM's pod connects.
@@ -67,14 +69,18 @@ ENABLE = {
     "firewalld": """firewall-offline-cmd --zone=work --add-interface=eth0
         systemctl start firewalld
         firewall-cmd --state""",
+    # Without the loopback rules, sudo would wait for DNS queries to 127.0.0.1 to time out.
     "iptables": """for each in iptables ip6tables; do
+          $each -A INPUT -i lo -j ACCEPT
           $each -A INPUT -p tcp --dport 22 -j ACCEPT
           $each -A INPUT -p ipv6-icmp -j ACCEPT
           $each -P INPUT DROP
           $each -A FORWARD -j REJECT
         done""",
     "nftables": """nft 'table inet own {
-          chain in { type filter hook input priority 0; policy drop; tcp dport 22 accept; meta l4proto 58 accept; }
+          chain incoming {
+            type filter hook input priority 0; policy drop; iif lo accept; tcp dport 22 accept; meta l4proto 58 accept;
+          }
           chain routed { type filter hook forward priority 0; policy drop; }
         }'""",
 }
@@ -166,6 +172,7 @@ def play(tmp_path):
         "ANSIBLE_PIPELINING": "1",
         "ANSIBLE_TIMEOUT": "300",
         "ANSIBLE_SSH_ARGS": "-o ControlMaster=auto -o ControlPersist=600",
+        "ANSIBLE_SSH_CONTROL_PATH_DIR": str(STATE / "cp"),
     }
 
     def run(playbook, *options, **more):
@@ -224,7 +231,7 @@ def test_the_printed_fix_restores_traffic(firewall, preflight):
     output, status = preflight()
     assert status["firewall_active"] == "block"
 
-    assert f"{firewall} on this host drops" in output
+    assert f"{firewall} on this host drops" in " ".join(output.split())
     fix = output.partition("Allow this traffic")[2]
     ssh(re.search(r"^( *)Run on .* as root:\n((?:\1  .*\n)+)", fix, re.MULTILINE)[2])
 
@@ -248,7 +255,9 @@ def test_prepare_survives_a_reboot(firewall, play, preflight):
     assert "k8n" not in ssh("systemctl list-timers --all")
     assert_only_open(CLUSTER | {"NodePort"})
 
-    subprocess.run(["ssh", *SHARED, "-O", "exit", "vm1"], check=True)
+    # A connection from before the reboot could hang behind the firewall.
+    for path in (STATE / "control", *STATE.glob("cp/*")):
+        subprocess.run(["ssh", "-S", path, "-O", "exit", "vm1"], check=False)
     subprocess.run([sys.executable, ROOT / "tests/lab/vm.py", "reboot"], check=True)
     start_pod()
     assert_only_open(CLUSTER | {"NodePort"})
@@ -259,7 +268,8 @@ def test_prepare_survives_a_reboot(firewall, play, preflight):
 
 def test_a_stored_rule_that_denies_ssh_is_rolled_back(play):
     ssh(f"ufw reject from {NODE}")
-    output = play("prepare", prepare_firewall="ufw", prepare_timeout=90)
+    # The rollback waits for the longer of these timeouts.
+    output = play("prepare", prepare_firewall="ufw", prepare_timeout=90, ansible_ssh_timeout=90)
     assert "A new SSH connection failed after ufw was enabled." in output
     deadline = time.monotonic() + 900
     while not connects(NODE, VM, 22, 30):
