@@ -2,21 +2,42 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The backup playbooks against real etcd binaries. Set K8N_ETCD_BIN to their directory; age must be installed."""
+"""The backup playbooks against real etcd binaries, from K8N_ETCD_BIN, the e2e cache or PATH."""
 
 from __future__ import annotations
 
 import json
 import os
+import re
+import shutil
 import subprocess
 from pathlib import Path
 
 import pytest
 from ansible_collections.k8n.cluster.tests.unit import apart, static_etcd
 
-BINARIES = os.environ.get("K8N_ETCD_BIN", "")
-# Unit test environments have no etcd binaries, so `make test` skips this file.
-pytestmark = pytest.mark.skipif(not BINARIES, reason="K8N_ETCD_BIN is not set.")
+
+def find_binaries():
+    cache = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache")
+    built = sorted(
+        cache.glob("k8n-cluster/e2e/programs/etcd-*"),
+        key=lambda path: [int(part) for part in re.findall(r"\d+", path.name)],
+        reverse=True,
+    )
+    for directory in (*built, *os.get_exec_path()):
+        if all(shutil.which(name, path=directory) for name in ("etcd", "etcdctl", "etcdutl")):
+            return directory
+    return None
+
+
+BINARIES = os.environ.get("K8N_ETCD_BIN") or find_binaries()
+pytestmark = [
+    pytest.mark.slow,
+    pytest.mark.skipif(
+        not BINARIES, reason="etcd, etcdctl and etcdutl are neither in the e2e cache nor in PATH."
+    ),
+    pytest.mark.skipif(not shutil.which("age-keygen"), reason="age is not installed."),
+]
 
 
 def run(root, playbook, code=0, **variables):
