@@ -63,9 +63,14 @@ class Measured(NamedTuple):
     target: float | None
 
 
-def measured() -> list[Measured]:
+def measured(against: Path | None = None) -> list[Measured]:
     """What is compared; the first is the baseline."""
     playbook = ["ansible-playbook", "k8n.cluster.preflight", "-e", f"{{k8n_checks: {OWN_BUDGET}}}"]
+    if against:
+        return [
+            Measured("preflight, baseline", [*with_checkout(against), *playbook], None),
+            Measured("preflight, this one", playbook, 1.15),
+        ]
     return [
         Measured("ansible all -m ping", ["ansible", "all", "-m", "ansible.builtin.ping"], None),
         Measured("preflight, hosts alone", [*playbook, "-e", "k8n_between=false"], 1.5),
@@ -73,7 +78,22 @@ def measured() -> list[Measured]:
     ]
 
 
-def main(sizes: Sequence[int], rounds: int, forks: int) -> int:
+def with_checkout(collections: Path) -> list[str]:
+    """A command prefix that takes this collection from that path, and Kubespray from the usual one."""
+    if not (collections / "ansible_collections/k8n/cluster/playbooks").is_dir():
+        sys.exit(f"--against: {collections} does not contain ansible_collections/k8n/cluster.")
+    usual = os.environ.get("ANSIBLE_COLLECTIONS_PATH", "")
+    if not any(
+        Path(each, "ansible_collections/kubernetes_sigs/kubespray").is_dir()
+        for each in usual.split(":")
+    ):
+        sys.exit(
+            "--against: ANSIBLE_COLLECTIONS_PATH must include Kubespray, or most checks do not run."
+        )
+    return ["env", f"ANSIBLE_COLLECTIONS_PATH={collections.resolve()}:{usual}"]
+
+
+def main(sizes: Sequence[int], rounds: int, forks: int, commands: Sequence[Measured]) -> int:
     """Measure each size of a fleet and print one table; 1 if a target is missed."""
     missed = False
     print(f"{os.cpu_count()} cores, {forks} forks at most, medians of {rounds}", flush=True)
@@ -81,15 +101,15 @@ def main(sizes: Sequence[int], rounds: int, forks: int) -> int:
     for size in sizes:
         subprocess.run([*FLEET, "up", str(size)], check=True, stdout=subprocess.DEVNULL)
         try:
-            costs = measure(rounds, forks)
+            costs = measure(rounds, forks, commands)
         finally:
             subprocess.run([*FLEET, "down"], check=True)
-        floor = costs[measured()[0].name].wall
-        for name, _command, target in measured():
+        floor = costs[commands[0].name].wall
+        for name, _command, target in commands:
             cost = costs[name]
             ratio = cost.wall / floor
             missed |= target is not None and ratio > target
-            wanted = "" if target is None else f"{target:.1f}"
+            wanted = "" if target is None else f"{target:.2f}"
             print(
                 f"{size:>5}  {name:<22}  {cost.wall:7.2f}  {ratio:5.2f}  {wanted:>6}  {cost.cpu:6.2f}",
                 flush=True,
@@ -113,14 +133,13 @@ def write_inventory(folder: Path, hosts: Sequence[str], forks: int, more: str = 
     (folder / "group_vars").mkdir()
 
 
-def measure(rounds: int, forks: int) -> dict[str, Cost]:
+def measure(rounds: int, forks: int, commands: Sequence[Measured]) -> dict[str, Cost]:
     """The median cost of each command on a fleet that is up; every round runs all of them."""
     with tempfile.TemporaryDirectory() as name:
         folder = Path(name)
         write_inventory(folder, addresses(), forks)
         (folder / "group_vars" / "all.yml").write_text((STATE / "vars.yml").read_text())
-        commands = measured()
-        run(commands[0].command, folder)  # opens the connections
+        run(measured()[0].command, folder)  # opens the connections
         spent: dict[str, list[Cost]] = {command.name: [] for command in commands}
         for _round in range(rounds):
             for command in commands:
@@ -158,9 +177,12 @@ def arguments() -> argparse.Namespace:
     parser.add_argument("sizes", type=int, nargs="*", default=SIZES, help="numbers of hosts")
     parser.add_argument("--rounds", type=int, default=3, help="runs of each command")
     parser.add_argument("--forks", type=int, default=FORKS, help="forks of each command, at most")
+    parser.add_argument(
+        "--against", type=Path, help="collections path of another commit, as the baseline"
+    )
     return parser.parse_args()
 
 
 if __name__ == "__main__":
     given = arguments()
-    sys.exit(main(given.sizes, given.rounds, given.forks))
+    sys.exit(main(given.sizes, given.rounds, given.forks, measured(given.against)))
