@@ -6,4 +6,5 @@ minor_changes:
     interfaces and
     addresses in the settings, and what network plugins, runtimes and add-ons require but Kubespray does not assert.
 bugfixes:
-  - preflight - ``port_taken`` no longer blocks on a load balancer that listens beside ``kube_apiserver_bind_address``.
+  - preflight - ``port_taken`` no longer blocks on a load balancer that listens beside ``kube_apiserver_bind_address``,
+    if the host is installed or ``kubeadm_ignore_preflight_errors`` lists the port.

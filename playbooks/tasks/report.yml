@@ -18,6 +18,7 @@
   k8n.cluster.between_check:
     probes: "{{ _k8n_probes }}"
     settings: __k8n_settings
+    batch: "{{ __k8n_wanted.run.batch }}"
   register: __k8n_compared
   run_once: true
 

@@ -26,6 +26,7 @@ class ActionModule(ControllerAction):
     spec: ClassVar = {
         "probes": {"type": "raw", "required": True},
         "settings": {"type": "raw", "default": {}},
+        "batch": {"type": "bool", "default": False},
     }
     results = ("settings",)
     results_of_hosts = ("probes",)
@@ -42,7 +43,10 @@ class ActionModule(ControllerAction):
             {
                 host: _node(task_vars["hostvars"][host], found.get(host))
                 for host in _groups.hosts(groups)
+                # Under --limit, a new host must not take the address or name of one outside the limit.
+                if host in found or (found and not arguments["batch"])
             },
+            () if arguments["batch"] else _groups.hosts(groups, ("kube_control_plane",)),
         )
 
 

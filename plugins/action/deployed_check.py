@@ -42,12 +42,13 @@ class ActionModule(ControllerAction):
         folder = hostvars[hosts[0]].get("inventory_dir") if hosts and arguments["recorded"] else ""
         return kept.check(
             groups,
-            {
-                host: {name: Settled(hostvars[host]).get(name) for name in ADDRESSES}
-                for host in hosts
-            },
+            {host: _addresses(Settled(hostvars[host])) for host in hosts},
             arguments["settings"],
             states,
             Path(str(folder)) if folder else None,
             arguments["planned"],
         )
+
+
+def _addresses(variables: Settled) -> dict[str, Any]:
+    return {name: variables.get(name) for name in ADDRESSES}

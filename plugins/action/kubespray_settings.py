@@ -10,9 +10,12 @@ from pathlib import Path
 from typing import Any
 
 from ansible import constants as C
-from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.model import Unknown
+from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.model import Unknown, all_unknown
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.reasons import NO_SETTINGS
-from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.requirements import evaluate
+from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.requirements import (
+    evaluate,
+    model,
+)
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.settings import (
     downloads as download_checks,
 )
@@ -105,6 +108,5 @@ def _first(task_vars: dict[str, Any], *groups: str) -> str:
 
 
 def _nothing(why: str = NO_SETTINGS) -> dict[str, Any]:
-    judged = wrong.unknown(why).add((), [Unknown(each.id, why) for each in download_checks.CHECKS])
-    judged.join(evaluate.unknown(why))
+    judged = all_unknown((*wrong.CHECKS, *download_checks.CHECKS, *model.CHECKS), why)
     return {**collect.NOTHING, **judged.as_result()}

@@ -40,6 +40,12 @@ options:
       - Without it nothing is said of the networks of pods and services.
     type: raw
     default: {}
+  batch:
+    description:
+      - Compare only the hosts in O(probes), because a later merge compares all hosts of the inventory.
+    type: bool
+    default: false
+    version_added: 0.2.0
 """
 
 EXAMPLES = r"""

@@ -135,6 +135,11 @@ network:
         - With calico that is a block, and a node can take several.
       type: list
       elements: int
+    calico_pools:
+      description: The values of C(calico_pool_cidr) and C(calico_pool_cidr_ipv6), if they are set and used.
+      type: list
+      elements: str
+      version_added: 0.2.0
     encapsulation:
       description: What packets of pods are put into between hosts, V(null) if into nothing.
       type: str
@@ -152,6 +157,7 @@ network:
     services: [10.233.0.0/18]
     dns: [10.233.0.3, 10.233.0.4, 169.254.25.10]
     node_prefixes: [26]
+    calico_pools: []
     encapsulation: vxlan
     mtu: null
 kernel:

@@ -181,6 +181,8 @@ class CheckAction(ActionBase):
 
     def value(self, variables: dict[str, Any], name: str, default: object = None) -> Any:
         """A variable of the host as the inventory has it, whatever the host says; the default where it has no value."""
+        if name not in self.host_variables(variables):
+            return default
         own = self.host_variables(without_facts.of_task(variables))
         template = self._templar.copy_with_new_env(available_variables=own).template
         # One that is made of facts has no value before there are any.

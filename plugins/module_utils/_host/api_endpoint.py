@@ -9,8 +9,14 @@
 
 from __future__ import annotations
 
+import errno
+import re
 import socket
-from typing import Any, Mapping
+from pathlib import Path
+from typing import Any, Mapping, Sequence
+
+from .files import text
+from .processes import commands
 
 # Longer than the 3 s after which the kernel gives up on ARP, which tells a missing host from dropped packets.
 _CONNECT_SECONDS = 5.0
@@ -20,9 +26,10 @@ _MAX_ADDRESSES = 3
 
 
 def collect(wants: Mapping[str, Any]) -> dict[str, Any]:
-    """state: unresolved, open, http, refused, timeout or unreachable; None if no connection was tried.
+    """state: unresolved, open, http, refused, timeout, absent or unreachable; None if no connection was tried.
 
-    error: the reason; virtual: whether the endpoint is kube-vip's address.
+    error: the reason; virtual: whether the endpoint is kube-vip's address. absent means that there is a route, but
+    no machine has the address; keepalived then says whether this host may bring it up.
     """
     wanted = wants.get("api_endpoint")
     found: dict[str, Any] = {"state": None, "error": None, "virtual": False}
@@ -39,11 +46,27 @@ def collect(wants: Mapping[str, Any]) -> dict[str, Any]:
         return {**found, "virtual": True}
     for address in addresses[:_MAX_ADDRESSES]:
         result = _connect(address, wanted["port"], _CONNECT_SECONDS)
-        if found["state"] is None or result["state"] != "unreachable":
+        if found["state"] is None or result["state"] not in ("absent", "unreachable"):
             found.update(result)
         if result["error"] is None:
             break
+    if found["state"] == "absent":
+        found["keepalived"] = keepalived_manages(addresses)
     return found
+
+
+def keepalived_manages(addresses: Sequence[str], root: Path = Path("/")) -> bool:
+    """Whether keepalived runs or is a static pod, and its configuration does not rule out these addresses."""
+    if not (
+        any(commands("keepalived", root / "proc"))
+        or text(root / "etc/kubernetes/manifests/keepalived.yaml")
+    ):
+        return False
+    config = text(root / "etc/keepalived/keepalived.conf")
+    if config is None:
+        return True
+    words = re.findall(r"[\w.:]+", re.sub("[#!].*", "", config).lower())
+    return any(word in addresses or word.startswith("include") for word in words)
 
 
 def _connect(address: str, port: int, seconds: float) -> dict[str, Any]:
@@ -55,7 +78,8 @@ def _connect(address: str, port: int, seconds: float) -> dict[str, Any]:
     except socket.timeout:
         return {"state": "timeout", "error": f"no answer in {seconds:g} s"}
     except OSError as exc:
-        return {"state": "unreachable", "error": exc.strerror or str(exc)}
+        state = "absent" if exc.errno == errno.EHOSTUNREACH else "unreachable"
+        return {"state": state, "error": exc.strerror or str(exc)}
 
 
 def _is_plain_http(connection: socket.socket) -> bool:

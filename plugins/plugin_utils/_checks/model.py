@@ -178,3 +178,8 @@ class Judged:
             "unknown": [each._asdict() for each in self.unknown],
             "skipped": [each._asdict() for each in self.skipped],
         }
+
+
+def all_unknown(checks: Iterable[Check], reason: str) -> Judged:
+    """The result of checks that could not run."""
+    return Judged(unknown=[Unknown(check.id, reason) for check in checks])

@@ -9,12 +9,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
 from ..isolation import isolated, isolated_by_place
 from ..model import Judged, by_place
-from . import addresses, clones, sizes, subnets
+from . import addresses, clones, first_install, sizes, subnets
 
 
 def known(probes: Mapping[str, object]) -> dict[str, Mapping[str, Any]]:
@@ -35,12 +35,14 @@ def check(
     nodes: int,
     others: Iterable[str] = (),
     inventory: Mapping[str, addresses.Node] | None = None,
+    control_plane: Sequence[str] = (),
 ) -> dict[str, Any]:
     """What between_check returns.
 
     found is what known() returned, settings the result of kubespray_settings; nodes is the number of hosts that get a
     part of the pod network, others are the addresses of the cluster's hosts that are not in found.
-    inventory has all hosts of the cluster; the address checks apply only to these.
+    inventory has the hosts whose addresses and names are compared. control_plane is empty in a batch, which
+    leaves first_install.py to the merge.
     """
     network = settings.get("network")
     judged = {host: Judged() for host in found}
@@ -56,12 +58,24 @@ def check(
     )
     inventory = inventory or {}
     by_addresses = by_place(addresses.judge(inventory))
+    by_endpoint = by_place(
+        isolated_by_place(
+            dict.fromkeys(found, first_install.ENDPOINT),
+            first_install.load_balancer,
+            found,
+            control_plane,
+        )
+    )
     for host, of_host in judged.items():
+        of_host.add((), by_endpoint.get(host, ()))
         of_host.add(clones.CHECKS, by_clones.get(host, ()))
         of_host.add(subnets.CHECKS, by_subnets.get(host, ()))
         if host in inventory:
             of_host.add(addresses.CHECKS, by_addresses.get(host, ()))
     cluster = Judged().add(sizes.CHECKS, isolated(sizes.CHECKS, sizes.judge, network, nodes))
+    cluster.add(
+        (), isolated(first_install.POOL, first_install.calico_pools, found, control_plane, network)
+    )
     return {
         "hosts": {host: of_host.as_dict() for host, of_host in judged.items()},
         "cluster": cluster.as_dict(),

@@ -10,7 +10,8 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from functools import cache
 from typing import Any, NamedTuple
 
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import Problem, block, warn
@@ -58,14 +59,19 @@ def judge(
 ) -> Iterator[tuple[str, Finding]]:
     """Each finding with its host; networks maps each to its host.network, settings is that of kubespray_settings.
 
-    others are addresses of hosts of the cluster of which nothing is known now.
+    others are addresses of hosts of the cluster of which nothing is known now. They are slow to read, and only
+    needed for a route into the pod subnet.
     """
     wanted = read(settings)
-    nodes = _addresses(networks).union(others)
+    probed, remaining = _addresses(networks), cache(lambda: frozenset(others))
+
+    def is_node(address: str) -> bool:
+        return address in probed or address in remaining()
+
     calico = isinstance(settings, Mapping) and settings.get("plugin") == "calico"
     conflicts: dict[_Conflict, list[str]] = {}
     for host, network in networks.items():
-        for conflict in dict.fromkeys(_conflicts(network, wanted, nodes, calico)):
+        for conflict in dict.fromkeys(_conflicts(network, wanted, is_node, calico)):
             conflicts.setdefault(conflict, []).append(host)
     told: set[tuple[str, str]] = set()
     for conflict, hosts in conflicts.items():
@@ -123,7 +129,10 @@ def _unknown(network: Mapping[str, Any] | None, wanted: list[Wanted]) -> Iterato
 
 
 def _conflicts(
-    network: Mapping[str, Any] | None, wanted: list[Wanted], nodes: frozenset[str], calico: bool
+    network: Mapping[str, Any] | None,
+    wanted: list[Wanted],
+    is_node: Callable[[str], bool],
+    calico: bool,
 ) -> Iterator[_Conflict]:
     inside = set()
     for text in _own_addresses(network):
@@ -133,7 +142,7 @@ def _conflicts(
                 inside.add(parse(text))
                 yield _Conflict(each, "address", str(address.network_address))
     found = [parse(text) for text in _own_addresses(network)]
-    found += map(parse, _foreign_routes(network, wanted, nodes, calico))
+    found += map(parse, _foreign_routes(network, wanted, is_node, calico))
     for other in dict.fromkeys(found):
         for each in wanted:
             # The network of an address that is in it has been said.
@@ -144,7 +153,10 @@ def _conflicts(
 
 
 def _foreign_routes(
-    network: Mapping[str, Any] | None, wanted: list[Wanted], nodes: frozenset[str], calico: bool
+    network: Mapping[str, Any] | None,
+    wanted: list[Wanted],
+    is_node: Callable[[str], bool],
+    calico: bool,
 ) -> Iterator[str]:
     """The destinations of all routes except those that a CNI plugin without a tunnel sets to other nodes' pods.
 
@@ -160,7 +172,7 @@ def _foreign_routes(
                 yield text
                 continue
             shape = str(route.get("dev")), to.prefixlen
-            if via in nodes:
+            if is_node(via):
                 current.add(shape)
             elif to in pods or not (calico and route.get("calico_protocol")):
                 unexplained.append((text, shape))

@@ -73,7 +73,15 @@ def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
             _ID,
             f"{balancer} is unreachable: {error}. kubeadm and the kubelet connect to it.",
             "Start the load balancer, or correct its address, the routes and the firewall. Kubespray does not install "
-            "it. If its address appears only once an API server runs, waive this check.",
+            "it.",
+        )
+    elif state == "absent":
+        # between_hosts/first_install.py blocks unless a host of the cluster will bring the address up.
+        yield warn(
+            _ID,
+            f"{balancer} is unreachable: {error}. That is harmless only if its address appears once an API server "
+            "runs.",
+            "Check the address in loadbalancer_apiserver and the load balancer's health check.",
         )
     elif state == "http":
         yield warn(

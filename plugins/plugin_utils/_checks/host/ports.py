@@ -18,7 +18,6 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
     Fix,
     block,
     on_host,
-    warn,
 )
 
 from ..._text.outside import address, word
@@ -117,11 +116,11 @@ def _beside_api_server(
 ) -> Iterator[Finding]:
     name = f"Port-{taken['port']}"
     if _API_ADDRESS in _bind_addresses(taken, host) and refusals.count(kubeadm, host, name):
-        yield warn(
+        yield block(
             "port_taken",
             f"Port {taken['port']} is in use on {taken['address']}. The API server can listen beside it, but kubeadm's "
             f"own preflight tests all addresses and fails with {name}.",
-            f"Set {refusals.accept(name)}.",
+            f"Add {name} to the list kubeadm_ignore_preflight_errors.",
         )
 
 

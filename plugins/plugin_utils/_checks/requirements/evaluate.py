@@ -44,10 +44,6 @@ def judge(values: Values) -> Judged:
     return Judged().add(CHECKS, findings)
 
 
-def unknown(reason: str) -> Judged:
-    return Judged().add(CHECKS, [Unknown(check.id, reason) for check in CHECKS])
-
-
 def _apply(check: str, rule: Rule, variables: Variables) -> Iterator[Finding]:
     def shown(match: re.Match[str]) -> str:
         value = str(found) if match[1] == "found" else variables.text(match[1])

@@ -95,11 +95,6 @@ def judge(
     )
 
 
-def unknown(reason: str) -> Judged:
-    """Where the settings could not be looked at."""
-    return Judged().add(CHECKS, [Unknown(check.id, reason) for check in CHECKS])
-
-
 def _kubernetes(found: versions.Kubernetes) -> Iterator[Finding]:
     if found.wanted is None or not found.known:
         yield Unknown("kube_version_unknown", NO_SETTINGS)

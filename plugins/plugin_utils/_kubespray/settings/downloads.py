@@ -48,7 +48,9 @@ def read(
     enabled = _enabled(values)
     defaults = values.raw("download_defaults")
     username = isinstance(defaults, Mapping) and "username" in defaults
-    by_machine = {machine: values.on(machine) for machine in machines or [values.machine]}
+    by_machine = {
+        machine: values.on(machine).resolved() for machine in machines or [values.machine]
+    }
     for name, download in enabled:
         groups = [str(group) for group in download.get("groups") or []]
         if values.truth(download.get("file")):
@@ -184,6 +186,7 @@ def _registries(values: Values, pulls: Sequence[_Pull]) -> list[dict[str, Any]]:
 def wrong(values: Values) -> dict[str, str]:
     """The variables that name downloads whose value is no address, each with its value."""
     found = {}
+    values = values.resolved()
     for name, download in _enabled(values):
         url = values.evaluate(download.get("url")) if values.truth(download.get("file")) else None
         # Ansible's get_url fetches ftp:// and file:// as well.

@@ -40,6 +40,11 @@ def read(values: Values) -> dict[str, Any]:
         "services": _networks(values, "kube_service_subnets"),
         "dns": [dns for name in _DNS if (dns := values.text(name))],
         "node_prefixes": _node_prefixes(values, plugin, ipv4, ipv6),
+        "calico_pools": [
+            pool
+            for used, name in ((ipv4, "calico_pool_cidr"), (ipv6, "calico_pool_cidr_ipv6"))
+            if plugin == "calico" and used and (pool := values.text(name))
+        ],
         "encapsulation": encapsulation(values, plugin),
         "mtu": mtu,
     }

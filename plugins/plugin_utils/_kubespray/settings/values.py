@@ -20,8 +20,20 @@ from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.template import Templar
 
 from ..._ansible.templates import ERRORS, trusted
-from ..._text.outside import is_vaulted
+from ..._text.outside import is_vaulted, is_word
 from ..assertions.judge import truth
+
+# Many download URLs and checksums refer to these. Later ones refer to earlier ones.
+_COMMON = (
+    "host_architecture",
+    "image_arch",
+    "kube_version",
+    "kube_major_version",
+    "kube_major_next_version",
+    "etcd_version",
+    "containerd_version",
+    "calico_version",
+)
 
 
 class Values:
@@ -42,6 +54,15 @@ class Values:
         """The same variables on a host that is such a machine."""
         facts = {**self._variables["ansible_facts"], "architecture": machine}
         return self.beside({"ansible_architecture": machine, "ansible_facts": facts})
+
+    def resolved(self) -> Values:
+        """The same with _COMMON evaluated once, instead of at each use. Call on() before this, not after it."""
+        values = self
+        for name in _COMMON:
+            value = values.get(name)
+            if isinstance(value, str) and is_word(value):
+                values = values.beside({name: value})
+        return values
 
     def of_groups(self, *names: str) -> Values:
         """The same variables on a host of these groups."""

@@ -76,6 +76,6 @@ def test_every_value_of_between_check_is_documented() -> None:
 
 def test_the_options_of_between_check_are_documented() -> None:
     documented = yaml.safe_load(between_check.DOCUMENTATION)["options"]
-    described = {name: {key: value for key, value in option.items() if key != "description"}
+    described = {name: {key: value for key, value in option.items() if key not in ("description", "version_added")}
                  for name, option in documented.items()}  # fmt: skip
     assert described == between_action.ActionModule.spec

@@ -106,6 +106,8 @@ def test_a_load_balancer_without_a_backend_does_not_block(reply, state, monkeypa
     ("state", "virtual", "ran", "expected"),
     [
         ("unreachable", False, False, ["block"]),
+        ("absent", False, False, ["warn"]),
+        ("absent", True, False, []),
         ("timeout", False, False, ["warn"]),
         ("unreachable", True, False, []),
         ("refused", True, False, ["warn"]),
@@ -304,7 +306,7 @@ CACHE = "enable_nodelocaldns: true, nodelocaldns_ip: 169.254.25.10"
         ("", "192.0.2.9", 6443, ["block"]),
         (BOUND, "0.0.0.0", 6443, ["block"]),
         (BOUND, "::ffff:c000:202", 6443, ["block"]),
-        (BOUND, "192.0.2.9", 6443, ["warn"]),
+        (BOUND, "192.0.2.9", 6443, ["block"]),
         (f"{BOUND}, ignored: [port-6443]", "192.0.2.9", 6443, []),
         (CACHE, "0.0.0.0", 53, ["block"]),
         (CACHE, "127.0.0.53", 53, []),
@@ -322,3 +324,9 @@ def test_a_port_is_taken_only_on_the_same_address(text, address, port, expected)
     assert [
         each[1] for each in levels(judged("ports", host_with(text), {"taken": [taken]}))
     ] == expected
+
+
+def test_a_listener_beside_an_installed_api_server_passes():
+    taken = {"protocol": "tcp", "port": 6443, "address": "192.0.2.9", "process": "haproxy"}
+    found = {"taken": [taken], "kubeadm": {"ran": True}}
+    assert judged("ports", host_with(BOUND), found).passed == ["port_taken"]

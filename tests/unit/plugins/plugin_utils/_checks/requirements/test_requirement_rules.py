@@ -116,8 +116,6 @@ FAULTS = {
         f"{IPV6}, kube_service_addresses_ipv6: 'fd01::/64'",
         f"{FLANNEL}, kube_pods_subnet: 10.0.0.0/8, kube_network_node_prefix: 25",
         f"{FLANNEL}, {IPV6}, kube_network_node_prefix_ipv6: 120",
-        "calico_pool_cidr: 10.233.0.0/16",
-        f"{IPV6}, calico_pool_cidr_ipv6: 'fd02::/64'",
         "kube_network_plugin: cilium",
         "cilium_deploy_additionally: true",
         f"{CILIUM}, kube_network_plugin_multus: true",
@@ -131,6 +129,8 @@ FAULTS = {
         "kube_network_plugin: custom_cni, custom_cni_manifests: [/nonexistent/cni.yml]",
     ],
     ("network_misconfigured", "warn"): [
+        "calico_pool_cidr: 10.233.0.0/16",
+        f"{IPV6}, calico_pool_cidr_ipv6: 'fd02::/64'",
         f"{CILIUM}, cilium_l2announcements: true",
         f"{CILIUM}, cilium_tunnel_mode: disabled, cilium_enable_ipv4: true, cilium_enable_ipv4_masquerade: true",
         f"{CILIUM}, cilium_auto_direct_node_routes: true",

@@ -13,6 +13,7 @@ from typing import Any
 import pytest
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import block
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.templates import trusted
+from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.model import all_unknown
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.settings import wrong
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import versions
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings import (
@@ -79,6 +80,7 @@ def test_two_stacks_have_two_networks_each_with_its_prefix(values: Make) -> None
         "services": ["10.1.0.0/16", "fd01::/112"],
         "dns": ["10.1.0.3", "10.1.0.4", "169.254.25.10"],
         "node_prefixes": [24, 64],
+        "calico_pools": [],
         "encapsulation": None,
         "mtu": 1400,
     }
@@ -631,7 +633,7 @@ def test_what_is_said_of_wrong_settings() -> None:
         ),
     ]
     assert wrong.judge([], {}, GOOD).passed == [check.id for check in wrong.CHECKS]
-    assert [each.id for each in wrong.unknown("Why.").unknown] == [
+    assert [each.id for each in all_unknown(wrong.CHECKS, "Why.").unknown] == [
         check.id for check in wrong.CHECKS
     ]
 
@@ -674,3 +676,14 @@ def test_mirrors_of_another_form(values: Make, given: object, said: str) -> None
         images.misshapen(values(container_manager="crio", containerd_registries_mirrors=given))
         == ""
     )
+
+
+def test_each_architecture_evaluates_its_own_variables(values):
+    given = values(
+        host_architecture=trusted("{{ ansible_architecture }}"),
+        image_arch=trusted("linux-{{ host_architecture }}"),
+        kube_version=trusted("{{ missing }}"),
+    )
+    for machine in ("x86_64", "aarch64"):
+        assert given.on(machine).resolved().raw("image_arch") == f"linux-{machine}"
+    assert given.resolved().raw("kube_version") == "{{ missing }}"

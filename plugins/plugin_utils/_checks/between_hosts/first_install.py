@@ -1,0 +1,73 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""Findings of other checks that block depending on the state of the control plane hosts.
+
+Those checks see one host or only the inventory, so they warn.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Any
+
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import block
+
+from ..model import Finding
+from ..probed import found
+from . import wanted
+
+POOL, ENDPOINT = "network_misconfigured", "api_endpoint_unreachable"
+
+
+def calico_pools(
+    probed: Mapping[str, Any], control_plane: Sequence[str], network: Mapping[str, Any] | None
+) -> Iterator[Finding]:
+    """Kubespray compares a pool with the pod subnet only when it creates the pool."""
+    if {found(probed, host, "kubeadm", "ran") for host in control_plane} != {False}:
+        return
+    subnets = {each.network.version: each for each in wanted.read(network) if each.what == "pod"}
+    for pool in filter(None, map(wanted.parse, found(network, "calico_pools") or ())):
+        pods = subnets.get(pool.version)
+        if pods and pool != pods.network and not wanted.holds(pods.network, pool):
+            yield block(
+                POOL,
+                f"The cluster is not installed yet, and Kubespray refuses to create the Calico pool {pool} outside "
+                f"{pods.variable} ({pods.network}).",
+                f"Set calico_pool_cidr{'_ipv6' if pool.version == 6 else ''}: {pods.network}.",
+            )
+
+
+def load_balancer(
+    probed: Mapping[str, Any], control_plane: Sequence[str]
+) -> Iterator[tuple[str, Finding]]:
+    """keepalived that tracks the API server holds its virtual IP back until one runs."""
+    if not control_plane:
+        return
+    endpoints = {host: found(each, "api_endpoint") or {} for host, each in probed.items()}
+    fix = "Start the load balancer, or correct its address, the routes and the firewall."
+    if any(each.get("state") == "open" for each in endpoints.values()):
+        reason = "although other hosts connect to it"
+    elif any(each.get("keepalived") for each in endpoints.values()):
+        # Also on an installed cluster: a run may be needed to bring the API servers back.
+        return
+    elif all(endpoints.get(host) for host in control_plane):
+        reason = "and no keepalived in the cluster manages its address"
+        fix += (
+            " If another machine brings the address up once an API server runs, waive this check."
+        )
+    else:
+        return
+    problem = block(
+        ENDPOINT,
+        f"This host cannot reach the API load balancer (loadbalancer_apiserver), {reason}. kubeadm and the kubelet "
+        "connect to it.",
+        fix,
+    )
+    for host, each in endpoints.items():
+        if each.get("state") == "absent" and not each.get("virtual"):
+            yield host, problem

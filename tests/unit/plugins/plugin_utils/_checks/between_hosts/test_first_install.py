@@ -1,0 +1,99 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What between_check concludes from the other hosts, and which of their variables it reads."""
+
+from __future__ import annotations
+
+import pytest
+from ansible.parsing.dataloader import DataLoader
+from ansible_collections.k8n.cluster.plugins.action.between_check import ActionModule
+from ansible_collections.k8n.cluster.plugins.module_utils._host.api_endpoint import (
+    keepalived_manages,
+)
+from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings import network
+from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings.values import Values
+
+ABSENT = {"state": "absent"}
+CALICO = {
+    "kube_network_plugin": "calico", "ipv4_stack": True, "ipv6_stack": True,
+    "kube_pods_subnets": "10.233.64.0/18,fd01::/64",
+}  # fmt: skip
+
+
+class HostVars(list):
+    """Records the hosts that are read."""
+
+    def __getitem__(self, host):
+        self.append(host)
+        return {"group_names": []}
+
+
+def compare(found, variables=None, batch=False):
+    arguments = {
+        "probes": {host: {"host": each} for host, each in found.items()},
+        "settings": {"network": network.read(Values(variables or {}, DataLoader()))},
+        "batch": batch,
+    }
+    task_vars = {
+        "groups": {"kube_control_plane": ["cp"], "kube_node": ["w"]},
+        "hostvars": HostVars(),
+    }
+    return {**ActionModule.act(None, arguments, task_vars), "read": task_vars["hostvars"]}
+
+
+@pytest.mark.parametrize(
+    ("variables", "ran", "fixes"),
+    [
+        ({"calico_pool_cidr": "10.233.0.0/16"}, False, ["Set calico_pool_cidr: 10.233.64.0/18."]),
+        ({"calico_pool_cidr_ipv6": "fd02::/64"}, False, ["Set calico_pool_cidr_ipv6: fd01::/64."]),
+        ({"calico_pool_cidr": "10.9.0.0/16"}, True, []),
+        ({"calico_pool_cidr": "10.9.0.0/16"}, None, []),
+        ({"calico_pool_cidr": "10.233.64.0/18"}, False, []),
+        ({"calico_pool_cidr": "10.233.64.0/20"}, False, []),
+        ({"calico_pool_cidr": "10.9.0.0/16", "kube_network_plugin": "flannel"}, False, []),
+    ],
+)
+def test_a_pool_outside_the_pod_subnet_blocks_only_a_new_cluster(variables, ran, fixes):
+    problems = compare({"cp": {"kubeadm": {"ran": ran}}}, CALICO | variables)["cluster"]["problems"]
+    assert [each["fix"] for each in problems if each["severity"] == "block"] == fixes
+
+
+@pytest.mark.parametrize(
+    ("endpoints", "blocked"),
+    [
+        ({"cp": ABSENT, "w": ABSENT}, ["cp", "w"]),
+        ({"cp": {**ABSENT, "keepalived": True}, "w": ABSENT}, []),
+        ({"cp": {"state": "open"}, "w": ABSENT}, ["w"]),
+        ({"cp": {**ABSENT, "virtual": True}}, []),
+        ({"w": ABSENT}, []),
+    ],
+)
+def test_an_absent_load_balancer_blocks_unless_a_host_may_bring_it_up(endpoints, blocked):
+    hosts = compare({host: {"api_endpoint": each} for host, each in endpoints.items()})["hosts"]
+    assert [
+        (host, each["id"], each["severity"]) for host in hosts for each in hosts[host]["problems"]
+    ] == [(host, "api_endpoint_unreachable", "block") for host in blocked]
+
+
+@pytest.mark.parametrize(
+    ("started_by", "config", "expected"),
+    [
+        ("proc/7/comm", "virtual_ipaddress { 192.0.2.9/24 }", True),
+        ("etc/kubernetes/manifests/keepalived.yaml", "virtual_ipaddress { 192.0.2.9 }", True),
+        ("proc/7/comm", "include conf.d/*", True),
+        ("proc/7/comm", "virtual_ipaddress { 192.0.2.90 } ! 192.0.2.9", False),
+        ("nothing", "virtual_ipaddress { 192.0.2.9 }", False),
+    ],
+)
+def test_keepalived_must_start_and_have_the_address(started_by, config, expected, tmp_path):
+    for name, text in ((started_by, "keepalived\n"), ("etc/keepalived/keepalived.conf", config)):
+        (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
+        (tmp_path / name).write_text(text)
+    assert keepalived_manages(["192.0.2.9"], tmp_path) is expected
+
+
+@pytest.mark.parametrize(("batch", "read"), [(True, ["w"]), (False, ["cp", "w"])])
+def test_a_host_is_read_once_and_only_in_its_own_batch(batch, read):
+    assert compare({"w": {"network": {}}}, batch=batch)["read"] == read
