@@ -1,0 +1,34 @@
+---
+# SPDX-FileCopyrightText: 2026 k8n contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+- name: Create Kubespray's groups
+  ansible.builtin.import_playbook: k8n.cluster.dynamic_groups
+
+- name: Check the inventory
+  hosts: all:localhost
+  gather_facts: false
+  become: false
+  any_errors_fatal: true
+  strategy: linear
+  tasks:
+    - name: Check the groups and variables
+      k8n.cluster.inventory_check:
+      run_once: true
+
+- name: Reach the hosts and lock the cluster
+  ansible.builtin.import_playbook: k8n.cluster.lock
+
+- name: Maintain the hosts
+  hosts: all:localhost
+  gather_facts: false
+  become: false
+  any_errors_fatal: true
+  strategy: linear
+  tasks:
+    - name: Plan and run the maintenance
+      k8n.cluster.cluster_maintain:
+      run_once: true
+      register: k8n_maintain_result
+
+- name: Unlock the cluster
+  ansible.builtin.import_playbook: k8n.cluster.unlock

@@ -1,0 +1,166 @@
+---
+# SPDX-FileCopyrightText: 2026 k8n contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# A child run of maintain. The extra variable _k8n_maintain names the hosts of each play; the other plays have none.
+- name: Reach the hosts
+  ansible.builtin.import_playbook: k8n.cluster.reach
+
+- name: Forecast the drains
+  hosts: "{{ _k8n_maintain.forecast | default('all:!all', true) }}"
+  gather_facts: false
+  become: true
+  strategy: linear
+  vars: &variables
+    _k8n_maintain: {}
+    _k8n_host: "{{ _k8n_maintain.hosts[inventory_hostname] }}"
+  tasks:
+    - name: Read the pods and disruption budgets
+      k8n.cluster.drain_forecast:
+        nodes: "{{ _k8n_maintain.selectors | list }}"
+        pod_selectors: "{{ _k8n_maintain.selectors }}"
+        bin_dir: "{{ bin_dir | default(omit) }}"
+        kube_config_dir: "{{ kube_config_dir | default(omit) }}"
+      register: __k8n_forecast
+
+    - &report
+      name: Return the results
+      k8n.cluster.cluster_maintain:
+        report_to: "{{ _k8n_maintain.report_to }}"
+      run_once: true
+
+- name: Drain and do the work
+  hosts: "{{ _k8n_maintain.work | default('all:!all', true) }}"
+  gather_facts: false
+  become: true
+  any_errors_fatal: true
+  strategy: linear
+  vars: *variables
+  tasks:
+    - name: Cordon and drain the node
+      k8n.cluster.node_drain:
+        node: "{{ _k8n_host.node }}"
+        state: drained
+        pod_selector: "{{ _k8n_host.pod_selector }}"
+        attempts: "{{ _k8n_host.attempts }}"
+        bin_dir: "{{ hostvars[_k8n_maintain.api_host].bin_dir | default(omit) }}"
+        kube_config_dir: "{{ hostvars[_k8n_maintain.api_host].kube_config_dir | default(omit) }}"
+      delegate_to: "{{ _k8n_maintain.api_host }}"
+      when: _k8n_host.node | length > 0
+
+    # The plan has checked that the container runtime is on hold.
+    - name: Update the packages with apt
+      ansible.builtin.apt:
+        update_cache: true
+        upgrade: dist
+        lock_timeout: 300
+      when: _k8n_host.apt
+
+    - name: Update the packages with dnf
+      ansible.builtin.dnf:
+        name: "*"
+        state: latest
+        update_only: true
+        update_cache: true
+        exclude: "{{ _k8n_maintain.exclude }}"
+        lock_timeout: 300
+      when: _k8n_host.dnf
+
+    - name: Gather facts for the task file
+      ansible.builtin.setup:
+        gather_subset: [min]
+      when: _k8n_host.tasks | length > 0
+
+    - name: Run the task file
+      ansible.builtin.include_tasks: "{{ _k8n_host.tasks }}"
+      when: _k8n_host.tasks | length > 0
+
+# A play of its own: it follows the handlers of included roles, and a task file may use end_host.
+- name: Decide on the reboot
+  hosts: "{{ _k8n_maintain.work | default('all:!all', true) }}"
+  gather_facts: false
+  become: true
+  any_errors_fatal: true
+  strategy: linear
+  vars: *variables
+  tasks:
+    - &system
+      name: Read whether a reboot is required
+      k8n.cluster.maintenance_probe:
+      timeout: 300
+      register: __k8n_system
+
+    - *report
+
+- name: Reboot
+  hosts: "{{ _k8n_maintain.reboot | default('all:!all', true) }}"
+  gather_facts: false
+  become: true
+  any_errors_fatal: true
+  strategy: linear
+  vars: *variables
+  tasks:
+    - name: Reboot the host
+      ansible.builtin.reboot:
+        msg: Reboot by k8n.cluster.maintain
+        reboot_timeout: "{{ _k8n_host.reboot_timeout }}"
+        connect_timeout: 10
+        # A container keeps the kernel's boot ID, but not the start time of its init.
+        boot_time_command: cat /proc/sys/kernel/random/boot_id && cut -d ' ' -f 22 /proc/1/stat
+      # For a connection that hangs. The module applies reboot_timeout twice.
+      timeout: "{{ 2 * _k8n_host.reboot_timeout + 120 }}"
+
+- name: Uncordon
+  hosts: "{{ _k8n_maintain.uncordon | default('all:!all', true) }}"
+  gather_facts: false
+  become: true
+  any_errors_fatal: true
+  strategy: linear
+  vars: *variables
+  tasks:
+    - name: Uncordon the node
+      k8n.cluster.node_drain:
+        node: "{{ _k8n_host.node }}"
+        state: uncordoned
+        bin_dir: "{{ hostvars[_k8n_maintain.api_host].bin_dir | default(omit) }}"
+        kube_config_dir: "{{ hostvars[_k8n_maintain.api_host].kube_config_dir | default(omit) }}"
+      delegate_to: "{{ _k8n_maintain.api_host }}"
+
+    - *report
+
+# Otherwise the other hosts would report on services that are still starting.
+- name: Wait for the services to start
+  hosts: "{{ _k8n_maintain.settle | default('all:!all', true) }}"
+  gather_facts: false
+  become: true
+  ignore_errors: true
+  ignore_unreachable: true
+  strategy: linear
+  vars:
+    _k8n_maintain: {}
+    _k8n_wait: "{{ __k8n_wanted.run.verify_wait_seconds | default(120, true) }}"
+  tasks:
+    - name: Probe the hosts until they settle
+      ansible.builtin.import_tasks: tasks/ask.yml
+
+- name: Inspect the cluster
+  hosts: "{{ _k8n_maintain.inspect | default('all:!all', true) }}"
+  gather_facts: false
+  become: true
+  # The parent run evaluates the results.
+  ignore_errors: true
+  ignore_unreachable: true
+  strategy: linear
+  vars:
+    _k8n_maintain: {}
+    _k8n_wait: "{{ __k8n_wanted.run.verify_wait_seconds | default(_k8n_maintain.wait | default(0), true) }}"
+  tasks:
+    - name: Probe the hosts
+      ansible.builtin.import_tasks: tasks/ask.yml
+
+    - *system
+
+    - name: Run the workload test
+      ansible.builtin.import_tasks: tasks/workload.yml
+      when: _k8n_maintain.test | default(false)
+
+    - *report

@@ -1,0 +1,115 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Plan and run rolling maintenance."""
+
+from __future__ import annotations
+
+import json
+import os
+import tempfile
+from collections.abc import Callable, Mapping, Sequence
+from functools import partial
+from pathlib import Path
+from typing import Any, ClassVar
+
+from ansible import context
+from ansible.utils.display import Display
+from ansible_collections.k8n.cluster.plugins.module_utils._cluster.maintenance import identity
+from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible import terminal
+from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.refused import RefusedError
+from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.settled import Settled
+from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.audit import waiver_variable
+from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import ControllerAction
+from ansible_collections.k8n.cluster.plugins.plugin_utils._execution import (
+    fix_options,
+    processes,
+    runs,
+    streams,
+)
+from ansible_collections.k8n.cluster.plugins.plugin_utils._execution.child import StoppedError
+from ansible_collections.k8n.cluster.plugins.plugin_utils._execution.parent import Parent
+from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import groups, quorum, roles
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.maintenance import (
+    options,
+    survey,
+)
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.maintenance.plan import Request
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.maintenance.roll import Roll
+
+display = Display()
+
+
+class ActionModule(ControllerAction):
+    """Glue: the inventory and child runs to plugin_utils/_lifecycle/maintenance."""
+
+    spec: ClassVar = {"report_to": {"type": "path"}}
+
+    def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+        if arguments["report_to"]:
+            _report(Path(arguments["report_to"]), task_vars)
+            return {"hosts": []}
+        parent, check_mode = Parent(self._loader, self._task), self._task.check_mode
+        request = self._request(parent, task_vars)
+        directory = Path(str(task_vars["hostvars"][request.core[0]]["inventory_dir"]))
+        # kubectl and the quorum checks need hosts outside --limit.
+        call = runs.caller(
+            parent, "k8n.cluster.maintain", directory, without=("subset",), cache_facts=False
+        )
+        roll = Roll(
+            request,
+            directory,
+            partial(_child, call),
+            partial(survey.read, task_vars["groups"], task_vars["hostvars"]),
+            lambda text: streams.say(fix_options.added(text)),
+        )
+        try:
+            plan = roll.prepare()
+            hosts = [host for batch in plan.batches() for host in batch]
+            if not check_mode:
+                asks = hosts and not streams.in_runner()
+                if asks and terminal.agreed(display, "Start the maintenance?", False) is False:
+                    raise RefusedError("", "Cancelled. Nothing changed.")
+                hosts = roll.execute(plan)
+        except (StoppedError, terminal.StoppedError) as exc:
+            raise RefusedError("", runs.INTERRUPTED) from exc
+        return {"changed": bool(hosts), "hosts": hosts}
+
+    def _request(self, parent: Parent, task_vars: Mapping[str, Any]) -> Request:
+        inventory, hostvars = task_vars["groups"], task_vars["hostvars"]
+        zones = {host: quorum.zone_of(Settled(hostvars[host])) for host in groups.hosts(inventory)}
+        reader = waiver_variable.readers(self, task_vars)
+        selected = {host: reader(host) for host in zones if host in task_vars["ansible_play_hosts"]}
+        if not selected:
+            raise RefusedError("", "No host of the cluster is selected. Check --limit.")
+        search = [Path.cwd(), *(Path(each).absolute().parent for each in context.CLIARGS["args"])]
+        core = [*inventory[roles.CONTROL_PLANE], *roles.etcd_members(inventory, hostvars)]
+        return Request(
+            options.read(selected, parent.extra_vars, search),
+            zones,
+            [*dict.fromkeys(core)],
+            identity(),
+            "KUBERNETES_SERVICE_HOST" in os.environ,
+        )
+
+
+def _child(call: Callable[[Sequence[str]], int], step: Mapping[str, Any]) -> survey.Results | None:
+    with tempfile.TemporaryDirectory(dir=processes.run_directory()) as name:
+        given, report = Path(name, "step.json"), Path(name, "report.json")
+        variables = {"_k8n_maintain": {**step, "report_to": str(report)}}
+        given.write_text(json.dumps(variables), encoding="utf-8")
+        if call(["k8n.cluster.maintain_hosts", "-e", f"@{given}"]) or not report.exists():
+            return None
+        results: survey.Results = json.loads(report.read_bytes())
+        return results
+
+
+def _report(path: Path, task_vars: Mapping[str, Any]) -> None:
+    hosts = {
+        host: task_vars["hostvars"].raw_get(host) for host in task_vars["ansible_play_hosts_all"]
+    }
+    results = {name: task_vars.get(f"__k8n_{name}", {}) for name in survey.REGISTERED_ONCE}
+    for name in survey.REGISTERED:
+        results[name] = {host: each.get(f"__k8n_{name}") for host, each in hosts.items()}
+    path.write_text(json.dumps(results, default=str), encoding="utf-8")

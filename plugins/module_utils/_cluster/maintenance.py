@@ -1,0 +1,92 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""What rolling maintenance needs to know of a host's operating system."""
+
+from __future__ import annotations
+
+import os
+import re
+import shutil
+from pathlib import Path
+from typing import Any
+
+from .._commands import run_read_only
+from .._host.files import line, text
+from .ask import BARE, AskError, output
+
+# Kubespray decides their versions.
+RUNTIME_PACKAGES = (
+    "containerd", "containerd.io", "cri-dockerd", "cri-o", "docker-ce", "docker-ce-cli", "docker.io", "kubeadm",
+    "kubelet",
+)  # fmt: skip
+# Without one of these, nothing creates /run/reboot-required.
+_NOTIFIERS = (
+    "usr/share/update-notifier/notify-reboot-required",
+    "etc/kernel/postinst.d/unattended-upgrades",
+)
+# Each with its exit status and output for "yes". dnf also exits with 1 on errors.
+_REBOOT_QUERIES = (
+    (["dnf", "needs-restarting", "-r"], 1, "Reboot is required"),
+    (["zypper", "needs-rebooting"], 102, ""),
+)
+_TIMEOUT_SECONDS = 30.0
+
+
+def collect(root: Path = Path("/")) -> dict[str, Any]:
+    """The result of maintenance_probe. Raises OSError and AskError."""
+    manager = "dnf" if shutil.which("dnf") else "apt" if shutil.which("apt-get") else ""
+    # A container keeps the kernel's boot ID when it restarts, but not the start time of its init.
+    started = (root / "proc/1/stat").read_bytes().rpartition(b")")[2].split()[19].decode()
+    found = identity(root)
+    return {
+        **found,
+        "boot": f"{found['boot_id']} {started}",
+        "reboot_required": reboot_required(root),
+        "package_manager": manager,
+        "unheld": _unheld() if manager == "apt" else [],
+    }
+
+
+def identity(root: Path = Path("/")) -> dict[str, str]:
+    """The running kernel and the PID namespace of this process. Both are empty without /proc."""
+    try:
+        namespace = os.readlink(root / "proc/self/ns/pid")
+    except OSError:
+        namespace = ""
+    boot_id = line(root / "proc/sys/kernel/random/boot_id") or ""
+    return {"boot_id": boot_id, "pid_namespace": namespace}
+
+
+def reboot_required(root: Path) -> bool | None:
+    """None if the operating system cannot tell."""
+    if (root / "run/reboot-required").exists():
+        return True
+    if (root / "etc/debian_version").exists():
+        return False if any((root / each).exists() for each in _NOTIFIERS) else _new_kernel(root)
+    for argv, status, words in _REBOOT_QUERIES:
+        done = run_read_only({"kind": "command", "argv": [*BARE, *argv]}, _TIMEOUT_SECONDS)
+        if done["rc"] == 0:
+            return False
+        if done["rc"] == status and words in done["stdout"]:
+            return True
+    return None
+
+
+def _new_kernel(root: Path) -> bool | None:
+    """Whether a kernel was installed since boot. dpkg sets the mtime to the build time, so this reads the ctime."""
+    booted = re.search(r"^btime (\d+)", text(root / "proc/stat") or "", re.MULTILINE)
+    images = {each.name: each.lstat().st_ctime for each in root.glob("boot/vmlinuz-*")}
+    if not booted or f"vmlinuz-{os.uname().release}" not in images:
+        return None
+    return max(images.values()) > int(booted[1])
+
+
+def _unheld() -> list[str]:
+    argv = ["dpkg", "--get-selections", *RUNTIME_PACKAGES]
+    listed = output(argv, _TIMEOUT_SECONDS, "dpkg --get-selections", AskError)
+    return re.findall(r"^([^\s:]+)\S*\s+install$", listed, re.MULTILINE)

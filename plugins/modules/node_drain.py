@@ -1,0 +1,126 @@
+#!/usr/bin/python
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: node_drain
+short_description: Drain or uncordon a node (building block)
+version_added: 0.2.0
+author:
+  - The k8n maintainers (@k8n)
+description:
+  - Runs kubectl as root on a control plane host, against that host's own API server.
+  - Like Kubespray's drain, it deletes C(emptyDir) data and pods that have no controller.
+extends_documentation_fragment:
+  - k8n.cluster.attributes.changes
+  - k8n.cluster.places.login
+  - k8n.cluster.building_block
+options:
+  node:
+    description: The name of the node.
+    type: str
+    required: true
+  state:
+    description: Whether to cordon and drain the node, or to uncordon it.
+    type: str
+    required: true
+    choices: [drained, uncordoned]
+  pod_selector:
+    description: A label selector that limits the drain.
+    type: str
+    default: ""
+  attempts:
+    description: The drain and its fallbacks, in order. If it is empty, the node is only cordoned.
+    type: list
+    elements: dict
+    default: []
+    suboptions:
+      grace_period:
+        description: Seconds for each pod to terminate. If negative, the pod's own value applies.
+        type: int
+        required: true
+      timeout:
+        description: The time limit of one drain, such as V(360s).
+        type: str
+        required: true
+      retries:
+        description: How often a failed drain is repeated.
+        type: int
+        default: 0
+      delay:
+        description: Seconds between retries.
+        type: int
+        default: 10
+      disable_eviction:
+        description: Delete the pods regardless of PodDisruptionBudgets.
+        type: bool
+        default: false
+"""
+
+EXAMPLES = r"""
+- name: Drain a node
+  k8n.cluster.node_drain:
+    node: node5
+    state: drained
+    attempts: [{grace_period: 300, timeout: 360s}]
+  become: true
+"""
+
+RETURN = r"""
+node:
+  description: The name of the node.
+  returned: success
+  type: str
+"""
+
+from typing import Any, Sequence
+
+from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.k8n.cluster.plugins.module_utils._arguments import LOGIN
+from ansible_collections.k8n.cluster.plugins.module_utils._cluster import node_drain
+from ansible_collections.k8n.cluster.plugins.module_utils._cluster.ask import BARE
+from ansible_collections.k8n.cluster.plugins.module_utils._cluster.kubernetes import Places
+
+
+def main() -> None:
+    """Run kubectl."""
+    attempt = {
+        "grace_period": {"type": "int", "required": True},
+        "timeout": {"type": "str", "required": True},
+        "retries": {"type": "int", "default": 0},
+        "delay": {"type": "int", "default": 10},
+        "disable_eviction": {"type": "bool", "default": False},
+    }
+    module = AnsibleModule(
+        argument_spec={
+            "node": {"type": "str", "required": True},
+            "state": {"type": "str", "required": True, "choices": ["drained", "uncordoned"]},
+            "pod_selector": {"type": "str", "default": ""},
+            "attempts": {"type": "list", "elements": "dict", "default": [], "options": attempt},
+            **LOGIN,
+        },
+        supports_check_mode=True,
+    )
+    given = module.params
+    places = Places(f"{given['bin_dir']}/kubectl", f"{given['kube_config_dir']}/admin.conf")
+    flags = [f"--cache-dir={module.tmpdir}", *(["--dry-run=client"] if module.check_mode else [])]
+
+    def kubectl(arguments: Sequence[str]) -> Any:
+        return module.run_command([*BARE, *places.command, *arguments, *flags])
+
+    node = given["node"]
+    try:
+        if given["state"] == "drained":
+            changed = node_drain.drain(kubectl, node, given["pod_selector"], given["attempts"])
+        else:
+            changed = node_drain.uncordon(kubectl, node)
+    except node_drain.KubectlError as exc:
+        module.fail_json(msg=str(exc))
+    module.exit_json(changed=changed, node=node)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,191 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""The variables of k8n.cluster.maintain, including Kubespray's drain variables."""
+
+from __future__ import annotations
+
+import os
+import re
+from collections.abc import Callable, Mapping, Sequence
+from pathlib import Path
+from typing import Any, NamedTuple
+
+import yaml
+from ansible.module_utils.parsing.convert_bool import boolean
+
+from ..._ansible.refused import RefusedError
+from ..._text.outside import show
+from .. import options as plan_options
+
+ALWAYS, IF_REQUIRED, NEVER = "always", "if_required", "never"
+RESTART = "k8n_maintain_restart"
+_TASKS = "k8n_maintain_tasks"
+# The value of a variable for one host, or None.
+Reader = Callable[[str], object]
+
+
+class Work(NamedTuple):
+    """What is done on each host. tasks is an absolute path, or empty."""
+
+    reboot: str
+    update: bool
+    tasks: str
+
+    def __str__(self) -> str:
+        reboot = {ALWAYS: "reboot", IF_REQUIRED: "reboot if required"}.get(self.reboot)
+        parts = (
+            "update packages" if self.update else "",
+            self.tasks and f"run {self.tasks}",
+            reboot,
+        )
+        return ", ".join(filter(None, parts))
+
+
+class HostOptions(NamedTuple):
+    """attempts and pod_selector are options of the module node_drain."""
+
+    attempts: Sequence[Mapping[str, Any]]
+    pod_selector: str
+    reboot_timeout: int
+
+
+class Options(NamedTuple):
+    """hosts has the selected hosts, in inventory order."""
+
+    work: Work
+    hosts: Mapping[str, HostOptions]
+    max_unavailable: str
+    budgets: Sequence[str]
+    restart: bool
+
+    def batch_size(self, workers: int) -> int:
+        number = int(self.max_unavailable.rstrip("%"))
+        return max(1, workers * number // 100) if self.max_unavailable.endswith("%") else number
+
+
+class _Variables:
+    """Collects the errors, and returns the default in place of an invalid value."""
+
+    def __init__(self, get: Reader, errors: list[str]) -> None:
+        self._get, self._errors = get, errors
+
+    def text(self, name: str, default: str, pattern: str = ".*", expected: str = "one line") -> str:
+        value = self._get(name)
+        if isinstance(value, (str, int)) and re.fullmatch(pattern, str(value)):
+            return str(value)
+        if value is not None:
+            self._errors.append(f"{name} is {show(value)}; expected {expected}.")
+        return default
+
+    def number(self, name: str, default: int, pattern: str = r"\d{1,6}") -> int:
+        return int(self.text(name, str(default), pattern, f"an integer such as {default}"))
+
+    def flag(self, name: str, default: bool) -> bool:
+        pattern = "(?i)true|false|yes|no|on|off|1|0"
+        return bool(boolean(self.text(name, str(default), pattern, "true or false")))
+
+
+def read(
+    readers: Mapping[str, Reader], extra: Mapping[str, Any], search: Sequence[Path]
+) -> Options:
+    """readers has each selected host; a relative task file is looked up in search. Raises RefusedError."""
+    errors: list[str] = []
+    variables = {host: _Variables(get, errors) for host, get in readers.items()}
+    shared = {_shared(each): host for host, each in variables.items()}
+    if len(shared) > 1:
+        errors.append(
+            f"The k8n_maintain_* variables differ between {' and '.join([*shared.values()][:2])}. Set the same work "
+            "and maximum for all hosts, or select one group with --limit."
+        )
+    work, max_unavailable = min(shared)
+    if not str(work):
+        errors.append(
+            f"k8n_maintain_reboot is never, and there is no other work. Set k8n_maintain_update or {_TASKS}."
+        )
+    if work.tasks:
+        work = work._replace(tasks=_task_file(work.tasks, search, errors))
+    hosts = {host: _of_host(each) for host, each in variables.items()}
+    # Only an extra variable: in group_vars it would prevent every resume.
+    restart = _Variables(extra.get, errors).flag(RESTART, False)
+    if errors:
+        listed = "\n".join(f"- {each}" for each in dict.fromkeys(errors))
+        raise RefusedError(listed, "Correct the variables above. Nothing changed.")
+    name = plan_options.ACCEPT_BUDGETS
+    budgets = plan_options.read({}, {name: readers[min(readers)](name)}).budgets
+    return Options(work, hosts, max_unavailable, budgets, restart)
+
+
+def _shared(given: _Variables) -> tuple[Work, str]:
+    reboot = given.text(
+        "k8n_maintain_reboot",
+        IF_REQUIRED,
+        f"{ALWAYS}|{IF_REQUIRED}|{NEVER}",
+        "always, if_required or never",
+    )
+    work = Work(
+        reboot, given.flag("k8n_maintain_update", False), given.text(_TASKS, "", expected="a path")
+    )
+    return work, given.text(
+        "k8n_maintain_max_unavailable",
+        "1",
+        r"[1-9]\d{0,4}|([1-9]\d?|100)%",
+        "a positive number or a percentage",
+    )
+
+
+def _of_host(given: _Variables) -> HostOptions:
+    """The defaults are those of Kubespray's role upgrade/pre-upgrade."""
+
+    def attempt(prefix: str, retries: int) -> dict[str, Any]:
+        return {
+            "grace_period": given.number(f"{prefix}_grace_period", 300, r"-?\d{1,6}"),
+            "timeout": given.text(
+                f"{prefix}_timeout", "360s", r"0|(\d+[hms])+", "a duration such as 360s"
+            ),
+            "retries": given.number(f"{prefix}_retries", retries),
+            "delay": given.number(f"{prefix}_retry_delay_seconds", 10),
+            "disable_eviction": prefix != "drain",
+        }
+
+    attempts = [attempt("drain", 3)]
+    if given.flag("drain_fallback_enabled", False):
+        attempts.append(attempt("drain_fallback", 0))
+    return HostOptions(
+        attempts if given.flag("drain_nodes", True) else [],
+        given.text("drain_pod_selector", ""),
+        given.number("k8n_maintain_reboot_timeout", 600, r"[1-9]\d{0,5}"),
+    )
+
+
+def _task_file(name: str, search: Sequence[Path], errors: list[str]) -> str:
+    candidates = [directory / os.path.expanduser(name) for directory in search]
+    path = next(filter(os.path.isfile, candidates), candidates[0]).resolve()
+    try:
+        content = path.read_bytes()
+        if not content.startswith(b"$ANSIBLE_VAULT") and not _is_task_list(content):
+            errors.append(
+                f"{_TASKS}: {path} is not a list of tasks. Use the format of include_tasks, without plays."
+            )
+    except OSError as exc:
+        errors.append(f"{_TASKS}: cannot read {path}: {exc.strerror}.")
+    except yaml.YAMLError as exc:
+        # The parser's message quotes the line, which may hold a secret.
+        mark = getattr(exc, "problem_mark", None)
+        errors.append(
+            f"{_TASKS}: {path} is not valid YAML{f' at line {mark.line + 1}' if mark else ''}."
+        )
+    return str(path)
+
+
+def _is_task_list(content: bytes) -> bool:
+    root = yaml.compose(content, yaml.SafeLoader)
+    return isinstance(root, yaml.SequenceNode) and all(
+        isinstance(task, yaml.MappingNode)
+        and all(key.value != "hosts" for key, _value in task.value)
+        for task in root.value
+    )

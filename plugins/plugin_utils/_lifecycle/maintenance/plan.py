@@ -1,0 +1,160 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""The order of a roll, and its description."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from typing import Any, NamedTuple
+
+from ..._inventory import quorum
+from ..._text.lines import counted
+from ..._text.words import some
+from .. import drains
+from ..interrupts import LOSSES
+from .options import ALWAYS, IF_REQUIRED, Options
+from .progress import Progress
+from .survey import Survey, System
+
+
+class Request(NamedTuple):
+    """What does not change during a run."""
+
+    options: Options
+    # Of every host of the cluster, in inventory order.
+    zones: Mapping[str, str]
+    # The control plane and etcd hosts.
+    core: Sequence[str]
+    # The boot ID and PID namespace of this run.
+    identity: Mapping[str, str]
+    in_pod: bool
+
+
+class Plan(NamedTuple):
+    """The rest of a roll, given the latest survey."""
+
+    request: Request
+    progress: Progress
+    survey: Survey
+    systems: Mapping[str, System]
+
+    @property
+    def unfinished(self) -> list[str]:
+        return [host for host in self.progress.remaining if host in self.request.options.hosts]
+
+    @property
+    def pending(self) -> list[str]:
+        """The unfinished hosts that have work."""
+        work = self.progress.work
+        return [
+            host
+            for host in self.unfinished
+            if work.update or work.tasks or host in self.progress.active or self.needs_reboot(host)
+        ]
+
+    def needs_reboot(self, host: str) -> bool:
+        """A host that cannot tell needs one."""
+        policy, system = self.progress.work.reboot, self.systems.get(host)
+        is_current = system is not None and system.reboot_required is False
+        return policy == ALWAYS or (policy == IF_REQUIRED and not is_current)
+
+    def is_control_node(self, host: str) -> bool:
+        return host in self.systems and self.systems[host].runs(self.request.identity)
+
+    def needs_downtime(self, host: str) -> bool:
+        """False if only its verification is left."""
+        active, system = self.progress.active.get(host), self.systems.get(host)
+        return not (active and active.worked and system and active.boot != system.boot)
+
+    def batches(self) -> list[list[str]]:
+        """Interrupted hosts, control plane and etcd with the leader last, workers by zone, the control node."""
+        request, active, leader = self.request, self.progress.active, self.survey.leader
+        found = [[*active]] if active else []
+        single, last = [], []
+        by_zone: dict[str, list[str]] = {zone: [] for zone in request.zones.values()}
+        for host in self.pending:
+            if host in active:
+                continue
+            if self.is_control_node(host):
+                last.append([host])
+            elif host in request.core or "calico_rr" in self.survey.cluster.hosts[host].groups:
+                single.append([host])
+            else:
+                by_zone[request.zones[host]].append(host)
+        found += sorted(single, key=lambda batch: leader in batch)
+        size = request.options.batch_size(len(request.zones) - len(request.core))
+        for hosts in by_zone.values():
+            found += [hosts[start : start + size] for start in range(0, len(hosts), size)]
+        return [*found, *last]
+
+    def drain(self, host: str, forecast: Mapping[str, Any]) -> dict[str, Any] | None:
+        """The host's forecast under its drain variables. None if unknown."""
+        options = self.request.options
+        count = len(options.hosts[host].attempts)
+        variables = {"drain_nodes": count > 0, "drain_fallback_enabled": count > 1}
+        return drains.effective(
+            forecast.get(self.survey.node_name(host)), variables, options.budgets, upgrade=True
+        )
+
+
+def describe(plan: Plan, forecast: Mapping[str, Any]) -> Iterator[str]:
+    """Order, evictions, disruption budgets, quorum and API downtime."""
+    progress, pending = plan.progress, plan.pending
+    yield f"\nMAINTENANCE PLAN for {counted(len(pending))}: {progress.work}."
+    if progress.done or progress.active:
+        yield f"Resuming the roll of {progress.started}. Finished: {some(progress.done) or 'none'}."
+    if skipped := [host for host in plan.unfinished if host not in pending]:
+        yield f"No reboot required, so not drained: {some(skipped)}."
+    for number, batch in enumerate(plan.batches(), 1):
+        yield f"\n{number}. {', '.join(batch)} ({_role(plan, batch[0])})"
+        for host in batch:
+            prefix = f"{host}: " if len(batch) > 1 else ""
+            yield from (f"   {prefix}{line}" for line in _effects(plan, host, forecast))
+        if plan.survey.node_name(batch[0]) and not plan.survey.has_spare_node(batch):
+            yield "   No other node accepts ordinary pods: evicted pods are down until the uncordon."
+    if pending:
+        yield f"\netcd: {plan.survey.cluster.etcd_state.standing}"
+        yield _downtime(plan.survey, pending)
+
+
+def _role(plan: Plan, host: str) -> str:
+    cluster = plan.survey.cluster
+    roles = ["control plane"] if host in cluster.control_plane else []
+    if host in cluster.etcd:
+        roles.append("etcd leader" if host == plan.survey.leader else "etcd member")
+    return ", ".join(roles) or f"zone {plan.request.zones[host]}"
+
+
+def _effects(plan: Plan, host: str, forecast: Mapping[str, Any]) -> Iterator[str]:
+    active, system = plan.progress.active.get(host), plan.systems.get(host)
+    is_node = bool(plan.survey.node_name(host))
+    if is_node and not plan.survey.is_schedulable(host) and not (active and active.uncordon):
+        yield "It was cordoned before, and stays cordoned."
+    if not plan.needs_downtime(host):
+        yield "Only its verification is left."
+        return
+    if plan.is_control_node(host):
+        yield "This is the control node. If it needs a reboot, the run stops for you to reboot it."
+    if plan.progress.work.reboot == IF_REQUIRED and system and system.reboot_required is None:
+        yield "Its operating system cannot tell whether a reboot is required, so it is rebooted."
+    if is_node and (drain := plan.drain(host, forecast)):
+        blocking = some(drain["forbidden"]) or "none"
+        yield f"Pods to evict: {drain['pods']}. Blocking PodDisruptionBudgets: {blocking}."
+        yield from drain["notes"]
+        yield from (f"{some(drain[key])}: {text}." for key, text in LOSSES.items() if drain[key])
+
+
+def _downtime(survey: Survey, pending: Collection[str]) -> str:
+    servers, members = survey.cluster.control_plane, survey.cluster.etcd
+    if not quorum.losses(len(members)) and (hosts := [host for host in members if host in pending]):
+        return f"API downtime: while {' or '.join(hosts)} is down, because etcd then has no quorum."
+    if len(servers) == 1 and servers[0] in pending:
+        return f"API downtime: while {servers[0]} is down, because it has the only API server."
+    if any(host in pending for host in servers):
+        return "API downtime: none for clients that fail over between the API servers."
+    return "API downtime: none."

@@ -1,0 +1,108 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""The saved progress of a roll. Each change is recorded before it starts, so a run can be killed at any point."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Collection, Mapping
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import Any, NamedTuple
+
+from ..._ansible.refused import RefusedError
+from ..._files.state import git
+from ..._files.state.store import DIRECTORY, StateFile, deleting
+from ..._live.shape import fits
+from ..._text.words import some
+from .options import RESTART, Options, Work
+
+
+class Active(NamedTuple):
+    """A host whose maintenance has started."""
+
+    # Whether the cordon is ours.
+    uncordon: bool
+    # Whether the updates and tasks have finished.
+    worked: bool = False
+    # The boot that must end. Empty if no reboot is needed.
+    boot: str = ""
+
+
+@dataclass
+class Progress:
+    """hosts are all that were selected since the roll started."""
+
+    work: Work
+    started: str
+    hosts: list[str] = field(default_factory=list)
+    done: list[str] = field(default_factory=list)
+    active: dict[str, Active] = field(default_factory=dict)
+
+    @property
+    def remaining(self) -> list[str]:
+        return [host for host in self.hosts if host not in self.done]
+
+    def save(self, directory: Path) -> None:
+        """A finished roll leaves no file."""
+        if not self.remaining:
+            (directory / STATE.path).unlink(missing_ok=True)
+            return
+        active = [{"host": host, **each._asdict()} for host, each in self.active.items()]
+        git.protect(directory)
+        STATE.write(
+            directory, STATE.dumps({**vars(self), "work": self.work._asdict(), "active": active})
+        )
+
+
+_SHAPE = {
+    "work": {"reboot": str, "update": bool, "tasks": str},
+    "started": str,
+    "hosts": [str],
+    "done": [str],
+    "active": [{"host": str, "uncordon": bool, "worked": bool, "boot": str}],
+}
+
+
+def _parse(data: Mapping[str, Any]) -> Progress:
+    if not fits(data, _SHAPE):
+        raise ValueError("its structure is invalid")
+    active = {
+        each["host"]: Active(*(each[key] for key in Active._fields)) for each in data["active"]
+    }
+    return Progress(Work(**data["work"]), data["started"], data["hosts"], data["done"], active)
+
+
+STATE = StateFile(
+    DIRECTORY / "maintain.json",
+    1,
+    _parse,
+    deleting("Uncordon the nodes that were under maintenance, then delete it to start again."),
+)
+
+
+def load(directory: Path, options: Options, inventory: Collection[str]) -> Progress:
+    """Where this run starts. Raises RefusedError and StateError."""
+    fresh = Progress(options.work, time.strftime("%Y-%m-%d %H:%M UTC", time.gmtime()))
+    saved = STATE.read(directory) or fresh
+    active = {host: each for host, each in saved.active.items() if host in inventory}
+    if outside := [host for host in active if host not in options.hosts]:
+        raise RefusedError(
+            "",
+            f"The maintenance of {some(outside)} is unfinished and must come first. Include it in --limit.",
+        )
+    if options.restart:
+        saved, active = fresh, {host: Active(each.uncordon) for host, each in active.items()}
+    if saved.work != options.work:
+        raise RefusedError(
+            "",
+            f"The unfinished roll of {saved.started} has different work ({saved.work}) than this run ({options.work}). "
+            f"Resume it with the same variables. To start again with the new work, add: -e {RESTART}=true",
+        )
+    hosts = [host for host in inventory if host in options.hosts or host in saved.hosts]
+    return Progress(saved.work, saved.started, hosts, saved.done, active)

@@ -1,0 +1,224 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""Take hosts through drain, work, reboot, verification and uncordon. Only child runs contact them."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+from ansible_collections.k8n.cluster.plugins.module_utils._cluster.maintenance import (
+    RUNTIME_PACKAGES,
+)
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, on_host
+
+from ..._ansible.refused import RefusedError
+from ..._text.lines import counted
+from ..._text.words import some
+from .. import health, text
+from . import progress, refusals
+from .options import RESTART
+from .plan import Plan, Request, describe
+from .survey import Results, Survey, systems
+
+_SETTLE_SECONDS = 120
+# The probe does not wait for etcd, and for a while the API reports a node as it was before its reboot.
+_VERIFY_RETRIES, _RETRY_SECONDS = 2, 10
+# Kubespray's haproxy needs two successful checks, 15 s apart.
+_LOAD_BALANCER_SECONDS = 30
+# A system pod may fit only on the node that is still cordoned.
+_EXPECTED = "system_pod_not_placed"
+
+
+@dataclass(frozen=True)
+class Roll:
+    """All public methods raise RefusedError and StateError."""
+
+    request: Request
+    directory: Path
+    # Runs maintain_hosts.yml with this step. Returns None if it fails.
+    child: Callable[[Mapping[str, Any]], Results | None]
+    evaluate: Callable[[Results], Survey]
+    say: Callable[[str], None]
+
+    def prepare(self) -> Plan:
+        """Inspect the cluster and print the plan."""
+        request = self.request
+        saved = progress.load(self.directory, request.options, request.zones)
+        hosts = sorted({*request.core, *request.options.hosts})
+        # If the only API server has just rebooted, nothing is known until it has started.
+        settle = [host for host in saved.active if host in request.core]
+        results = self.child({"settle": settle, "inspect": hosts, "test": not saved.active})
+        if results is None:
+            raise RefusedError(
+                "", "Cannot inspect the cluster: fix the error above. Nothing changed."
+            )
+        plan = Plan(request, saved, self.evaluate(results), systems(results))
+        forecast = self._forecast(plan)
+        findings = health.lines("UNHEALTHY", plan.survey.findings.blocking)
+        self.say("\n".join([*describe(plan, forecast), *findings]))
+        if refused := [*text.refusals(refusals.at_start(plan, forecast))]:
+            raise RefusedError("\n".join(refused), "The maintenance was refused. Nothing changed.")
+        return plan
+
+    def execute(self, plan: Plan) -> list[str]:
+        """Returns the maintained hosts, in order."""
+        saved, maintained = plan.progress, []
+        saved.done += sorted({*plan.unfinished} - {*plan.pending})
+        # Ordered again each time, because the etcd leader can change.
+        while batches := plan.batches():
+            batch = batches[0]
+            self.say(f"\nMAINTAINING {', '.join(batch)} ({counted(len(plan.pending))} left)")
+            plan = self._maintain(plan, batch)
+            saved.done += batch
+            saved.active.clear()
+            saved.save(self.directory)
+            maintained += batch
+            servers = plan.survey.cluster.control_plane
+            if len(servers) == 2 and batch[0] in servers and {*servers} & {*plan.pending}:
+                time.sleep(_LOAD_BALANCER_SECONDS)
+        saved.save(self.directory)
+        self.say(f"\nDONE: {counted(len(maintained))} maintained.")
+        if saved.remaining:
+            self.say(f"The roll is unfinished outside --limit: {some(saved.remaining)}.")
+        return maintained
+
+    def _forecast(self, plan: Plan) -> Mapping[str, Any]:
+        survey, options = plan.survey, self.request.options.hosts
+        selectors = {
+            name: options[host].pod_selector
+            for host in plan.pending
+            if (name := survey.node_name(host))
+        }
+        if not selectors:
+            return {}
+        results = self.child({"forecast": [survey.api_host(())], "selectors": selectors})
+        nodes = results and results["forecast"].get("nodes")
+        return nodes if isinstance(nodes, Mapping) else {}
+
+    def _maintain(self, plan: Plan, batch: list[str]) -> Plan:
+        if refused := [*text.refusals(refusals.before_batch(plan, batch))]:
+            raise self._stopped(plan, f"{some(batch)} cannot be taken down.", refused)
+        plan = self._work(plan, [*filter(plan.needs_downtime, batch)])
+        reboot = [*filter(plan.needs_downtime, batch)]
+        if own := [*filter(plan.is_control_node, reboot)]:
+            fix = Fix(
+                "\nThe control node is ready for its reboot.", [on_host("systemctl reboot", own[0])]
+            )
+            raise self._stopped(
+                plan, f"{own[0]} is the control node, so you must reboot it yourself.", [fix]
+            )
+        ours = [host for host in batch if plan.progress.active[host].uncordon]
+        # Otherwise CoreDNS and admission webhooks have no node to run on, and the test cannot pass.
+        early = [] if plan.survey.has_spare_node(batch) else ours
+        survey = self._reboot_and_verify(plan, batch, reboot, early)
+        if ours and not early and self._run(plan, uncordon=ours) is None:
+            raise self._stopped(plan, f"Cannot uncordon {some(ours)}.")
+        return plan._replace(survey=survey._replace(uncordoned=ours))
+
+    def _work(self, plan: Plan, hosts: list[str]) -> Plan:
+        """Drain, also on a resume: the node may have been uncordoned meanwhile."""
+        if not hosts:
+            return plan
+        active = plan.progress.active
+        for host in hosts:
+            before = active.get(host, progress.Active(uncordon=False))
+            active[host] = before._replace(
+                uncordon=before.uncordon or plan.survey.is_schedulable(host)
+            )
+        plan.progress.save(self.directory)
+        results = self._run(plan, work=hosts)
+        found = systems(results) if results else {}
+        if {*hosts} - {*found}:
+            raise self._stopped(
+                plan, f"The drain or the work failed on {some(hosts)}: see the error above."
+            )
+        plan = plan._replace(systems={**plan.systems, **found})
+        for host in hosts:
+            if not active[host].worked:
+                boot = found[host].boot if plan.needs_reboot(host) else ""
+                active[host] = active[host]._replace(worked=True, boot=boot)
+        plan.progress.save(self.directory)
+        return plan
+
+    def _reboot_and_verify(
+        self, plan: Plan, batch: list[str], reboot: list[str], uncordon: list[str]
+    ) -> Survey:
+        core = self.request.core
+        peers = core if {*core} & {*plan.pending} else [plan.survey.api_host(batch)]
+        # Findings that a resume has tolerated must be gone before the next batch.
+        suspects = {
+            place
+            for place, _problem in plan.survey.findings.blocking
+            if place in self.request.zones
+        }
+        step = {
+            "inspect": sorted({*batch, *peers, *suspects}),
+            "test": True,
+            "wait": _SETTLE_SECONDS,
+        }
+        results = self._run(plan, reboot=reboot, uncordon=uncordon, settle=reboot, **step)
+        retries = _VERIFY_RETRIES
+        while results is not None:
+            survey = self.evaluate(results)
+            blocking = [each for each in survey.findings.blocking if each[1]["id"] != _EXPECTED]
+            failures = [
+                *health.lines("UNHEALTHY", blocking),
+                *text.refusals(refusals.untested(survey, batch)),
+            ]
+            now = plan._replace(systems=systems(results))
+            if not failures and not any(map(now.needs_downtime, batch)):
+                return survey
+            if not retries:
+                raise self._stopped(plan, f"{some(batch)} did not pass verification.", failures)
+            retries -= 1
+            self.say("\n".join([*failures, f"\nVerifying again in {_RETRY_SECONDS} s."]))
+            time.sleep(_RETRY_SECONDS)
+            results = self._run(plan, **step)
+        others = [host for host in core if host not in batch]
+        after = self.child({"inspect": others}) if others else None
+        standing = [f"\netcd: {self.evaluate(after).cluster.etcd_state.standing}"] if after else []
+        raise self._stopped(
+            plan, f"{some(batch)} did not return to service: see the error above.", standing
+        )
+
+    def _run(self, plan: Plan, **step: object) -> Results | None:
+        work, active = plan.progress.work, plan.progress.active
+        hosts = {
+            host: {
+                **self.request.options.hosts[host]._asdict(),
+                "node": plan.survey.node_name(host),
+                "apt": work.update
+                and not each.worked
+                and plan.systems[host].package_manager == "apt",
+                "dnf": work.update
+                and not each.worked
+                and plan.systems[host].package_manager == "dnf",
+                "tasks": "" if each.worked else work.tasks,
+            }
+            for host, each in active.items()
+        }
+        excluded = [*RUNTIME_PACKAGES, "docker-ce-*"]
+        return self.child(
+            {**step, "hosts": hosts, "api_host": plan.survey.api_host(active), "exclude": excluded}
+        )
+
+    def _stopped(self, plan: Plan, cause: str, details: Iterable[str] = ()) -> RefusedError:
+        active = plan.progress.active
+        groups: dict[str, Sequence[str]] = {
+            "Finished": plan.progress.done,
+            "May still be cordoned": [host for host, each in active.items() if each.uncordon],
+            "Not started": [host for host in plan.pending if host not in active],
+        }
+        state = " ".join(f"{label}: {some(hosts)}." for label, hosts in groups.items() if hosts)
+        without = f" without {RESTART}" if self.request.options.restart else ""
+        message = f"STOPPED: {cause} To resume, run the same command again{without}."
+        return RefusedError("\n".join([*details, f"\n{state}"]), message, changed=True)

@@ -1,0 +1,137 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""The state of the cluster at one point of a roll, from the results of a child run."""
+
+from __future__ import annotations
+
+import re
+import time
+from collections.abc import Collection, Mapping, Sequence
+from typing import Any, NamedTuple
+
+from ansible_collections.k8n.cluster.plugins.module_utils._workload import states
+
+from ..._checks import levels
+from ..._checks.deployed import gather
+from ..._checks.workload import evaluation, records
+from ..._live.cluster import Cluster
+from ..._live.shape import Maybe, fits
+from .. import health
+
+# By the name under which maintain_hosts.yml registers them, without the prefix __k8n_, then by host.
+Results = Mapping[str, Mapping[str, Any]]
+REGISTERED = ("cluster_probe", "traffic", "system")
+REGISTERED_ONCE = ("wanted", "forecast")
+_SYSTEM = {
+    "boot": str, "boot_id": str, "pid_namespace": str, "reboot_required": Maybe(bool), "package_manager": str,
+    "unheld": [str],
+}  # fmt: skip
+# PROC_PID_INIT_INO of the kernel.
+_INITIAL_NAMESPACE = "pid:[4026531836]"
+_CORDON_TAINT = "node.kubernetes.io/unschedulable:NoSchedule"
+_NODE_NAME = re.compile(r"[a-z0-9][a-z0-9.-]*")
+
+
+class System(NamedTuple):
+    """The result of maintenance_probe."""
+
+    boot: str
+    boot_id: str
+    pid_namespace: str
+    reboot_required: bool | None
+    package_manager: str
+    unheld: Sequence[str]
+
+    def runs(self, process: Mapping[str, str]) -> bool:
+        """Whether the process with this identity runs on the host, directly or in a container.
+
+        A host that is itself a container can share the process's kernel without running it.
+        """
+        namespaces = (_INITIAL_NAMESPACE, process["pid_namespace"])
+        return self.boot_id == process["boot_id"] and self.pid_namespace in namespaces
+
+
+class Survey(NamedTuple):
+    """untested has the reason for each probed node on which an enabled workload test was incomplete."""
+
+    cluster: Cluster
+    findings: health.Health
+    untested: Mapping[str, str]
+    # Hosts that were uncordoned after the probes.
+    uncordoned: Collection[str] = ()
+
+    @property
+    def leader(self) -> str | None:
+        status = self.cluster.etcd_state.status
+        leaders = [host for host, each in status.items() if each.leader == each.member]
+        return max(leaders, key=lambda host: status[host].term, default=None)
+
+    @property
+    def ready_servers(self) -> list[str]:
+        parts = {
+            host: self.cluster.part(host, "control_plane") for host in self.cluster.control_plane
+        }
+        return [host for host, part in parts.items() if part and part["readyz"] == "ok"]
+
+    def api_host(self, batch: Collection[str]) -> str:
+        """Where kubectl runs: outside the batch, if there is a choice."""
+        return min(self.ready_servers or self.cluster.control_plane, key=lambda host: host in batch)
+
+    def node_name(self, host: str) -> str:
+        """Empty if the host is not a known node."""
+        node = self.cluster.node_of.get(host)
+        return node.name if node and _NODE_NAME.fullmatch(node.name) else ""
+
+    def is_schedulable(self, host: str) -> bool:
+        node = self.cluster.node_of.get(host)
+        return node is not None and (not node.cordoned or host in self.uncordoned)
+
+    def has_spare_node(self, batch: Collection[str]) -> bool:
+        """Whether a node outside the batch accepts ordinary pods."""
+        return any(
+            host not in batch
+            and node.ready == "True"
+            and self.is_schedulable(host)
+            and all(
+                taint == _CORDON_TAINT or taint.endswith(":PreferNoSchedule")
+                for taint in node.taints
+            )
+            for host, node in self.cluster.node_of.items()
+        )
+
+
+def systems(results: Results) -> dict[str, System]:
+    """Of the hosts that returned a valid result."""
+    return {
+        host: System(*(each[key] for key in System._fields))
+        for host, each in results["system"].items()
+        if fits(each, _SYSTEM)
+    }
+
+
+def read(
+    groups: Mapping[str, Sequence[str]], hostvars: Mapping[str, Any], results: Results
+) -> Survey:
+    """Evaluate the checks of verify that need no Kubespray."""
+    wanted, probes, now = results["wanted"], results["cluster_probe"], time.time()
+    thresholds = levels.read(None, wanted["run"]["thresholds"]).thresholds
+    left_out = {*groups["all"]} - {*probes}
+    started = gather.started(wanted["started"], now)
+    cluster, lost = gather.gather(groups, hostvars, probes, left_out, thresholds, started, now)
+    tested, untested = {}, {}
+    if any(each and not each.get("skipped") for each in results["traffic"].values()):
+        workload = records.read(cluster, results["traffic"])
+        tested = evaluation.evaluate(cluster, workload)
+        for host, outcome in workload.nodes.items():
+            if outcome.state not in (states.RUNNING, states.DISABLED):
+                untested[host] = outcome.reason
+            elif tested[host].unknown and not any(tested[each].problems for each in workload.nodes):
+                # If a node has a finding, the level of that finding decides.
+                untested[host] = tested[host].unknown[0][1].rstrip(".")
+    findings = health.evaluate(cluster, lost, {}, wanted["run"]["levels"], wanted["levels"], tested)
+    return Survey(cluster, findings, untested)

@@ -1,0 +1,228 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Rolling maintenance of three control plane hosts under load, in which one host does not return."""
+
+from __future__ import annotations
+
+import base64
+import contextlib
+import http.client
+import itertools
+import json
+import re
+import ssl
+import subprocess
+import threading
+import time
+from collections.abc import Callable, Iterator
+from concurrent.futures import ThreadPoolExecutor
+from functools import partial
+from pathlib import Path
+
+import pytest
+import yaml
+from _asked import _workload
+from _cluster import ETCDCTL, LabCluster, assert_etcd_healthy, well
+from _kubernetes import apply, assert_ready, assert_rolled_out, items, kubectl, settles, whole
+from _lab import podman
+from _shared import stacked
+
+MAINTAIN = ("ansible-playbook", "k8n.cluster.maintain", "-b", "-e", "k8n_maintain_reboot=always")
+TASKS = """\
+- name: Take the host out of the load balancer
+  ansible.builtin.shell: echo {{ inventory_hostname }} >> {{ maintenance_log }}
+  delegate_to: localhost
+  vars:
+    ansible_become: false
+"""
+# By default systemd waits 90 s for containers that ignore SIGTERM. /run is empty after the reboot.
+QUICK_SHUTDOWN = (
+    "sudo mkdir -p /run/systemd/system.conf.d && printf '[Manager]\\nDefaultTimeoutStopSec=10s\\n' "
+    "| sudo tee /run/systemd/system.conf.d/e2e.conf && sudo systemctl daemon-reload"
+)
+
+
+@pytest.fixture(scope="module")
+def cluster(closed: Callable[..., LabCluster]) -> LabCluster:
+    return whole(stacked(closed))
+
+
+def boots(cluster: LabCluster) -> dict[str, str]:
+    return {host: cluster.said(host, "cut -d ' ' -f 22 /proc/1/stat") for host in cluster.hosts}
+
+
+def cordoned(cluster: LabCluster, server: str = "") -> list[str]:
+    nodes = items(cluster, "nodes", server)
+    return [each["metadata"]["name"] for each in nodes if each["spec"].get("unschedulable")]
+
+
+def is_leader(cluster: LabCluster, host: str) -> bool:
+    status = json.loads(cluster.said(host, f"{ETCDCTL} endpoint status -w json"))[0]["Status"]
+    return bool(status["leader"] == status["header"]["member_id"])
+
+
+@contextlib.contextmanager
+def repeated(action: Callable[[], object]) -> Iterator[list[object]]:
+    """Call it twice a second in the background, and collect what it returns."""
+    stop, results = threading.Event(), []
+
+    def loop() -> None:
+        while not stop.wait(0.5):
+            results.append(action())
+
+    with ThreadPoolExecutor(1) as pool:
+        running = pool.submit(loop)
+        try:
+            yield results
+        finally:
+            stop.set()
+            running.result()
+
+
+class Firmware:
+    """A container exits when it reboots. This starts it again, unless it is broken."""
+
+    def __init__(self, cluster: LabCluster, broken: str) -> None:
+        self.cluster, self.broken = cluster, broken
+        self.started: list[str] = []
+        self.inits = {host: self._init(host) for host in cluster.hosts}
+
+    def _init(self, host: str) -> Path:
+        name = f"k8n-{self.cluster.name}-{host}"
+        return Path("/proc", podman("inspect", "-f", "{{.State.Pid}}", name))
+
+    def poll(self) -> None:
+        for host in self.cluster.hosts:
+            if host != self.broken and not self.inits[host].exists():
+                podman("wait", f"k8n-{self.cluster.name}-{host}")
+                # Removes the old network link if it lingers, then fails because the container has exited.
+                with contextlib.suppress(subprocess.CalledProcessError):
+                    self.cluster.lab("off", host)
+                subprocess.run(
+                    ["ss", "-K", "dst", self.cluster.hosts[host]], capture_output=True, check=False
+                )
+                self.cluster.lab("on", host)
+                self.inits[host] = self._init(host)
+                self.started.append(host)
+
+
+def failure(connection: http.client.HTTPConnection, path: str) -> str:
+    """Empty if one GET succeeds."""
+    with contextlib.closing(connection):
+        try:
+            connection.request("GET", path)
+            outcome = str(connection.getresponse().status)
+        except (OSError, http.client.HTTPException) as exc:
+            outcome = repr(exc)
+    return "" if outcome == "200" else f"{time.strftime('%X')} {connection.host}: {outcome}"
+
+
+def admin_context(cluster: LabCluster, server: str) -> ssl.SSLContext:
+    config = yaml.safe_load(cluster.said(server, "sudo cat /etc/kubernetes/admin.conf"))
+    user, pem = config["users"][0]["user"], cluster.folder / "admin.pem"
+    pem.touch(0o600)
+    pem.write_bytes(
+        b"".join(base64.b64decode(user[f"client-{each}-data"]) for each in ("certificate", "key"))
+    )
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    context.load_verify_locations(
+        cadata=cluster.said(server, "sudo cat /etc/kubernetes/ssl/ca.crt")
+    )
+    context.load_cert_chain(pem)
+    pem.unlink()
+    return context
+
+
+def api_failures(addresses: list[str], context: ssl.SSLContext) -> list[str]:
+    """Try each API server once, with a read that needs etcd. Empty if one answers."""
+    errors = []
+    for address in addresses:
+        connection = http.client.HTTPSConnection(address, 6443, timeout=5, context=context)
+        errors.append(failure(connection, "/api/v1/namespaces/default"))
+        if not errors[-1]:
+            return []
+    return errors
+
+
+def service_failure(cluster: LabCluster, port: int, log: Path, turns: Iterator[int]) -> str:
+    """One request without a retry, through each node in turn except the one that the task file took out."""
+    out = log.read_text().split()[-1:]
+    addresses = [address for host, address in cluster.hosts.items() if host not in out]
+    address = addresses[next(turns, 0) % len(addresses)]
+    return failure(http.client.HTTPConnection(address, port, timeout=5), "/")
+
+
+def test_check_mode_shows_the_plan_and_changes_nothing(cluster: LabCluster) -> None:
+    before = boots(cluster)
+    output = well(cluster.run(*MAINTAIN, "--check"))
+    order = re.findall(r"^\d\. (node-\S+) \(", output, re.M)
+    assert sorted(order) == sorted(cluster.hosts), output
+    assert is_leader(cluster, order[2])
+    assert output.count("Pods to evict: ") == len(cluster.hosts)
+    assert "etcd: 3 of 3 " in output and "API downtime: none" in output
+    assert "This is the control node" not in output
+    assert (boots(cluster), cordoned(cluster)) == (before, [])
+    assert not (cluster.directory / ".k8n/maintain.json").exists()
+
+
+def test_a_roll_loses_no_request_stops_at_a_lost_host_and_resumes(cluster: LabCluster) -> None:
+    servers = [host for host in cluster.hosts if host in cluster.groups()["kube_control_plane"]]
+    first, lost, _leader = sorted(servers, key=partial(is_leader, cluster))
+    log, tasks = cluster.folder / "maintained.log", cluster.folder / "maintenance.yml"
+    log.write_text("")
+    tasks.write_text(TASKS)
+    variables = {
+        "k8n_maintain_tasks": str(tasks),
+        "maintenance_log": str(log),
+        "k8n_maintain_reboot_timeout": f"{{{{ 30 if inventory_hostname == '{lost}' else 300 }}}}",
+    }
+    command = (*MAINTAIN, "-e", json.dumps(variables))
+    for host in cluster.hosts:
+        cluster.said(host, QUICK_SHUTDOWN)
+    service, *others = _workload(cluster.image)
+    service["spec"]["type"] = "NodePort"
+    apply(cluster, [service, *others])
+    assert_rolled_out(cluster, "deployment/web")
+    port = items(cluster, "services --field-selector metadata.name=web")[0]["spec"]["ports"][0][
+        "nodePort"
+    ]
+    ask_service = partial(service_failure, cluster, port, log, itertools.count())
+    ask_api = partial(
+        api_failures, [cluster.hosts[host] for host in servers], admin_context(cluster, first)
+    )
+    before, firmware = boots(cluster), Firmware(cluster, broken=lost)
+    assert not ask_api() and not any(ask_service() for _host in cluster.hosts)
+
+    with repeated(ask_service) as to_service, repeated(ask_api) as to_api:
+        try:
+            with repeated(firmware.poll):
+                stopped = cluster.run(*command)
+            assert stopped.code, stopped.output[-5000:]
+            assert f"STOPPED: {lost} did not return" in stopped.output, stopped.output[-5000:]
+            assert settles(lambda: not firmware.inits[lost].exists())
+            finished = [*firmware.started]
+            assert finished and log.read_text().split() == [*finished, lost]
+            assert cordoned(cluster, first) == [lost]
+            assert cluster.said(first, f"{ETCDCTL} put k8n-e2e quorum") == "OK"
+            cluster.said(first, f"{ETCDCTL} del k8n-e2e")
+        finally:
+            firmware.broken = ""
+            firmware.poll()
+        with repeated(firmware.poll):
+            resumed = well(cluster.run(*command))
+    kubectl(cluster, "delete --cascade=foreground deployment/web service/web pdb/web")
+
+    print(f"Requests to the Service: {len(to_service)}, to the API: {len(to_api)}")
+    assert "etcd: 2 of 3 " in stopped.output
+    assert f"Finished: {', '.join(finished)}." in resumed
+    assert log.read_text().split() == firmware.started
+    assert sorted(firmware.started) == sorted(cluster.hosts)
+    assert not before.items() & boots(cluster).items()
+    assert cordoned(cluster) == []
+    assert not (cluster.directory / ".k8n/maintain.json").exists()
+    assert min(len(to_service), len(to_api)) > 50
+    assert ([*filter(None, to_service)], [*filter(None, to_api)]) == ([], [])
+    assert_ready(cluster)
+    assert_etcd_healthy(cluster, servers)

@@ -1,0 +1,289 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Whole rolls, with a mock in place of the child runs."""
+
+from __future__ import annotations
+
+from functools import partial
+
+import pytest
+from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.refused import RefusedError
+from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state.store import StateError
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.maintenance import (
+    options,
+    plan,
+    roll,
+    survey,
+)
+from ansible_collections.k8n.cluster.tests.unit import mock_maintenance as mock
+
+OWN = {"boot_id": "own", "pid_namespace": "pid:[1]"}
+
+
+class KilledError(Exception):
+    pass
+
+
+class MockCluster:
+    """Each host is one letter. hooks has a function for an event such as "reboot a"."""
+
+    def __init__(self, directory, servers="abc", members="abc", workers=""):
+        self.directory, self.groups = directory, mock.inventory(servers, members, workers)
+        self.core, self.leader = sorted({*servers, *members}), members[0]
+        self.systems = {host: {**mock.SYSTEM} for host in self.groups["all"]}
+        self.zones = dict.fromkeys(self.groups["all"], "one")
+        self.cordoned, self.down = set(), set()
+        self.events, self.output, self.steps = [], [], []
+        self.hooks, self.traffic, self.probes, self.levels = {}, {}, {}, {}
+        self.drain, self.in_pod = {**mock.DRAIN}, False
+
+    def event(self, name, host):
+        self.events.append(f"{name} {host}")
+        self.hooks.pop(self.events[-1], lambda: None)()
+
+    def order(self, name):
+        return "".join(each[-1] for each in self.events if each.startswith(name))
+
+    def child(self, step):
+        self.steps.append(step)
+        for host in step.get("work", ()):
+            if step["hosts"][host]["node"]:
+                self.cordoned.add(host)
+                self.event("drain", host)
+            if step["hosts"][host]["apt"]:
+                self.event("update", host)
+        for host in step.get("reboot", ()):
+            self.event("shutdown", host)
+            self.systems[host]["boot"] += "1"
+            self.event("reboot", host)
+        if self.down & {*step.get("work", ()), *step.get("reboot", ())}:
+            return None
+        for host in step.get("uncordon", ()):
+            self.cordoned.discard(host)
+            self.event("uncordon", host)
+        for host in step.get("hosts", ()) if step.get("test") else ():
+            self.event("verify", host)
+        hosts = step.get("inspect") or step.get("work", ())
+        probe = partial(
+            mock.probe, self.groups, leader=self.leader, cordoned=self.cordoned, down=self.down
+        )
+        return {
+            "wanted": {
+                "started": "",
+                "levels": {},
+                "run": {"levels": self.levels, "thresholds": {}},
+            },
+            "forecast": {"nodes": dict.fromkeys(step.get("selectors", ()), self.drain)},
+            "cluster_probe": {host: {**probe(host), **self.probes.get(host, {})} for host in hosts},
+            "traffic": {
+                host: {**mock.traffic(host), **self.traffic.get(host, {})}
+                for host in hosts
+                if step.get("test")
+            },
+            "system": {host: self.systems[host] for host in hosts if host not in self.down},
+        }
+
+    def run(self, limit="", variables=(), **given):
+        given = {
+            f"k8n_maintain_{key}": value for key, value in {"reboot": "always", **given}.items()
+        }
+        given.update(variables)
+        wanted = options.read(
+            dict.fromkeys(limit or self.zones, given.get), given, [self.directory]
+        )
+        evaluate = partial(
+            survey.read, self.groups, {host: {"ansible_host": host} for host in self.zones}
+        )
+        request = plan.Request(wanted, self.zones, self.core, OWN, self.in_pod)
+        rolling = roll.Roll(request, self.directory, self.child, evaluate, self.output.append)
+        return "".join(rolling.execute(rolling.prepare()))
+
+    def fails(self, **given):
+        with pytest.raises(RefusedError) as caught:
+            self.run(**given)
+        return f"{caught.value} {caught.value.msg}"
+
+    def kill_at(self, event, **given):
+        def kill():
+            raise KilledError
+
+        self.hooks[event] = kill
+        with pytest.raises(KilledError):
+            self.run(**given)
+
+
+@pytest.fixture(autouse=True)
+def _no_sleep(monkeypatch):
+    monkeypatch.setattr(roll.time, "sleep", lambda _seconds: None)
+
+
+@pytest.fixture
+def cluster(tmp_path):
+    return MockCluster(tmp_path)
+
+
+def test_each_host_finishes_before_the_next_and_the_leader_is_last(cluster):
+    cluster.run(update=True)
+    phases = ("drain", "update", "shutdown", "reboot", "verify", "uncordon")
+    assert cluster.events == [f"{phase} {host}" for host in "bca" for phase in phases]
+    assert all(step["api_host"] not in step["hosts"] for step in cluster.steps[2:])
+    assert len(cluster.steps) == 2 + 3 * 3
+    assert "3. a (control plane, etcd leader)\n   Pods to evict: 2." in cluster.output[0]
+    assert not (cluster.directory / ".k8n/maintain.json").exists()
+
+
+def test_the_order_follows_a_new_leader(cluster):
+    cluster.hooks["reboot b"] = partial(setattr, cluster, "leader", "c")
+    assert cluster.run() == "bac"
+
+
+@pytest.mark.parametrize("most", [2, "50%"])
+def test_workers_go_by_zone_and_dedicated_etcd_hosts_are_not_drained(tmp_path, most):
+    cluster = MockCluster(tmp_path, "a", "def", "vwxyz")
+    cluster.zones.update(w="two", y="two")
+    cluster.run(max_unavailable=most)
+    assert (
+        " ".join("".join(each["work"]) for each in cluster.steps if "work" in each)
+        == "a e f d vx z wy"
+    )
+    assert cluster.order("drain") == cluster.order("uncordon") == "avxzwy"
+    assert cluster.steps[-2]["inspect"] == [*"awy"]
+    assert "while a is down, because it has the only API server" in cluster.output[0]
+
+
+@pytest.mark.parametrize(("hosts", "last"), [("a", "verify a"), ("ab", "uncordon a")])
+def test_only_the_only_node_is_uncordoned_before_its_test(tmp_path, hosts, last):
+    cluster = MockCluster(tmp_path, hosts, hosts)
+    cluster.run()
+    assert (cluster.events[-1], cluster.cordoned) == (last, set())
+    assert "etcd then has no quorum" in cluster.output[0]
+
+
+def test_if_required_skips_only_a_definite_no(cluster):
+    assert (cluster.run(reboot="if_required"), cluster.events) == ("", [])
+    cluster.systems["a"]["reboot_required"] = None
+    cluster.systems["b"]["reboot_required"] = True
+    assert (
+        cluster.run(reboot="if_required")
+        == cluster.order("reboot")
+        == cluster.order("drain")
+        == "ba"
+    )
+
+
+def test_an_update_can_require_the_reboot(cluster):
+    cluster.hooks["update c"] = partial(cluster.systems["c"].update, reboot_required=True)
+    cluster.run(reboot="if_required", update=True)
+    assert cluster.order("reboot") == "c"
+
+
+@pytest.mark.parametrize("before", ["", "c"])
+@pytest.mark.parametrize("phase", ["drain", "update", "shutdown", "reboot", "verify", "uncordon"])
+def test_a_resume_repeats_no_reboot_and_keeps_only_an_earlier_cordon(cluster, phase, before):
+    cluster.cordoned = {*before}
+    cluster.kill_at(f"{phase} {'a' if before and phase == 'uncordon' else 'c'}", update=True)
+    assert "b" not in cluster.run(update=True)
+    assert (cluster.order("reboot"), cluster.cordoned) == ("bca", {*before})
+    assert cluster.order("update") == ("bcca" if phase == "update" else "bca")
+
+
+def test_different_work_needs_a_restart_which_still_uncordons(cluster):
+    cluster.kill_at("drain c")
+    assert "-e k8n_maintain_restart=true" in cluster.fails(update=True)
+    assert (cluster.run(update=True, restart=True), cluster.cordoned) == ("cba", set())
+
+
+def test_a_limited_resume_keeps_the_rest_of_the_roll(cluster):
+    cluster.kill_at("drain c")
+    assert "maintenance of c is unfinished" in cluster.fails(limit="a")
+    assert (cluster.run(limit="c"), cluster.run()) == ("c", "a")
+
+
+def test_a_lost_host_stops_the_roll_until_it_is_back(cluster):
+    cluster.hooks["reboot c"] = partial(cluster.down.add, "c")
+    message = cluster.fails()
+    assert "etcd: 2 of 3 " in message and "Not started: a. STOPPED: c did not return" in message
+    assert "Cannot inspect c." in cluster.fails()
+    cluster.down.clear()
+    assert (cluster.run(), cluster.order("reboot")) == ("ca", "bca")
+
+
+def test_a_resume_does_not_reboot_while_another_member_is_down(cluster):
+    cluster.kill_at("shutdown c")
+    cluster.down.add("b")
+    assert "c must stay up while another etcd member is unhealthy" in cluster.fails()
+    assert cluster.order("reboot") == "b"
+
+
+@pytest.mark.parametrize("state", ["not_started", "skipped", "rejected"])
+def test_a_test_that_did_not_pass_stops_the_roll(cluster, state):
+    cluster.hooks["reboot b"] = partial(cluster.traffic.update, b={"state": state})
+    assert "b did not pass verification" in cluster.fails()
+    assert (cluster.order("drain"), cluster.cordoned) == ("b", {"b"})
+
+
+@pytest.mark.parametrize("namespace", ["pid:[1]", "pid:[4026531836]"])
+def test_the_control_node_is_last_and_rebooted_by_the_user(cluster, namespace):
+    cluster.systems["b"].update(boot_id="own", pid_namespace=namespace)
+    # A container on the same kernel.
+    cluster.systems["c"].update(boot_id="own", pid_namespace="pid:[2]")
+    for _attempt in range(2):
+        assert "b is the control node" in cluster.fails()
+    cluster.systems["b"]["boot"] = "2"
+    assert (cluster.run(), cluster.order("reboot"), cluster.cordoned) == ("b", "ca", set())
+
+
+DISABLED = {"not_enabled": [{"unit": "kubelet", "state": "disabled"}]}
+REFUSED = {
+    "The cluster is unhealthy": lambda it: it.down.add("a"),
+    "apt-mark hold containerd.io": lambda it: it.systems["b"].update(unheld=["containerd.io"]),
+    "neither apt nor dnf": lambda it: it.systems["b"].update(package_manager=""),
+    "k8n_accept_budgets=default/db": lambda it: it.drain.update(forbidden=["default/db"]),
+    "Cannot list the pods": lambda it: it.drain.clear(),
+    "test is incomplete on b": lambda it: it.traffic.update(b={"state": "rejected"}),
+    "systemctl enable kubelet": lambda it: it.probes.update(b=DISABLED),
+    "in a pod on b": lambda it: it.systems["b"].update(OWN),
+}
+
+
+@pytest.mark.parametrize("message", REFUSED)
+def test_a_refusal_changes_nothing(cluster, message):
+    cluster.in_pod = True
+    REFUSED[message](cluster)
+    assert message in cluster.fails(limit="b", update=True)
+    assert not cluster.events and not [*cluster.directory.iterdir()]
+
+
+@pytest.mark.parametrize(
+    "variables",
+    [
+        {"k8n_accept_budgets": "default/db"},
+        {"drain_fallback_enabled": "true"},
+        {"drain_nodes": "false"},
+    ],
+)
+def test_variables_that_pass_a_blocking_budget(cluster, variables):
+    cluster.drain["forbidden"] = ["default/db"]
+    assert cluster.run(limit="b", variables=variables) == "b"
+
+
+def test_all_invalid_variables_are_reported_before_any_child_run(cluster):
+    (cluster.directory / "play.yml").write_text("- hosts: all")
+    message = cluster.fails(
+        reboot=True, max_unavailable=0, tasks="play.yml", variables={"drain_timeout": 5}
+    )
+    assert message.count("; expected ") == 3 and "is not a list of tasks" in message
+    assert "cannot read" in cluster.fails(tasks="missing.yml")
+    assert "no other work" in cluster.fails(reboot="never")
+    assert not cluster.steps
+
+
+def test_damaged_progress_is_kept(cluster):
+    cluster.kill_at("drain b")
+    path = cluster.directory / ".k8n/maintain.json"
+    path.write_text('{"version": 1}')
+    with pytest.raises(StateError):
+        cluster.run(restart=True)
+    assert path.read_text() == '{"version": 1}'
