@@ -12,7 +12,7 @@ version_added: 0.2.0
 author:
   - The k8n maintainers (@k8n)
 description:
-  - The core of the playbook C(k8n.cluster.maintain). It reads the C(k8n_maintain_*) variables, prints the plan, and
+  - The core of the playbook C(k8n.cluster.maintain). It reads that playbook's variables, prints the plan, and
     maintains the hosts of the play through child runs of C(ansible-playbook). Check mode stops after the plan.
   - It records its progress in C(.k8n/maintain.json) and resumes from there.
   - Run it once, with C(run_once).

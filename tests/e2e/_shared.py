@@ -30,6 +30,7 @@ IN_TURN = (
     "test_two_members.py",
     "test_grows.py",
     "test_upgrade_three.py",
+    "test_maintain.py",
     "test_recovery.py",
     # Leaves encryption at rest enabled.
     "test_restore.py",

@@ -99,7 +99,7 @@ def read(
     shared = {_shared(each): host for host, each in variables.items()}
     if len(shared) > 1:
         errors.append(
-            f"The k8n_maintain_* variables differ between {' and '.join([*shared.values()][:2])}. Set the same work "
+            f"The maintenance variables differ between {' and '.join([*shared.values()][:2])}. Set the same work "
             "and maximum for all hosts, or select one group with --limit."
         )
     work, max_unavailable = min(shared)
