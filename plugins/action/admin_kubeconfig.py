@@ -44,8 +44,8 @@ class ActionModule(ControllerAction):
         if not variables.get("inventory_dir"):
             raise RefusedError(
                 "",
-                f"{host} is in no file of an inventory beside which its kubeconfig could be written. Give an inventory "
-                "file with -i.",
+                f"{host} does not come from an inventory file, so there is no directory for its kubeconfig. Give an "
+                "inventory file with -i.",
             )
         try:
             text = kubeconfig.remade(
@@ -57,8 +57,8 @@ class ActionModule(ControllerAction):
                     "To replace admin.conf, move it away first.",
                     [on_host("kubeadm init phase kubeconfig admin", str(host), purpose="Then")],
                 ),
-                f"The administrator's kubeconfig of {host} is not one that kubeadm has made, and nothing of it is "
-                f"written: {exc}. Find out who changed admin.conf on {host}.",
+                f"The administrator's kubeconfig of {host} differs from kubeadm's format, so it was not saved: "
+                f"{exc}. Find out who changed admin.conf on {host}.",
             ) from exc
         path = Path(str(variables["inventory_dir"])) / _FOLDER / _FILE
         before = self.update(path, text)

@@ -49,10 +49,12 @@ class ActionModule(ControllerAction):
                 hosts[host] = answers.Said(address, results, answers.gathered(its))
         path = Path(arguments["dest"]) / answers.FILE
         if self._task.check_mode:
-            say("\nNothing is kept in check mode.\n")
+            say("\nBatch results are not saved in check mode.\n")
             return {"path": None}
         text = answers.text(arguments["started"], datetime.now(timezone.utc), hosts)
         # merge asks to repeat a batch whose file is damaged, so keep a copy of that file and continue.
         answers.STATE.write(path.parent, text, adopt=True)
-        say(f"\nWhat {counted(len(hosts))} answered is in {path}; k8n.cluster.merge judges it.\n")
+        say(
+            f"\nThe results of {counted(len(hosts))} are in {path}; k8n.cluster.merge evaluates them.\n"
+        )
         return {"path": str(path)}

@@ -33,7 +33,7 @@ class ActionModule(ControllerAction):
 
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         if context.CLIARGS.get("subset"):
-            raise RefusedError("", "A merge is about all batches. Leave --limit out.")
+            raise RefusedError("", "A merge covers all batches. Remove --limit.")
         hostvars = task_vars["hostvars"]
         hosts = {
             host: quorum.address_of(Settled(hostvars[host]))
@@ -46,13 +46,13 @@ class ActionModule(ControllerAction):
         try:
             found = batches.read(folder, hosts, datetime.now(timezone.utc), gathered)
         except MistakesError as exc:
-            raise RefusedError(str(exc), "There is nothing to merge, as said above.") from exc
+            raise RefusedError(str(exc), "There is nothing to merge; see the error above.") from exc
         environment = batches.shared_facts(found.playbook, folder)
         if environment and memory:
             raise RefusedError(
                 "",
-                "Ansible keeps facts in memory only, so that this run knows none that the batches have gathered. Put "
-                f"before its command: {shlex.join(batches.assigned(environment))}",
+                "No persistent fact cache is set, so this run cannot read the facts that the batches gathered. "
+                f"Prefix the command with: {shlex.join(batches.assigned(environment))}",
             )
         if said := [*found.missing, *found.old]:
             say(bulleted(said), C.COLOR_WARN)

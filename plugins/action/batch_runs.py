@@ -62,7 +62,7 @@ class ActionModule(ControllerAction):
         except MistakesError as exc:
             mistakes += exc.mistakes
         if mistakes:
-            raise RefusedError(bulleted(mistakes), "No batch has run, as said above.")
+            raise RefusedError(bulleted(mistakes), "No batch has run; see the error above.")
         wanted = runners.without_report(folder, jobs)
         say(
             f"\nBATCHES: {len(wanted)} of {len(jobs)} to run, on {counted(len(machines), 'machine')}."
@@ -78,14 +78,17 @@ class ActionModule(ControllerAction):
         except OSError as exc:
             raise RefusedError("", f"The batches cannot be sent: {exc}.") from exc
         said = [
-            f"Batch {job.number} has not run, since no machine is left."
+            f"Batch {job.number} has not run, because no runner machine is available."
             if job in left
-            else f"Batch {job.number} has no report; what Ansible said is in {folder / str(job.number) / 'stdout'}."
+            else f"Batch {job.number} has no report; Ansible's output is in {folder / str(job.number) / 'stdout'}."
             for job in wanted
             if not runners.report(folder, job).exists()
         ]
         if said:
-            say(bulleted([*said, "The same command runs what is missing."]), C.COLOR_WARN)
+            say(
+                bulleted([*said, "Run the same command again to run the missing batches."]),
+                C.COLOR_WARN,
+            )
         return {"changed": True, "without_report": len(said)}
 
     def _given(self, with_cache: bool) -> payload.Given:
@@ -120,23 +123,24 @@ def _mistakes(machines: list[str], here: Path) -> list[str]:
     found = []
     if not machines:
         found.append(
-            "k8n_batch_runners names no machine, such as -e k8n_batch_runners=admin@10.9.0.1,admin@10.9.0.2."
+            "k8n_batch_runners is empty. List the runner machines, such as -e "
+            "k8n_batch_runners=admin@10.9.0.1,admin@10.9.0.2."
         )
     for machine in machines:
         try:
             runners.command(machine)
         except ValueError as exc:
-            found.append(f"k8n_batch_runners has {machine!r}, which is no command: {exc}.")
+            found.append(f"k8n_batch_runners has {machine!r}, which is not a valid command: {exc}.")
     if importlib.util.find_spec("ansible_runner") is None:
         found.append(
             Fix(
-                "ansible-runner is missing here.",
+                "ansible-runner is not installed on the control node.",
                 [on_control_node([sys.executable, "-m", "pip", "install", "ansible-runner"])],
             )
         )
     if not ((here / record.FILE).is_file() and (here / payload.CONFIG).is_file()):
         found.append(
-            f"{here} is not a cluster directory, which is what the other machines get. Go into yours, or make one with "
-            "k8n.cluster.init."
+            f"{here} is not a cluster directory, and the runner machines need one. Change to yours, or create one "
+            "with k8n.cluster.init."
         )
     return found

@@ -52,7 +52,11 @@ class ActionModule(ControllerAction):
         found = batches.plan(hosts, heads, zones, size, playbook not in _files.MERGED)
         lines = [
             f"BATCHES: {len(found)} for {counted(len(hosts))}, at most {size} in each.",
-            *(["The free memory is not enough for more."] if size < wanted else []),
+            *(
+                ["The batch size is limited by the control node's free memory."]
+                if size < wanted
+                else []
+            ),
             "",
             *batches.lines(found, heads, zones),
             "",
@@ -87,8 +91,8 @@ def _refuse_mistakes(size: int, folder: Path | None) -> None:
         mistakes.append(f"k8n_batch_size is {size}; it must be a number above 0.")
     if folder and not _PATH.fullmatch(str(folder)):
         mistakes.append(
-            f"k8n_batches_dir is {str(folder)!r}; since --limit gets this path, it must be made of letters, digits and "
-            "_ . / @ % + ~ - only. Give a folder elsewhere."
+            f"k8n_batches_dir is {str(folder)!r}; since --limit gets this path, it must be made of letters, digits "
+            "and _ . / @ % + ~ - only. Choose another directory."
         )
     if mistakes:
         raise RefusedError("", " ".join(mistakes))

@@ -67,7 +67,7 @@ class ActionModule(ControllerAction):
         except fetch.FetchError as exc:
             raise RefusedError(
                 str(exc),
-                "The bundle is not whole, as said above. The same command fetches what is missing.",
+                "The bundle is incomplete; see the errors above. The same command fetches what is missing.",
             ) from exc
         except (collection.KubesprayError, OSError) as exc:
             raise RefusedError("", str(exc)) from exc

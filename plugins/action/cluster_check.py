@@ -52,7 +52,7 @@ class ActionModule(ControllerAction):
                 for host, each in arguments["host_checks"].items()
             }
         except levels.LevelsError as exc:
-            raise RefusedError(str(exc), "Variables of the checks are wrong.") from exc
+            raise RefusedError(str(exc), "Invalid check levels or thresholds.") from exc
         left_out = arguments["left_out"]
         now = time.time()
         cluster, lost = gather.gather(

@@ -26,6 +26,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action imp
     columns,
     say,
 )
+from ansible_collections.k8n.cluster.plugins.plugin_utils._text.lines import counted
 
 
 class ActionModule(ControllerAction):
@@ -61,7 +62,8 @@ class ActionModule(ControllerAction):
                 backups = write.apply(path, arguments["folders"], made.steps, made.more, stamp)
         except InitError as exc:
             raise RefusedError(
-                str(exc), f"{len(exc.mistakes)} to fix, each said above. Nothing was written."
+                str(exc),
+                f"{counted(len(exc.mistakes), 'error')} to fix, listed above. Nothing was written.",
             ) from exc
         texts = [
             report.files(path, made.steps, made.record.kubespray, check),

@@ -58,6 +58,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action imp
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory.given import BASTION
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import collection
 from ansible_collections.k8n.cluster.plugins.plugin_utils._text.fixes import extended
+from ansible_collections.k8n.cluster.plugins.plugin_utils._text.lines import counted
 
 display = Display()
 _T = TypeVar("_T")
@@ -96,7 +97,7 @@ class ActionModule(ControllerAction):
                 say,
             )
         except terminal.StoppedError as exc:
-            raise RefusedError("", "Stopped in place of an answer. Nothing was written.") from exc
+            raise RefusedError("", "Interrupted at a prompt. Nothing was written.") from exc
         return wishes.given(found)
 
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
@@ -150,8 +151,8 @@ class ActionModule(ControllerAction):
             mistakes.append(
                 extended(
                     dropped,
-                    f" For another cluster give another {directory.VARIABLE}; for one that was never made run "
-                    "k8n.cluster.init with these nodes first.",
+                    f" For another cluster, set a different {directory.VARIABLE}. If this cluster was never "
+                    "deployed, run k8n.cluster.init with these nodes first.",
                 )
             )
         notes = [ignored] if ignored else []
@@ -163,7 +164,7 @@ class ActionModule(ControllerAction):
         if path is None or hosts is None or kubespray is None or mistakes:
             raise RefusedError(
                 str(InitError(*mistakes)),
-                f"No cluster directory can be made from this; {len(mistakes)} to fix, each said above. "
+                f"Cannot create the cluster directory; {counted(len(mistakes), 'error')} to fix, listed above. "
                 "Nothing was written.",
             )
         if dropped:

@@ -22,7 +22,7 @@ class ActionModule(ControllerAction):
         if mistakes:
             raise RefusedError(
                 "",
-                f"The names of the cluster cannot be written to /etc/hosts: {'; '.join(mistakes)}. Set ip or access_ip "
-                "of these hosts to an address in the inventory, or set prepare_cluster_hosts to false.",
+                f"The cluster's host names cannot be written to /etc/hosts: {'; '.join(mistakes)}. Set ip or "
+                "access_ip of these hosts to an address in the inventory, or set prepare_cluster_hosts to false.",
             )
         return {"lines": lines}

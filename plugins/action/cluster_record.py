@@ -90,8 +90,8 @@ class ActionModule(ControllerAction):
         before = deployed.STATE.write(Path(folder), text, self._task.check_mode, arguments["adopt"])
         if text != before and not self._task.check_mode:
             say(
-                f"\nWhat the cluster was made with is in {path}: the inventory keeps to it when hosts come and go. "
-                "Commit that file.\n"
+                f"\nThe deployed hosts and settings are recorded in {path}. It keeps host roles stable when nodes "
+                "are added or removed. Commit that file.\n"
             )
         # Whoever verifies a cluster for the first time has just made it, or takes it as it is.
         first = before_this is None
@@ -148,7 +148,7 @@ class ActionModule(ControllerAction):
                 recorded.STATE.write(folder, text, self._task.check_mode, arguments["adopt"])
         except Exception as exc:  # whatever it is: the cluster is well, and only plan wants to know
             display.warning(
-                f"{changes.FILE} is not written, so that k8n.cluster.plan may find settings changed that are not: {exc}"
+                f"{changes.FILE} was not written, so k8n.cluster.plan may wrongly report changed settings: {exc}"
             )
 
 

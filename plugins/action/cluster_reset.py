@@ -35,8 +35,8 @@ class ActionModule(ControllerAction):
         if context.CLIARGS.get("subset"):
             raise RefusedError(
                 "",
-                "A reset is about the whole cluster: leave --limit out. To remove one host, take it out of the "
-                "inventory and run k8n.cluster.plan. Nothing was done.",
+                "A reset covers the whole cluster: remove --limit. To remove one host, take it out of the inventory "
+                "and run k8n.cluster.plan. Nothing was done.",
             )
         hosts = groups.hosts(task_vars["groups"])
         folder = Path(str(task_vars["hostvars"][hosts[0]]["inventory_dir"]))

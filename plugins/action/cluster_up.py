@@ -32,6 +32,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._execution.parent impo
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import collection
 from ansible_collections.k8n.cluster.plugins.plugin_utils._progress.command import masked
+from ansible_collections.k8n.cluster.plugins.plugin_utils._text.lines import counted
 
 display = Display()
 
@@ -49,7 +50,7 @@ class ActionModule(ControllerAction):
         try:
             return self._decided(arguments)
         except terminal.StoppedError as exc:
-            raise RefusedError("", "Stopped in place of an answer. Nothing was done.") from exc
+            raise RefusedError("", "Interrupted at a prompt. Nothing was done.") from exc
 
     def _decided(self, arguments: dict[str, Any]) -> dict[str, Any]:
         options = context.CLIARGS
@@ -71,7 +72,7 @@ class ActionModule(ControllerAction):
         if mistakes:
             raise RefusedError(
                 bulleted(mistakes),
-                f"No cluster can be made from this; {len(mistakes)} to fix, each said above. Nothing was done.",
+                f"Cannot create the cluster; {counted(len(mistakes), 'error')} to fix, listed above. Nothing was done.",
             )
         if needed is None:
             needed = self._install(path)
@@ -97,10 +98,7 @@ class ActionModule(ControllerAction):
         return answer
 
     def _install(self, path: Path) -> bool:
-        question = (
-            f"No Kubespray is installed here. Install {collection.TESTED_VERSION}, and all that it asks for, into "
-            f"{path}?"
-        )
+        question = f"Kubespray is not installed. Install {collection.TESTED_VERSION} and its dependencies into {path}?"
         if not terminal.agreed(display, question, default=True):
             raise RefusedError("", up.no_kubespray(path))
         return True

@@ -28,6 +28,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.installatio
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.installation import (
     plan as _plan,
 )
+from ansible_collections.k8n.cluster.plugins.plugin_utils._text.lines import counted
 
 _TEXT = {"type": "str", "default": ""}
 
@@ -44,15 +45,13 @@ class ActionModule(ControllerAction):
 
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         if strange := user_variables.unknown({}, load_extra_vars(self._loader)):
-            raise RefusedError(
-                bulleted(strange), "Nothing was changed; what is wrong is said above."
-            )
+            raise RefusedError(bulleted(strange), "Nothing was changed; see the error above.")
         try:
             plan = _plan.make(_plan.Wanted(**arguments), Path(sys.prefix))
         except _plan.PlanError as exc:
             raise RefusedError(
                 str(exc),
-                f"Nothing was changed; {len(exc.mistakes)} to fix, each said above.",
+                f"Nothing was changed; {counted(len(exc.mistakes), 'error')} to fix, listed above.",
             ) from exc
         home = plan.directory / release.HOME
         if home.is_dir() and not self._task.check_mode:

@@ -32,11 +32,11 @@ class ActionModule(ControllerAction):
             # Of a copy that this run removes again.
             raise RefusedError(
                 f"{exc.why} Choose another kubespray_version, such as {collection.TESTED_VERSION}.",
-                "This is no Kubespray that can be installed, as said above.",
+                "This Kubespray version cannot be installed; see the error above.",
             ) from exc
         except pythons.PythonError as exc:
             raise RefusedError(
-                str(exc), "There is no Python for this Kubespray, as said above."
+                str(exc), "No installed Python suits this Kubespray; see the error above."
             ) from exc
         return {
             "python": python.path,

@@ -37,7 +37,9 @@ class ActionModule(ControllerAction):
         try:
             sound = release.check(Path(arguments["path"]), arguments["ara"])
         except release.ReleaseError as exc:
-            raise RefusedError(str(exc), "The installation is not whole, as said above.") from exc
+            raise RefusedError(
+                str(exc), "The installation is incomplete; see the errors above."
+            ) from exc
         if arguments["activate"]:
             say(release.usage(sound, arguments["activate"]))
             # It is the last task of a run, and other runs may come.

@@ -19,6 +19,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action imp
     ControllerAction,
     say,
 )
+from ansible_collections.k8n.cluster.plugins.plugin_utils._text.lines import counted
 
 display = Display()
 
@@ -53,7 +54,7 @@ class ActionModule(ControllerAction):
         except InitError as exc:
             raise RefusedError(
                 str(exc),
-                f"{len(exc.mistakes)} to fix in the host keys, each said above. Nothing was written.",
+                f"{counted(len(exc.mistakes), 'error')} to fix in the host keys, listed above. Nothing was written.",
             ) from exc
         if text:
             say(f"\n{text}\n")
@@ -83,5 +84,5 @@ class ActionModule(ControllerAction):
             say(f"\n{report.host_keys(shown, check=True)}\n")
             wanted = shown.added and terminal.agreed(display, report.TRUST, default=False)
         except terminal.StoppedError as exc:
-            raise RefusedError("", "Stopped in place of an answer. Nothing was written.") from exc
+            raise RefusedError("", "Interrupted at a prompt. Nothing was written.") from exc
         return (shown if wanted else found), ""

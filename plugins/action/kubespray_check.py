@@ -30,6 +30,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action imp
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import groups
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import collection, needs
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ssh.become import logs_in_as_root
+from ansible_collections.k8n.cluster.plugins.plugin_utils._text.lines import counted
 
 
 class ActionModule(ControllerAction):
@@ -51,8 +52,9 @@ class ActionModule(ControllerAction):
         mistakes += waiver_variable.read(self._loader, self._templar, task_vars)[1]
         if "k8n_playbook" in task_vars and "k8n_playbook" not in load_extra_vars(self._loader):
             mistakes.append(
-                "k8n_playbook counts as an extra variable only (-e k8n_playbook=...), since Ansible chooses the "
-                "playbook before it reads the inventory. Take it out of the inventory, group_vars or vars of an import."
+                "k8n_playbook works only as an extra variable (-e k8n_playbook=...), since Ansible chooses the "
+                "playbook before it reads the inventory. Take it out of the inventory, group_vars or vars of an "
+                "import."
             )
         if (local := localhost.problem(task_vars["groups"])) is not None:
             mistakes.append(f"{local['message']} {local['fix']}")
@@ -62,8 +64,8 @@ class ActionModule(ControllerAction):
         mistakes += of_inventory + user_variables.of(task_vars, load_extra_vars(self._loader))
         if not of_inventory and not set(cluster) & set(task_vars["ansible_play_hosts_all"]):
             mistakes.append(
-                f"--limit {context.CLIARGS.get('subset')} leaves no host of the cluster. Name at least one of them, "
-                f"or leave it out."
+                f"--limit {context.CLIARGS.get('subset')} matches no host of the cluster. Name at least one of them, "
+                "or leave it out."
             )
         unprivileged = self._without_become(cluster, task_vars)
         if unprivileged:
@@ -74,7 +76,7 @@ class ActionModule(ControllerAction):
         if mistakes:
             raise RefusedError(
                 bulleted(mistakes),
-                f"Kubespray cannot run like this; {len(mistakes)} to fix, each said above.",
+                f"Kubespray cannot start; {counted(len(mistakes), 'error')} to fix, listed above.",
                 **found,
             )
         _announce(found)

@@ -24,6 +24,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action imp
     say,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.collection import SWITCH
+from ansible_collections.k8n.cluster.plugins.plugin_utils._text.lines import counted
 
 
 class ActionModule(ControllerAction):
@@ -38,7 +39,9 @@ class ActionModule(ControllerAction):
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         audit = arguments["audit"]
         if audit.get("failed") or "gates" not in audit:
-            raise RefusedError("", str(audit.get("msg") or "There was no audit."))
+            raise RefusedError(
+                "", str(audit.get("msg") or "Kubespray's own checks were not evaluated.")
+            )
         extra_vars = load_extra_vars(self._loader)
         waivers, mistakes = waiver_variable.read(self._loader, self._templar, task_vars)
         by_inventory = waiver_variable.by_inventory(
@@ -91,7 +94,7 @@ class ActionModule(ControllerAction):
         if count:
             raise RefusedError(
                 bulleted(mistakes),
-                f"Kubespray does not start; {count} to fix, each said above.",
+                f"Kubespray does not start; {counted(count, 'error')} to fix, listed above.",
                 **found,
             )
         return found

@@ -42,7 +42,7 @@ class ActionModule(ControllerAction):
             if isinstance(machine := found(probe, "host", "system", "machine"), str)
         ]
         if not machines:
-            return _unknown("No host has said what machine it is.")
+            return _unknown("No host reported its CPU architecture.")
         wants = mirror.wants(downloads, machines)
         asked = mirror.fingerprint(wants)
         if before := mirror.proven(task_vars.get(arguments["before"]), asked):
@@ -57,8 +57,8 @@ class ActionModule(ControllerAction):
         result = self._execute_module("k8n.cluster.mirror_check", told, task_vars=task_vars)
         answers = mirror.answered(result.get("found"), wants)
         if not answers:
-            why = str(result.get("msg") or "it returned something else than what was asked for")
-            return _unknown(f"{host} could not look: {one_line(why)}.")
+            why = str(result.get("msg") or "it returned an unexpected result")
+            return _unknown(f"{host} could not check the mirror: {one_line(why)}.")
         findings = isolated(
             mirror.CHECKS, mirror.judge, answers, wants, host, bool(downloads["localhost"])
         )

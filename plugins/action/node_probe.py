@@ -208,8 +208,7 @@ class ActionModule(CheckAction):
         except measured.MeasuredError:
             return kept(found), [
                 probe_failed(
-                    "What this host says of its sudo and its names makes no sense, so everything else that it says is "
-                    "ignored."
+                    "This host returned invalid sudo and hostname data, so all its results are ignored."
                 )
             ]
         values = {
@@ -253,14 +252,14 @@ class ActionModule(CheckAction):
     ) -> program.Piped:
         """Measure and probe in one go, over a channel of the connection. Raises ChannelError and AnsibleError."""
         if not self._is_pipelining_enabled("new"):
-            raise ChannelError("a module is to be uploaded")
+            raise ChannelError("a module upload was requested")
         own = self.host_variables(variables)
         template = self._templar.copy_with_new_env(available_variables=own).template
         python = interpreter(own, template)
         remote = program.remote_command(python, search(own), self._compute_environment_string())
         command = channel_command(self._connection, remote)
         if command is None:
-            raise ChannelError("no password can be asked for")
+            raise ChannelError("a password prompt is not possible")
         request = {
             **self._request(options, variables, wants),
             "remote_tmp": self.get_shell_option("remote_tmp", default="~/.ansible/tmp"),

@@ -86,7 +86,7 @@ class ActionModule(ControllerAction):
         kind = str(variables.get("ansible_connection", self._task.connection))
         if kind.rpartition(".")[2] not in ("ssh", "smart"):
             raise targets.NoWayError(
-                f"its connection is {kind}, and agents are reached with ssh only"
+                f"its connection type is {kind}, and the network test requires ssh"
             )
         self._ssh.set_options(
             task_keys={
@@ -99,7 +99,7 @@ class ActionModule(ControllerAction):
         command = channel_command(self._ssh, remote)
         if command is None:
             raise targets.NoWayError(
-                "it wants a password to log in, and there is no open connection to it"
+                "it needs an SSH password, and there is no open connection to it"
             )
         # What ssh would tell of itself is no answer of an agent.
         return [word for word in command if not _VERBOSE.fullmatch(word)]

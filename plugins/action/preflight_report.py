@@ -73,7 +73,7 @@ class ActionModule(ControllerAction):
                 for host, checks in arguments["host_checks"].items()
             }
         except levels.LevelsError as exc:
-            raise RefusedError(str(exc), "Variables of the checks are wrong.") from exc
+            raise RefusedError(str(exc), "Invalid check levels or thresholds.") from exc
         arguments["between"] = [
             task_vars.get(each) if isinstance(each, str) else each for each in arguments["between"]
         ]

@@ -96,8 +96,8 @@ class ActionModule(ControllerAction):
             ]
             if names:
                 display.warning(
-                    f"The facts of {host} have {some(names)}: facts decide nothing here, only the inventory, "
-                    "group_vars and the command line do."
+                    f"The facts of {host} have {some(names)}: these facts are ignored. Only the inventory, "
+                    "group_vars and the command line configure the checks."
                 )
 
 

@@ -32,6 +32,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import (
     releases,
     route,
 )
+from ansible_collections.k8n.cluster.plugins.plugin_utils._text.lines import counted
 from ansible_collections.k8n.cluster.plugins.plugin_utils._text.words import MistakesError
 
 _TEXT = {"type": "str", "default": ""}
@@ -58,11 +59,11 @@ class ActionModule(ControllerAction):
         if mistakes:
             raise RefusedError(
                 bulleted(mistakes),
-                f"The way cannot be said; {len(mistakes)} to fix, each said above.",
+                f"Cannot compute the upgrade path; {counted(len(mistakes), 'error')} to fix, listed above.",
             )
         made_by, *others = way.tags
         if not others:
-            say(f"\nUPGRADE PATH: none. This cluster was made by Kubespray {made_by}.\n")
+            say(f"\nUPGRADE PATH: none. This cluster was deployed with Kubespray {made_by}.\n")
             return {"releases": []}
         with tempfile.TemporaryDirectory(prefix="k8n-kubespray-") as scratch:
             try:
@@ -75,7 +76,9 @@ class ActionModule(ControllerAction):
             except (collection.KubesprayError, origin.OriginError, OSError) as exc:
                 # Of a copy that has gone by now, which nobody need install again.
                 said = exc.why if isinstance(exc, collection.KubesprayError) else str(exc)
-                raise RefusedError(said, "A release cannot be read, as said above.") from exc
+                raise RefusedError(
+                    said, "A Kubespray release cannot be read; see the error above."
+                ) from exc
         settings = given(self._task.get_variable_manager(), groups)
         steps = list(itinerary.steps(stops, way.kubernetes, settings, folder))
         pins = releases.pins(stops[0], settings, folder)

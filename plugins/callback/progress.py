@@ -111,7 +111,7 @@ class CallbackModule(CallbackBase):
             self._path, stream = log.open_log(folders, playbook._file_name, time.time())
         except OSError as exc:
             self._display.warning(
-                f"There is no log of this run, and no estimate of its rest: {exc}"
+                f"There is no log of this run, and no estimate of the remaining time: {exc}"
             )
         self._log = log.Log(stream, self._display.warning)
         self._log.write(_header(call))
@@ -274,7 +274,7 @@ class CallbackModule(CallbackBase):
             try:
                 self._run.keep()
             except StateError as exc:
-                self._display.warning(f"The times of this run could not be kept: {exc}")
+                self._display.warning(f"The task timings of this run could not be saved: {exc}")
         self._log.close()
 
 

@@ -71,6 +71,6 @@ class LookupModule(LookupBase):
             return [str(self._templar.template(trusted(text or _OWN))).strip()]
         except AnsibleError as exc:
             raise AnsibleLookupError(
-                "Kubespray reaches the hosts through the host bastion of this inventory, and cannot say how: "
+                "Cannot build Kubespray's SSH proxy command for the inventory host bastion: "
                 f"{' '.join(str(exc).split())}. Give bastion an ansible_host and an ansible_user."
             ) from exc

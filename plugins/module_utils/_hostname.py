@@ -223,8 +223,8 @@ def _not_in_hosts(expected: str, lookup: Lookup) -> Problem:
         answer = f"no name server answered in {took}"
     return warn(
         "hostname_not_in_hosts",
-        f"The name {expected!r} is not in /etc/hosts; {answer}. A host that does not find its own "
-        "name there asks the name servers at every sudo, and waits for them when they are gone.",
+        f"The name {expected!r} is not in /etc/hosts; {answer}. A host that does not find its own name there asks "
+        "the name servers at every sudo, and waits for them if they are unreachable.",
         f"{PREPARE}, or add a line with this host's address and {expected!r} to its /etc/hosts.",
         [prepare()],
     )

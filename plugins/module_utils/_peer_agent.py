@@ -314,7 +314,7 @@ def round_trips(
             started = time.perf_counter()
             connection.send(message)
             if connection.recv(MESSAGE_BYTES) != message:
-                raise OSError(errno.EPROTO, "something else came back")
+                raise OSError(errno.EPROTO, "an unexpected reply arrived")
             seconds.append(time.perf_counter() - started)
     return seconds
 

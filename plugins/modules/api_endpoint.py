@@ -81,7 +81,9 @@ def main() -> None:
     try:
         moved = move(places, given["first"], given["timeout"], module.check_mode)
     except (EndpointError, OSError) as exc:
-        module.fail_json(msg=f"This host may still need the first control plane host: {exc}.")
+        module.fail_json(
+            msg=f"Could not point this host away from the first control plane host: {exc}."
+        )
     module.exit_json(changed=bool(moved), moved=moved)
 
 

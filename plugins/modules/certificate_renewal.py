@@ -83,7 +83,7 @@ def main() -> None:
     try:
         paths = [*ending(places, days)] if module.check_mode else renew(places, days, timeout)
     except (RenewalError, OSError) as exc:
-        module.fail_json(msg=f"The certificates of this host are not all renewed and in use: {exc}.")  # fmt: skip
+        module.fail_json(msg=f"Certificate renewal did not finish on this host: {exc}.")  # fmt: skip
     module.exit_json(changed=bool(paths), renewed=paths)
 
 

@@ -115,7 +115,7 @@ def _reach(given: Mapping[str, Any]) -> dict[str, Any]:
         restart(
             bin_dir,
             given["kube_config_dir"],
-            "what the old etcd had",
+            "cached data from the old etcd",
             timeout,
             RecoveryError,
             keep=sandboxes(bin_dir),
@@ -155,7 +155,7 @@ def main() -> None:
     try:
         result = _reach(module.params)
     except (RecoveryError, OSError) as exc:
-        module.fail_json(msg=f"The recovery of etcd stops here: {exc}.")
+        module.fail_json(msg=f"The etcd recovery failed: {exc}.")
     module.exit_json(**result)
 
 

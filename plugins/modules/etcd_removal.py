@@ -75,7 +75,7 @@ def main() -> None:
             else remove(member, bin_dir, module.params["timeout"])
         )
     except MembersError as exc:
-        module.fail_json(msg=f"The member {member} is not taken out of etcd for certain: {exc}.")
+        module.fail_json(msg=f"The member {member} may not have been removed from etcd: {exc}.")
     module.exit_json(changed=changed)
 
 

@@ -79,7 +79,7 @@ def main() -> None:
         changed = tell(places, given["first"], given["timeout"])
     except (MembersError, OSError) as exc:
         module.fail_json(
-            msg=f"This API server does not use all members of etcd for certain: {exc}."
+            msg=f"Could not confirm that this API server uses all etcd members: {exc}."
         )
     module.exit_json(changed=changed)
 

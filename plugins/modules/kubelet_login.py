@@ -67,7 +67,7 @@ def main() -> None:
         if changed and not module.check_mode:
             let_in(Places(), kubeconfig)
     except (RenewalError, OSError) as exc:
-        module.fail_json(msg=f"The kubelet still cannot log in: {exc}.")
+        module.fail_json(msg=f"The kubelet still cannot authenticate to the API server: {exc}.")
     module.exit_json(changed=changed, ended=ended)
 
 

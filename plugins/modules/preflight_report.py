@@ -120,7 +120,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 ready:
-  description: Hosts with nothing wrong, in the order of the inventory.
+  description: Hosts without findings, in the order of the inventory.
   type: list
   elements: str
   returned: always

@@ -108,7 +108,7 @@ class CheckAction(ActionBase):
         except ModuleError as exc:
             return exc.result
         except measured.MeasuredError:
-            text = "What came from the host is not what this module measures there."
+            text = "The host returned a result in an unexpected format."
             return {"failed": True, "msg": text}
         result.update(outcome(self.host_name(variables), values, problems, options["fail"]))
         if options["fail"] and (fixes := pasteable(self.host_name(variables), problems)):

@@ -211,7 +211,7 @@ def demo(chosen: Stage) -> str:
     second = playbook("preflight")
     expect(second, 0, "preflight after prepare")
     every = len(chosen.hosts)
-    if f"PREFLIGHT: {every} of {every} hosts with nothing wrong." not in second.output:
+    if f"PREFLIGHT: {every} of {every} hosts without findings." not in second.output:
         raise DemoError("preflight after prepare still names problems.")
     title("4. deploy: checks, prepare, checks, then the real Kubespray, then verify")
     if not chosen.to_ready:

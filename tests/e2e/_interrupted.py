@@ -61,7 +61,7 @@ def assert_ends_ready(cluster: LabCluster, command: list[str]) -> None:
     assert ran.code == 0, failures(ran)
     count = len(cluster.hosts)
     hosts = f"{count} of {count} host{'' if count == 1 else 's'}"
-    assert f"VERIFY: {hosts} with nothing wrong." in ran.output
+    assert f"VERIFY: {hosts} without findings." in ran.output
     assert_hosts(cluster)
     assert_ready(cluster)
 

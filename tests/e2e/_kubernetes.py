@@ -83,7 +83,7 @@ def verified(cluster: Cluster, well: int) -> Ran:
 
     def holds() -> bool:
         said.append(cluster.run(*VERIFY))
-        text = f"VERIFY: {well} of {count} hosts with nothing wrong."
+        text = f"VERIFY: {well} of {count} hosts without findings."
         return said[-1].code == code and text in said[-1].output
 
     assert settles(holds), said[-1].output

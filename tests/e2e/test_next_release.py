@@ -59,7 +59,7 @@ def first(cluster: LabCluster) -> Ran:
 
 
 def test_one_command_ends_with_ready_nodes(cluster: LabCluster, first: Ran) -> None:
-    assert "VERIFY: 2 of 2 hosts with nothing wrong." in well(first)
+    assert "VERIFY: 2 of 2 hosts without findings." in well(first)
     assert "ansible-playbook [core 2.19." in well(cluster.run("ansible-playbook", "--version"))
     assert cluster.recorded()["versions"] == {
         "kubernetes": cluster.versions["kubernetes"], "kubespray": _next.RELEASE.removeprefix("v")
@@ -91,7 +91,7 @@ def came_to(ran: Ran) -> Counter[tuple[object, ...]]:
 
 def test_a_second_run_changes_nothing_of_ours(cluster: LabCluster, first: Ran) -> None:
     again = cluster.run(*DEPLOY)
-    assert "VERIFY: 2 of 2 hosts with nothing wrong." in well(again)
+    assert "VERIFY: 2 of 2 hosts without findings." in well(again)
     assert {result.task for result in again.results if result.ours and result.changed} == set()
     assert _measured.total_off(again.output) < 0.2
 

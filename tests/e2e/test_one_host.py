@@ -37,7 +37,7 @@ def test_one_command_ends_with_a_ready_node(cluster: LabCluster, deployed: Ran) 
 
 
 def test_verify_has_nothing_against_it_and_etcd_is_warned_of(deployed: Ran) -> None:
-    assert "VERIFY: 1 of 1 host with nothing wrong." in deployed.output
+    assert "VERIFY: 1 of 1 host without findings." in deployed.output
     assert "Workload test passed: pods ran on 1 of 1 node," in deployed.output
     assert "etcd: 1 member, majority 1, survives no loss." in deployed.output
 

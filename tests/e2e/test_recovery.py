@@ -97,7 +97,7 @@ def test_kubespray_destroys_the_last_member_and_a_snapshot_brings_all_back(
         for host in ALL:
             cluster.said(host, "sudo systemctl start --no-block etcd")
 
-        assert "VERIFY: 0 of 3 hosts with nothing wrong." in found(cluster)
+        assert "VERIFY: 0 of 3 hosts without findings." in found(cluster)
         newest = max((cluster.directory / ".k8n" / "snapshots").iterdir())
         said = f"etcd is restored from {newest}. ALL CHANGES SINCE THAT SNAPSHOT ARE LOST."
         assert said in well(cluster.run(*PLAN))

@@ -40,7 +40,7 @@ def test_one_command_ends_with_ready_nodes(cluster: LabCluster, deployed: Ran) -
     assert deployed.code == 0, deployed.output[-5000:]
     assert_hosts(cluster)
     assert_ready(cluster)
-    assert "VERIFY: 5 of 5 hosts with nothing wrong." in deployed.output
+    assert "VERIFY: 5 of 5 hosts without findings." in deployed.output
 
 
 def test_without_the_first_control_plane_the_api_answers_on_every_node(

@@ -56,7 +56,7 @@ def test_one_command_ends_with_ready_nodes(cluster: LabCluster, first: Ran) -> N
     assert len(cluster.groups()["etcd"]) == 3
     assert_hosts(cluster)
     assert_ready(cluster)
-    assert "VERIFY: 3 of 3 hosts with nothing wrong." in first.output
+    assert "VERIFY: 3 of 3 hosts without findings." in first.output
     assert total_off(first.output) < 0.2
 
 
@@ -101,7 +101,7 @@ def test_a_second_run_restarts_nothing_and_changes_only_what_kubespray_always_do
     assert {result.task for result in again.results if result.ours and result.changed} == set()
     assert since(cluster, "etcd", "containerd") == began
     assert started(cluster) == pods
-    assert "VERIFY: 3 of 3 hosts with nothing wrong." in again.output
+    assert "VERIFY: 3 of 3 hosts without findings." in again.output
     assert total_off(again.output) < 0.2
     assert_hosts(cluster)
     assert_web(cluster)

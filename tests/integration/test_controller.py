@@ -253,7 +253,7 @@ def test_a_failure_in_the_middle_leaves_everything_as_it_was(
     )
     assert failed.code == 2
     assert "Nothing is changed: the incomplete installation was removed (" in failed.output
-    assert 'It failed at the task \\"Install the packages\\", as said above.' in failed.output
+    assert 'It failed at the task \\"Install the packages\\"; see the error above.' in failed.output
     assert "No matching distribution found for ansible-core==2.18.19" in failed.output
     assert "Traceback" not in failed.output
     assert tree(directory) == before
@@ -311,7 +311,7 @@ def test_an_upgrade_in_place_and_the_way_back(
         f"-e kubespray_version={new}",
     )
     second = current(directory)
-    assert f"It takes the place of {home / first}, which stays for a way back" in said
+    assert f"It replaces {home / first}, which is kept for rollback" in said
     assert second.startswith("9.2.0-")
     assert sorted(path.name for path in home.iterdir()) == sorted([first, second, "current"])
     assert "kubernetes_sigs.kubespray 9.2.0" in re.sub(
@@ -346,8 +346,8 @@ def test_bad_input_is_named_all_at_once_and_nothing_is_made(
     assert ran.code == 2
     assert (
         f"- controller_lock_file: {tmp_path}/nowhere.txt is not a file.\n"
-        "- controller_python: /no/python is no Python 3 that starts.\n"
+        "- controller_python: /no/python is not a working Python 3.\n"
         f"- kubespray_version is 'v2.31', which is neither a tag nor a branch of {repository}. Did you mean v2.31.0?\n"
     ) in ran.output
-    assert "Nothing was changed; 3 to fix, each said above." in ran.output
+    assert "Nothing was changed; 3 errors to fix, listed above." in ran.output
     assert list(tmp_path.iterdir()) == []

@@ -83,7 +83,7 @@ def report(output: str) -> str:
 def rows_of(text: str) -> tuple[str, list[str]]:
     """The headline, and each row, which are all of the control node, with its fix as one line."""
     head, table, ready, listed, _footer = text.split("\n\n")
-    assert ready == "Nothing wrong on: ctl."
+    assert ready == "No findings on: ctl."
     fixes = [
         " ".join(fix.split()).replace(" on (controller)", "")
         for fix in re.split(r"^ ?\d+\. ", listed, flags=re.M)[1:]
@@ -102,7 +102,7 @@ def test_a_good_configuration_is_not_worth_a_word(cluster: Path) -> None:
     ran = run("ansible-playbook", "k8n.cluster.preflight", cwd=cluster)
     assert ran.code == 0, ran.output[-3000:]
     head, passed, rest = report(ran.output).partition("\nChecks: ")
-    assert head.startswith("PREFLIGHT: 1 of 1 host with nothing wrong.") and "Found" not in head
+    assert head.startswith("PREFLIGHT: 1 of 1 host without findings.") and "Found" not in head
     assert passed
     assert re.match(r"\d{2,} passed, \d+ unknown\.\n", rest)
     assert (
@@ -135,7 +135,7 @@ def test_each_mistake_is_a_row_with_its_cure(cluster: Path) -> None:
     # Nothing of this stops Kubespray.
     assert ran.code == 0, ran.output[-3000:]
     head, rows = rows_of(report(ran.output))
-    assert head.startswith("PREFLIGHT: 1 of 1 host with nothing wrong. Found: 9 warnings.")
+    assert head.startswith("PREFLIGHT: 1 of 1 host without findings. Found: 9 warnings.")
     assert [re.sub(r"(needs) .* (now;)", r"\1 ... \2", row) for row in rows] == [
         f"config_key_unknown: {config}, line 8: [defaults] fact_caching_timout is not a key that this Ansible knows: "
         "it has no effect. fix: Write [defaults] fact_caching_timeout.",

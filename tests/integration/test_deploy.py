@@ -85,7 +85,10 @@ AUDIT = [
 @pytest.mark.parametrize(
     ("given", "said"),
     [
-        ("ignore_assert_errors=no", "-e ignore_assert_errors=no is the text 'no', not a boolean."),
+        (
+            "ignore_assert_errors=no",
+            "-e ignore_assert_errors=no is the string 'no', not a boolean.",
+        ),
         (
             '{"ignore_assert_errors": true}',
             "-e ignore_assert_errors=True would switch off every one of Kubespray's checks, not only those that fail "
@@ -175,8 +178,8 @@ def test_a_waiver_that_is_wrong_stops_before_any_host() -> None:
     assert ran.code == 2
     assert ran.tasks() == [CHECK]
     assert (
-        "- k8n_waivers[0]: the waiver of even_etcd ended on 2020-01-01. "
-        "Extend its until, or take it out and fix what it waives."
+        "- k8n_waivers[0]: the waiver of even_etcd expired on 2020-01-01. Set a later until date, or fix the problem "
+        "and remove the waiver."
     ) in ran.output
 
 
@@ -243,7 +246,7 @@ def test_an_unreachable_host_is_a_row_and_the_others_are_checked(tmp_path: Path)
     (WORK / "bigger.k8n.yml").write_text(source)
     ran = run("ansible-playbook", "-i", "bigger.k8n.yml", "k8n.cluster.preflight", cwd=WORK)
     assert ran.code == 2
-    assert "PREFLIGHT: 5 of 6 hosts with nothing wrong. Found: 1 that blocks." in ran.output
+    assert "PREFLIGHT: 5 of 6 hosts without findings. Found: 1 blocking." in ran.output
     assert re.search(r"^node-10-77-3-99  block      1  unreachable: ", ran.output, re.M)
     assert (
         "1 problem to fix before Kubespray may start; the table above says where and how."

@@ -183,7 +183,7 @@ def served(prod: Path, kubespray: Path) -> Iterator[Path]:
 
 def assert_ready(ran: Ran) -> None:
     assert ran.code == 0, ran.output[-5000:]
-    assert "VERIFY: 1 of 1 host with nothing wrong." in ran.output
+    assert "VERIFY: 1 of 1 host without findings." in ran.output
     assert re.search(r"n1 +Ready +control-plane ", ran.output)
 
 

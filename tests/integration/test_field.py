@@ -117,14 +117,14 @@ all:
 
     assert (
         "etcd: 2 members, majority 2, survives no loss. The loss of the zone 192.0.2.0/24 stops it.\n"
-        "kubeadm makes a member of each host of kube_control_plane (etcd_deployment_type: kubeadm). The group etcd, "
-        "which has node1, node2, node3, has no effect; give it the same hosts, or none.\n"
+        "kubeadm runs an etcd member on each host of kube_control_plane (etcd_deployment_type: kubeadm). The group "
+        "etcd, which has node1, node2, node3, has no effect; give it the same hosts, or none.\n"
     ) in ran.output
     document = json.loads((tmp_path / "preflight.json").read_text())
     even = [each for each in document["findings"] if each.get("check") == "even_etcd"]
     assert [each["severity"] for each in even] == ["block"]
     # The cure is an option that moves the members.
-    made = "Make node1, node2 and node3, and no other host, the group kube_control_plane of the inventory"
+    made = "Put exactly node1, node2 and node3 into the group kube_control_plane of the inventory"
     assert any(made in str(each) for each in document["fixes"])
 
 
@@ -287,7 +287,7 @@ def test_what_kubespray_refuses_whatever_is_waived(tmp_path: Path, kubespray: Pa
         (
             "init",
             ("-e", "k8n_dir=p", "-e", "k8n_nodes=10.0.0.1 10.0.0.2 10.0.0.3"),
-            "Write it with commas in place of the blanks, -e k8n_nodes=10.0.0.1,10.0.0.2,10.0.0.3.",
+            "Write it with commas instead of spaces, -e k8n_nodes=10.0.0.1,10.0.0.2,10.0.0.3.",
         ),
     ],
 )
@@ -381,7 +381,7 @@ def test_init_asks_the_port_that_ansible_connects_to(
         env=env,
     )
     assert "node-192-0-2-12  192.0.2.12  22    192.0.2.12: Connection timed out\n" in made.output
-    assert "Another port is ansible_port" in made.output
+    assert "If the SSH port or address differs" in made.output
 
     (tmp_path / "prod/group_vars/k8s_cluster/z-mine.yml").write_text(variables)
     again = init(tmp_path, small_kubespray, "-e", "k8n_trust_host_keys=true", env=env)

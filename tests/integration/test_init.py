@@ -68,10 +68,10 @@ def test_what_it_makes_and_says(made: tuple[Path, Ran], repository: Path) -> Non
         "  # SSH needs the keys of 2 hosts (node-10-91-1-2, node-10-91-1-3):\n"
         f'  ansible-playbook k8n.cluster.init -e \'{{"k8n_dir": "{directory}"}}\' -e kubespray_version=v2.31.0 '
         f"-e k8n_kubespray_source={repository} -e k8n_trust_host_keys=true\n"
-        "  # or, in place of the last one, -e k8n_known_hosts=FILE that has them\n"
+        "  # or replace the last option with -e k8n_known_hosts=FILE\n"
         f"  cd '{directory}'\n"
         "  ansible-playbook k8n.cluster.preflight\n"
-        "  ansible-playbook site.yml -b        # with -K where sudo asks for a password\n"
+        "  ansible-playbook site.yml -b        # with -K if sudo asks for a password\n"
         in ran.output
     )
     top = {path.name for path in directory.iterdir()}
@@ -148,7 +148,7 @@ def test_site_yml_is_the_whole_way(made: tuple[Path, Ran]) -> None:
 def test_a_second_run_changes_nothing(made: tuple[Path, Ran]) -> None:
     before = contents(made[0])
     ran = init(made[0], "--diff", kubespray_version="v2.31.0")
-    assert "Files: all as they were." in ran.output
+    assert "Files: all unchanged." in ran.output
     assert "changed=0" in ran.output
     assert contents(made[0]) == before
 
@@ -191,9 +191,7 @@ def test_host_keys_on_first_use(made: tuple[Path, Ran], boot: Callable[[str], Pa
     before = contents(directory)
     ran = init(directory, kubespray_version="v2.31.0", k8n_trust_host_keys=True)
     assert ran.code == 2
-    assert (
-        "- node-10-91-1-2 (10.91.1.2) has another key than the one known: ssh-ed25519" in ran.output
-    )
+    assert "- node-10-91-1-2 (10.91.1.2) presents a changed SSH host key: ssh-ed25519" in ran.output
     assert f"  ssh-keygen -R 10.91.1.2 -f '{known_hosts}'\n" in ran.output
     assert contents(directory) == before
 
@@ -242,15 +240,15 @@ def test_another_kubespray(repository: Path, tmp_path: Path) -> None:
             re.M,
         )
         assert re.search(
-            r"^ingress_nginx_enabled +group_vars/k8s_cluster/addons.yml:71 +gone in 2.31.0$", output, re.M
+            r"^ingress_nginx_enabled +group_vars/k8s_cluster/addons.yml:71 +removed in 2.31.0$", output, re.M
         )  # fmt: skip
         assert re.search(
-            r"^ssh_bastion_confing__name +group_vars/all/mine.yml:1 +gone in 2.31.0; renamed, at a guess: "
+            r"^ssh_bastion_confing__name +group_vars/all/mine.yml:1 +removed in 2.31.0; possibly renamed to "
             r"ssh_bastion_config_name$",
             output,
             re.M,
         )
-        assert "Gone in Kubespray 2.31.0, and set nowhere here: 81 variables." in output
+        assert "Removed in Kubespray 2.31.0, and not set in your inventory: 81 variables." in output
     assert "+# kube_vip_bgp_sourceip:" in checked.output
     assert addons.read_text() == text
 
@@ -258,7 +256,7 @@ def test_another_kubespray(repository: Path, tmp_path: Path) -> None:
     again = init(prod, kubespray_version="v2.31.0", k8n_kubespray_source="/")
     assert "changed=0" in again.output
     assert "ingress_nginx_enabled " in again.output
-    assert "set nowhere here" not in again.output
+    assert "not set in your inventory" not in again.output
 
     taken = init(
         prod, kubespray_version=new, init_overwrite=["group_vars/k8s_cluster/addons.yml"]
@@ -299,7 +297,7 @@ def test_bad_input_names_everything_and_makes_nothing(tmp_path: Path) -> None:
     )
     assert ran.code == 2
     assert len(re.findall(r"^- ", ran.output, re.M)) == 4
-    assert "4 to fix, each said above. Nothing was written." in ran.output
+    assert "4 errors to fix, listed above. Nothing was written." in ran.output
     assert "Traceback" not in ran.output
     assert list(tmp_path.iterdir()) == []
 

@@ -192,8 +192,8 @@ def test_faults_are_found_where_they_are(work: Path) -> None:
     ]
     # Nobody has told peer_probe of the rules.
     assert found["hosts"]["m2"]["problems"][0]["fix"] == (
-        "Let 2380/tcp from 10.104.2.11 to 10.104.1.12 through wherever it ends: in a security group, a router or "
-        "firewall on the way, or a firewall of m2."
+        "Allow 2380/tcp from 10.104.2.11 to 10.104.1.12 in security groups, in routers and firewalls on the path, "
+        "and in the firewall of m2."
     )
     assert messages(found, "m1") == [
         "TCP 6443 (Kubernetes API) of this host (10.104.1.11) cannot be reached from m2, w1: refused, as when a "

@@ -132,7 +132,7 @@ def test_a_host_of_the_topology_filters(opened: Open) -> None:
 
 def test_only_checks_with_something_to_say(opened: Open) -> None:
     page = opened(some())
-    page.get_by_label("only checks with something to say").check()
+    page.get_by_label("only checks that need attention").check()
     assert page.locator("#grid thead span").all_inner_texts() == [
         "sudo_slow", "hostname_mismatch", "memory_low", "name_server_slow",
     ]  # fmt: skip
@@ -199,7 +199,7 @@ def test_the_quorum_says_what_each_zone_takes_with_it(opened: Open) -> None:
     section = page.locator("#quorum")
     assert section.locator("p").all_inner_texts() == [
         "2 etcd members, a majority of 2: no loss is survived. 2 etcd members are an even number.",
-        "Better, on the same hosts: etcd: [cp-1]",
+        "Better placement on the same hosts: etcd: [cp-1]",
     ]
     rows = [row.locator("th, td").all_inner_texts() for row in section.locator("tbody tr").all()]
     assert rows == [

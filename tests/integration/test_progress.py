@@ -95,13 +95,13 @@ WHERE IT FAILED
 
 Full log: DIR/logs/TIME-site.log
 
-TO GO ON, fix what is said above, then run:
+TO GO ON, fix the error above, then run:
   ansible-playbook site.yml -f 1 -e db_password=HIDDEN
   HIDDEN stands for a value that looks secret: give it again.
-  It is the same command: it starts from the beginning, and what is done stays
-  done as far as the playbook is idempotent. --start-at-task and --limit are
-  left out: they are safe only where no task needs another host or what an
-  earlier task found out.
+  It is the same command: it starts from the beginning, and completed work is
+  kept if the playbook is idempotent. --start-at-task and --limit are left out:
+  they are safe only if no task depends on another host or on an earlier task's
+  result.
 """
 
 
@@ -203,7 +203,7 @@ def test_all_hosts_unreachable(folder: Path) -> None:
     assert "\n        means: SSH cannot connect to this address and port.\n" in ran.output
     assert "\nUNREACHABLE  node2  the same\n" in ran.output
     assert (
-        "\nALL 2 HOSTS ARE UNREACHABLE: whatever came after that did not happen on any of\nthem.\n"
+        "\nALL 2 HOSTS ARE UNREACHABLE: the remaining tasks did not run on any of them.\n"
         in ran.output
     )
     assert "PLAY 2 of 2" not in ran.output
@@ -347,9 +347,9 @@ def test_questions_and_ctrl_c(folder: Path) -> None:
         "INTERRUPTED after 0:00, at task 4 of 4, 3 changes on 3 hosts.\n\n"
         "Full log: DIR/logs/TIME-site.log\n\n"
         "TO GO ON, run:\n  ansible-playbook site.yml\n"
-        "  It is the same command: it starts from the beginning, and what is done stays done as far as the\n"
-        "  playbook is idempotent. --start-at-task and --limit are left out: they are safe only where no task\n"
-        "  needs another host or what an earlier task found out."
+        "  It is the same command: it starts from the beginning, and completed work is kept if the playbook\n"
+        "  is idempotent. --start-at-task and --limit are left out: they are safe only if no task depends on\n"
+        "  another host or on an earlier task's result."
     )
 
 
@@ -395,8 +395,8 @@ def test_a_folder_that_cannot_be_written_to(folder: Path) -> None:
     (folder / "logs").write_text("a file")
     ran = run("ansible-playbook", "site.yml", cwd=folder)
     assert (
-        f"[WARNING]: There is no log of this run, and no estimate of its rest: [Errno 17] File exists: '{folder}/logs'"
-        in " ".join(ran.output.split()).replace("- ", "-")
+        "[WARNING]: There is no log of this run, and no estimate of the remaining time: [Errno 17] File exists: "
+        f"'{folder}/logs'" in " ".join(ran.output.split()).replace("- ", "-")
     )
     assert "\nThere is no log of this run.\n" in ran.output
     assert ran.code == 0
@@ -420,6 +420,6 @@ def test_kubesprays_own_playbook(folder: Path, kubespray: Path) -> None:
     )
     assert "\nALL 3 HOSTS ARE UNREACHABLE: " in text
     assert lines[-1] == (
-        "  --start-at-task is not safe here: Kubespray's tasks need what earlier ones"
+        "  --start-at-task is not safe here: Kubespray's tasks depend on the results of"
     )
     assert f"\n  {command}\n" in ran.output

@@ -93,7 +93,7 @@ NO_KUBELET = dict.fromkeys(
 NO_KUBESPRAY = (
     {}
     if installed_kubespray()
-    else {"upgrade_unfinished": "What this Kubespray configuration wants is not known."}
+    else {"upgrade_unfinished": "The requirements of this Kubespray configuration are unknown."}
 )
 # What Kubespray's task 'Configure | Wait for etcd cluster to be healthy' runs.
 KUBESPRAYS_TEST = (
@@ -248,7 +248,7 @@ def test_a_member_that_never_started_passes_kubesprays_own_test_and_is_named(
     ran = verify(cluster)
 
     assert ran.code == 2, ran.output[-3000:]
-    assert "\nVERIFY: 2 of 3 hosts with nothing wrong. Found: 1 that blocks.\n" in ran.output
+    assert "\nVERIFY: 2 of 3 hosts without findings. Found: 1 blocking.\n" in ran.output
     found = said(cluster, "block")
     assert {place: [*checks] for place, checks in found.items()} == {
         "ver3": ["etcd_member_missing"]
@@ -271,7 +271,7 @@ def test_a_whole_cluster_is_not_worth_a_word(whole: Members, cluster: Path) -> N
     ran = verify(cluster)
 
     assert ran.code == 0, ran.output[-3000:]
-    assert "\nVERIFY: 3 of 3 hosts with nothing wrong.\n" in ran.output
+    assert "\nVERIFY: 3 of 3 hosts without findings.\n" in ran.output
     # No kubelet has joined here, no engine has an image, and nothing was written down of what was deployed.
     assert said(cluster, "unknown") == dict.fromkeys(HOSTS, NO_KUBELET | NO_KUBESPRAY)
     off = "k8n_verify_workload is false."
@@ -462,9 +462,9 @@ def test_deploy_refuses_localhost_among_the_hosts_before_any_host(cluster: Path)
     assert ran.code == 2
     assert ran.tasks() == ["Check that Kubespray can run and the waivers are valid"]
     assert (
-        "- localhost is a host of the inventory, though in no group of Kubespray: Kubespray's checks that run once, "
-        "for all, may run there with its variables instead of the cluster's, and pass what fails there. Take localhost "
-        "out of the inventory; Ansible knows it without that."
+        "- localhost is a host of the inventory, though in no group of Kubespray: Kubespray's run_once checks may "
+        "use its variables instead of the cluster's, and miss errors. Remove localhost from the inventory; Ansible "
+        "provides it implicitly."
     ) in ran.output
 
 

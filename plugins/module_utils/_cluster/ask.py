@@ -89,8 +89,8 @@ def output(argv: Sequence[str], timeout: float, name: str, error: type[Exception
     """What the command prints; timeout is in seconds. Where it fails, this error says so of it by this name."""
     done = run({"kind": "command", "argv": [*BARE, *argv]}, timeout)
     if done["rc"]:
-        said = [line for line in done["stderr"].splitlines() if line.strip()] or ["nothing said"]
-        raise error(f"{name} ended with {done['rc']}: {said[-1][:_MAX_ERROR]}")
+        said = [line for line in done["stderr"].splitlines() if line.strip()] or ["no output"]
+        raise error(f"{name} exited with status {done['rc']}: {said[-1][:_MAX_ERROR]}")
     return str(done["stdout"])
 
 
@@ -123,5 +123,5 @@ def ask_pages(
 def _reason(done: dict[str, Any], program: str) -> str:
     """The line that tells most: these tools put their error last."""
     lines = [" ".join(line.split()) for line in done["stderr"].splitlines() if line.strip()]
-    said = lines[-1] if lines else f"{program} ended with {done['rc']} and said nothing"
+    said = lines[-1] if lines else f"{program} exited with status {done['rc']} and no output"
     return said[:_MAX_ERROR]

@@ -58,7 +58,9 @@ def remove(member: str, bin_dir: str, timeout: float) -> bool:
     if member not in _others(etcdctl, ""):
         return False
     if why := _ill(etcdctl, member):
-        raise MembersError(f"{why}, and without the one that leaves the others must do its work")
+        raise MembersError(
+            f"{why}, and all remaining members must be healthy before one is removed"
+        )
     output([*etcdctl, "member", "remove", member], _COMMAND_SECONDS, "etcdctl", MembersError)
     # Where it was the leader they have to elect another one.
     until_well(lambda: _ill(etcdctl, member), timeout, MembersError)
@@ -76,7 +78,7 @@ def tell(places: Places, is_first: bool, timeout: float) -> bool:
     config = f"{places.kube_config_dir}/kubeadm-config.yaml"
     listed = _ENDPOINTS.search(text(config) or "")
     if before is None or not listed:
-        raise MembersError(f"{config if before else manifest} does not say which etcd to use")
+        raise MembersError(f"{config if before else manifest} lists no etcd endpoints")
     members = ",".join(line.strip("- \"'") for line in listed.group(1).splitlines())
     changed = flags(before).get("etcd-servers") != members
     if changed:
@@ -100,7 +102,7 @@ def _etcdctl(bin_dir: str) -> list[str]:
     places = etcd.Places(etcdctl=f"{bin_dir}/etcdctl")
     tls = etcd.login(assignments(text(places.env) or ""), places.certificates)
     if tls is None:
-        raise MembersError(f"there is no etcd of Kubespray on this host: no {places.env}")
+        raise MembersError(f"Kubespray has not installed etcd on this host: no {places.env}")
     return [places.etcdctl, *tls]
 
 
@@ -109,7 +111,7 @@ def _others(etcdctl: Sequence[str], but: str) -> dict[str, list[str]]:
     try:
         said = etcd.members(ask([*etcdctl, "--write-out=json", "member", "list"], _ASK_SECONDS))
     except (AskError, AttributeError, KeyError, TypeError, ValueError) as exc:
-        raise MembersError(f"etcdctl does not say who the members are: {exc}") from exc
+        raise MembersError(f"etcdctl cannot list the members: {exc}") from exc
     return {each["id"]: each["urls"] for each in said if each["id"] != but}
 
 
@@ -125,7 +127,7 @@ def _ill(etcdctl: Sequence[str], but: str) -> str | None:
         # One that has never started has told no URL for clients.
         said = [health[url] for url in urls if url in health] or ["it has never started"]
         if said[0] is not None:
-            return f"the member {urls[0]} is not well ({said[0]})"
+            return f"the member {urls[0]} is unhealthy ({said[0]})"
     return None
 
 

@@ -198,7 +198,8 @@ def _state(pod: Any, now: float) -> dict[str, str]:
     for container in containers:
         if _is_in_a_loop(container, now):
             return _said(
-                f"ends again and again, {container['restartCount']} times", _how_it_ended(container)
+                f"keeps crashing, restarted {container['restartCount']} times",
+                _how_it_ended(container),
             )
     ready = all(container.get("ready") for container in status.get("containerStatuses") or ())
     return _said("" if ready else NOT_READY)
@@ -212,7 +213,7 @@ def _how_it_ended(container: Any) -> str:
     ended = (container.get("lastState") or {}).get("terminated") or {}
     if not ended:
         return ""
-    return f"it last ended with {ended.get('exitCode')} ({ended.get('reason', '')}) {ended.get('message', '')}"
+    return f"it last exited with status {ended.get('exitCode')} ({ended.get('reason', '')}) {ended.get('message', '')}"
 
 
 def _not_scheduled(status: Any) -> str:

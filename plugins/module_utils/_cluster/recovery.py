@@ -70,7 +70,7 @@ class Member:
         programs = (Path(bin_dir, name) for name in ("etcdctl", "etcdutl"))
         missing += (str(program) for program in programs if not program.exists())
         if missing:
-            raise RecoveryError(f"there is no etcd of Kubespray on this host: no {missing[0]}")
+            raise RecoveryError(f"Kubespray has not installed etcd on this host: no {missing[0]}")
         self._name = self._env["ETCD_NAME"]
         self._url = self._env["ETCD_INITIAL_ADVERTISE_PEER_URLS"]
         self._data = etcd.data_dir(self._env)
@@ -102,7 +102,7 @@ class Member:
         if etcd.is_empty(database):
             return 0
         return self._revision(
-            str(database), f"To go on without it, move {self._data}/member elsewhere"
+            str(database), f"To continue without it, move {self._data}/member elsewhere"
         )
 
     def _revision(self, database: str, fix: str) -> int:
@@ -178,7 +178,7 @@ class Member:
     def _promote(self) -> None:
         own = self._own()
         if own is None:
-            raise RecoveryError("somebody has taken it out of etcd again")
+            raise RecoveryError("the member was removed from etcd while it was joining")
         if own["learner"]:
             self._tell("member", "promote", own["id"])
 
@@ -191,8 +191,8 @@ class Member:
         except AskError:
             return
         raise RecoveryError(
-            f"a member of the old etcd still runs at {said[0]['Endpoint']}. Write its host back into the inventory, "
-            "or switch it off"
+            f"a member of the old etcd still runs at {said[0]['Endpoint']}. Add its host back to the inventory, or "
+            "switch it off"
         )
 
     def _unpacked(self, snapshot: str, folder: Path) -> str:

@@ -140,7 +140,9 @@ def _kubelet(places: Places, timeout: float) -> None:
     _do(["systemctl", "restart", "kubelet"])
     used = (certificate, certificate.with_name("kubelet-server-current.pem"))
     until_well(
-        lambda: None if any(map(Path.exists, used)) else f"the kubelet has made no {certificate}",
+        lambda: (
+            None if any(map(Path.exists, used)) else f"the kubelet has not created {certificate}"
+        ),
         timeout,
         RenewalError,
     )

@@ -51,7 +51,7 @@ def not_stopped(bin_dir: str, old: Sequence[str], has: str) -> str | None:
             do([*stop, *left], AskError)
     except AskError as exc:
         return (
-            f"{exc}. What runs still has {has}, and no later run changes that: on this host run "
+            f"{exc}. The running containers still use {has}, and a later run will not restart them: on this host run "
             f"'{' '.join([*stop, *old])}'"
         )
     return None

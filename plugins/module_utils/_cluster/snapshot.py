@@ -67,7 +67,7 @@ def save(
     _do([*etcdctl, "snapshot", "save", str(snapshot)], timeout)
     keys = (_tried if service else _tried_offline)(snapshot, folder / "tried", bin_dir, timeout)
     if not keys or keys < before * _LEAST:
-        raise SnapshotError(f"what was restored of it has {keys} keys, and etcd has {before}")
+        raise SnapshotError(f"the test restore has {keys} keys, and etcd has {before}")
     cas = {archive.ETCD: Path(env["ETCDCTL_CACERT"]), archive.KUBERNETES: places.kubernetes_ca}
     files = {
         str(path).lstrip("/"): path.read_bytes()
@@ -105,7 +105,8 @@ def _check_room(folder: Path, file: Path) -> None:
     free = shutil.disk_usage(str(folder)).free
     if free < wanted:
         raise SnapshotError(
-            f"{folder.parent} has {free >> 20} MiB free, and three times etcd's database are {wanted >> 20} MiB"
+            f"{folder.parent} has {free >> 20} MiB free, but the snapshot needs three times the database size, "
+            f"{wanted >> 20} MiB"
         )
 
 
@@ -116,7 +117,7 @@ def _do(argv: Sequence[str], timeout: float) -> str:
 def _count(etcdctl: Sequence[str]) -> int:
     found = _FOUND.search(_do([*etcdctl, *_COUNT], _ASK_SECONDS))
     if not found:
-        raise SnapshotError("etcdctl does not say how many keys there are")
+        raise SnapshotError("etcdctl did not report the number of keys")
     return int(found.group(1))
 
 

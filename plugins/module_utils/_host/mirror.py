@@ -34,7 +34,7 @@ _ACCEPT = ", ".join(
 
 
 # Such as the page of a login, which some servers give whoever asks.
-_NO_IMAGE = "what the registry has there is not an image"
+_NO_IMAGE = "the registry's response is not an image manifest"
 
 
 class _WrongError(Exception):
@@ -81,7 +81,7 @@ def _file(opened: Any, file: Mapping[str, Any]) -> None:
             size += len(block)
     found = f"{algorithm}:{digest.hexdigest()}"
     if found != file["checksum"]:
-        raise _WrongError(f"{size:,} bytes with {found}, wanted is {file['checksum']}")
+        raise _WrongError(f"{size:,} bytes with {found}, expected {file['checksum']}")
 
 
 def _sources(
@@ -140,7 +140,7 @@ def _manifest(opened: Any, base: str, name: str, digest: str | None) -> Any:
     algorithm = digest[:6] if digest and digest.startswith(("sha384", "sha512")) else "sha256"
     found = f"{algorithm}:{hashlib.new(algorithm, body).hexdigest()}"
     if digest and found != digest:
-        raise _WrongError(f"its digest is {found}, wanted is {digest}")
+        raise _WrongError(f"its digest is {found}, expected {digest}")
     return _json(body)
 
 
@@ -158,12 +158,12 @@ def _whole(opened: Any, base: str, manifest: Any, architecture: str) -> None:
             manifest = _manifest(opened, base, each["digest"], each["digest"])
             break
     if "config" not in manifest:
-        raise _WrongError(f"there is none for linux/{architecture}")
+        raise _WrongError(f"there is no image for linux/{architecture}")
     config = manifest["config"]["digest"]
     with opened("GET", f"{base}/blobs/{config}", {}) as answer:
         own = _json(answer.read(_MOST_MANIFEST)).get("architecture")
     if own != architecture:
-        raise _WrongError(f"it is for linux/{own}, wanted is linux/{architecture}")
+        raise _WrongError(f"it is for linux/{own}, expected linux/{architecture}")
     for layer in manifest["layers"]:
         try:
             with opened("HEAD", f"{base}/blobs/{layer['digest']}", {}) as answer:

@@ -18,7 +18,7 @@ from typing import Any
 
 from .._text.outside import show
 
-_WANTED = "a dictionary, or the name that a task has registered one by"
+_WANTED = "a dictionary, or the name of a registered variable that holds one"
 
 
 class RegisteredError(Exception):

@@ -80,7 +80,7 @@ def with_waivers(wishes: Wishes, waived: Iterable[str]) -> tuple[dict[str, str],
     for check in waived:
         if check in REGISTRY and levels.setdefault(check, WARN) == BLOCK:
             mistakes.append(
-                f"k8n_checks: {check} is block, and k8n_waivers waives it; keep one of the two."
+                f"k8n_checks: {check} is set to block, but k8n_waivers waives it; keep one of the two."
             )
     return levels, mistakes
 
@@ -131,8 +131,8 @@ def _level(name: str, check: str, value: object, mistakes: list[str]) -> str | N
         return None
     if level == OFF and check in _ALWAYS_ON:
         mistakes.append(
-            f"k8n_checks: {name} cannot be off, since without it nothing is known of a host; "
-            "leave such a host out with --limit."
+            f"k8n_checks: {name} cannot be off, because the other checks of a host depend on it; leave such a host "
+            "out with --limit."
         )
         return None
     return str(level)

@@ -10,5 +10,5 @@
 from __future__ import annotations
 
 NOT_RUN = "No module ran on the host."
-NO_SETTINGS = "What this Kubespray configuration wants is not known."
-NOT_READ = "The host does not say."
+NO_SETTINGS = "The requirements of this Kubespray configuration are unknown."
+NOT_READ = "The host did not report this information."

@@ -16,7 +16,7 @@ from typing import Any
 from .._files.safe_directory import is_root_directory
 from .._text.outside import show
 
-_PATH = "the path of a folder, and not the root directory"
+_PATH = "the path of a directory other than /"
 _YES, _NO = ("true", "yes", "on", "1"), ("false", "no", "off", "0")
 
 

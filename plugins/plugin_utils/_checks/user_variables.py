@@ -71,14 +71,14 @@ def _left_over(extra: Mapping[str, Any]) -> Iterator[str]:
     rest = str(extra.get(_REST) or "").split()
     if not rest:
         return
-    better = 'as JSON, -e \'{"NAME": "a value with blanks"}\''
+    better = 'as JSON, -e \'{"NAME": "a value with spaces"}\''
     lists = [name for name in _LISTS if extra.get(name)]
     # Of which variable they are a part is not known; addresses are of the only list.
     if len(lists) == 1 and all(map(_ADDRESS.fullmatch, rest)):
         words = [word.strip(",") for word in (*str(extra[lists[0]]).split(), *rest)]
-        better = f"with commas in place of the blanks, -e {lists[0]}={','.join(words)}"
+        better = f"with commas instead of spaces, -e {lists[0]}={','.join(words)}"
     yield (
-        f"-e: Ansible ends a value at a blank, so that {' '.join(rest)!r} is in no variable. Write it {better}."
+        f"-e: Ansible ends a value at a space, so {' '.join(rest)!r} is ignored. Write it {better}."
     )
 
 

@@ -48,8 +48,8 @@ def resolve(given: str) -> Path:
     here = Path.cwd()
     if above != path and here in path.parents and (here / record.FILE).is_file():
         raise InitError(
-            f"{VARIABLE}: {here} is a cluster directory, and {path} would be another one in it. "
-            f"Give -e {VARIABLE}=. for the one that you are in, or a path outside of it."
+            f"{VARIABLE}: {here} is a cluster directory, and {path} would be nested inside it. Give -e {VARIABLE}=. "
+            "for the one that you are in, or a path outside of it."
         )
     if not above.is_dir():
         raise InitError(
@@ -64,8 +64,8 @@ def resolve(given: str) -> Path:
     for folder in (path, path / record.FILE.parent):
         if folder.is_dir() and not os.access(folder, os.R_OK | os.X_OK):
             raise InitError(
-                f"{VARIABLE}: you may not look into {folder}, as after a run of another user or with sudo. Work as its "
-                "owner, or choose another directory."
+                f"{VARIABLE}: permission denied for {folder}; another user or a run with sudo may have created it. "
+                "Work as its owner, or choose another directory."
             )
     return path
 
@@ -84,8 +84,8 @@ def mixed_up(config: str | None, playbooks: Iterable[str], here: Path) -> list[s
     own = shlex.quote(str(ours / "activate"))
     cure = f". {own}" if (ours / "activate").is_file() else export_config(ours)
     return [
-        f"This would work on the cluster of {theirs}, and not on that of {ours}: ANSIBLE_CONFIG is {config}, as the "
-        f"activate there sets it. Run first: {cure}"
+        f"This would work on the cluster of {theirs}, and not on that of {ours}: ANSIBLE_CONFIG is {config}, set by "
+        f"that directory's activate script. Run first: {cure}"
     ]
 
 

@@ -46,8 +46,9 @@ _NAMED = 5
 # Of what answered in place of a key, which may be anybody.
 _LONGEST_SAID = 100
 _HEADER = (
-    "# The SSH keys of the cluster's hosts. ansible.cfg lets ssh believe no other; k8n.cluster.init adds to this\n"
-    "# file and replaces nothing in it.\n"
+    "# SSH host keys of the cluster. With this directory's ansible.cfg, ssh trusts no others. k8n.cluster.init only "
+    "adds\n"
+    "# to this file.\n"
 )
 # Runs a command and returns what it printed and what it complained of.
 Run = Callable[[Sequence[str], float], "tuple[str, str]"]
@@ -128,7 +129,7 @@ def given(path: Path) -> str:
     if wrong:
         lines = some(wrong, _NAMED)
         raise InitError(
-            f"{VARIABLE}: {path} has no host key in line {lines}; wanted NAME KIND KEY, as ssh-keyscan prints it."
+            f"{VARIABLE}: {path} has no host key in line {lines}; expected NAME TYPE KEY, as ssh-keyscan prints it."
         )
     return text
 
@@ -137,8 +138,8 @@ def _text(path: Path) -> str:
     try:
         return path.read_text(encoding="utf-8")
     except (OSError, UnicodeDecodeError) as exc:
-        reason = exc.strerror if isinstance(exc, OSError) else "it is not a text"
-        raise InitError(f"{path}: {reason}; wanted a known_hosts.") from exc
+        reason = exc.strerror if isinstance(exc, OSError) else "it is not a text file"
+        raise InitError(f"{path}: {reason}; expected a known_hosts file.") from exc
 
 
 def find(
@@ -248,8 +249,8 @@ def _refusal(known_hosts: Path, target: Target, known: Key, shown: Key) -> str:
     if known.marker:
         return f"{target.name} ({target.address}) shows a key that {known_hosts} revokes: {shown.fingerprint}."
     return (
-        f"{target.name} ({target.address}) has another key than the one known: {shown.kind} {shown.fingerprint}, and "
-        f"{known_hosts} has {known.kind} {known.fingerprint}. If the host was reinstalled, and nothing else was put "
-        "in its place, remove the old key and run this again."
+        f"{target.name} ({target.address}) presents a changed SSH host key: {shown.kind} {shown.fingerprint}, and "
+        f"{known_hosts} has {known.kind} {known.fingerprint}. If you are sure that the host was reinstalled, remove "
+        "the old key and run this again."
         + Fix("", [on_control_node(["ssh-keygen", "-R", target.known_as, "-f", str(known_hosts)])])
     )

@@ -113,7 +113,7 @@ def _wrong_keys(data: object) -> Iterator[str]:
         dot = f"{place}." if place else ""
         for key in found:
             if key not in keys:
-                yield f"{dot}{printable(key, 60)} is none of what kubeadm writes"
+                yield f"{dot}{printable(key, 60)} is not a field that kubeadm writes"
         yield from (f"{dot}{key} is missing" for key in keys if keys[key] and key not in found)
 
 

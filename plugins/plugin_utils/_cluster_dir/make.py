@@ -99,7 +99,9 @@ def _sample(folder: Path) -> dict[str, bytes]:
         if path.is_file()
     }
     if not found:
-        raise InitError(f"{folder} holds no file; wanted the sample of a checkout of Kubespray.")
+        raise InitError(
+            f"{folder} is empty; expected the sample inventory of a Kubespray checkout."
+        )
     return found
 
 

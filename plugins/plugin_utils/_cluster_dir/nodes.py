@@ -93,9 +93,8 @@ def entries(value: object, warn: Callable[[str], object] = lambda _message: None
     item = f"""-e '{{"{VARIABLE}": ["{bound}"]}}'"""
     if named is not None:
         raise InitError(
-            f"{VARIABLE}: {named!r} is not an address. In a text a comma separates nodes; a host with its own "
-            f"name is "
-            f"""an item of a list, name,ip, such as -e '{{"{VARIABLE}": ["db1,10.10.3.3"]}}'."""
+            f"{VARIABLE}: {named!r} is not an address. In a string, a comma separates nodes; a host with its own "
+            f'name is an item of a list, name,ip, such as -e \'{{"{VARIABLE}": ["db1,10.10.3.3"]}}\'.'
         )
     if len(words) > 1:
         raise InitError(
@@ -175,8 +174,8 @@ def ignored(given: Iterable[Target], there: Iterable[Target]) -> str:
     if not names:
         return ""
     return (
-        f"{VARIABLE} has machines that {FILE} has not: {some(names, _NAMED)}. That file is yours and therefore "
-        f"counts: write them into it, or give init_overwrite={FILE}, which keeps yours beside the new one."
+        f"{VARIABLE} lists machines that are not in {FILE}: {some(names, _NAMED)}. init does not overwrite your "
+        f"edits: add them to that file, or set init_overwrite={FILE}, which keeps a backup of yours."
     )
 
 
@@ -193,10 +192,10 @@ def renamed(hosts: Iterable[Target], there: Iterable[Target], file: str) -> str:
     new, old, address = found[0]
     more = f" ({len(found) - 1} more like this)" if found[1:] else ""
     return (
-        f"{VARIABLE}: {file}, which is in the directory, calls {address} {old}, and {FILE} would call it {new}{more}. "
-        f"A node of a cluster that runs cannot be renamed. Give the names, as items of a list, "
-        f"""-e '{{"{VARIABLE}": ["{old},{address}"]}}', or go on with -i {file} and without init; if that cluster is """
-        f"gone, delete {file}."
+        f"{VARIABLE}: {file}, which is in the directory, calls {address} {old}, and {FILE} would call it "
+        f"{new}{more}. A node of a running cluster cannot be renamed. Give the names, as items of a list, -e "
+        f'\'{{"{VARIABLE}": ["{old},{address}"]}}\', or continue with -i {file} and without init; if that cluster '
+        f"is gone, delete {file}."
     )
 
 

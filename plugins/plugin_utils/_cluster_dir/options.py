@@ -44,9 +44,9 @@ def of_inventory(
     if found and there and (users or not entries):
         names = ", ".join(wishes.VARIABLES[name] for name in wished)
         cure = (
-            f"give {nodes.VARIABLE} as well, or write that into {nodes.FILE}, which is there and counts"
+            f"give {nodes.VARIABLE} as well, or set it in {nodes.FILE}, which already exists and takes precedence"
             if not users
-            else f"write that into {nodes.FILE}, which you have changed and which therefore counts"
+            else f"set it in {nodes.FILE}, which you have edited and which takes precedence"
         )
         raise InitError(f"{names}: {cure}.")
     ours = there and _is_ours(inventory, last)

@@ -16,12 +16,12 @@ from . import wishes
 from .mistakes import InitError
 
 _QUESTIONS = {
-    "user": "The login on the hosts [the one that ansible-playbook is called with]:",
-    "port": "The port of their sshd [22]:",
-    "jump_host": "A host to go through, as user@address [none]:",
+    "user": "SSH user [the one that ansible-playbook is called with]:",
+    "port": "SSH port [22]:",
+    "jump_host": "SSH jump host, as user@address [none]:",
     "control_plane": "The control plane: how many hosts, or which addresses [1]:",
-    "etcd": "The members of etcd: how many, an odd number, or which addresses [3 from three hosts on]:",
-    "naming": "The names of hosts [node-{ip}]:",
+    "etcd": "etcd members: an odd count, or their addresses [3 with three or more hosts]:",
+    "naming": "Hostname pattern [node-{ip}]:",
     "zones": "Zones, as rack1=10.10.1.0/24,rack2=10.10.2.0/24 [one for each /24]:",
 }
 Ask = Callable[[str], "str | None"]
@@ -44,7 +44,7 @@ def first(names: list[str]) -> str:
         "naming": "names",
         "zones": "zones",
     }
-    return f"Is it well to take the defaults for {', '.join(what[name] for name in names)}?"
+    return f"Use the defaults for {', '.join(what[name] for name in names)}?"
 
 
 def answers(

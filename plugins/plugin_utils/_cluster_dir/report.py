@@ -40,7 +40,7 @@ def files(directory: Path, steps: Sequence[Step], version: str, check: bool) -> 
         for kind in (MAKE, UPDATE, REMOVE, REPLACE)
         if (number := sum(step.kind == kind for step in steps))
     ]
-    done = ", ".join(counts) or "all as they were"
+    done = ", ".join(counts) or "all unchanged"
     would = " (check mode: nothing is written)" if check else ""
     lines = [f"CLUSTER DIRECTORY {directory}, for Kubespray {version}. Files: {done}{would}."]
     rows = [(step.path, _what(step, version)) for step in steps if step.kind not in (SAME, MAKE)]
@@ -105,25 +105,25 @@ def variables(
     if others:
         lines += [
             "",
-            f"Gone in Kubespray {removed[fresh[0]]['gone_in']}, and set nowhere here: "
+            f"Removed in Kubespray {removed[fresh[0]]['gone_in']}, and not set in your inventory: "
             f"{counted(len(others), 'variable')}.",
         ]
         lines += textwrap.wrap(
             ", ".join(others), width, initial_indent="  ", subsequent_indent="  ", break_on_hyphens=False
         )  # fmt: skip
     if encrypted:
-        lines += ["", f"Not looked into, since encrypted: {', '.join(encrypted)}."]
+        lines += ["", f"Not checked, because encrypted: {', '.join(encrypted)}."]
     return "\n".join(lines).lstrip("\n")
 
 
 def _fate(removed: Mapping[str, Any]) -> str:
     guesses = removed["guesses"]
-    gone = f"gone in {removed['gone_in']}"
-    return f"{gone}; renamed, at a guess: {' or '.join(guesses)}" if guesses else gone
+    gone = f"removed in {removed['gone_in']}"
+    return f"{gone}; possibly renamed to {' or '.join(guesses)}" if guesses else gone
 
 
 def _named(name: str, guesses: Sequence[str]) -> str:
-    return f"{name} (at a guess: {' or '.join(guesses)})" if guesses else name
+    return f"{name} (possibly now {' or '.join(guesses)})" if guesses else name
 
 
 def host_keys(found: Found, check: bool) -> str:
@@ -132,7 +132,7 @@ def host_keys(found: Found, check: bool) -> str:
     if found.added:
         rows = [(target.name, key.fingerprint, key.kind) for target, key in found.added]
         lines += [
-            f"HOST KEYS, {'to be' if check else 'now'} trusted as the hosts showed them.",
+            f"HOST KEYS, {'to be' if check else 'now'} trusted on first use.",
             *command_lines(
                 [
                     on_host(
@@ -156,9 +156,9 @@ def host_keys(found: Found, check: bool) -> str:
                 [(each.name, each.address, str(each.port), why) for each, why in found.silent],
             ),
             "",
-            "Another port is ansible_port, and another address ansible_host: of the host in cluster.k8n.yml, or in",
-            "group_vars or host_vars. A host that only a jump host reaches is asked there where cluster.k8n.yml has",
-            "bastion: user@address, which this user's ssh must get into without a question.",
+            "If the SSH port or address differs, set ansible_port or ansible_host for the host in cluster.k8n.yml,",
+            "group_vars or host_vars. For hosts behind a jump host, add this option to cluster.k8n.yml:",
+            "bastion: user@address. Your ssh must be able to log in there without a prompt.",
             "Otherwise, collect the keys manually and pass -e k8n_known_hosts=keys.",
             *command_lines(
                 on_control_node(
@@ -177,17 +177,17 @@ TRUST = "Trust these keys from now on?"
 def question(found: Found) -> str:
     """What to ask the person at the terminal about hosts whose keys are not known."""
     return (
-        f"SSH knows no key of {counted(len(found.unknown))} ({some(_names(found), _NAMED)}). Ask them now, and show "
-        "the fingerprints?"
+        f"SSH knows no key of {counted(len(found.unknown))} ({some(_names(found), _NAMED)}). Fetch the host keys "
+        "now, and show the fingerprints?"
     )
 
 
 def no_key(found: Found) -> str:
     """Why a run cannot go on to these hosts."""
     return (
-        f"SSH knows no key of {counted(len(found.unknown))} ({some(_names(found), _NAMED)}), so nothing can be done "
-        "there. Give k8n_known_hosts=FILE with their keys, or k8n_trust_host_keys=true to trust what they show now. "
-        "Nothing was written."
+        f"SSH knows no key of {counted(len(found.unknown))} ({some(_names(found), _NAMED)}), so Ansible cannot "
+        "connect. Give k8n_known_hosts=FILE with their keys, or k8n_trust_host_keys=true to trust the keys that they "
+        "present now. Nothing was written."
     )
 
 
@@ -222,7 +222,7 @@ def closing(
         lines += [
             f"  # SSH needs the keys of {counted(len(unknown))} ({some(unknown, _NAMED)}):",
             f"  ansible-playbook k8n.cluster.init {given}",
-            "  # or, in place of the last one, -e k8n_known_hosts=FILE that has them",
+            "  # or replace the last option with -e k8n_known_hosts=FILE",
         ]
     lines += [
         f"  cd {place}",
@@ -230,7 +230,7 @@ def closing(
         *([f"  {export_config(directory)}"] if other and not activate else []),
         *([f"  export ARA_BASE_DIR={database}"] if ara and "ARA_BASE_DIR" not in activate else []),
         "  ansible-playbook k8n.cluster.preflight",
-        "  ansible-playbook site.yml -b        # with -K where sudo asks for a password",
+        "  ansible-playbook site.yml -b        # with -K if sudo asks for a password",
     ]
     return "\n".join(lines)
 

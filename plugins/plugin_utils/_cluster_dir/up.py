@@ -56,7 +56,7 @@ def mistakes(inventories: Collection[str], limit: str | None) -> list[str]:
         )
     if limit:
         found.append(
-            f"--limit {limit}: {PLAYBOOK} is about the whole cluster. For some of its hosts run {SITE} in the cluster "
+            f"--limit {limit}: {PLAYBOOK} covers the whole cluster. For some of its hosts run {SITE} in the cluster "
             "directory, with --limit."
         )
     return found
@@ -77,7 +77,7 @@ def no_kubespray(path: Path) -> str:
     """What to give where nobody can be asked."""
     return (
         f"No Kubespray is installed here. Give kubespray_version={collection.TESTED_VERSION}, or another tag, branch "
-        f"or path of a checkout, and it is installed into {path}, with all that it asks for."
+        f"or path of a checkout, and it is installed into {path}, with its dependencies."
     )
 
 

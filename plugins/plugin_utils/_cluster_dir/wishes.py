@@ -85,7 +85,7 @@ def _login(value: object) -> str:
     text = str(value)
     if not is_login(text):
         raise ValueError(
-            f"{show(text)} is no login; wanted the name of a user on the hosts, such as admin."
+            f"{show(text)} is not a valid SSH user; expected the name of a user on the hosts, such as admin."
         )
     return text
 
@@ -93,7 +93,7 @@ def _login(value: object) -> str:
 def _port(value: object) -> int:
     text = str(value)
     if not re.fullmatch(r"[0-9]{1,5}", text) or not 0 < int(text) <= HIGHEST_PORT:
-        raise ValueError(f"{show(text)} is no port; wanted 1 to {HIGHEST_PORT}.")
+        raise ValueError(f"{show(text)} is not a port; expected 1 to {HIGHEST_PORT}.")
     return int(text)
 
 
@@ -114,7 +114,7 @@ def _zones(value: object) -> object:
         name, equals, network = word.partition("=")
         if not name or not equals or not network:
             raise ValueError(
-                f"{show(word)} is no zone; wanted NAME=NETWORK, such as rack1=10.10.1.0/24."
+                f"{show(word)} is not a zone; expected NAME=NETWORK, such as rack1=10.10.1.0/24."
             )
         zones.setdefault(name, []).append(network)
     return zones

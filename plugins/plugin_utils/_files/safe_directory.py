@@ -72,7 +72,7 @@ def _trusted() -> set[int]:
 def _mistakes(directory: Path, variable: str, sticky_helps: bool) -> Iterator[str]:
     found = directory.stat()
     shown, mode = shlex.quote(str(directory)), stat.S_IMODE(found.st_mode)
-    theirs = f"its mode is {mode:04o}, and what is kept there can be replaced"
+    theirs = f"its mode is {mode:04o}, so the files in it can be replaced"
     if found.st_uid not in _trusted() and found.st_uid != _UNMAPPED:
         name = _user(found.st_uid)
         yield (

@@ -97,7 +97,7 @@ def build_cluster(
     local = _find_local(hosts, is_local, mistakes) if options.local_connection == "auto" else None
     mistakes.raise_if_any()
     if roles is None:
-        raise AssertionError("roles are missing, but no mistake says why")
+        raise AssertionError("host roles could not be assigned, for an unknown reason")
     hosts = [
         node._replace(variables=variables)
         for node, variables in zip(hosts, given.of_hosts, strict=True)

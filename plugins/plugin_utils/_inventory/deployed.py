@@ -197,7 +197,7 @@ def _plain(value: object, key: str) -> str:
 
 def _word(value: object) -> str:
     if not isinstance(value, str):
-        raise TypeError(f"{show(value)} is not a text")
+        raise TypeError(f"{show(value)} is not a string")
     return value
 
 

@@ -233,9 +233,7 @@ def line(option: str, members: Iterable[str]) -> str:
 
 def by_kubeadm(members: Sequence[str], group: Sequence[str]) -> str:
     """Where the members come from that are no group's, and what the group of that name is good for."""
-    text = (
-        "kubeadm makes a member of each host of kube_control_plane (etcd_deployment_type: kubeadm)."
-    )
+    text = "kubeadm runs an etcd member on each host of kube_control_plane (etcd_deployment_type: kubeadm)."
     if set(group) in (set(), set(members)):
         return text
     return f"{text} The group etcd, which has {', '.join(group)}, has no effect; give it the same hosts, or none."

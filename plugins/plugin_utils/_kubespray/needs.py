@@ -174,8 +174,8 @@ def usable(path: Path | None, core_version: str) -> Kubespray:
         requirements_file = shlex.quote(str(path / "requirements.txt"))
         raise KubesprayError(
             Fix(
-                f"Kubespray {kubespray.version} in {path} needs what this Python ({sys.executable}) does not have: "
-                f"{', '.join(missing)}.",
+                f"Kubespray {kubespray.version} in {path} needs libraries that this Python ({sys.executable}) does "
+                f"not have: {', '.join(missing)}.",
                 [installing(pip_install(f"-r {requirements_file}"))],
             )
         )

@@ -33,8 +33,8 @@ class Kubernetes(NamedTuple):
     def sentence(self) -> str:
         """What is wrong, where it is missing."""
         return (
-            f"kube_version is {self.wanted!r}, and Kubespray {self.kubespray} has no kubeadm, kubelet and kubectl of "
-            f"it; it has {self.said}."
+            f"kube_version is {self.wanted!r}, and Kubespray {self.kubespray} does not support that version; it "
+            f"supports {self.said}."
         )
 
     @property
@@ -75,8 +75,5 @@ def cure(found: Kubernetes) -> str:
     # The newest of the same minor release.
     same = [each for each in found.known if bare and minor(each) == minor(bare[0])]
     if same:
-        return f"Set kube_version: {same[-1]}, or take a Kubespray that has {wanted}."
-    return (
-        f"Set kube_version: {found.known[-1]}, or take it out (each Kubespray has its own), or take a Kubespray that "
-        f"has {wanted}."
-    )
+        return f"Set kube_version: {same[-1]}, or use a Kubespray that has {wanted}."
+    return f"Set kube_version: {found.known[-1]}, or remove it for the default, or use a Kubespray that has {wanted}."

@@ -38,7 +38,7 @@ def open_log(folders: list[Path], playbook: str, now: float) -> tuple[Path, Text
     """
     stem = re.sub(r"[^\w.-]+", "_", Path(playbook).stem) or "playbook"
     name = f"{time.strftime('%Y-%m-%dT%H-%M-%S', time.localtime(now))}-{stem}"
-    refused = OSError("there is no folder for it")
+    refused = OSError("no log directory is available")
     for path in folders:
         try:
             path.mkdir(mode=0o700, parents=True, exist_ok=True)
@@ -56,7 +56,7 @@ def _new_file(path: Path, name: str) -> tuple[Path, TextIO]:
         except FileExistsError:
             continue  # another run of this second
         return file, os.fdopen(handle, "w", encoding="utf-8", errors="replace")
-    raise FileExistsError(f"{path / name} is there a thousand times")
+    raise FileExistsError(f"{path / name} already has a thousand numbered copies")
 
 
 class Log:

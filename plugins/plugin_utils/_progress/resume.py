@@ -117,23 +117,23 @@ def advice(
     if once:
         gone = "is" if len(once) == 1 else "are"
         reasons.append(
-            f"{some(list(once))} {gone} what the shell had ready for this run only: give it as you typed it."
+            f"{some(list(once))} {gone} temporary shell input, valid only for this run: use what you originally typed."
         )
     if waits and re.search(NODES_READY, failed.task, re.I) and _NO_WAIT not in command:
         command += f" -e {_NO_WAIT}"
         reasons.append(
-            "Where the network plugin is not there yet, Kubespray would wait again for nodes that only the plugin makes"
-            " Ready, and which it installs later: the variable leaves that wait out."
+            "If the network plugin is not installed yet, Kubespray would wait for Ready nodes before installing it, "
+            "and time out again. The added variable skips that wait."
         )
     if limit:
         command += f" --limit {shlex.quote(','.join(failed.hosts))}"
-        reasons.append("The other hosts are done, and no task looks at another host.")
+        reasons.append("The other hosts are done, and no task depends on another host.")
     if start:
         command += f" --start-at-task {shlex.quote(failed.task)}"
-        reasons.append("Nothing that comes before this task is needed after it.")
+        reasons.append("Later tasks do not depend on the skipped ones.")
     if not limit and not start:
         reasons += _whole(failed, kubespray)
-    first = "TO GO ON, fix what is said above, then run:" if failed.hosts else "TO GO ON, run:"
+    first = "TO GO ON, fix the error above, then run:" if failed.hosts else "TO GO ON, run:"
     lines = [first, f"  {command}"]
     for reason in reasons:
         lines += wrapped(reason, columns, "  ")
@@ -144,13 +144,13 @@ def _whole(failed: Failed, kubespray: bool) -> list[str]:
     """Why the whole playbook runs again."""
     if not kubespray:
         return [
-            "It is the same command: it starts from the beginning, and what is done stays done as far as the playbook"
-            " is idempotent. --start-at-task and --limit are left out: they are safe only where no task needs another"
-            " host or what an earlier task found out."
+            "It is the same command: it starts from the beginning, and completed work is kept if the playbook is "
+            "idempotent. --start-at-task and --limit are left out: they are safe only if no task depends on another "
+            "host or on an earlier task's result."
         ]
     reasons = [
-        "It is the same command: it starts from the beginning and changes only what is not yet as it should be.",
-        "--start-at-task is not safe here: Kubespray's tasks need what earlier ones found out.",
+        "It is the same command: it starts from the beginning and changes only what still needs changing.",
+        "--start-at-task is not safe here: Kubespray's tasks depend on the results of earlier ones.",
     ]
     if failed.hosts and failed.others:
         reasons.append(

@@ -82,9 +82,9 @@ def _no_host_left(state: State) -> list[str]:
     others = state.hosts - {"localhost"} or state.hosts
     if others and others <= state.unreachable.keys():
         return [
-            f"ALL {len(others)} HOSTS ARE UNREACHABLE: whatever came after that did not happen on any of them."
+            f"ALL {len(others)} HOSTS ARE UNREACHABLE: the remaining tasks did not run on any of them."
             if len(others) > 1
-            else f"{next(iter(others))} IS UNREACHABLE: whatever came after that did not happen.",
+            else f"{next(iter(others))} IS UNREACHABLE: the remaining tasks did not run.",
         ]
     return []
 

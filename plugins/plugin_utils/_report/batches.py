@@ -34,10 +34,10 @@ PLAN, SCRIPT, _HOSTS, _FACTS = "batches.json", "run.sh", "hosts", "facts"
 _OLD_SECONDS = 3600
 _HEAD = """\
 #!/bin/sh
-# Made by k8n.cluster.batches. What this gets, such as -b or -e @more.yml, each run gets. A line may also run by itself,
-# several at a time, and on any machine that has these folders.
+# Made by k8n.cluster.batches. Arguments such as -b or -e @more.yml are passed to each run. Lines can also run alone,
+# several at a time, and on any machine that has these directories.
 
-# Where sh is bash, Ctrl-C would end one run and start the next.
+# If sh is bash, Ctrl-C would end one run and start the next.
 trap 'exit 130' INT
 """
 
@@ -179,7 +179,7 @@ def read(
     playbook, planned = plan_in(folder)
     if playbook not in MERGED:
         raise MistakesError(
-            f"The batches of {folder / PLAN} run {playbook}, of which nothing can be merged. That is possible with "
+            f"The batches of {folder / PLAN} run {playbook}, whose results cannot be merged. Merging supports "
             f"{', '.join(MERGED)}."
         )
     batches = [(set(names), shlex.join(command)) for names, command in planned]
@@ -273,13 +273,13 @@ def _usable(
             usable[name] = each
     if others:
         why.append(
-            f"Batch {number} looked at {some(others)} at another address than this inventory has. If the folder is "
-            f"another cluster's, give another k8n_batches_dir." + _run(command, "Otherwise")
+            f"Batch {number} checked {some(others)} at a different address than this inventory has. If the directory "
+            "belongs to another cluster, give another k8n_batches_dir." + _run(command, "Otherwise")
         )
     if stale:
         why.append(
-            f"The facts that batch {number} has gathered of {some(stale)} are not in the fact cache of this "
-            "run. See that both reach the same one (fact_caching_connection), and run that batch again."
+            f"The facts that batch {number} has gathered of {some(stale)} are not in the fact cache of this run. Use "
+            "the same cache for both (fact_caching_connection), and run that batch again."
         )
     return usable, why
 

@@ -53,8 +53,8 @@ def _pairs(sample: Mapping[str, int]) -> str:
     if not workers or (hubs <= each and workers - 1 <= each):
         return text
     return (
-        f"{text}: control plane and etcd in full, each of {workers} workers with {min(each, hubs)} of those and "
-        f"{min(each, workers - 1)} workers"
+        f"{text}: all control plane and etcd hosts with each other, and each of {workers} workers with "
+        f"{min(each, hubs)} of those and {min(each, workers - 1)} workers"
     )
 
 

@@ -21,6 +21,7 @@ import jinja2
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import fix_of, sections
 
 from .._checks.registry import stage
+from .._text.lines import counted
 from .findings import compact
 from .model import BLOCK, OFF, ORDER, PASSED, PREPARE, SKIPPED, UNKNOWN, WARN
 
@@ -68,9 +69,7 @@ def page(document: Mapping[str, Any]) -> str:
 def _verdict(document: Mapping[str, Any], places: Sequence[Mapping[str, Any]]) -> str:
     """What follows where nothing blocks: Kubespray may start only where all that could stop it was looked at."""
     if not document["versions"].get("Kubespray"):
-        return (
-            "Nothing blocks, but Kubespray is not installed, so that what it asks for is not known"
-        )
+        return "No blocking findings, but Kubespray is not installed, so its requirements were not checked"
     unknown = {
         name
         for place in places
@@ -79,7 +78,7 @@ def _verdict(document: Mapping[str, Any], places: Sequence[Mapping[str, Any]]) -
     }
     if not unknown:
         return "Kubespray may start"
-    return f"Nothing blocks, but {len(unknown)} that could {'is' if len(unknown) == 1 else 'are'} unknown"
+    return f"No blocking findings, but {counted(len(unknown), 'required check')} could not run"
 
 
 def _zones(hosts: list[dict[str, Any]]) -> dict[str, list[dict[str, Any]]]:

@@ -55,7 +55,9 @@ def receive(stream: IO[bytes], names: Iterable[str], at: Callable[[str], None]) 
                 at(printable(said["event_data"].get("task", "")))
         except _UNREADABLE:
             text = line.decode("utf-8", "replace").strip()
-            return Received(files, f"it breaks off, or is not ansible-runner, at {show(text)}")
+            return Received(
+                files, f"its output is truncated or not from ansible-runner, at {show(text)}"
+            )
     return Received(files, why)
 
 

@@ -25,7 +25,7 @@ def of_host(result: object) -> Judged:
         block(
             "probe_failed",
             f"The check did not run: {_said(result)}",
-            "Fix what the failed task of this host says above, or run it again with -vvv on this host.",
+            "Fix the error of this host's failed task above, or run it again with -vvv on this host.",
         ),
     )
 
@@ -37,7 +37,7 @@ def of_controller(result: object) -> Judged:
         block(
             "controller_unknown",
             f"The check of the control node did not run: {_said(result)}",
-            "Fix what its failed task says above.",
+            "Fix the error of the failed task above.",
         ),
     )
 
@@ -48,7 +48,7 @@ def of_inventory(result: object) -> Judged:
         result,
         block(
             "etcd_members",
-            _said(result, "Nothing is known of the etcd members."),
+            _said(result, "The etcd members could not be determined."),
             "Put an odd number of hosts of the inventory into the group etcd.",
         ),
     )
@@ -71,7 +71,7 @@ def of_between(result: object) -> Iterator[tuple[str | None, Judged]]:
         problem = block(
             "between_failed",
             f"A check between the hosts did not run: {_said(result)}",
-            "Fix what its failed task says above, or run it again with -vvv.",
+            "Fix the error of the failed task above, or run it again with -vvv.",
         )
         yield None, Judged([problem])
 

@@ -84,8 +84,8 @@ def jobs(folder: Path, here: Path, shared_facts: bool = False) -> list[Job]:
     commands = [words[words.index(PROGRAM) + 1 :] for _hosts, words in batches]
     if playbook not in MERGED:
         raise MistakesError(
-            f"The batches of {folder} run {playbook}, which may change hosts, and where a machine is lost its batch "
-            f"runs twice. Run them here: {folder / SCRIPT}"
+            f"The batches of {folder} run {playbook}, which may change hosts, and a batch runs twice if its runner "
+            f"is lost. Run them here: {folder / SCRIPT}"
         )
     if needs_facts(playbook) and not shared_facts:
         raise MistakesError(
@@ -151,7 +151,9 @@ def share(
             for future in wait(running, _TELL_SECONDS, FIRST_COMPLETED).done:
                 runner, job = running.pop(future)
                 if why := future.result():
-                    tell(f"LOST: {runner}: {why.rstrip('.')}. It gives batch {job.number} back.")
+                    tell(
+                        f"LOST: {runner}: {why.rstrip('.')}. Its batch {job.number} is queued again."
+                    )
                     # To the end: if it is what ends the machines, the others have run.
                     left.append(job)
                 else:

@@ -56,7 +56,7 @@ def table(report: Report, width: int, before: Told | None = None) -> str:
     if found:
         lines += ["", *_rows(found, width)]
         if report.ready:
-            lines += ["", *_wrap(f"Nothing wrong on: {_named(report.ready)}.", width)]
+            lines += ["", *_wrap(f"No findings on: {_named(report.ready)}.", width)]
     if fixes:
         lines += ["", "FIXES, in this order:", *_fix_list(fixes, width)]
     footer = _footer(report) if before is None else islice(_footer(report), 1)
@@ -91,13 +91,13 @@ def _since(report: Report, before: Told, found: list[Finding], new: list[Finding
             gone.setdefault(name, []).append(host)
     listed = [f"{name} on {compact(hosts, _PARTS_IN_A_CELL)}" for name, hosts in gone.items()]
     if listed:
-        yield f"Since the first look: {'; '.join(listed)} {'are' if len(listed) > 1 else 'is'} gone."
+        yield f"Since the first preflight: {'; '.join(listed)} {'are' if len(listed) > 1 else 'is'} gone."
     left = [each for each in found if each not in new]
     if left:
         names = (
             f"{each.problem['id']} on {compact(each.hosts, _PARTS_IN_A_CELL)}" for each in left
         )
-        yield f"Still there, with the fixes above: {'; '.join(names)}."
+        yield f"Still unresolved (see the fixes above): {'; '.join(names)}."
 
 
 def _rows(found: list[Finding], width: int) -> Iterator[str]:
@@ -172,10 +172,10 @@ def _footer(report: Report) -> Iterator[str]:
         f"{name} {level}" for name, level in report.run.levels.items() if level != "off"
     )
     if changed:
-        yield f"{counted(len(changed), 'check')} with another level: {', '.join(changed)}."
+        yield f"{counted(len(changed), 'check')} with a custom level: {', '.join(changed)}."
     for levels, alone in report.own_levels:
         own = ", ".join(f"{name} {level}" for name, level in sorted(levels.items()))
-        yield f"Levels of {_named(alone)} alone: {own or 'none but the default ones'}."
+        yield f"Check levels specific to {_named(alone)}: {own or 'the defaults'}."
     if report.run.between and report.run.between["text"]["ports"]:
         yield f"Between hosts: {report.run.between['text']['ports']}"
     if report.run.left_out:
@@ -188,9 +188,9 @@ def _footer(report: Report) -> Iterator[str]:
 
 def _headline(report: Report) -> str:
     name, hosts = report.run.report.upper(), counted(len(report.hosts), "host")
-    text = f"{name}: {len(report.ready)} of {hosts} with nothing wrong."
+    text = f"{name}: {len(report.ready)} of {hosts} without findings."
     kinds = (
-        (report.count(BLOCK), "{} that blocks", "{} that block"),
+        (report.count(BLOCK), "{} blocking", "{} blocking"),
         (report.count(PREPARE), "{} that prepare fixes", "{} that prepare fixes"),
         (report.count(WARN), "{} warning", "{} warnings"),
     )
@@ -210,7 +210,7 @@ def _unknown(report: Report) -> str:
     if not reasons or report.run.report != "preflight":
         return ""
     (most, _count), *others = reasons.most_common()
-    return f"{counted(sum(reasons.values()), 'check')} could not be made{', mostly' if others else ''}: {most}."
+    return f"{counted(sum(reasons.values()), 'check')} could not run{', mostly' if others else ''}: {most}."
 
 
 def _named(hosts: list[str]) -> str:

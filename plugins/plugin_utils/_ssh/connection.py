@@ -36,7 +36,7 @@ class ShellError(Exception):
 
     def as_problem(self, user: str | None) -> Problem:
         """This as a finding of the check."""
-        login = f"The login {user}" if user else "The login"
+        login = f"The SSH user {user}" if user else "The SSH user"
         said = str(self).rstrip(".")
         fix = Fix(
             "Give the user a shell, and make sure that its profile files neither print nor exit in non-interactive "
@@ -89,7 +89,7 @@ def _run_command(execute: Callable[[str], dict[str, Any]]) -> float:
     seconds = time.perf_counter() - started
     if _MARK not in done["stdout"]:
         said = " ".join(f"{done['stdout']} {done['stderr']}".split())[:200]
-        raise ShellError(said or f"it said nothing and ended with {done['rc']}")
+        raise ShellError(said or f"it gave no output and exited with status {done['rc']}")
     return seconds
 
 

@@ -73,11 +73,11 @@ def _wait_for_python(channel: Channel) -> str:
     while line is None:
         # However slowly a profile talks.
         if time.monotonic() > end:
-            raise ChannelError("the login's shell did not end")
+            raise ChannelError("the SSH user's shell did not exit")
         heard = (heard + channel.receive())[-65536:]
         line = _MARK_LINE.search(heard)
     if line.end() != len(heard):
-        raise ChannelError("something else was said first")
+        raise ChannelError("unexpected output came first")
     return line[1].decode(errors="replace")
 
 
@@ -98,7 +98,7 @@ def pipe(
         try:
             found = json.loads(channel.receive_all(_MOST_ANSWER, seconds))
         except (ValueError, RecursionError) as exc:
-            raise ChannelError("what came is no JSON") from exc
+            raise ChannelError("the response is not JSON") from exc
     if not isinstance(found, dict) or not isinstance(found.get("measured"), dict):
-        raise ChannelError("what came is not an answer")
+        raise ChannelError("the response has an unexpected format")
     return Piped(round_trips, found, python)

@@ -152,7 +152,7 @@ def _count(value: object, known: dict[int, int], depth: int) -> int:
             count += _count(each, known, depth + 1)
             if count > MOST_VALUES:
                 raise OutsideError(
-                    f"more than {MOST_VALUES} values, counting each as often as it is named (*NAME)"
+                    f"more than {MOST_VALUES} values, after expanding YAML aliases (*NAME)"
                 )
         known[key] = count
     elif not known[key]:

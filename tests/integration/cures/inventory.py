@@ -56,7 +56,7 @@ def in_a_group_of_its_own(cluster: Cluster, found: Found) -> None:
 
 
 def members(cluster: Cluster, found: Found) -> None:
-    made = re.match(r"Make (.+), and no other host, the group (\w+) of the inventory", found.fix)
+    made = re.match(r"Put exactly (.+) into the group (\w+) of the inventory", found.fix)
     assert made, found.fix
     names = re.split(r", | and ", made[1])
     cluster.hosts["all"]["children"][made[2]]["hosts"] = dict.fromkeys(names)
@@ -71,7 +71,7 @@ def by_kubeadm(folder: Path) -> Cluster:
     return cluster
 
 
-@to_the_letter("Take localhost out of the inventory")
+@to_the_letter("Remove localhost from the inventory")
 def without_localhost(cluster: Cluster, found: Found) -> None:
     del cluster.hosts["all"]["hosts"]["localhost"]
 
@@ -84,7 +84,7 @@ def even_members(folder: Path) -> Cluster:
     return cluster
 
 
-@to_the_letter("say so once: even_etcd in the list k8n_waivers.")
+@to_the_letter("accept it: even_etcd in the list k8n_waivers.")
 def waived(cluster: Cluster, found: Found) -> None:
     cluster.variables["k8n_waivers"] = ["even_etcd"]
 
@@ -98,7 +98,7 @@ def one_zone_of_three(folder: Path) -> Cluster:
     return cluster
 
 
-@to_the_letter("or name zones that really fail apart (the variable k8n_zone).")
+@to_the_letter("or define zones that match your failure domains (the variable k8n_zone).")
 def zones(cluster: Cluster, found: Found) -> None:
     for name, host in cluster.hosts["all"]["hosts"].items():
         host["k8n_zone"] = name
@@ -121,7 +121,7 @@ def set_options(cluster: Cluster, found: Found) -> None:
         cluster.hosts |= yaml.safe_load(each)
 
 
-@to_the_letter("say so once: allow_even_etcd: true in the inventory")
+@to_the_letter("accept it: allow_even_etcd: true in the inventory")
 def allowed(cluster: Cluster, found: Found) -> None:
     cluster.hosts["allow_even_etcd"] = True
 

@@ -58,7 +58,7 @@ def registry(cluster: Cluster, found: Found) -> None:
 
 def address(cluster: Cluster, found: Found) -> None:
     begins = re.fullmatch(
-        r"Begin it with http:// or https://, also in files_repo where (\w+) is made of that\.",
+        r"Begin it with http:// or https://, also in files_repo if (\w+) is derived from it\.",
         found.fix,
     )
     assert begins

@@ -74,7 +74,7 @@ faults:
       - id: probe_failed
         severity: block
         message: >-
-          The login server is accepted, but its shell does not run commands: This account is currently not available.
+          The SSH user server is accepted, but its shell does not run commands: This account is currently not available.
         fix: >-
           Give the user a shell, and make sure that its profile files neither print nor exit in non-interactive
           sessions.
@@ -194,7 +194,7 @@ faults:
           The check did not run: The k8n.cluster.node_probe action failed to execute in the expected time frame (60)
           and was terminated
         fix: >-
-          Fix what the failed task of this host says above, or run it again with -vvv on this host.
+          Fix the error of this host's failed task above, or run it again with -vvv on this host.
         cure:
           run: |-
             path=$(readlink -f /usr/bin/python3)
@@ -207,7 +207,7 @@ faults:
           The check did not run: The k8n.cluster.node_probe action failed to execute in the expected time frame (60)
           and was terminated
         fix: >-
-          Fix what the failed task of this host says above, or run it again with -vvv on this host.
+          Fix the error of this host's failed task above, or run it again with -vvv on this host.
         cure:
           run: |-
             path=$(readlink -f /usr/bin/python3)
@@ -348,7 +348,7 @@ faults:
         severity: warn
         message: >-
           The name 'slow-sudo' is not in /etc/hosts; no name server answered in ... s. A host that does not find its
-          own name there asks the name servers at every sudo, and waits for them when they are gone.
+          own name there asks the name servers at every sudo, and waits for them if they are unreachable.
         fix: >-
           Run the playbook k8n.cluster.prepare, or add a line with this host's address and 'slow-sudo' to its
           /etc/hosts.
@@ -526,8 +526,8 @@ faults:
           ...UDP 4789 (VXLAN of calico) of this host (10.106.1.250) cannot be reached from ...: no answer, as when a
           firewall drops the packets (wanted: open).
         fix: >-
-          Let ...4789/udp from ... to 10.106.1.250 through wherever it ends: in a security group, a router or firewall
-          on the way, or a firewall of wrong-ip.
+          Allow ...4789/udp from ... to 10.106.1.250 in security groups, in routers and firewalls
+          on the path, and in the firewall of wrong-ip.
         cure: {by: ip_not_on_interface}
   - fault: no_default_route
     finds:
@@ -615,7 +615,7 @@ faults:
       - id: architecture_unsupported
         severity: block
         message: >-
-          This host is a i686, and this Kubespray has no Kubernetes ... for it (only for ...).
+          This host's CPU architecture is i686, and this Kubespray has no Kubernetes ... for it (only for ...).
         fix: >-
           Take the host out of the inventory, or choose a kube_version that exists for it.
         cure: {leave_out: true}
@@ -688,7 +688,7 @@ faults:
         severity: block
         message: >-
           976562 MiB of swap are in use (/dev/vda2) and only ... MiB of memory are available, so Kubespray cannot
-          switch swap off, with which kubelet does not start.
+          switch swap off. The kubelet does not start with swap on.
         fix: >-
           Free or add memory, or set kubelet_fail_swap_on: false.
         cure: {settings: {kubelet_fail_swap_on: false}}
@@ -709,7 +709,7 @@ faults:
       - id: login_tmp_not_writable
         severity: block
         message: >-
-          The login server may not write into /home/server, where Ansible puts its files (/home/server/.ansible/tmp):
+          The SSH user server may not write into /home/server, where Ansible puts its files (/home/server/.ansible/tmp):
           each task that copies a file fails.
         fix: |-
           Make the user its owner, or set ansible_remote_tmp to a writable directory.
@@ -879,8 +879,8 @@ faults:
       - id: network_plugin_unfinished
         severity: warn
         message: >-
-          An earlier run ended after kubeadm and before the network plugin: there is nothing in /etc/cni/net.d yet.
-          Kubespray by itself would first wait for Ready nodes, which only the plugin makes.
+          An earlier run stopped after kubeadm and before the network plugin: there is nothing in /etc/cni/net.d yet.
+          Kubespray by itself would first wait for Ready nodes, and nodes are not Ready without the plugin.
         fix: >-
           Nothing to do: k8n.cluster.deploy and k8n.cluster.kubespray skip that wait.
         cure: {none: "there is nothing to do, as it says."}
@@ -905,7 +905,8 @@ faults:
         severity: block
         message: >-
           The control plane on this host is Kubernetes 1.30.0, and this Kubespray installs .... Its playbook
-          cluster.yml, which deploy runs, does not upgrade: it would put other kubelets beside this control plane.
+          cluster.yml, which deploy runs, does not upgrade: it would install kubelets that do not match the
+          control plane.
         fix: |-
           To keep the cluster at 1.30.0, set kube_version: 1.30.0, or use the Kubespray that installed it.
           To upgrade it, one minor release at a time, run on the control node:
@@ -1033,8 +1034,8 @@ faults:
       - id: port_blocked
         severity: block
         message: >-
-          ...UDP 4789 (VXLAN of calico) of this host (...) cannot be reached from ...: the network says that there is no
-          way, as firewalls and routers do (wanted: open).
+          ...UDP 4789 (VXLAN of calico) of this host (...) cannot be reached from ...: no route,
+          as reported by a firewall or router (wanted: open).
         fix: >-
           Allow these ports in the host's firewall...--add-port=4789/udp...firewall-cmd --reload
         cure: {take: '(?s)as root:\n(.+)', run: \1}
@@ -1094,7 +1095,7 @@ faults:
       - id: service_network_overlap
         severity: block
         message: >-
-          The service network 10.233.0.0/18 (kube_service_addresses) has the address 10.233.1.7 in it, which is one on
+          The service network 10.233.0.0/18 (kube_service_addresses) contains 10.233.1.7, an address in use on
           service-network-used: no pod reaches that host. The network must not contain a host address.
         fix: >-
           Set kube_service_addresses to a network that is unused in your environment, before the first deployment.
@@ -1156,7 +1157,7 @@ faults:
       - id: hostname_mismatch
         severity: block
         message: >-
-          This host is called 'a name that is none', while the inventory
+          This host is called 'an invalid name', while the inventory
           calls it 'hostile-files'. Kubespray renames it without a line in /etc/hosts, after which every sudo waits
           for the name servers.
         fix: >-
@@ -1175,13 +1176,13 @@ faults:
           Start or replace these name servers: set ones that answer in the host's network configuration or
           /etc/systemd/resolved.conf.
         cure: {run: echo nameserver 10.106.1.10 > /etc/resolv.conf}
-    unknown: {os_unsupported: It is not known how Ansible calls 'AAA...'.}
+    unknown: {os_unsupported: Cannot determine Ansible's distribution name for 'AAA...'.}
   - fault: no_proc_files
     finds: []
     unknown:
-      memory_low: The host does not say.
-      swap_on: The host does not say.
-      mac_duplicate: The host did not say the MAC address.
+      memory_low: The host did not report this information.
+      swap_on: The host did not report this information.
+      mac_duplicate: The host did not report the MAC address.
       mtu_path: No UDP packet of any size came back from ....
 # Checks that no lab host can be made to fail, why, and where they are tested instead: with values that were written by
 # hand, or with what a real system said where recorded names the test of that.

@@ -6,9 +6,9 @@
 # - id: network_on_two_interfaces
 #   severity: warn
 #   message: >-
-#     10.106.1.0/24 is on ... and second: the host answers through one of them what came in through the other, which
-#     filters drop, and a network plugin may take another of its addresses than Kubespray.
-#   fix: Take the address off all of them but one, or make one bond or bridge of them.
+#     10.106.1.0/24 is on ... and second: replies can leave through the wrong interface and be dropped,
+#     and the network plugin may choose a different node address than Kubespray.
+#   fix: Keep the address on only one of these interfaces, or combine them in a bond or bridge.
 #   cure: {run: ip address del 10.106.1.240/24 dev second}
 set -eu
 ip link add second type bridge

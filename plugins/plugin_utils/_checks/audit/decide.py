@@ -89,8 +89,8 @@ def unknown_ids(gates: Sequence[Gate], waivers: Iterable[Waiver], version: str) 
             continue
         if waiver.check in fixed:
             mistakes.append(
-                f"{waiver.source}: Kubespray {version} makes the check '{waiver.check}' whatever ignore_assert_errors "
-                "is, so that no waiver helps; correct what fails it."
+                f"{waiver.source}: Kubespray {version} runs the check '{waiver.check}' regardless of "
+                "ignore_assert_errors, so it cannot be waived; fix its cause."
             )
             continue
         near = get_close_matches(waiver.name, sorted(ids | ours), n=1, cutoff=0.6)
@@ -145,26 +145,28 @@ def switch_given(given: object, decision: Decision) -> str:
     text = f"-e ignore_assert_errors={given} "
     if isinstance(given, str) and given:
         text += (
-            f"is the text '{given}', not a boolean. Kubespray tests it with `when: not ignore_assert_errors`, and any "
-            f"text that is not empty is true there: every one of its checks would be off."
+            f"is the string '{given}', not a boolean. Kubespray tests it with `when: not ignore_assert_errors`, and "
+            "any non-empty string is true there: every one of its checks would be off."
         )
     elif given is True:
         text += "would switch off every one of Kubespray's checks, not only those that fail here."
     else:
-        text += "would beat what k8n_waivers decides."
+        text += "would override k8n_waivers."
     return f"{text} Leave it out; {_instead(decision)}."
 
 
 def _instead(decision: Decision) -> str:
     if decision.unseen:
-        return "fix what the report above names first"
+        return "first fix the failures in the report above"
     if decision.blocking:
-        return "what accepts the failures of this cluster, and no others, stands above"
+        return "the waivers for exactly this cluster's failures are shown above"
     if decision.accepted:
         ours = {"k8n_checks" if each.hosts else "k8n_waivers" for _gate, each in decision.accepted}
-        return f"your {' and '.join(sorted(ours))} accept all that fails on this cluster"
+        return (
+            f"your {' and '.join(sorted(ours))} already cover every failing check on this cluster"
+        )
     if decision.unknown:
-        return "of the checks that can be made beforehand none fails on this cluster"
+        return "no check that can be evaluated before the run fails on this cluster"
     return "nothing fails on this cluster"
 
 

@@ -42,21 +42,21 @@ _EXTERNAL_CA = (
 
 _WORDS = {
     "fail_if_removed_variables_are_used": Words(
-        "Kubespray no longer has these variables, and does not run where one is set.",
-        "Take them out of group_vars, host_vars, the inventory and -e; Kubespray's release notes say what came in "
-        "their place.",
+        "Kubespray has removed these variables, and refuses to run if one is set.",
+        "Remove them from group_vars, host_vars, the inventory and -e; Kubespray's release notes list the "
+        "replacements.",
     ),
     "stop_if_unsupported_options_selected": Words(
-        "This Kubespray does not know the choice.",
-        "Set the variable to one that the expression above names.",
+        "This Kubespray does not support the variable's value.",
+        "Set the variable to one of the values in the expression above.",
     ),
     "stop_if_download_localhost_is_enabled_but_download_run_once_is_not": Words(
-        "What is downloaded on the control node is downloaded once.",
+        "download_localhost requires download_run_once.",
         "Set download_run_once: true as well, or download_localhost: false.",
     ),
     _VERSION_KNOWN: Words(
-        "This Kubespray has no such Kubernetes.",
-        "Set kube_version to one that it has, or take it out.",
+        "This Kubespray does not support the requested Kubernetes version.",
+        "Set kube_version to a supported version, or remove it.",
     ),
     "stop_if_kata_containers_enabled_is_enabled_when_container_manager_is_docker": Words(
         "Kata containers run with containerd and CRI-O only.",
@@ -67,12 +67,12 @@ _WORDS = {
         "Set container_manager: containerd, or gvisor_enabled: false.",
     ),
     "ensure_minimum_containerd_version": Words(
-        "This Kubespray no longer configures a containerd as old as that.",
+        "containerd_version is too old for this Kubespray.",
         "Take containerd_version out, or set it to containerd_min_version_required or later.",
     ),
     **{
         f"check_that_{name}_is_a_network_range": Words(
-            "The address of the network is not one of its hosts'.",
+            "The value must be a network address, not a host address.",
             f"Set {name} to a network whose host bits are 0, such as {example}.",
         )
         for name, example in _NETWORKS.items()
@@ -82,7 +82,7 @@ _WORDS = {
         "Put at least one host into the group kube_control_plane.",
     ),
     "stop_if_etcd_group_is_empty_in_external_etcd_mode": Words(
-        "etcd runs outside of kubeadm, so that its hosts must be named.",
+        "etcd is not managed by kubeadm, so the etcd group must list its hosts.",
         "Put an odd number of hosts into the group etcd, or set etcd_deployment_type: kubeadm.",
     ),
     _VERSION: Words(
@@ -90,24 +90,24 @@ _WORDS = {
         "Set kube_version to kube_version_min_required or later, or take it out, or use an older Kubespray.",
     ),
     "stop_if_known_booleans_are_set_as_strings_use_json_format_on_cli_e_key_true": Words(
-        "A variable that is true or false was given as a text, and any text that is not empty counts as true.",
+        "A boolean variable was given as a string, and any non-empty string counts as true.",
         "Give it as JSON, such as -e '{\"download_run_once\": false}', or without quotes in a variables file.",
     ),
     "stop_if_even_number_of_etcd_hosts": Words(
-        "An even number of etcd members survives no more losses than one member fewer, and a network split into "
-        "halves stops them all.",
-        "Name one member more or one fewer in the group etcd.",
+        "An even number of etcd members tolerates no more failures than one member fewer, and an even network split "
+        "loses quorum.",
+        "Add one member to the etcd group, or remove one.",
     ),
     "guarantee_that_enough_network_address_space_is_available_for_all_pods": Words(
-        "A node's share of the pod network has fewer addresses than the pods that it may run.",
-        "Lower kubelet_max_pods or kube_network_node_prefix (a smaller prefix is a larger share).",
+        "A node's pod CIDR has fewer addresses than kubelet_max_pods.",
+        "Lower kubelet_max_pods or kube_network_node_prefix (a smaller prefix gives a larger pod CIDR).",
     ),
     "stop_if_rbac_is_not_enabled_when_dashboard_is_enabled": Words(
         "The dashboard needs RBAC.",
         "Set rbac_enabled: true, or dashboard_enabled: false.",
     ),
     "check_cloud_provider_value": Words(
-        "Kubernetes no longer has cloud providers of its own.",
+        "Kubernetes has removed the in-tree cloud providers.",
         "Set cloud_provider: external and external_cloud_provider, or take cloud_provider out.",
     ),
     "check_external_cloud_provider_value": Words(
@@ -115,7 +115,7 @@ _WORDS = {
         "Set external_cloud_provider to one that the expression above names.",
     ),
     _EXTERNAL_CA: Words(
-        "Certificates of an external authority cannot be renewed by kubeadm.",
+        "Certificates of an external CA cannot be renewed by kubeadm.",
         "Set auto_renew_certificates: false, or kube_external_ca_mode: false.",
     ),
     "stop_if_any_host_not_in_limit_does_not_have_a_fact_cache": Words(
@@ -132,12 +132,12 @@ _WORDS = {
         "Use one of supported_os_distributions, or set allow_unsupported_distribution_setup: true.",
     ),
     "stop_if_memory_is_too_small_for_control_plane_nodes": Words(
-        "A control plane host with less memory is likely to be stopped by the kernel under load.",
-        "Give the host more memory, or lower minimal_master_memory_mb knowing that.",
+        "A control plane host with less memory is likely to run out of memory under load.",
+        "Give the host more memory, or lower minimal_master_memory_mb at your own risk.",
     ),
     "stop_if_memory_is_too_small_for_nodes": Words(
-        "A node with less memory is likely to be stopped by the kernel under load.",
-        "Give the host more memory, or lower minimal_node_memory_mb knowing that.",
+        "A node with less memory is likely to run out of memory under load.",
+        "Give the host more memory, or lower minimal_node_memory_mb at your own risk.",
     ),
     "stop_if_cgroups_are_not_enabled_on_nodes": Words(
         "Container runtime and kubelet need control groups at /sys/fs/cgroup.",
@@ -148,7 +148,7 @@ _WORDS = {
         "Set ip to an address that `ip addr` shows on the host; an address by which others reach it is access_ip.",
     ),
     "stop_if_access_ip_is_not_pingable": Words(
-        "The host gets no answer to a ping of the address by which the others are to reach it.",
+        "The host cannot ping its own access_ip.",
         "Fix access_ip or the network; set ping_access_ip: false where ICMP is filtered on purpose.",
     ),
     "stop_if_kernel_version_is_too_low_for_cilium": Words(
@@ -178,34 +178,34 @@ _WORDS = {
 CHECKS = tuple(
     Check(name, title, "block", Stage.INVENTORY, ASSERTION, kubespray=(assertion,))
     for name, title, assertion in (
-        ("removed_variables", "no variable is set that Kubespray no longer has",
+        ("removed_variables", "no removed Kubespray variable is set",
          "fail_if_removed_variables_are_used"),
-        ("options", "Kubespray knows every choice", "stop_if_unsupported_options_selected"),
-        ("download_localhost", "what the controller downloads is downloaded once",
+        ("options", "variables with fixed choices have supported values", "stop_if_unsupported_options_selected"),
+        ("download_localhost", "download_localhost is used with download_run_once",
          "stop_if_download_localhost_is_enabled_but_download_run_once_is_not"),
         ("kata_engine", "the container engine runs Kata containers",
          "stop_if_kata_containers_enabled_is_enabled_when_container_manager_is_docker"),
         ("gvisor_engine", "the container engine runs gVisor",
          "stop_if_gvisor_enabled_is_enabled_when_container_manager_is_not_containerd"),
-        ("containerd_version", "Kubespray configures this containerd", "ensure_minimum_containerd_version"),
+        ("containerd_version", "Kubespray supports the containerd version", "ensure_minimum_containerd_version"),
         *((f"{name}_range", f"{name} is a network", f"check_that_{name}_is_a_network_range") for name in _NETWORKS),
         ("no_control_plane", "a host is in kube_control_plane", "stop_if_kube_control_plane_group_is_empty"),
         ("no_etcd", "a host is in etcd", "stop_if_etcd_group_is_empty_in_external_etcd_mode"),
-        ("kube_version", "Kubespray still installs this Kubernetes", _VERSION),
-        ("string_booleans", "what is true or false is no text",
+        ("kube_version", "Kubespray still supports the Kubernetes version", _VERSION),
+        ("string_booleans", "boolean variables are not strings",
          "stop_if_known_booleans_are_set_as_strings_use_json_format_on_cli_e_key_true"),
-        ("pod_addresses", "a node's share of the pod network has an address for each pod",
+        ("pod_addresses", "a node's pod CIDR has an address for each pod",
          "guarantee_that_enough_network_address_space_is_available_for_all_pods"),
-        ("dashboard_rbac", "RBAC is on where the dashboard is",
+        ("dashboard_rbac", "RBAC is enabled if the dashboard is",
          "stop_if_rbac_is_not_enabled_when_dashboard_is_enabled"),
-        ("cloud_provider", "no cloud provider inside of Kubernetes is wanted", "check_cloud_provider_value"),
+        ("cloud_provider", "no in-tree cloud provider is configured", "check_cloud_provider_value"),
         ("external_cloud_provider", "Kubespray knows the cloud provider", "check_external_cloud_provider_value"),
-        ("external_ca_renewal", "kubeadm renews no certificates of an external authority", _EXTERNAL_CA),
+        ("external_ca_renewal", "automatic certificate renewal is off with an external CA", _EXTERNAL_CA),
         ("cgroups", "control groups are mounted", "stop_if_cgroups_are_not_enabled_on_nodes"),
-        ("access_ip_ping", "the host's access_ip answers it", "stop_if_access_ip_is_not_pingable"),
-        ("cilium_wireguard_kernel", "the kernel has WireGuard where Cilium wants it",
+        ("access_ip_ping", "the host can ping its access_ip", "stop_if_access_ip_is_not_pingable"),
+        ("cilium_wireguard_kernel", "the kernel has WireGuard if Cilium uses it",
          "stop_if_kernel_version_is_too_low_for_cilium_wireguard_encryption"),
-        ("flannel_wireguard_kernel", "the kernel has WireGuard where flannel wants it",
+        ("flannel_wireguard_kernel", "the kernel has WireGuard if flannel uses it",
          "flannel_stop_if_kernel_version_is_too_low_for_flannel_wireguard_encryption"),
     )
 )  # fmt: skip
@@ -214,6 +214,6 @@ CHECKS = tuple(
 def words(gate_id: str) -> Words:
     """The words for an assertion; those for any where it has none of its own."""
     return _WORDS.get(gate_id) or Words(
-        "Kubespray stops unless what is wanted above holds.",
-        "Change the variables above, or the host, so that it holds.",
+        "Kubespray stops unless the condition above is true.",
+        "Change the variables above, or the host, to meet the condition.",
     )

@@ -38,7 +38,7 @@ def _gate(gate: Gate, flow: Flow, findings: Findings) -> dict[str, Any]:
     if not verdicts:
         for place, pattern in flow.unresolved:
             if fnmatch(gate.place.file, pattern):
-                unknown[f"what {place} includes cannot be said before the run"] = []
+                unknown[f"the tasks that {place} includes cannot be determined before the run"] = []
     states = [verdict.state for verdict in verdicts.values()]
     if failures:
         state = FAILS

@@ -90,7 +90,7 @@ def _headline(gates: Sequence[Gate], version: str) -> str:
     )
     # Older reports, and Kubesprays, have none.
     return (
-        f"{text} Of the {len(fixed)} that nothing switches off, {_counted(fixed, name_unknown=False)}."
+        f"{text} Of the {len(fixed)} that cannot be disabled, {_counted(fixed, name_unknown=False)}."
         if fixed
         else text
     )
@@ -119,21 +119,18 @@ def _end(decision: Decision, refused: bool) -> str:
         them = "it" if count == 1 else "them"
         text = f"Kubespray does not start: {' and '.join(parts)}, and no waiver names {them}."
         if decision.unseen:
-            return (
-                f"{text} Fix first what kept the facts of {_hosts(decision.unseen)} from being gathered; "
-                f"the failed task above says what that was."
-            )
+            return f"{text} First fix fact gathering on {_hosts(decision.unseen)}; see the failed task above."
         fixed = list(
             dict.fromkeys(name(gate) for gate in decision.blocking if not gate["waivable"])
         )
         if len(fixed) == count:
-            return f"{text} Correct {them} as said above; no waiver can accept {them}."
+            return f"{text} Correct {them} as described above; no waiver can accept {them}."
         if fixed:
             return (
-                f"{text} Correct them as said above, or waive them by name in k8n_waivers, except {', '.join(fixed)}, "
-                "which no waiver can accept."
+                f"{text} Correct them as described above, or waive them by name in k8n_waivers, except "
+                f"{', '.join(fixed)}, which no waiver can accept."
             )
-        return f"{text} Correct {them} as said above, or waive {them} by name in k8n_waivers."
+        return f"{text} Correct {them} as described above, or waive {them} by name in k8n_waivers."
     if refused:
         return "Kubespray does not start; the reason is below."
     if decision.accepted:

@@ -118,7 +118,7 @@ def differing(hosts: Iterable[str], hostvars: Mapping[str, Mapping[str, Any]]) -
     for host, value in values:
         if value != values[0][1]:
             return [
-                f"{_waivers.VARIABLE}: it is not the same on {values[0][0]} and {host}, and what is waived is waived "
-                f"on all hosts. Give it once for all of them, in group_vars/all or with -e."
+                f"{_waivers.VARIABLE}: it is not the same on {values[0][0]} and {host}, but waivers apply to all "
+                "hosts. Give it once for all of them, in group_vars/all or with -e."
             ]
     return []

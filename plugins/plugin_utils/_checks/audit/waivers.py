@@ -79,7 +79,7 @@ def parse(value: object, source: str, today: datetime.date) -> tuple[list[Waiver
         value = _listed(value)
     if not isinstance(value, (list, tuple)):
         wanted = "a list of ids, or of mappings with check, reason and until"
-        return [], [f"{VARIABLE}: this is {describe(value)}; wanted {wanted}."]
+        return [], [f"{VARIABLE}: this is {describe(value)}; expected {wanted}."]
     waivers: list[Waiver] = []
     mistakes: list[str] = []
     places: dict[str, str] = {}
@@ -131,20 +131,20 @@ class _Entry:
                 )
         check = None
         if item.get("check") is None:
-            self.mistakes.append(f"{self.place}: check is missing; wanted {_WANTED}.")
+            self.mistakes.append(f"{self.place}: check is missing; expected {_WANTED}.")
         else:
             check = self._check(item["check"], f"{self.place}.check")
         reason = self._reason(item.get("reason"))
         until = self._until(item.get("until"))
         if check is not None and until is not None and until < self.today:
             self.mistakes.append(
-                f"{self.place}: the waiver of {printable(check)} ended on {until}. "
-                f"Extend its until, or take it out and fix what it waives."
+                f"{self.place}: the waiver of {printable(check)} expired on {until}. Set a later until date, or fix "
+                "the problem and remove the waiver."
             )
         return Waiver(check, reason, until, source) if check else None
 
     def _wrong(self, place: str, found: object, wanted: str) -> None:
-        self.mistakes.append(f"{place}: this is {describe(found)}; wanted {wanted}.")
+        self.mistakes.append(f"{place}: this is {describe(found)}; expected {wanted}.")
 
     def _check(self, value: object, place: str) -> str | None:
         if not isinstance(value, str):
@@ -152,12 +152,12 @@ class _Entry:
             return None
         check = value.strip()
         if not check:
-            self.mistakes.append(f"{place}: the id is empty; wanted {_WANTED}.")
+            self.mistakes.append(f"{place}: the id is empty; expected {_WANTED}.")
         return check or None
 
     def _reason(self, value: object) -> str | None:
         if value is not None and not isinstance(value, str):
-            self._wrong(f"{self.place}.reason", value, "a text")
+            self._wrong(f"{self.place}.reason", value, "a string")
             return None
         # On one line, as reports show it.
         return " ".join((value or "").split()) or None
@@ -174,5 +174,5 @@ class _Entry:
                 return datetime.date.fromisoformat(value.strip())
             except ValueError:  # such as 2026-02-30
                 pass
-        self._wrong(f"{self.place}.until", value, "a day such as 2026-12-31")
+        self._wrong(f"{self.place}.until", value, "a date such as 2026-12-31")
         return None

@@ -30,7 +30,7 @@ CHECKS = (
     Check("ip_wrong_family", "ip is an IPv4 address, and ip6 IPv6", "block", Stage.NAMES, BETWEEN),
     Check(
         "ip_not_set",
-        "ip is set, or the default route leaves no doubt",
+        "ip is set, or the node address is unambiguous",
         "warn",
         Stage.NAMES,
         BETWEEN,

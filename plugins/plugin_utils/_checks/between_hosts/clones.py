@@ -216,7 +216,7 @@ def _problem(kind: _Kind, hosts: tuple[str, ...], shared: list[str]) -> Problem:
 def _not_known(kind: _Kind, identity: Mapping[str, Any] | None) -> Unknown:
     if not isinstance(identity, Mapping):
         return Unknown(kind.check.id, "Nothing is known of the host's identity.")
-    reason = f"The host did not say {kind.what}"
+    reason = f"The host did not report {kind.what}"
     if kind.key == "product_uuid":
         reason += ": it has none of its own, or only root may read it"
     return Unknown(kind.check.id, f"{reason}.")

@@ -25,14 +25,14 @@ from ..model import BETWEEN, Check, Finding, Skipped, Stage, Unknown
 CHECKS = (
     Check(
         "mirror_file_wrong",
-        "in a closed place every file has the checksum that Kubespray wants",
+        "every file on the offline mirror has the expected checksum",
         "block",
         Stage.DOWNLOADS,
         BETWEEN,
     ),
     Check(
         "mirror_image_missing",
-        "in a closed place every image is there, whole, for the hosts' architectures",
+        "the offline registry has every image for the hosts' architectures",
         "block",
         Stage.DOWNLOADS,
         BETWEEN,
@@ -135,19 +135,19 @@ def judge(
             "mirror_file_wrong",
             found["files"],
             (None, RATE_LIMITED) if elsewhere else (None, RATE_LIMITED, _MISSING),
-            "{} is not what Kubespray wants",
+            "{} is not the file that Kubespray expects",
         ),
         (
             "mirror_image_missing",
             found["images"],
             (None, RATE_LIMITED),
-            "The image {} is not there as it should be",
+            "The image {} is missing or invalid",
         ),
     ):
         if not_got := [entry for entry in entries if entry["status"] in silent]:
             yield Unknown(check, f"{host} did not get {_names(not_got)}: {_why(not_got[0])}.")
         if locked := [entry for entry in entries if entry["status"] == _WANTS_LOGIN]:
-            why = "it takes a login, which preflight does not have"
+            why = "it requires credentials, which preflight does not have"
             yield Unknown(check, f"{host} did not get {_names(locked)}: {why}.")
         for entry in entries:
             if entry["status"] not in (*silent, _WANTS_LOGIN):

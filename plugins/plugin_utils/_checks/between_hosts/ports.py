@@ -35,7 +35,7 @@ OPEN = "open"
 _SAID = {
     "timeout": "no answer, as when a firewall drops the packets",
     "refused": "refused, as when a firewall rejects it",
-    "unreachable": "the network says that there is no way, as firewalls and routers do",
+    "unreachable": "no route, as reported by a firewall or router",
     "silent": "the connection is made, but nothing comes through it",
     "closed": "the connection is closed before any answer, as by a proxy or a host with the same address",
     "other": "something other than this host answers, such as a proxy or a host with the same address",
@@ -49,7 +49,8 @@ def judge(name: str, measured: Measured, deaf: Collection[str]) -> Iterator[Find
     """What the tried ports say of one host, which must have had an agent; deaf are those that cut_off() names."""
     if not measured.ports:
         yield Skipped(
-            "port_blocked", "The settings name no port: without Kubespray they are not known."
+            "port_blocked",
+            "The required ports are unknown, because Kubespray's settings list none.",
         )
         return
     if len(measured.peers) < 2:
@@ -77,8 +78,8 @@ def _untested(states: dict[Port, str]) -> Iterator[Finding]:
     if denied:
         yield Unknown(
             "port_blocked",
-            f"{_labels(denied)} could not be tried: only root may listen there, and the login has no sudo without a "
-            "password.",
+            f"{_labels(denied)} could not be tried: only root may listen there, and the SSH user has no passwordless "
+            "sudo.",
         )
     for port, state in states.items():
         if state not in ("listening", "denied", "in_use"):
@@ -191,8 +192,8 @@ def _fix(name: str, measured: Measured, ports: Sequence[Port], sources: Sequence
     if not places:
         listed = ", ".join(f"{number}/{protocol}" for protocol, number in sorted(keys))
         return (
-            f"Let {listed} from {', '.join(origins)} to {measured.addresses[name]} through wherever it ends: in a "
-            f"security group, a router or firewall on the way, or a firewall of {name}."
+            f"Allow {listed} from {', '.join(origins)} to {measured.addresses[name]} in security groups, in routers "
+            f"and firewalls on the path, and in the firewall of {name}."
         )
     return firewall_commands.fix(
         "Allow these ports in the host's firewall, and in any security group or router between the hosts.",

@@ -22,7 +22,7 @@ from .plan import Pair
 CHECKS = (
     Check(
         "etcd_rtt_high",
-        "etcd's timing fits the round trips between its members",
+        "etcd's heartbeat and election timeout suit the latency between its members",
         "warn",
         Stage.ETCD,
         BETWEEN,
@@ -61,7 +61,7 @@ def judge(
         pair: rtt_ms[pair[0]][pair[1]] for pair in wanted if pair[1] in rtt_ms.get(pair[0], {})
     }
     if len(found) < len(wanted):
-        reason = f"Of {len(wanted)} ways between etcd members the round trip of {len(found)} could be measured."
+        reason = f"Of {len(wanted)} paths between etcd members, latency could be measured on only {len(found)}."
         yield Unknown("etcd_rtt_high", reason)
     if not found:
         return

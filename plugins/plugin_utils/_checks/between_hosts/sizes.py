@@ -43,7 +43,7 @@ CHECKS = (
     ),
     Check(
         "service_network_small",
-        "the service network has room for the first services",
+        "the service network has enough addresses",
         "block",
         Stage.CLUSTER_NETWORKS,
         BETWEEN,
@@ -113,7 +113,9 @@ def _small_pods(pods: list[Wanted], settings: Mapping[str, Any], nodes: int) -> 
         fix = f"Set {pod.variable} to a network of /{least} or larger before the first deployment."
         if blocks:
             yield warn(
-                "pod_network_small", f"{said}: the others borrow single addresses from them.", fix
+                "pod_network_small",
+                f"{said}: the remaining nodes must borrow addresses from other nodes' blocks.",
+                fix,
             )
         else:
             yield block(

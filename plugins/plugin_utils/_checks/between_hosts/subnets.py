@@ -125,7 +125,9 @@ def _unknown(network: Mapping[str, Any] | None, wanted: list[Wanted]) -> Iterato
         ):
             yield Unknown(check.id, "The host's addresses and routes are not known.")
         elif known.get("complete") is False:
-            yield Unknown(check.id, "The host has more addresses and routes than were looked at.")
+            yield Unknown(
+                check.id, "The host has more addresses and routes than the check can read."
+            )
 
 
 def _conflicts(
@@ -187,8 +189,8 @@ def _overlap(conflict: _Conflict, hosts: list[str]) -> Problem:
     if kind == "address":
         return block(
             wanted.check,
-            f"{named} has the address {found} in it, which is one {on}: no pod reaches that host. The network must "
-            "not contain a host address.",
+            f"{named} contains {found}, an address in use {on}: no pod reaches that host. The network must not "
+            "contain a host address.",
             fix,
         )
     if kind == "larger":

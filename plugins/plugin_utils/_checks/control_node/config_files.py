@@ -82,7 +82,7 @@ def values(found: Iterable[Place]) -> dict[str, Any]:
     found = list(found)
     chosen = next((place for place in found if place.state == "in_effect"), None)
     if chosen is None:
-        why = "There is none in any place that Ansible looks in, so its own defaults are in effect."
+        why = "No ansible.cfg was found, so Ansible's defaults are in effect."
     elif chosen.source == "ANSIBLE_CONFIG":
         why = "The environment variable ANSIBLE_CONFIG names it."
     else:

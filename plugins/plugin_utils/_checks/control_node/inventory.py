@@ -26,8 +26,8 @@ _OLD = {
 _BASTION = "bastion"
 _NAMED = 5
 NO_CONTROL_PLANE = (
-    "The inventory has no host in the group kube_control_plane. Give ansible-playbook a readable inventory "
-    "with -i, such as -i cluster.k8n.yml; what Ansible could not read it says in its warnings."
+    "The inventory has no host in the group kube_control_plane. Give ansible-playbook a readable inventory with -i, "
+    "such as -i cluster.k8n.yml; Ansible's warnings show what it could not parse."
 )
 
 
@@ -48,8 +48,7 @@ def _old_names(groups: Mapping[str, Collection[str]]) -> Iterator[str]:
         if lost:
             yield (
                 f"The group {old} has an outdated name, which Kubespray does not put into k8s_cluster: "
-                f"{some(lost, _NAMED)} would be left out. Call it {new} in the inventory, and so its folder in "
-                "group_vars."
+                f"{some(lost, _NAMED)} would be left out. Rename it to {new} in the inventory and in group_vars."
             )
 
 
@@ -67,7 +66,7 @@ def spare(groups: Mapping[str, Collection[str]]) -> Iterator[Problem]:
         is_one = len(lost) == 1
         yield warn(
             "host_in_no_group",
-            f"{some(lost, _NAMED)} {'is' if is_one else 'are'} in the inventory and in no group: nothing looks at "
+            f"{some(lost, _NAMED)} {'is' if is_one else 'are'} in the inventory and in no group: no check covers "
             f"{'it' if is_one else 'them'}, and Kubespray installs nothing there.",
             f"Put {'it' if is_one else 'them'} into kube_node, kube_control_plane or etcd, or into a group of your own "
             "if the cluster is not to have it.",

@@ -272,7 +272,7 @@ def _timeout(probes: Mapping[str, object], timeout: Value) -> Iterator[Finding]:
             short[host] = (seconds, str(origin))
     if not short:
         if unknown:
-            yield Unknown("timeout_short", f"Nothing was measured of {some(unknown)}.")
+            yield Unknown("timeout_short", f"No measurements are available for {some(unknown)}.")
         return
     least, origin = min(short.values())
     timeout = replace(timeout, origin=origin)

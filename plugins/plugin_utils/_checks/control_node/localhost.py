@@ -27,9 +27,9 @@ def problem(groups: Mapping[str, Collection[str]]) -> Problem | None:
     where = f"in the groups {', '.join(inside)}" if inside else "though in no group of Kubespray"
     return block(
         "localhost_in_inventory",
-        f"localhost is a host of the inventory, {where}: Kubespray's checks that run once, for all, may run there with "
-        "its variables instead of the cluster's, and pass what fails there.",
+        f"localhost is a host of the inventory, {where}: Kubespray's run_once checks may use its variables instead "
+        "of the cluster's, and miss errors.",
         "Give the machine its own name and address in the inventory."
         if inside
-        else "Take localhost out of the inventory; Ansible knows it without that.",
+        else "Remove localhost from the inventory; Ansible provides it implicitly.",
     )

@@ -21,7 +21,7 @@ from .model import CLUSTER
 # The user's k8n_checks at a place.
 LevelsAt = Callable[[str], Mapping[str, str]]
 
-_HERE, _ANYWHERE, _EVERYWHERE = "here", "anywhere", "on every host that it is made for"
+_HERE, _ANYWHERE, _EVERYWHERE = "here", "anywhere", "on all of its nodes"
 
 _ETCD_DOWN = ("etcd_no_leader", "etcd_alarm")
 _NODE_DOWN = (

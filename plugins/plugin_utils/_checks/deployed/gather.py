@@ -31,7 +31,7 @@ _VARIABLES = (
     "etcd_member_name", "etcd_events_cluster_enabled",
 )  # fmt: skip
 _LEFT_OUT = "the host was left out of this run (--limit)."
-_UNSEEN = "the host could not be asked."
+_UNSEEN = "the host could not be queried."
 
 
 def gather(
@@ -83,9 +83,9 @@ def _why_lost(result: object, host: str, address: str) -> Problem:
     if not isinstance(result, Mapping):
         return block(
             "probe_failed",
-            "Kubespray did not finish here: this host failed or became unreachable earlier in this run, or "
-            "was stopped when another one did. Nothing is known of it now.",
-            "Fix what the failed task says above, and run k8n.cluster.deploy again.",
+            "Kubespray did not finish here: this host failed or became unreachable earlier in this run, or was "
+            "stopped when another one did. Its current state is unknown.",
+            "Fix the error of the failed task above, and run k8n.cluster.deploy again.",
         )
     if result.get("unreachable"):
         return unreachable(str(result.get("msg")), address)

@@ -56,9 +56,9 @@ def _even(
         yield block(
             EVEN_ETCD,
             explain_even(len(quorum.members)) + tried,
-            f"{cure} or, if the even number is meant, say so once: "
-            f"{'allow_even_etcd: true in the inventory, or ' if by_list else ''}{EVEN_ETCD} in the list "
-            f"k8n_waivers. {_change(best)}",
+            f"{cure} or, if the even number is intended, accept it: "
+            f"{'allow_even_etcd: true in the inventory, or ' if by_list else ''}{EVEN_ETCD} in the list k8n_waivers. "
+            f"{_change(best)}",
         )
 
 
@@ -72,8 +72,8 @@ def _zone_loss(
         )
         yield warn(
             "zone_loss",
-            f"The loss of the zone {listed} stops etcd, because {quorum.majority} members must be left. These "
-            f"hosts could survive the loss of any zone.",
+            f"The loss of the zone {listed} stops etcd, because quorum is {quorum.majority} members. A different "
+            "placement on these hosts would survive the loss of any zone.",
             f"{cure}{_other_zones(quorum, by_list)}. {_change(best)}",
         )
     elif UNKNOWN in quorum.zones:
@@ -96,20 +96,23 @@ def placed(option: str, members: Sequence[str], group: str | None) -> str:
     if group is None:
         return f"Set `{line(option, members)}` in the inventory"
     hosts = f"{', '.join(members[:-1])} and {members[-1]}" if len(members) > 1 else members[0]
-    return f"Make {hosts}, and no other host, the group {group} of the inventory"
+    return f"Put exactly {hosts} into the group {group} of the inventory"
 
 
 def _other_zones(quorum: Quorum, by_list: bool) -> str:
     """The other way, where it is one: of members that may lose none, no zone may be lost, whatever it is called."""
     if not quorum.losses:
         return ""
-    return f", or name zones that really fail apart ({'the option zones' if by_list else 'the variable k8n_zone'})"
+    return (
+        ", or define zones that match your failure domains "
+        f"({'the option zones' if by_list else 'the variable k8n_zone'})"
+    )
 
 
 def _change(best: Quorum | None) -> str:
     """The warning that goes with each line to paste."""
     return (
-        f"In a cluster that runs, change members only one by one and as Kubespray's {_NODES_DOCUMENT} says."
+        f"In a running cluster, change one member at a time, as Kubespray's {_NODES_DOCUMENT} describes."
         if best
         else ""
     )
@@ -129,5 +132,5 @@ def summary(quorum: Quorum, explained_by: Waiver | None) -> str:
     if quorum.even and explained_by is not None:
         until = f" until {explained_by.until}" if explained_by.until else ""
         reason = f": {explained_by.reason}" if explained_by.reason else ""
-        text += f"\nIts even number is accepted by {explained_by.source}{until}{reason}"
+        text += f"\nThe even member count is accepted by {explained_by.source}{until}{reason}"
     return text

@@ -23,7 +23,7 @@ from ..reasons import NOT_RUN
 _ESSENTIAL = frozenset(check.id for check in ESSENTIAL)
 RENAMES = "override_system_hostname"
 _MISMATCH = "hostname_mismatch"
-_KEEPS = "Kubespray leaves the host the name that it has (override_system_hostname is false)."
+_KEEPS = "Kubespray keeps the current hostname (override_system_hostname is false)."
 _LOGIN_CHECKS = ("ssh_slow_connect", "ssh_timeout_short")
 
 
@@ -105,17 +105,17 @@ def _sudo(check: str, values: Mapping[str, Any]) -> Finding | None:
         return Unknown(check, NOT_RUN)
     status = values["sudo"]["status"]
     if status == "root":
-        return Skipped(check, "The login is root.")
+        return Skipped(check, "The SSH user is root.")
     if status in ("passwordless", "password_ok", "prompt_unknown"):
         return None
-    return Unknown(check, "sudo does not work for the login.")
+    return Unknown(check, "sudo does not work for the SSH user.")
 
 
 def _hostname(check: str, values: Mapping[str, Any]) -> Finding | None:
     if values["hostname"] is None:
         return Unknown(check, NOT_RUN)
     if check == "hostname_fqdn_differs" and values["hostname"].get("resolved") is None:
-        return Unknown(check, "The host finds no full name for its own.")
+        return Unknown(check, "The host cannot resolve its own FQDN.")
     return None
 
 

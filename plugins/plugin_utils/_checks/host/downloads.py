@@ -205,7 +205,7 @@ def _registries(found: Mapping[str, Any], host: Host, through: str) -> Iterator[
     if not asked["registries"]:
         # Wrong names are what registry_invalid says.
         reason = (
-            "No image has a name that a host could ask for."
+            "No image has a valid reference."
             if downloads
             else "It is not known which images this host needs."
         )
@@ -265,7 +265,7 @@ def _unreachable(
     urls = some((f"{entry['url']} ({_why(entry)})" for entry in failed), _MAX_LISTED)
     return block(
         "download_unreachable",
-        f"{origin} answers{through}, but does not give what Kubespray downloads: {urls}.",
+        f"{origin} answers{through}, but does not serve these files that Kubespray needs: {urls}.",
         Fix(
             f"Put these files onto {origin}, or correct the variables that name them: {named}. {BUNDLE.text}",
             BUNDLE.commands,

@@ -130,7 +130,7 @@ def _subject(answer: Answer | None, name: str) -> tuple[dict[str, Any] | None, s
     said = answer.failed.get(name) or answer.failed.get("") or "nothing was returned"
     if said.startswith((failures.CRASH, failures.TIMEOUT)):
         return None, f"{said}."
-    return None, f"It could not be found out on the host: {said.rstrip('.')}."
+    return None, f"The check could not collect its data on the host: {said.rstrip('.')}."
 
 
 def _shown(finding: Finding) -> Finding:

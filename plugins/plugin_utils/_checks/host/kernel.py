@@ -105,7 +105,8 @@ def _judge_options(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
         else:
             yield Unknown(
                 _OPTION,
-                "There is neither a /proc/config.gz nor a /boot/config-* for the running kernel to read them in.",
+                "The kernel's build options are unknown: there is neither a /proc/config.gz nor a /boot/config-* for "
+                "it.",
             )
         return
     missing = {
@@ -138,7 +139,9 @@ def _judge_modules(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
     if found["loads"] and found["tree"]:
         yield _missing(names, missing)
     elif found["container"]:
-        yield Unknown(_ID, f"A container does not show whether its machine can load {names}.")
+        yield Unknown(
+            _ID, f"This host is a container, so it is unknown whether its kernel can load {names}."
+        )
     elif found["loads"]:
         yield _no_tree(names)
     else:

@@ -30,7 +30,7 @@ CHECKS = (
     Check(_JOIN, "no earlier run stopped during kubeadm join", "block", Stage.REMAINS),
     Check(
         _NETWORK,
-        "no earlier run ended between kubeadm and the network plugin",
+        "no earlier run stopped between kubeadm and the network plugin",
         "warn",
         Stage.REMAINS,
     ),
@@ -51,7 +51,7 @@ CHECKS = (
     ),
 )
 _NO_CONTROL_PLANE = "The host is not a control plane node."
-_NEEDS_ROOT = "Only root may look into all folders."
+_NEEDS_ROOT = "Reading the required directories needs root."
 _SYSTEM = "SystemVerification"
 _ETCD_DATA = "/var/lib/etcd"
 _SETTINGS = {"ipv4": "net.ipv4.ip_forward", "ipv6": "net.ipv6.conf.all.forwarding"}
@@ -115,12 +115,12 @@ def _broken_off(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
             "Reset the host with kubeadm, then run the playbook again.",
             [on_host(reset)],
         )
-        yield Skipped(_NETWORK, "kubeadm init comes first.")
+        yield Skipped(_NETWORK, "kubeadm init has not finished yet.")
     elif found["without_network"]:
         yield warn(
             _NETWORK,
-            "An earlier run ended after kubeadm and before the network plugin: there is nothing in /etc/cni/net.d yet. "
-            "Kubespray by itself would first wait for Ready nodes, which only the plugin makes.",
+            "An earlier run stopped after kubeadm and before the network plugin: there is nothing in /etc/cni/net.d "
+            "yet. Kubespray by itself would first wait for Ready nodes, and nodes are not Ready without the plugin.",
             "Nothing to do: k8n.cluster.deploy and k8n.cluster.kubespray skip that wait.",
         )
     if not host.is_control_plane:

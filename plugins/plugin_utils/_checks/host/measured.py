@@ -32,7 +32,7 @@ _LONGEST_SAID = 200
 _LOGIN = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.@+\\-]{0,127}")
 _UNKNOWN_LOGIN = "LOGIN"
 _NAME = re.compile(r"[^\W][\w.-]{0,252}")
-_UNKNOWN_NAME = "a name that is none"
+_UNKNOWN_NAME = "an invalid name"
 # The reasons that _sudo.py gives by itself; any other is what sudo says there.
 _REASON = re.compile(r"it ended with -?[0-9]{1,5}|cannot execute sudo: [A-Z][A-Za-z ]{1,60}")
 

@@ -26,7 +26,7 @@ CHECKS: tuple[Check, ...] = (
         kubespray=("stop_if_etc_resolv_conf_has_no_configured_nameservers",),
     ),
     Check("name_server_silent", "every name server answers", "warn", Stage.NETWORK),
-    Check("name_server_slow", "every name server answers soon", "warn", Stage.NETWORK),
+    Check("name_server_slow", "every name server answers quickly", "warn", Stage.NETWORK),
 )
 THRESHOLDS: dict[str, float] = {"name_server_ms": 300.0}
 # Where the resolver's configuration comes from differs with the distribution; these two are the common ones.
@@ -67,8 +67,8 @@ def _silent(servers: list[Mapping[str, Any]], own: list[str]) -> Iterator[Findin
     if ours:
         fixes.append(
             f"{' and '.join(ours)} {'is' if len(ours) == 1 else 'are'} the cluster's own DNS, which Kubespray writes "
-            f"there: k8n.cluster.verify says why it does not answer, and where the cluster is not whole yet, "
-            f"k8n.cluster.deploy goes on without it."
+            "there: k8n.cluster.verify says why it does not answer. If the installation is unfinished, "
+            "k8n.cluster.deploy continues without it."
         )
     if len(ours) < len(silent):
         what = "the others" if ours else "these name servers"

@@ -68,7 +68,7 @@ def _addresses(found: Mapping[str, Any], wanted: Mapping[str, str]) -> Iterator[
     ]
     missing = [name for name in wanted if not _in(wanted[name], present)]
     if missing and not found["complete"]:
-        yield Unknown("ip_not_on_interface", "The host has more addresses than were looked at.")
+        yield Unknown("ip_not_on_interface", "The host has more addresses than the check can read.")
         return
     for name in missing:
         yield block(
@@ -126,9 +126,9 @@ def _twice(found: Mapping[str, Any]) -> Iterator[Finding]:
     for network, names in twice.items():
         yield warn(
             check,
-            f"{network} is on {' and '.join(names)}: the host answers through one of them what came in through the "
-            "other, which filters drop, and a network plugin may take another of its addresses than Kubespray.",
-            "Take the address off all of them but one, or make one bond or bridge of them.",
+            f"{network} is on {' and '.join(names)}: replies can leave through the wrong interface and be dropped, "
+            "and the network plugin may choose a different node address than Kubespray.",
+            "Keep the address on only one of these interfaces, or combine them in a bond or bridge.",
         )
     if not twice and not found["complete"]:
-        yield Unknown(check, "The host has more addresses than were looked at.")
+        yield Unknown(check, "The host has more addresses than the check can read.")

@@ -19,7 +19,7 @@ from typing import Any
 from ..model import Host
 
 NEITHER = "The host is neither control plane nor node."
-RUN_ALREADY = "kubeadm has run on this host already, and does not look again."
+RUN_ALREADY = "kubeadm has run on this host already, and does not repeat its preflight checks."
 
 
 def runs(state: Mapping[str, Any] | None, host: Host) -> bool:

@@ -104,7 +104,8 @@ def _clusters(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
     yield from findings
     if not findings and not found["root"]:
         yield Unknown(
-            "remains_of_cluster", "Nothing was seen, but only root may look into all folders."
+            "remains_of_cluster",
+            "No leftovers were found, but some directories are readable only by root.",
         )
 
 
@@ -123,7 +124,7 @@ def _products(units: Sequence[str], paths: Sequence[str]) -> Iterator[Finding]:
         elif there:
             yield warn(
                 "remains_of_cluster",
-                f"{product.name} does not run, but was here and left {', '.join(there)}.",
+                f"{product.name} is not running, but an earlier installation left {', '.join(there)}.",
                 "If it is no longer needed, uninstall it.",
                 [on_host(product.remove)],
             )
@@ -178,7 +179,8 @@ def _is_kubernetes(paths: Sequence[str]) -> bool:
 def _engine(units: Sequence[str], chosen: str | None) -> Iterator[Finding]:
     if chosen is None:
         yield Skipped(
-            "container_engine_replaced", "It is not known which one Kubespray is to install."
+            "container_engine_replaced",
+            "It is not known which container runtime Kubespray will install.",
         )
         return
     for unit, engine in _ENGINES.items():

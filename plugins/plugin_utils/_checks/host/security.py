@@ -25,7 +25,10 @@ CHECKS: tuple[Check, ...] = (
         Stage.SYSTEM,
     ),
     Check(
-        "apparmor_missing", "AppArmor is complete where the kernel has it on", "warn", Stage.SYSTEM
+        "apparmor_missing",
+        "apparmor_parser is installed if AppArmor is enabled",
+        "warn",
+        Stage.SYSTEM,
     ),
 )
 # Where Kubespray itself sets preinstall_selinux_state ...

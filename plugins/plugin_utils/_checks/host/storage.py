@@ -38,8 +38,18 @@ CHECKS = (
         escalates=True,
     ),
     Check(_INODES, "the cluster's directories have free inodes", "warn", Stage.STORAGE),
-    Check(_READ_ONLY, "what the run has to write is not mounted read-only", "block", Stage.STORAGE),
-    Check(_NOEXEC, "what the cluster has to execute is not mounted noexec", "block", Stage.STORAGE),
+    Check(
+        _READ_ONLY,
+        "the directories that Kubespray writes to are not mounted read-only",
+        "block",
+        Stage.STORAGE,
+    ),
+    Check(
+        _NOEXEC,
+        "the directories of the cluster's binaries are not mounted noexec",
+        "block",
+        Stage.STORAGE,
+    ),
     Check(
         _REMOTE_TMP, "the SSH user can write to Ansible's temporary directory", "block", Stage.REACH
     ),
@@ -121,7 +131,7 @@ def _of_login(own: Mapping[str, Any] | None, place: Mapping[str, Any]) -> Iterat
         above, login = shlex.quote(str(own["above"])), shlex.quote(str(own["login"]))
         yield block(
             _REMOTE_TMP,
-            f"The login {own['login']} may not write into {own['above']}, where Ansible puts its files "
+            f"The SSH user {own['login']} may not write into {own['above']}, where Ansible puts its files "
             f"({own['path']}): each task that copies a file fails.",
             "Make the user its owner, or set ansible_remote_tmp to a writable directory.",
             [on_host(f"chown {login} {above}")],

@@ -49,7 +49,7 @@ CHECKS = (
     ),
     Check(
         "systemd_missing",
-        "systemd runs the host",
+        "the init system is systemd",
         "block",
         Stage.SYSTEM,
         kubespray=("stop_if_non_systemd_os_type",),
@@ -111,7 +111,9 @@ def _os(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
             "Install another system on the host, such as Rocky Linux or AlmaLinux.",
         )
     elif wanted.get("any"):
-        yield Skipped("os_unsupported", "allow_unsupported_distribution_setup allows every one.")
+        yield Skipped(
+            "os_unsupported", "allow_unsupported_distribution_setup allows any distribution."
+        )
     elif not known:
         yield Unknown("os_unsupported", NO_SETTINGS)
     elif not system["id"]:
@@ -119,7 +121,7 @@ def _os(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
     elif not (names := ansible_names(system["id"])):
         yield Unknown(
             "os_unsupported",
-            f"It is not known how Ansible calls {system['name'] or system['id']!r}.",
+            f"Cannot determine Ansible's distribution name for {system['name'] or system['id']!r}.",
         )
     elif not set(names) & set(known):
         yield block(
@@ -137,13 +139,13 @@ def _architecture(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
     elif not known:
         yield Skipped(
             "architecture_unsupported",
-            f"This Kubespray has no Kubernetes {host.settings.get('kube_version')} for any machine.",
+            f"This Kubespray has no Kubernetes {host.settings.get('kube_version')} for any CPU architecture.",
         )
     elif machine not in known:
         yield block(
             "architecture_unsupported",
-            f"This host is a {machine}, and this Kubespray has no Kubernetes {host.settings.get('kube_version')} for "
-            f"it (only for {', '.join(known)}).",
+            f"This host's CPU architecture is {machine}, and this Kubespray has no Kubernetes "
+            f"{host.settings.get('kube_version')} for it (only for {', '.join(known)}).",
             "Take the host out of the inventory, or choose a kube_version that exists for it.",
         )
 
@@ -300,7 +302,7 @@ def _swap(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
         # With room for it, Kubespray switches swap off by itself.
         yield block(
             "swap_on",
-            f"{used} MiB of swap are in use ({', '.join(each['name'] for each in swap)}) and only {available} MiB of "
-            "memory are available, so Kubespray cannot switch swap off, with which kubelet does not start.",
+            f"{used} MiB of swap are in use ({', '.join(each['name'] for each in swap)}) and only {available} MiB "
+            "of memory are available, so Kubespray cannot switch swap off. The kubelet does not start with swap on.",
             "Free or add memory, or set kubelet_fail_swap_on: false.",
         )

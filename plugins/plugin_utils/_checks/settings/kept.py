@@ -39,13 +39,17 @@ _UNREADABLE = "state_unreadable"
 # What an upgrade settles.
 BY_UPGRADE = frozenset({_KUBESPRAY, _VERSION})
 _RUNS = Check(
-    _VERSION, "the Kubernetes that runs is the one of this Kubespray", "block", Stage.REMAINS, HOST
+    _VERSION,
+    "the running Kubernetes version matches the one to install",
+    "block",
+    Stage.REMAINS,
+    HOST,
 )
 HOST_CHECKS = (_RUNS, ahead.CHECK)
 CLUSTER_CHECKS = (
     Check(
         _MOVED,
-        "control plane and etcd members are those of the live cluster, in its order",
+        "the control plane and etcd groups match the live cluster, in order",
         "block",
         Stage.INVENTORY,
         INVENTORY,
@@ -59,14 +63,14 @@ CLUSTER_CHECKS = (
     ),
     Check(
         _SETTING,
-        "networks, names and programs are those that the live cluster was made with",
+        "settings that cannot be changed match the live cluster",
         "block",
         Stage.INVENTORY,
         INVENTORY,
     ),
     Check(
         _KUBESPRAY,
-        "this Kubespray is the one that the live cluster was made with",
+        "the installed Kubespray release is the one that deployed the cluster",
         "block",
         Stage.INVENTORY,
         INVENTORY,
@@ -77,7 +81,7 @@ _STATE = Check(
 )
 CHECKS = (*HOST_CHECKS, *CLUSTER_CHECKS, _STATE)
 
-_SILENT = f"No control plane host has said whether a cluster runs there, and there is no {FILE}."
+_SILENT = f"No control plane host reported whether a cluster runs there, and there is no {FILE}."
 _GROUPS = {CONTROL_PLANE: "control plane", ETCD: "etcd"}
 _CHANGE = {
     CONTROL_PLANE: "A new host comes last. To replace the first one, take it out of the inventory once another one "
@@ -87,7 +91,7 @@ _CHANGE = {
 # What Kubespray would make of a live cluster without a word.
 _LOSES = {
     "etcd_data_dir": "etcd would start without its data",
-    "containerd_storage_dir": "containerd would no longer know the containers that run",
+    "containerd_storage_dir": "containerd would lose track of the running containers",
 }
 _LOCAL = frozenset({"127.0.0.1", "::1", "localhost"})
 UPGRADE = "ansible-playbook k8n.cluster.kubespray -b -e k8n_playbook=upgrade_cluster"
@@ -190,8 +194,8 @@ def _version(
         yield block(
             _VERSION,
             f"The control plane on this host is Kubernetes {runs}, and this Kubespray installs {wanted.kubernetes}. "
-            "Its playbook cluster.yml, which deploy runs, does not upgrade: it would put other kubelets beside this "
-            "control plane.",
+            "Its playbook cluster.yml, which deploy runs, does not upgrade: it would install kubelets that do not "
+            "match the control plane.",
             f"To keep the cluster at {runs}, set kube_version: {runs}, or use the Kubespray that installed it.",
             # There is a plan only for a cluster that is written down.
             [

@@ -22,14 +22,14 @@ from ..reasons import NO_SETTINGS
 CHECKS: tuple[Check, ...] = (
     Check(
         "registry_invalid",
-        "registries and images have names that a host can ask for",
+        "registry and image names are valid",
         "block",
         Stage.INVENTORY,
         INVENTORY,
     ),
     Check(
         "kube_version_unknown",
-        "Kubespray has the wanted Kubernetes",
+        "Kubespray supports the requested Kubernetes version",
         "block",
         Stage.INVENTORY,
         INVENTORY,
@@ -38,7 +38,7 @@ CHECKS: tuple[Check, ...] = (
     ),
     Check(
         "download_url_invalid",
-        "what is downloaded has an address",
+        "download URLs are valid",
         "block",
         Stage.INVENTORY,
         INVENTORY,
@@ -52,7 +52,7 @@ CHECKS: tuple[Check, ...] = (
     ),
     Check(
         "boolean_as_text",
-        "what Kubespray takes as a condition is no text",
+        "variables that Kubespray uses as conditions are not strings",
         "warn",
         Stage.INVENTORY,
         INVENTORY,
@@ -107,9 +107,9 @@ def _images(wrong: Sequence[images.Wrong]) -> Iterator[Problem]:
         better = f", here {each.variable}: {each.name}" if each.name else ""
         yield block(
             "registry_invalid",
-            f"{each.variable} is {each.value!r}, with which an image's name begins; such a name is no URL and has no "
-            "slash at its end.",
-            f"Write host[:port][/path], without http:// and in small letters{better}. A registry without TLS goes into "
+            f"{each.variable} is {each.value!r}, but an image name prefix must have no URL scheme and no trailing "
+            "slash.",
+            f"Write host[:port][/path], without http:// and in lower case{better}. A registry without TLS goes into "
             "containerd_registries_mirrors, whose mirrors have a host with http://.",
         )
 
@@ -118,7 +118,7 @@ def _mirrors(wrong: str) -> Iterator[Problem]:
     if wrong:
         yield block(
             "registry_invalid",
-            f"{wrong}, and Kubespray ends where it writes containerd's configuration.",
+            f"{wrong}, so Kubespray fails when it writes containerd's configuration.",
             "Write a list of this form: [{prefix: docker.io, mirrors: [{host: 'http://10.0.0.1:5000', capabilities: "
             "[pull, resolve], skip_verify: true}]}].",
         )
@@ -129,7 +129,7 @@ def _urls(wrong: Mapping[str, str]) -> Iterator[Problem]:
         yield block(
             "download_url_invalid",
             f"{variable} is {value!r}, which is not an address to download from.",
-            f"Begin it with http:// or https://, also in files_repo where {variable} is made of that.",
+            f"Begin it with http:// or https://, also in files_repo if {variable} is derived from it.",
         )
 
 
@@ -149,7 +149,7 @@ def _unread(variables: Sequence[unread.Unread]) -> Iterator[Problem]:
         more = variables[_MOST:]
         yield warn(
             "variable_unread",
-            f"{len(more)} more are not read either: {', '.join(each.name for each in more)}.",
+            f"{len(more)} more variables are also unused: {', '.join(each.name for each in more)}.",
             "Do the same with these.",
         )
 
@@ -158,8 +158,8 @@ def _boolean(each: booleans.AsText) -> Problem:
     meant = str(each.meant).lower()
     return warn(
         "boolean_as_text",
-        f"{each.name}{_where(each.places)} is the text {each.text!r}, and Kubespray takes it as a condition: there any "
-        "text counts as true, or ends the task from ansible-core 2.19 on.",
+        f"{each.name}{_where(each.places)} is the string {each.text!r}, and Kubespray uses it as a condition: any "
+        "non-empty string counts as true, or fails the task from ansible-core 2.19 on.",
         f"Give a boolean: {each.name}: {meant} in group_vars, without quotes, or -e '{{\"{each.name}\": {meant}}}'.",
     )
 

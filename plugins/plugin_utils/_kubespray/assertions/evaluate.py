@@ -128,7 +128,7 @@ class Evaluator:
             self._group(step, host, variables)
             return {}
         if task.loop is not None:
-            raise UnknownError("it loops")
+            raise UnknownError("the task has a loop")
         if action == "set_fact":
             self.known(step.task.args.values(), host, variables)
             given = self.template(task.args, variables)
@@ -153,7 +153,7 @@ class Evaluator:
         """What a read-only task of Kubespray found on its host; noted as a request while nobody has run it."""
         task = step.task
         if task.loop is not None or task.retries:
-            raise UnknownError("it is repeated")
+            raise UnknownError("the task is retried")
         self.known([*task.args.values(), task.delegate_to], host, variables)
         arguments = self.template(task.args, variables)
         where = str(self.template(task.delegate_to, variables)) if task.delegate_to else host.name
@@ -247,9 +247,9 @@ def _request(task: Task, arguments: Mapping[str, Any]) -> dict[str, Any]:
     if action == "stat":
         return {"kind": "stat", "path": str(arguments["path"])}
     if action != "command" or listed(task.changed_when) != [False]:
-        raise UnknownError(f"it runs {task.action} on the host, which an audit does not")
+        raise UnknownError(f"it runs {task.action} on the host, which the audit cannot simulate")
     if set(arguments) - {"_raw_params", "cmd", "argv"}:
-        raise UnknownError("it runs a command with options that an audit does not follow")
+        raise UnknownError("it runs a command with options that the audit does not support")
     argv = arguments.get("argv") or shlex.split(
         str(arguments.get("_raw_params") or arguments.get("cmd"))
     )

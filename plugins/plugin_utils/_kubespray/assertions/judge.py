@@ -78,7 +78,7 @@ class GateOnHost:
         """What it would say; raises UnknownError, or one of ERRORS where a template cannot be evaluated."""
         task = self.step.task
         if task.loop is not None:
-            raise UnknownError("it loops")
+            raise UnknownError("the task has a loop")
         action = short_action(task)
         if action == "assert":
             return self._assertion()
@@ -87,7 +87,7 @@ class GateOnHost:
             return self._failure(f"not ({conditions})", "Failed as requested from task")
         if action == "command":
             return self._command()
-        raise UnknownError(f"it runs {task.action} on the host, which an audit does not")
+        raise UnknownError(f"it runs {task.action} on the host, which the audit cannot simulate")
 
     def _assertion(self) -> Verdict:
         that = self.step.task.args.get("that")

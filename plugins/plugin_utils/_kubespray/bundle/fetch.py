@@ -92,9 +92,11 @@ def run(*command: str) -> str:
         )
     except OSError as exc:
         raise FetchError(
-            f"{command[0]} does not run here ({exc.strerror}); install the package that has it"
+            f"{command[0]} cannot be run on this machine ({exc.strerror}); install the package that has it"
         ) from exc
     if done.returncode:
-        last = (done.stderr.strip().splitlines() or [f"it ended with {done.returncode}"])[-1]
+        last = (done.stderr.strip().splitlines() or [f"it exited with status {done.returncode}"])[
+            -1
+        ]
         raise FetchError(_LOGGED.sub("", last)[-_MOST_SAID:])
     return done.stdout

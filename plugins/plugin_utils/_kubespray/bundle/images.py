@@ -67,11 +67,11 @@ class Image(NamedTuple):
             files = list(_files(place, "manifest.json"))
             found = _architectures(place)
         except (OSError, ValueError, KeyError, TypeError) as exc:
-            raise FetchError(f"it is not there, or not whole ({exc})") from exc
+            raise FetchError(f"it is missing or incomplete ({exc})") from exc
         if self.digest and checksum(place / "manifest.json", self.digest[:6]) != self.digest:
             raise FetchError(f"its digest is not {self.digest}")
         if lacking := set(self.architectures) - found:
-            raise FetchError(f"there is none for {', '.join(sorted(lacking))}")
+            raise FetchError(f"there is no image for {', '.join(sorted(lacking))}")
         return {
             "size": sum(file.stat().st_size for file in files),
             "digest": checksum(place / "manifest.json", "sha256"),
@@ -121,7 +121,7 @@ def _digits(part: dict[str, Any]) -> str:
 
 def _compare(path: Path, digest: str) -> None:
     if checksum(path, "sha256") != digest:
-        raise ValueError(f"{path.name} has another content")
+        raise ValueError(f"{path.name} does not match its digest")
 
 
 def _architectures(place: Path) -> set[str]:

@@ -50,8 +50,8 @@ def images(
     ]
     if not kubeadm:
         raise FetchError(
-            f"kubeadm, which says what images it pulls, is not among the files for this machine. Add {here} to the "
-            f"machines."
+            "The bundle has no kubeadm for this machine's CPU architecture, and needs it to list the images. Add "
+            f"{here} to k8n_bundle_machines."
         )
     # Not on a stick, from which a system may run nothing (noexec), or whose files cannot be made programs.
     with tempfile.TemporaryDirectory(dir=C.DEFAULT_LOCAL_TMP) as own:

@@ -22,7 +22,7 @@ from ..._text.outside import show
 def mistakes(directory: str) -> list[str]:
     """Why this cannot be the cluster directory, as the user has written it."""
     if not directory:
-        return ["The cluster directory is not given. Say where: -e k8n_dir=NAME"]
+        return ["The cluster directory is not given. Add: -e k8n_dir=NAME"]
     path = Path(os.path.abspath(os.path.expanduser(directory)))
     if safe_directory.is_root_directory(str(path)):
         return [safe_directory.root_mistake("k8n_dir", directory)]
@@ -35,7 +35,7 @@ def mistakes(directory: str) -> list[str]:
     if not nearest.is_dir():
         return [f"k8n_dir is {path}, but {nearest} is not a folder."]
     if not os.access(nearest, os.W_OK | os.X_OK):
-        return [f"k8n_dir is {path}, and this login may not write in {nearest}."]
+        return [f"k8n_dir is {path}, and you cannot write to {nearest}."]
     return safe_directory.mistakes(path, "k8n_dir")
 
 

@@ -37,7 +37,7 @@ def take(home: Path, mark: str) -> None:
         if other != mark and folders.is_alive(other):
             process = other.partition(" ")[0]
             raise LockedError(
-                f"Another run of k8n.cluster.controller, process {process}, is at work in {home}. Wait for its end, "
+                f"Another run of k8n.cluster.controller, process {process}, is using {home}. Wait for it to finish, "
                 "and run this again."
             )
         if other != mark:

@@ -37,8 +37,8 @@ _COMMIT = re.compile(r"[0-9a-f]{7,64}")
 STORE_CREDENTIALS = on_control_node("git config --global credential.helper store")
 # Of a URL; what it begins with is whose it is.
 _SECRET = Fix(
-    "holds a login or a token, which git would show to every login of this machine. Leave out of the URL what stands "
-    "before its @ or looks like a key in it, and give it to git's own store.",
+    "contains credentials or a token, which git would expose to every user of this machine. Remove them from the "
+    "URL, and use git's credential store.",
     [STORE_CREDENTIALS],
 )
 
@@ -109,9 +109,9 @@ def source_mistakes(source: str) -> list[str]:
     try:
         urlsplit(source)
     except ValueError:
-        return ["k8n_kubespray_source is no URL and no path of a git repository."]
+        return ["k8n_kubespray_source is neither the URL nor the path of a git repository."]
     if source.startswith("-") or any(ord(letter) <= 32 for letter in source):
-        return ["k8n_kubespray_source is no URL and no path of a git repository."]
+        return ["k8n_kubespray_source is neither the URL nor the path of a git repository."]
     return []
 
 
@@ -120,8 +120,8 @@ def name_mistakes(version: str) -> list[str]:
     if collection.REF.fullmatch(version):
         return []
     return [
-        f"kubespray_version is '{version}', which is no tag ({collection.TESTED_VERSION}), no branch (master), "
-        f"no folder (/path/to/kubespray) and not '{INSTALLED}'."
+        f"kubespray_version is '{version}', which is not a tag ({collection.TESTED_VERSION}), a branch (master), a "
+        f"directory (/path/to/kubespray) or '{INSTALLED}'."
     ]
 
 
@@ -189,8 +189,8 @@ def _git(command: list[str], source: str, proxy: str, seconds: int) -> str:
                     [on_control_node(trust, purpose="If you trust its owner")],
                 )
                 if trust
-                else f"  Behind a proxy, give controller_proxy={_proxy.WANTED}; without the web, give a copy of the "
-                f"repository, or kubespray_version=/path/to/kubespray."
+                else f"  Behind a proxy, give controller_proxy={_proxy.WANTED}; without internet access, give a "
+                "copy of the repository, or kubespray_version=/path/to/kubespray."
             )
         )
     return done.stdout
@@ -200,9 +200,9 @@ def compared(found: Origin, commit: str) -> Origin:
     """The tag or branch, if it is that commit or none is wanted."""
     if commit and found.identity != commit:
         raise OriginError(
-            f"kubespray_version: the {found.kind} {found.version} of {found.place} is the commit {found.identity}, and "
-            f"not {commit}. Somebody has moved it, or this is not the repository that you mean. Look at what is "
-            f"different before you take it: kubespray_version={found.version}@{found.identity}."
+            f"kubespray_version: the {found.kind} {found.version} of {found.place} is the commit {found.identity}, "
+            f"and not {commit}. The tag or branch was moved, or this is the wrong repository. Review the difference "
+            f"before you accept it: kubespray_version={found.version}@{found.identity}."
         )
     return found
 
@@ -220,8 +220,8 @@ def of_refs(refs: Mapping[str, str], version: str, source: str) -> Origin:
     hint = f" Did you mean {near[0]}?" if near else ""
     if _COMMIT.fullmatch(version):
         hint = (
-            " A commit is taken with the tag or branch that it is the newest of (master@COMMIT, all 40 digits), or as "
-            "a folder in which it is checked out (/path/to/kubespray)."
+            " To use a commit, name the tag or branch that points to it (master@COMMIT, all 40 digits), or a "
+            "directory in which it is checked out (/path/to/kubespray)."
         )
     folder = f" For a folder of that name write ./{version}." if Path(version).is_dir() else ""
     raise OriginError(

@@ -86,13 +86,13 @@ class Plan:
         lines = [f"{label} is installed in {self.release}"]
         if not self.ready:
             lines = [
-                f"{label} from {self.origin.place} goes into {self.release}",
+                f"{label} from {self.origin.place} will be installed in {self.release}",
                 *self._not_pinned(),
             ]
         if self.current not in (None, self.release):
-            lines.append(f"It takes the place of {self.current}, which stays for a way back")
-        lines += [f"To be removed, an older one: {path}" for path in self.obsolete]
-        lines += [f"To be removed, of an interrupted run: {path}" for path in self.half_made]
+            lines.append(f"It replaces {self.current}, which is kept for rollback")
+        lines += [f"Older installation to remove: {path}" for path in self.obsolete]
+        lines += [f"Incomplete installation to remove: {path}" for path in self.half_made]
         return "\n".join(lines)
 
     def _not_pinned(self) -> list[str]:
@@ -101,12 +101,11 @@ class Plan:
         if self.origin.kind in ("tag", "branch") and not self.commit_given:
             pinned = f"kubespray_version={self.origin.version}@{self.origin.identity}"
             lines.append(
-                f"Nobody has said that this is the right commit. Compare it with one that you know; it is pinned by "
-                f"{pinned}"
+                f"This commit is not pinned. Compare it with a trusted source, then pin it with {pinned}"
             )
         if not self.lock_file and not self.wheelhouse:
             lines.append(
-                "Python packages are taken by version, not by content; controller_lock_file pins them"
+                "Python packages are pinned by version only; set controller_lock_file to verify their hashes"
             )
         return lines
 
@@ -167,7 +166,7 @@ def _make(wanted: Wanted, running: Path) -> Plan:
         mistakes.append(f"controller_wheelhouse: {wheelhouse} is not a folder.")
     python = shutil.which(os.path.expanduser(wanted.python)) if wanted.python else None
     if wanted.python and not (python and pythons.probe(python)):
-        mistakes.append(f"controller_python: {wanted.python} is no Python 3 that starts.")
+        mistakes.append(f"controller_python: {wanted.python} is not a working Python 3.")
     mistakes += directories.inside_mistakes(directory, OWN)
     home = directory / release.HOME
     complete, half_made = ([], []) if unfit else _releases(home)

@@ -121,7 +121,7 @@ def check(release: Path, ara: bool) -> Sound:
         mistakes += _dependency_mistakes(release, libraries, name, text, versions)
     if mistakes:
         raise ReleaseError(
-            f"Kubespray {kubespray.version} lacks in {release}:\n"
+            f"Kubespray {kubespray.version} has missing dependencies in {release}:\n"
             + "\n".join(f"  - {mistake}" for mistake in mistakes)
         )
     return Sound(kubespray.version, str(core), python)
@@ -178,7 +178,7 @@ def _dependency_mistakes(
         if needs.Need("collection", name, versions, version).fits:
             return []
         return [f"the collection {name} {text}: {version} is installed"]
-    return [f"the collection {name} {text}: not there, and the package ansible does not bring it"]
+    return [f"the collection {name} {text}: not installed, and not part of the ansible package"]
 
 
 def _normal(name: str) -> str:

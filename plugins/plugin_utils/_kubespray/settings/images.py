@@ -106,9 +106,9 @@ def _kind(value: object) -> str:
     return (
         "a mapping"
         if isinstance(value, Mapping)
-        else "a text"
+        else "a string"
         if isinstance(value, str)
-        else "no list"
+        else "not a list"
     )
 
 

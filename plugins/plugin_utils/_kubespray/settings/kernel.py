@@ -30,7 +30,7 @@ def read(
         modules.setdefault(module["name"], module)
     if encapsulation:
         # Kubespray leaves it to the network plugin, which needs the module of that name.
-        why = f"{plugin} puts packets into {encapsulation}"
+        why = f"{plugin} encapsulates packets with {encapsulation}"
         modules.setdefault(encapsulation, {"name": encapsulation, "why": why, "required": True})
     return {
         "modules": list(modules.values()),

@@ -182,8 +182,8 @@ def test_a_waiver_for_one_host_is_not_taken_for_all(site: Site) -> None:
     code, said = site.play("k8n.cluster.audit")
     assert code == 2
     assert (
-        "- k8n_waivers: it is not the same on a and b, and what is waived is waived on all hosts. "
-        "Give it once for all of them, in group_vars/all or with -e."
+        "- k8n_waivers: it is not the same on a and b, but waivers apply to all hosts. Give it once for all of them, "
+        "in group_vars/all or with -e."
     ) in said
 
 
@@ -246,7 +246,7 @@ def test_a_speed_up_that_is_switched_off_is_off_in_the_audit(
 
 def test_a_playbook_named_in_the_inventory_is_refused(site: Site) -> None:
     said_then = (
-        "- k8n_playbook counts as an extra variable only (-e k8n_playbook=...), since Ansible chooses the playbook "
+        "- k8n_playbook works only as an extra variable (-e k8n_playbook=...), since Ansible chooses the playbook "
         "before it reads the inventory. Take it out of the inventory, group_vars or vars of an import."
     )
     site.write("group_vars/all.yml", "k8n_playbook: reset\n")
@@ -264,7 +264,7 @@ def test_either_name_of_the_check_explains_an_even_number(site: Site, waiver: st
         "      run_once: true\n    - debug: {msg: 'problems={{ found.problems | length }}'}\n      run_once: true\n",
     )
     said = site.play("play.yml", "-e", f"k8n_waivers={waiver}")[1]
-    assert "Its even number is accepted by the extra variable k8n_waivers" in said
+    assert "The even member count is accepted by the extra variable k8n_waivers" in said
     assert "problems=0" in said
 
 
@@ -273,8 +273,8 @@ def test_an_inventory_without_a_cluster_is_no_success(site: Site) -> None:
     code, said = site.play("k8n.cluster.audit")
     assert code == 2
     assert (
-        "- The inventory has no host in the group kube_control_plane. Give ansible-playbook a readable inventory with "
-        "-i, such as -i cluster.k8n.yml; what Ansible could not read it says in its warnings."
+        "- The inventory has no host in the group kube_control_plane. Give ansible-playbook a readable inventory "
+        "with -i, such as -i cluster.k8n.yml; Ansible's warnings show what it could not parse."
     ) in said
 
 
@@ -283,7 +283,7 @@ def test_a_limit_without_a_host_of_the_cluster_is_explained(site: Site) -> None:
     code, said = site.play("k8n.cluster.audit", "--limit", "other")
     assert code == 2
     assert (
-        "- --limit other leaves no host of the cluster. Name at least one of them, or leave it out."
+        "- --limit other matches no host of the cluster. Name at least one of them, or leave it out."
         in said
     )
 
@@ -322,8 +322,8 @@ def test_the_earlier_name_works_and_what_preflight_showed_is_not_shown_again(lit
         "k8n.cluster.audit", "-e", "k8n_waivers=node_memory,even_etcd", "-e", told
     )
     assert (
-        "[WARNING]: k8n_waivers: node_memory is deprecated, and the next release does not know it any more. The check "
-        "is called memory_low now; write that."
+        "[WARNING]: k8n_waivers: node_memory is deprecated, and will be removed in the next release. The check is "
+        "called memory_low now; use that name."
     ) in said
     assert (
         "WAIVED memory_low: Stop if memory is too small for nodes on c: as preflight has shown above"
@@ -376,6 +376,6 @@ def test_a_merged_audit_is_that_of_one_run(site: Site) -> None:
     code, said = site.play("k8n.cluster.merge")
     assert code == 2
     assert (
-        "Ansible keeps facts in memory only, so that this run knows none that the batches have gathered. Put before "
-        "its command: env ANSIBLE_CACHE_PLUGIN=jsonfile ANSIBLE_CACHE_PLUGIN_CONNECTION="
+        "No persistent fact cache is set, so this run cannot read the facts that the batches gathered. Prefix the "
+        "command with: env ANSIBLE_CACHE_PLUGIN=jsonfile ANSIBLE_CACHE_PLUGIN_CONNECTION="
     ) in said

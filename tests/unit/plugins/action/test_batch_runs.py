@@ -56,7 +56,7 @@ def test_the_report_is_that_of_one_run_though_a_machine_is_lost(folder: Path) ->
     play(folder, "preflight", k8n_report_dir="whole")
 
     assert "BATCHES: 2 of 2 to run, on 2 machines." in output
-    assert f"LOST: {lost}: r1: Connection refused. It gives batch 1 back." in output
+    assert f"LOST: {lost}: r1: Connection refused. Its batch 1 is queued again." in output
     assert "2 of 2 batches | " in output
     assert code == 2
     assert told(folder / "merged/preflight.json") == told(folder / "whole/preflight.json"), output
@@ -65,8 +65,8 @@ def test_the_report_is_that_of_one_run_though_a_machine_is_lost(folder: Path) ->
     _code, output = play(folder, "run_batches", **variables | {"k8n_batch_runners": [lost]})
     assert "BATCHES: 1 of 2 to run, on 1 machine." in output
     assert (
-        "- Batch 2 has not run, since no machine is left.\n- The same command runs what is missing."
-        in output
+        "- Batch 2 has not run, because no runner machine is available.\n"
+        "- Run the same command again to run the missing batches." in output
     )
     assert (
         "- Batch 2 has no report of n1.\nRun on the control node:\n  ansible-playbook -i " in output
@@ -97,9 +97,9 @@ def test_mistakes_are_said(folder: Path) -> None:
     code, output = play(folder, "run_batches", k8n_batch_runners=["r1 'x"])
     assert code == 2
     assert (
-        """- k8n_batch_runners has "r1 'x", which is no command: No closing quotation.\n"""
-        f"- {folder} is not a cluster directory, which is what the other machines get. Go into yours, or make one with "
-        "k8n.cluster.init.\n"
+        """- k8n_batch_runners has "r1 'x", which is not a valid command: No closing quotation.\n"""
+        f"- {folder} is not a cluster directory, and the runner machines need one. Change to yours, or create one "
+        "with k8n.cluster.init.\n"
         f"- {folder}/batches/batches.json cannot be read: No such file or directory. "
     ) in output
     assert "Read the batch reports" not in output

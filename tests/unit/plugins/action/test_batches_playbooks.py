@@ -124,7 +124,7 @@ def test_a_merged_verify_is_that_of_one_run(folder: Path) -> None:
     [first, *_others] = json.loads((folder / "batches/batches.json").read_text())["batches"]
     alone = run(folder, *first["command"])
     path = folder / "batches/1/answers.json"
-    assert f"What 1 host answered is in {path}; k8n.cluster.merge judges it." in alone.stdout
+    assert f"The results of 1 host are in {path}; k8n.cluster.merge evaluates them." in alone.stdout
     assert alone.returncode == 0
     assert stat.S_IMODE(path.stat().st_mode) == 0o600
     # Nothing is judged or written down of one batch.
@@ -158,7 +158,7 @@ def test_a_merge_is_about_all_batches(folder: Path) -> None:
         folder, "playbook", "-i", "hosts.yml", "k8n.cluster.merge", "--limit", "n1"
     )
     assert done.returncode == 2
-    assert "A merge is about all batches. Leave --limit out." in done.stdout
+    assert "A merge covers all batches. Remove --limit." in done.stdout
 
 
 def test_mistakes_are_said(folder: Path) -> None:
@@ -166,7 +166,7 @@ def test_mistakes_are_said(folder: Path) -> None:
     assert code == 2
     assert (
         f"k8n_batch_size is 0; it must be a number above 0. k8n_batches_dir is '{folder}/a b'; since --limit gets "
-        "this path, it must be made of letters, digits and _ . / @ % + ~ - only. Give a folder elsewhere."
+        "this path, it must be made of letters, digits and _ . / @ % + ~ - only. Choose another directory."
     ) in output
     code, output = play(folder, "merge")
     assert code == 2

@@ -323,7 +323,7 @@ def test_ssh_latency_without_a_shell(make, monkeypatch):
     result = make(ssh_latency, {"fail": False}).run(None, {"inventory_hostname": "n1"})
 
     assert [problem["id"] for problem in result["problems"]] == ["probe_failed"]
-    assert "The login server is accepted" in result["problems"][0]["message"]
+    assert "The SSH user server is accepted" in result["problems"][0]["message"]
 
 
 def test_ssh_latency_of_an_unreachable_host(make, monkeypatch):
@@ -418,8 +418,8 @@ def test_node_probe(make, monkeypatch):
         ],
         "unknown": [],
         "not_applicable": [
-            *({"id": name, "reason": "The login is root."} for name in SUDO_CHECKS),
-            {"id": "become_failed", "reason": "The login is root."},
+            *({"id": name, "reason": "The SSH user is root."} for name in SUDO_CHECKS),
+            {"id": "become_failed", "reason": "The SSH user is root."},
             {"id": "hostname_mismatch", "reason": "switched off by k8n_checks"},
         ],
         "fix": problem["fix"],
@@ -756,8 +756,8 @@ def test_settings_by_a_name_that_holds_none(make):
 
     assert action.run(None, {"inventory_hostname": "n1"}) == {
         "failed": True,
-        "msg": "k8n.cluster.check: settings is 'wanted', it must be a dictionary, or the name that a task has "
-        "registered one by.",
+        "msg": "k8n.cluster.check: settings is 'wanted', it must be a dictionary, or the name of a registered "
+        "variable that holds one.",
     }
 
 
@@ -811,8 +811,7 @@ def test_node_probe_of_a_host_that_writes_its_own_advice(make, monkeypatch, way)
     assert "curl http" not in repr({**result, "warnings": None})
     assert result["warnings"][0] == "n1 says: harmless?]0;OWNED??[2J"
     assert result["warnings"][-1] == (
-        "n1 returned problems and fix of its own, which are ignored: only what was measured on a host says what is "
-        "wrong with it."
+        "n1 returned problems and fix of its own, which are ignored: a host may report only measurements, not findings."
     )
     assert all(text.isprintable() and len(text) < 600 for text in result["warnings"])
     assert len(result["warnings"]) == 21
@@ -830,10 +829,10 @@ def test_what_no_host_measures(make, measured):
 
     assert (problem["id"], problem["message"]) == (
         "probe_failed",
-        "What this host says of its sudo and its names makes no sense, so everything else that it says is ignored.",
+        "This host returned invalid sudo and hostname data, so all its results are ignored.",
     )
     for plugin in (sudo_check, hostname_check):
         assert make(plugin, module={"measured": []}).run(None, {"inventory_hostname": "n1"}) == {
             "failed": True,
-            "msg": "What came from the host is not what this module measures there.",
+            "msg": "The host returned a result in an unexpected format.",
         }

@@ -55,10 +55,10 @@ def test_a_host_that_is_added_takes_no_members_place(directory: Path) -> None:
     ran = ansible(directory, "playbook", "play.yml")
 
     assert ran.returncode == 0, ran.stdout
-    assert f"What the cluster was made with is in {path}" in " ".join(ran.stdout.split())
+    assert f"The deployed hosts and settings are recorded in {path}" in " ".join(ran.stdout.split())
     assert [each["name"] for each in json.loads(path.read_text())["etcd"]] == MEMBERS
     again = ansible(directory, "playbook", "play.yml")
-    assert "changed=0" in again.stdout and "What the cluster" not in again.stdout
+    assert "changed=0" in again.stdout and "The deployed hosts and settings" not in again.stdout
 
     (directory / "cluster.k8n.yml").write_text(NODES.format(more=", 10.0.1.13"))
     assert etcd(directory) == MEMBERS

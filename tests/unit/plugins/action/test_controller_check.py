@@ -111,7 +111,7 @@ def test_each_of_its_checks_has_passed_or_says_why_not(
     assert unknown["sshd_max_sessions"] == (
         "The limits of sshd are not known on n1, where only root may read them."
     )
-    assert unknown["timeout_short"] == "Nothing was measured of n1, n2, n3."
+    assert unknown["timeout_short"] == "No measurements are available for n1, n2, n3."
     assert skipped["fact_cache_public"] == "The fact cache memory keeps no files."
     # Of the venv of these tests.
     left = {"kubespray_missing", "python_version"}

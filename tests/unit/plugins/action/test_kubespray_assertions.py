@@ -173,7 +173,7 @@ def test_what_cannot_be_known_says_why(gates: dict[str, dict[str, Any]]) -> None
     [unknown] = gates["stop_if_changed"]["unknown"]
     assert unknown["reason"] == (
         "it depends on what Kubespray does in 'Change something' at roles/validate/tasks/main.yml:26: "
-        "it runs command on the host, which an audit does not"
+        "it runs command on the host, which the audit cannot simulate"
     )
 
 

@@ -123,5 +123,5 @@ def test_nothing_has_passed_where_no_host_says_what_it_is(place: Place, tmp_path
     first, _second = look_twice(tmp_path, place, CHECKSUM, machine=None)
     assert first["cluster"]["passed"] == []
     assert {each["reason"] for each in first["cluster"]["unknown"]} == {
-        "No host has said what machine it is."
+        "No host reported its CPU architecture."
     }

@@ -101,10 +101,10 @@ def test_hosts_with_other_connections_and_variables_that_are_wrong(
 
     said = "Nothing was measured between this host and the others: "
     assert reasons(found, "c1") == {
-        f"{said}its connection is containers.podman.podman, and agents are reached with ssh only."
+        f"{said}its connection type is containers.podman.podman, and the network test requires ssh."
     }
     assert reasons(found, "l1") == {
-        f"{said}its connection is local, and agents are reached with ssh only."
+        f"{said}its connection type is local, and the network test requires ssh."
     }
     # In Ansible's own words, which differ by version: 2.18 names the option, 2.19 what is undefined.
     assert re.search("setting: port|'nobody_knows' is undefined", reasons(found, "u1").pop())

@@ -112,7 +112,7 @@ def test_a_cluster_directory_gets_its_reports(play: Play, tmp_path: Path) -> Non
     code, output = play("-e", '{"k8n_checks": {"swap_on": false}}', "--limit", "n1,n2")
     assert code == 0
     assert (
-        "PREFLIGHT: 2 of 2 hosts with nothing wrong.\n"
+        "PREFLIGHT: 2 of 2 hosts without findings.\n"
         "Checks: 2 passed.\n"
         "1 check switched off: swap_on.\n"
         "Left out of this run: n3; nothing is known of it, nor of its connections.\n"
@@ -138,7 +138,7 @@ def test_a_group_may_have_levels_of_its_own(play: Play, tmp_path: Path) -> None:
     _code, output = play("-e", f"k8n_report_dir={tmp_path}")
     # swap_on has passed on all; only n1, which is the first host, has it off.
     assert "Checks: 5 passed.\n1 check switched off: swap_on.\n" in output
-    assert "Levels of n[2-3] alone: sudo_slow warn.\n" in output
+    assert "Check levels specific to n[2-3]: sudo_slow warn.\n" in output
     written: dict[str, Any] = json.loads((tmp_path / "preflight.json").read_text())
     assert [host["checks"]["swap_on"]["status"] for host in written["hosts"]] == [
         "off", "passed", "passed",
@@ -154,18 +154,20 @@ def test_a_waiver_is_the_level_warn_and_an_earlier_name_still_works(
     )
     _code, output = play("-e", f"k8n_report_dir={tmp_path}")
     text = " ".join(output.split())
-    assert "os is deprecated, and the next release does not know it any more." in text
+    assert "os is deprecated, and will be removed in the next release." in text
     written = json.loads((tmp_path / "preflight.json").read_text())
     assert written["levels"] == {"os_unsupported": "warn", "swap_on": "warn"}
     assert written["host_levels"] == []
     code, output = play("-e", '{"k8n_checks": {"swap_on": "block"}}')
     assert code == 2
     assert (
-        "- k8n_checks: swap_on is block, and k8n_waivers waives it; keep one of the two.\n"
+        "- k8n_checks: swap_on is set to block, but k8n_waivers waives it; keep one of the two.\n"
         in output
     )
     _code, output = play("-e", '{"k8n_waivers": [{"check": "swap_on", "until": "2020-01-01"}]}')
-    assert "k8n_waivers[0]: the waiver of swap_on ended on 2020-01-01." in " ".join(output.split())
+    assert "k8n_waivers[0]: the waiver of swap_on expired on 2020-01-01." in " ".join(
+        output.split()
+    )
 
 
 def test_elsewhere_a_report_is_written_only_where_it_is_wanted(play: Play, tmp_path: Path) -> None:
@@ -240,13 +242,13 @@ def test_results_by_name_and_a_host_that_failed_earlier(play: Play, tmp_path: Pa
     assert checks["n1"] == {"swap_on": passed, "twin": passed}
     [problem] = checks["n3"]["probe_failed"]["problems"]
     assert problem["message"] == "The check did not run: this host failed earlier in this run."
-    assert "PREFLIGHT: 2 of 3 hosts with nothing wrong." in output
+    assert "PREFLIGHT: 2 of 3 hosts without findings." in output
 
 
 def test_names_that_hold_no_result(play: Play, tmp_path: Path) -> None:
     (tmp_path / "site.yml").write_text(BY_NAME)
     code, output = play("-e", '{"controller": "nothing", "settings": [1]}')
-    wanted = "it must be a dictionary, or the name that a task has registered one by"
+    wanted = "it must be a dictionary, or the name of a registered variable that holds one"
     assert code == 2
     assert (
         f"k8n.cluster.preflight_report: controller is 'nothing', {wanted}; settings is [1], {wanted}."

@@ -64,7 +64,7 @@ def test_without_a_terminal_it_says_which_variable_decides(tmp_path: Path) -> No
     done = up(tmp_path, "-e", "k8n_nodes=10.1.1.2")
     assert (
         "No Kubespray is installed here. Give kubespray_version=v2.31.0, or another tag, branch or path of a checkout, "
-        f"and it is installed into {tmp_path}/cluster, with all that it asks for." in done.stdout
+        f"and it is installed into {tmp_path}/cluster, with its dependencies." in done.stdout
     )
     assert not (tmp_path / "cluster").exists()
 
@@ -74,7 +74,7 @@ def test_hosts_without_a_key_end_it_before_anything_is_written(tmp_path: Path) -
     done = up(tmp_path, "-e", "k8n_nodes=10.1.1.2-3")
     assert done.returncode == 2
     assert (
-        "SSH knows no key of 2 hosts (node-10-1-1-2, node-10-1-1-3), so nothing can be done there. Give "
+        "SSH knows no key of 2 hosts (node-10-1-1-2, node-10-1-1-3), so Ansible cannot connect. Give "
         "k8n_known_hosts=FILE with their keys, or k8n_trust_host_keys=true" in done.stdout
     )
     assert not (tmp_path / "cluster" / "site.yml").exists()
@@ -125,7 +125,10 @@ def test_a_host_that_is_not_named_any_more_ends_it(tmp_path: Path) -> None:
     assert "k8n_nodes has fewer machines than cluster.k8n.yml had: without node-10-1-1-3." in (
         done.stdout
     )
-    assert "For another cluster give another k8n_dir; for one that was never made" in done.stdout
+    assert (
+        "For another cluster, set a different k8n_dir. If this cluster was never deployed,"
+        in done.stdout
+    )
     assert "with its own status" not in done.stdout
     # In the directory, and with what it has.
     done = up(directory)
@@ -140,7 +143,9 @@ def test_a_host_that_the_users_own_inventory_has_not_ends_it(tmp_path: Path) -> 
     (directory / "cluster.k8n.yml").write_text("plugin: k8n.cluster.ip_list\nnodes: 10.1.1.2\n")
     given = ("-e", "k8n_nodes=10.1.1.2-3", "-e", "k8n_known_hosts=keys")
     done = up(tmp_path, *given)
-    assert "- k8n_nodes has machines that cluster.k8n.yml has not: node-10-1-1-3." in done.stdout
+    assert (
+        "- k8n_nodes lists machines that are not in cluster.k8n.yml: node-10-1-1-3." in done.stdout
+    )
     assert "with its own status" not in done.stdout
     # It may be overwritten, with wishes; and an even number of members is accepted where it is waived.
     even = ("-e", '{"k8n_waivers": ["even_etcd"], "k8n_etcd": 2}')

@@ -75,4 +75,4 @@ def test_mistakes_are_said_together(tmp_path: Path) -> None:
     assert (
         "/.k8n/deployed.json does not record which Kubespray release deployed this cluster." in said
     )
-    assert "The way cannot be said; 3 to fix, each said above." in said
+    assert "Cannot compute the upgrade path; 3 errors to fix, listed above." in said

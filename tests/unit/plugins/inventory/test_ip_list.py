@@ -344,7 +344,7 @@ BOMB = "".join(
         ("nodes: [{ip: 10.1.1.1, colour: *j}]", "nodes, item 1: 'colour' is not a supported key"),
         (
             "nodes: [{ip: 10.1.1.1, vars: {x: *j}}]",
-            "nodes, item 1, vars: more than 1000000 values, counting each as often as it is named (*NAME); expected "
+            "nodes, item 1, vars: more than 1000000 values, after expanding YAML aliases (*NAME); expected "
             "valid host variable values",
         ),
         ("etcd: *j", "etcd, item 1: this is a list ([[[[[[[["),

@@ -188,7 +188,7 @@ def test_not_in_the_hosts_file(lookup, by, answer):
             "hostname_not_in_hosts",
             "warn",
             f"The name 'node1' is not in /etc/hosts; {answer}. A host that does not find its own name there asks the "
-            "name servers at every sudo, and waits for them when they are gone.",
+            "name servers at every sudo, and waits for them if they are unreachable.",
             Fix(
                 "Run the playbook k8n.cluster.prepare, or add a line with this host's address and 'node1' to its "
                 "/etc/hosts.",

@@ -381,7 +381,7 @@ SOON = calendar.timegm((2026, 11, 30, 1, 0, 20))
 @pytest.mark.parametrize(
     ("changes", "now", "state"),
     [
-        ({}, SOON, "ends again and again, 5 times"),
+        ({}, SOON, "keeps crashing, restarted 5 times"),
         # Right after an installation.
         ({"restartCount": 2}, SOON, ""),
         # It has been well for a while.
@@ -395,7 +395,7 @@ def test_a_container_that_is_well_only_between_two_ends(changes, now, state):
     found = pods_of({"items": [pod("a", containers=[{**LOOP, **changes}])]}, now)["not_well"]
 
     assert [(each["state"], each["why"]) for each in found] == (
-        [(state, "it last ended with 1 (Error)")] if state else []
+        [(state, "it last exited with status 1 (Error)")] if state else []
     )
 
 

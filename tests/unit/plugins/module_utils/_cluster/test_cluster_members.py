@@ -67,21 +67,23 @@ def test_nobody_leaves_while_another_member_is_ill(programs, tmp_path):
     with pytest.raises(members.MembersError) as caught:
         members.remove("d", folder, 5)
     assert str(caught.value) == (
-        "the member https://10.0.1.12:2379 is not well (refused), and without the one that leaves the others must do "
-        "its work"
+        "the member https://10.0.1.12:2379 is unhealthy (refused), and all remaining members must be healthy before "
+        "one is removed"
     )
     assert not (tmp_path / "removed").exists()
 
 
 def test_an_etcd_that_says_nothing_loses_nobody(programs):
     folder = programs(etcdctl="echo 'Error: deadline exceeded' >&2; exit 1")
-    with pytest.raises(members.MembersError, match="does not say who the members are: Error: dead"):
+    with pytest.raises(members.MembersError, match="cannot list the members: Error: dead"):
         members.remove("d", folder, 5)
 
 
 def test_a_host_without_etcd(monkeypatch, tmp_path):
     monkeypatch.setattr(etcd, "login", lambda _env, _certificates: None)
-    with pytest.raises(members.MembersError, match=r"no etcd of Kubespray on this host"):
+    with pytest.raises(
+        members.MembersError, match=r"Kubespray has not installed etcd on this host"
+    ):
         members.find("d", str(tmp_path))
 
 
@@ -132,7 +134,7 @@ def test_an_api_server_gets_the_members_and_nothing_else(host, tmp_path):
     [
         ({"crictl": "echo old"}, "after 0 s the kubelet has not started its API server again"),
         ({"kubectl": "echo refused >&2; exit 1"}, r"after 0 s its API server does not answer at https://10\.0\.1\.11"),
-        ({"kubeadm": "echo 'no config' >&2; exit 3"}, "kubeadm init phase .* ended with 3: no config"),
+        ({"kubeadm": "echo 'no config' >&2; exit 3"}, "kubeadm init phase .* exited with status 3: no config"),
     ],
 )  # fmt: skip
 def test_what_does_not_come_back_is_said(host, texts, why):
@@ -145,6 +147,6 @@ def test_a_host_that_does_not_say_which_etcd_to_use_is_left_alone(host, tmp_path
     places, manifest = host()
     config = tmp_path / "config" / "kubeadm-config.yaml"
     config.write_text("etcd:\n  local: {}\n")
-    with pytest.raises(members.MembersError, match=rf"^{config} does not say which etcd to use$"):
+    with pytest.raises(members.MembersError, match=rf"^{config} lists no etcd endpoints$"):
         members.tell(places, True, 0)
     assert manifest.read_text() == MANIFEST

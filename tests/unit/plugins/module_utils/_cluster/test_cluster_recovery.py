@@ -109,7 +109,7 @@ def test_no_second_etcd_starts_beside_one_that_runs(member, tmp_path):
 
 def test_a_full_disk_leaves_the_data_in_its_place(member, tmp_path):
     made = member(etcdutl=f"{STATUS}echo no space left >&2; false")
-    assert refusal(made, None, tmp_path) == "etcdutl ended with 1: no space left"
+    assert refusal(made, None, tmp_path) == "etcdutl exited with status 1: no space left"
 
 
 def test_a_member_keeps_its_data_where_the_others_do_not_answer(member, tmp_path):

@@ -137,7 +137,7 @@ def test_nothing_restarts_where_the_authority_is_elsewhere(host, tmp_path):
             {"kubectl": "echo 'connection refused' >&2; exit 1"},
             r"after 0 s its API server does not answer at https://10\.0\.1\.11:6443 \(.*connection refused\)",
         ),
-        ({"kubeadm": "echo 'no config' >&2; exit 3"}, r"'.*kubeadm certs renew all .*' ended with 3: no config"),
+        ({"kubeadm": "echo 'no config' >&2; exit 3"}, r"'.*kubeadm certs renew all .*' exited with status 3: no config"),
     ],
 )  # fmt: skip
 def test_what_does_not_come_back_is_said(host, given, why):
@@ -166,7 +166,7 @@ def test_ended_members_of_kubeadms_etcd_are_renewed_before_any_api_server_can_an
 
 def test_nothing_is_renewed_where_what_reads_it_cannot_be_restarted(host, tmp_path):
     places = host(crictl="exit 1")
-    with pytest.raises(renewal.RenewalError, match=r"crictl pods .* ended with 1"):
+    with pytest.raises(renewal.RenewalError, match=r"crictl pods .* exited with status 1"):
         renewal.renew(places, 30, 5)
     assert [line.split()[0] for line in ran(tmp_path)] == ["systemctl", "crictl"]
 
@@ -228,8 +228,8 @@ def test_what_still_has_the_old_certificates_is_said_with_what_to_do(host, tmp_p
         renewal.renew(places, 30, 0)
     stop = f"'{tmp_path}/bin/crictl rmp -f a b'"
     assert str(caught.value) == (
-        f"after 0 s {stop} ended with 1: deadline. What runs still has the old certificates, and no later run changes "
-        f"that: on this host run {stop}"
+        f"after 0 s {stop} exited with status 1: deadline. The running containers still use the old certificates, and a "
+        f"later run will not restart them: on this host run {stop}"
     )
 
 

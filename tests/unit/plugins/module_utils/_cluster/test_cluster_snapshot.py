@@ -86,9 +86,9 @@ def test_an_etcd_that_still_reads_its_database_is_waited_for(host, tmp_path):
 @pytest.mark.parametrize(
     ("given", "why"),
     [
-        ({"restored": 89}, "what was restored of it has 89 keys, and etcd has 100"),
-        ({"restored": 0}, "what was restored of it has 0 keys, and etcd has 100"),
-        ({"save": "echo 'Error: no space' >&2; exit 5"}, "etcdctl ended with 5: Error: no space"),
+        ({"restored": 89}, "the test restore has 89 keys, and etcd has 100"),
+        ({"restored": 0}, "the test restore has 0 keys, and etcd has 100"),
+        ({"save": "echo 'Error: no space' >&2; exit 5"}, "etcdctl exited with status 5: Error: no space"),
     ],
 )
 def test_what_cannot_be_relied_on_is_none(host, given, why):
@@ -106,7 +106,8 @@ def test_the_disk_of_etcd_is_not_filled(host, tmp_path, monkeypatch):
     database.write_bytes(bytes(2**20))
     monkeypatch.setattr(shutil, "disk_usage", lambda _path: SimpleNamespace(free=2**21))
     with pytest.raises(
-        snapshot.SnapshotError, match=r"has 2 MiB free, and three times .* are 3 MiB"
+        snapshot.SnapshotError,
+        match=r"has 2 MiB free, but the snapshot needs three times .* 3 MiB",
     ):
         save(folder, programs)
     assert not list(folder.iterdir())

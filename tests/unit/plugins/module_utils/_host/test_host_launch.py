@@ -103,10 +103,13 @@ def test_a_sudo_that_does_not_let_python_run_leaves_the_login(fake_sudo, text):
 @pytest.mark.parametrize(
     ("script", "reason"),
     [
-        ("echo 'x\033[31m secret' >&2; exit 3", "x[31m ********, and it ended with 3"),
-        ("exit 4", "it said nothing, and it ended with 4"),
+        ("echo 'x\033[31m secret' >&2; exit 3", "x[31m ********, and it exited with status 3"),
+        ("exit 4", "it gave no output, and it exited with status 4"),
         ("cat > /dev/null; echo '[]'", "its answer is not a dictionary"),
-        ("head -c 300000 /dev/zero | tr '\\0' '['", "it said nothing, and it ended with 0"),
+        (
+            "head -c 300000 /dev/zero | tr '\\0' '['",
+            "it gave no output, and it exited with status 0",
+        ),
         ("sleep 60", "Timeout on the host: the collectors did not finish in 0.5 s"),
     ],
 )

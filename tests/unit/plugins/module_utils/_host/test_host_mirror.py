@@ -132,14 +132,14 @@ def test_whatever_is_missing_is_found(server, path):
 def test_half_a_file(server, path):
     half = WHOLE[path][:9]
     server.place[path] = half
-    assert look(server) == [(path, f"9 bytes with {sha(half)}, wanted is {sha(WHOLE[path])}")]
+    assert look(server) == [(path, f"9 bytes with {sha(half)}, expected {sha(WHOLE[path])}")]
 
 
 def test_another_image_of_the_same_name(server):
     name = "/v2/pause/manifests/3.10"
     server.place[name] = other = image(server.place, "pause", "arm64")
     assert look(server) == [
-        ("/pause:3.10", f"its digest is {sha(other)}, wanted is {sha(WHOLE[name])}")
+        ("/pause:3.10", f"its digest is {sha(other)}, expected {sha(WHOLE[name])}")
     ]
 
 
@@ -151,7 +151,7 @@ def test_half_a_layer(server):
 
 
 def test_an_image_for_other_machines(server):
-    assert look(server, ["s390x"]) == [("/coredns/coredns:v1", "there is none for linux/s390x")]
+    assert look(server, ["s390x"]) == [("/coredns/coredns:v1", "there is no image for linux/s390x")]
 
 
 @pytest.mark.parametrize(
@@ -164,7 +164,7 @@ def test_a_registry_that_answers_with_something_else(server, body, monkeypatch):
     server.place["/v2/pause/manifests/3.10"] = body
     del server.place["/v2/coredns/coredns/manifests/v1"]
     assert look(server) == [
-        ("/pause:3.10", "what the registry has there is not an image"),
+        ("/pause:3.10", "the registry's response is not an image manifest"),
         ("/coredns/coredns:v1", 404),
     ]
 

@@ -35,7 +35,7 @@ def test_what_is_no_result(given: object, shown: str) -> None:
         result(given, VARIABLES)
 
     assert str(raised.value) == (
-        f"is {shown}, it must be a dictionary, or the name that a task has registered one by"
+        f"is {shown}, it must be a dictionary, or the name of a registered variable that holds one"
     )
 
 
@@ -55,7 +55,7 @@ def test_a_name_that_no_host_has() -> None:
         of_hosts("prob", TASK)
 
     assert str(raised.value) == (
-        "is 'prob', which no host has, and must be a dictionary, or the name that a task has registered one by"
+        "is 'prob', which no host has, and must be a dictionary, or the name of a registered variable that holds one"
     )
 
 

@@ -53,8 +53,8 @@ def test_all_mistakes_are_said_at_once() -> None:
         "k8n_checks: there is no check 'sudo_slwo'; did you mean sudo_slow?",
         "k8n_checks: sudo_slow is True; it must be off, warn or block.",
         "k8n_checks: zone_loss is ['warn']; it must be off, warn or block.",
-        "k8n_checks: unreachable cannot be off, since without it nothing is known of a host; "
-        "leave such a host out with --limit.",
+        "k8n_checks: unreachable cannot be off, because the other checks of a host depend on it; leave such a host "
+        "out with --limit.",
         "k8n_checks: there is no check '5'; docs/reference.md lists them.",
         "k8n_thresholds: there is no threshold 'wait_m'; did you mean wait_ms?",
         "k8n_thresholds: wait_ms is 0; it must be a number above 0, such as 10.",
@@ -122,5 +122,5 @@ def test_a_waiver_is_the_level_warn() -> None:
         [],
     )
     assert levels.with_waivers(wishes, ["zone_loss"])[1] == [
-        "k8n_checks: zone_loss is block, and k8n_waivers waives it; keep one of the two."
+        "k8n_checks: zone_loss is set to block, but k8n_waivers waives it; keep one of the two."
     ]

@@ -54,20 +54,20 @@ def test_what_nothing_reads_is_named_with_its_hosts_and_what_was_meant():
     [
         (
             {"k8n_nodes": "10.0.0.1", "_raw_params": "10.0.0.2 10.0.0.3"},
-            "-e: Ansible ends a value at a blank, so that '10.0.0.2 10.0.0.3' is in no variable. Write it with commas "
-            "in place of the blanks, -e k8n_nodes=10.0.0.1,10.0.0.2,10.0.0.3.",
+            "-e: Ansible ends a value at a space, so '10.0.0.2 10.0.0.3' is ignored. Write it with commas instead of "
+            "spaces, -e k8n_nodes=10.0.0.1,10.0.0.2,10.0.0.3.",
         ),
         (
             {"k8n_etcd": "10.0.0.1,", "_raw_params": "10.0.0.2, 10.0.0.3"},
-            "-e: Ansible ends a value at a blank, so that '10.0.0.2, 10.0.0.3' is in no variable. Write it with commas "
-            "in place of the blanks, -e k8n_etcd=10.0.0.1,10.0.0.2,10.0.0.3.",
+            "-e: Ansible ends a value at a space, so '10.0.0.2, 10.0.0.3' is ignored. Write it with commas instead "
+            "of spaces, -e k8n_etcd=10.0.0.1,10.0.0.2,10.0.0.3.",
         ),
         # A part of the directory's name; of one list or the other.
         *(
             (
                 {"k8n_nodes": "10.0.0.1", **more},
-                f"-e: Ansible ends a value at a blank, so that {more['_raw_params']!r} is in no variable. Write it as "
-                """JSON, -e '{"NAME": "a value with blanks"}'.""",
+                f"-e: Ansible ends a value at a space, so {more['_raw_params']!r} is ignored. Write it as JSON, -e "
+                '\'{"NAME": "a value with spaces"}\'.',
             )
             for more in (
                 {"k8n_dir": "my", "_raw_params": "cluster"},
@@ -76,8 +76,8 @@ def test_what_nothing_reads_is_named_with_its_hosts_and_what_was_meant():
         ),
         (
             {"k8n_zone": "a", "_raw_params": "b"},
-            "-e: Ansible ends a value at a blank, so that 'b' is in no variable. Write it as JSON, -e "
-            """'{"NAME": "a value with blanks"}'.""",
+            "-e: Ansible ends a value at a space, so 'b' is ignored. Write it as JSON, -e '{\"NAME\": \"a value with "
+            "spaces\"}'.",
         ),
     ],
 )

@@ -71,8 +71,9 @@ def test_without_a_word_nothing_is_added(path):
     network = Network(n1=[ED1])
     found = find(path, [N1, N2], False, None, network)
     assert found.content == (
-        "# The SSH keys of the cluster's hosts. ansible.cfg lets ssh believe no other; k8n.cluster.init adds to this\n"
-        "# file and replaces nothing in it.\n"
+        "# SSH host keys of the cluster. With this directory's ansible.cfg, ssh trusts no others. k8n.cluster.init "
+        "only adds\n"
+        "# to this file.\n"
     )
     assert (found.added, found.silent, found.unknown) == ((), (), (N1, N2))
     assert network.asked == []
@@ -82,7 +83,7 @@ def test_trust_on_first_use(path):
     network = Network(n1=[RSA1, ED1, ECDSA1], n2=[RSA1, ECDSA1])
     found = find(path, [N1, N2, N3], True, None, network)
     assert found.content.endswith(
-        "in it.\n" + line("10.1.1.1", ED1) + line("[10.1.1.2]:2222", ECDSA1)
+        "to this file.\n" + line("10.1.1.1", ED1) + line("[10.1.1.2]:2222", ECDSA1)
     )
     assert found.added == ((N1, ED1), (N2, ECDSA1))
     assert found.silent == ((N3, "read (10.1.1.3): No route to host"),)
@@ -91,7 +92,7 @@ def test_trust_on_first_use(path):
         "ssh-keyscan", "-T", "10", "-p", "22", "-t", "ed25519,ecdsa,rsa", "--", "10.1.1.1",
     ]  # fmt: skip
     assert report.host_keys(found, check=False) == (
-        "HOST KEYS, now trusted as the hosts showed them.\n"
+        "HOST KEYS, now trusted on first use.\n"
         "To compare, run on each host's console:\n  ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub\n"
         "\n"
         "HOST  FINGERPRINT                                         KIND\n"
@@ -103,9 +104,9 @@ def test_trust_on_first_use(path):
         "HOST  ADDRESS   PORT  ANSWER\n"
         "n3    10.1.1.3  22    read (10.1.1.3): No route to host\n"
         "\n"
-        "Another port is ansible_port, and another address ansible_host: of the host in cluster.k8n.yml, or in\n"
-        "group_vars or host_vars. A host that only a jump host reaches is asked there where cluster.k8n.yml has\n"
-        "bastion: user@address, which this user's ssh must get into without a question.\n"
+        "If the SSH port or address differs, set ansible_port or ansible_host for the host in cluster.k8n.yml,\n"
+        "group_vars or host_vars. For hosts behind a jump host, add this option to cluster.k8n.yml:\n"
+        "bastion: user@address. Your ssh must be able to log in there without a prompt.\n"
         "Otherwise, collect the keys manually and pass -e k8n_known_hosts=keys.\n"
         "With your jump host as JUMPHOST, run on the control node:\n"
         "  ssh JUMPHOST ssh-keyscan -t ed25519 -p 22 10.1.1.3 >> keys"
@@ -160,10 +161,11 @@ def test_another_key_stops_it_and_names_the_host(path, shown):
     with pytest.raises(InitError) as raised:
         find(path, [N1, N3], True, None, Network(n1=shown, n3=[ED1]))
     assert raised.value.mistakes == (
-        f"n1 (10.1.1.1) has another key than the one known: {shown[0].kind} {shown[0].fingerprint}, and {path} has "
-        f"ssh-ed25519 {ED1.fingerprint}. If the host was reinstalled, and nothing else was put in its place, "
-        f"remove the old key and run this again.\nRun on the control node:\n  ssh-keygen -R 10.1.1.1 -f {path}"
-        f"",
+        f"n1 (10.1.1.1) presents a changed SSH host key: {shown[0].kind} {shown[0].fingerprint}, and {path} has "
+        f"ssh-ed25519 {ED1.fingerprint}. If you are sure that the host was reinstalled, remove the old key and run "
+        "this again.\n"
+        "Run on the control node:\n"
+        f"  ssh-keygen -R 10.1.1.1 -f {path}",
     )
 
 
@@ -172,7 +174,7 @@ def test_a_hashed_name_is_known_too(path):
     subprocess.run(["ssh-keygen", "-H", "-f", path], check=True, capture_output=True)
     assert "10.1.1.1" not in path.read_text()
     assert find(path, [N1], False, None, Network()).unknown == ()
-    with pytest.raises(InitError, match=r"n1 \(10.1.1.1\) has another key"):
+    with pytest.raises(InitError, match=r"n1 \(10.1.1.1\) presents a changed SSH host key"):
         find(path, [N1], True, None, Network(n1=[ED2]))
 
 
@@ -204,7 +206,7 @@ def test_a_given_key_takes_no_others_place(path, tmp_path):
     path.write_text(line("10.1.1.1", ED1))
     offered = tmp_path / "offered"
     offered.write_text(line("10.1.1.1", ED2))
-    with pytest.raises(InitError, match=r"n1 \(10.1.1.1\) has another key than the one known"):
+    with pytest.raises(InitError, match=r"n1 \(10.1.1.1\) presents a changed SSH host key"):
         find(path, [N1], False, offered, Network())
 
 
@@ -218,17 +220,17 @@ def test_a_given_file_without_keys(tmp_path):
     with pytest.raises(InitError) as raised:
         host_keys.given(offered)
     assert raised.value.mistakes == (
-        f"k8n_known_hosts: {offered} has no host key in line 4, 5, 6, 7, 8; wanted NAME KIND KEY, as ssh-keyscan "
+        f"k8n_known_hosts: {offered} has no host key in line 4, 5, 6, 7, 8; expected NAME TYPE KEY, as ssh-keyscan "
         "prints it.",
     )
     offered.write_text("x\n" * 8)
-    with pytest.raises(InitError, match="in line 1, 2, 3, 4, 5 and 3 more; wanted"):
+    with pytest.raises(InitError, match="in line 1, 2, 3, 4, 5 and 3 more; expected"):
         host_keys.given(offered)
 
 
 @pytest.mark.parametrize(
     ("content", "message"),
-    [(None, "No such file or directory"), (b"\xff\xfe", "it is not a text")],
+    [(None, "No such file or directory"), (b"\xff\xfe", "it is not a text file")],
 )
 def test_a_given_file_that_cannot_be_read(tmp_path, content, message):
     offered = tmp_path / "offered"
@@ -236,7 +238,7 @@ def test_a_given_file_that_cannot_be_read(tmp_path, content, message):
         offered.write_bytes(content)
     with pytest.raises(InitError) as raised:
         host_keys.given(offered)
-    assert raised.value.mistakes == (f"{offered}: {message}; wanted a known_hosts.",)
+    assert raised.value.mistakes == (f"{offered}: {message}; expected a known_hosts file.",)
 
 
 def test_the_fingerprint_is_that_of_ssh_keygen(tmp_path):

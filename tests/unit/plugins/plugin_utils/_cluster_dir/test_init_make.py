@@ -122,7 +122,7 @@ def test_what_the_user_changed_is_left_alone_and_named(prod, kubespray):
     assert (prod / ALL).read_text() == "bin_dir: /mine\n"
     assert not (prod / ADDONS).exists()
     assert report.files(prod, made.steps, "2.31.0", check=False) == (
-        f"CLUSTER DIRECTORY {prod}, for Kubespray 2.31.0. Files: all as they were.\n"
+        f"CLUSTER DIRECTORY {prod}, for Kubespray 2.31.0. Files: all unchanged.\n"
         "\n"
         "FILE                               WHAT\n"
         "ansible.cfg                        yours: you changed it\n"
@@ -296,7 +296,9 @@ def test_no_kubespray(prod, tmp_path, kubespray):
     with pytest.raises(InitError, match=r"Cannot read .*meta/runtime\.yml"):
         init(prod, tmp_path)
     bare = kubespray(files={f"inventory/sample/{ALL}": None, f"inventory/sample/{ADDONS}": None})
-    with pytest.raises(InitError, match="holds no file; wanted the sample of a checkout"):
+    with pytest.raises(
+        InitError, match="is empty; expected the sample inventory of a Kubespray checkout"
+    ):
         init(prod, bare)
     assert not prod.exists()
 
@@ -313,7 +315,7 @@ def test_the_variables_that_a_new_kubespray_lost(prod, kubespray):
         "VARIABLES that are set here and that Kubespray no longer reads:\n"
         "\n"
         "VARIABLE  SET IN                     NOW\n"
-        "etcd_old  group_vars/all/mine.yml:1  gone in 2.31.0"
+        "etcd_old  group_vars/all/mine.yml:1  removed in 2.31.0"
     )
     # Said as long as it is set.
     later, _kinds, _backups = init(prod, None)

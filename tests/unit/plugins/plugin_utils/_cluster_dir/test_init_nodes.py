@@ -59,14 +59,13 @@ def test_entries(given, entries):
     [
         (
             "db1,10.10.3.3",
-            "- k8n_nodes: 'db1' is not an address. In a text a comma separates nodes; a host with its own name is an "
-            "item "
-            """of a list, name,ip, such as -e '{"k8n_nodes": ["db1,10.10.3.3"]}'.""",
+            "- k8n_nodes: 'db1' is not an address. In a string, a comma separates nodes; a host with its own name is "
+            'an item of a list, name,ip, such as -e \'{"k8n_nodes": ["db1,10.10.3.3"]}\'.',
         ),
         (
             "db1.example.com,10.10.3.3",
-            "- k8n_nodes: 'db1.example.com' is not an address. In a text a comma separates nodes; a host with its own "
-            """name is an item of a list, name,ip, such as -e '{"k8n_nodes": ["db1,10.10.3.3"]}'.""",
+            "- k8n_nodes: 'db1.example.com' is not an address. In a string, a comma separates nodes; a host with its "
+            'own name is an item of a list, name,ip, such as -e \'{"k8n_nodes": ["db1,10.10.3.3"]}\'.',
         ),
         (
             "10.10.1.2,192.168.1.2 10.10.1.3",
@@ -189,8 +188,8 @@ def test_a_name_that_another_inventory_of_the_directory_has() -> None:
     assert nodes.renamed(new(n1=1, n3=3, other=4), there, "hosts.yaml") == ""
     assert nodes.renamed(new(n1=1, b=2, c=3), there, "hosts.yaml") == (
         "k8n_nodes: hosts.yaml, which is in the directory, calls 10.1.1.2 n2, and cluster.k8n.yml would call it b (1 "
-        "more like this). A node of a cluster that runs cannot be renamed. Give the names, as items of a list, "
-        """-e '{"k8n_nodes": ["n2,10.1.1.2"]}', or go on with -i hosts.yaml and without init; if that cluster is """
+        "more like this). A node of a running cluster cannot be renamed. Give the names, as items of a list, -e "
+        '\'{"k8n_nodes": ["n2,10.1.1.2"]}\', or continue with -i hosts.yaml and without init; if that cluster is '
         "gone, delete hosts.yaml."
     )
 
@@ -200,6 +199,6 @@ def test_what_an_inventory_of_the_user_has_not() -> None:
     given = [nodes.target(f"n{number}", {"ip": f"10.1.1.{number}"}) for number in (1, 2)]
     assert nodes.ignored(given[:1], there) == nodes.ignored([], there) == ""
     assert nodes.ignored(given, there) == (
-        "k8n_nodes has machines that cluster.k8n.yml has not: n2. That file is yours and therefore counts: write them "
-        "into it, or give init_overwrite=cluster.k8n.yml, which keeps yours beside the new one."
+        "k8n_nodes lists machines that are not in cluster.k8n.yml: n2. init does not overwrite your edits: add them "
+        "to that file, or set init_overwrite=cluster.k8n.yml, which keeps a backup of yours."
     )

@@ -77,8 +77,8 @@ def test_none_is_made_inside_another(tmp_path, monkeypatch):
     with pytest.raises(InitError) as raised:
         directory.resolve("prod")
     assert raised.value.mistakes == (
-        f"k8n_dir: {tmp_path} is a cluster directory, and {tmp_path}/prod would be another one in it. "
-        "Give -e k8n_dir=. for the one that you are in, or a path outside of it.",
+        f"k8n_dir: {tmp_path} is a cluster directory, and {tmp_path}/prod would be nested inside it. Give -e "
+        "k8n_dir=. for the one that you are in, or a path outside of it.",
     )
     assert directory.resolve(".") == tmp_path
 
@@ -88,7 +88,7 @@ def test_a_directory_whose_ansible_cfg_would_not_be_read(tmp_path):
     with pytest.raises(InitError) as raised:
         directory.resolve(str(tmp_path))
     assert raised.value.mistakes == (
-        f"k8n_dir: everyone may write into {tmp_path}: its mode is 0777, and what is kept there can be replaced."
+        f"k8n_dir: everyone may write into {tmp_path}: its mode is 0777, so the files in it can be replaced."
         f"\nRun on the control node:\n  chmod o-w {tmp_path}",
     )
 
@@ -102,8 +102,8 @@ def test_a_directory_that_another_user_has_made(closed, tmp_path, monkeypatch):
     with pytest.raises(InitError) as raised:
         directory.resolve(str(tmp_path))
     assert raised.value.mistakes == (
-        f"k8n_dir: you may not look into {folder}, as after a run of another user or with sudo. Work as its owner, or "
-        "choose another directory.",
+        f"k8n_dir: permission denied for {folder}; another user or a run with sudo may have created it. Work as its "
+        "owner, or choose another directory.",
     )
 
 
@@ -116,8 +116,8 @@ def test_a_run_in_one_cluster_directory_with_the_configuration_of_another(tmp_pa
             (folder / ".k8n" / "init.json").touch()
     config = str(there / "ansible.cfg")
     said = (
-        f"This would work on the cluster of {there}, and not on that of {here}: ANSIBLE_CONFIG is {config}, as the "
-        "activate there sets it. Run first: "
+        f"This would work on the cluster of {there}, and not on that of {here}: ANSIBLE_CONFIG is {config}, set by "
+        "that directory's activate script. Run first: "
     )
     export = f"export ANSIBLE_CONFIG={here}/ansible.cfg"
     assert directory.mixed_up(config, ["k8n.cluster.reset"], here) == [said + export]
@@ -163,7 +163,7 @@ def test_the_last_lines():
         "/a b/prod is the directory of a cluster of 1 host: look at cluster.k8n.yml and group_vars. Then:\n"
         "  cd '/a b/prod'\n"
         "  ansible-playbook k8n.cluster.preflight\n"
-        "  ansible-playbook site.yml -b        # with -K where sudo asks for a password"
+        "  ansible-playbook site.yml -b        # with -K if sudo asks for a password"
     )
 
 
@@ -176,7 +176,7 @@ def test_the_last_lines_name_hosts_without_a_key(tmp_path):
         f"  ansible-playbook k8n.cluster.init -e k8n_dir={tmp_path} "
         """-e '{"kubespray_version": "./my kubespray"}' """
         "-e k8n_trust_host_keys=true",
-        "  # or, in place of the last one, -e k8n_known_hosts=FILE that has them",
+        "  # or replace the last option with -e k8n_known_hosts=FILE",
         f"  cd {tmp_path}",
     ]
 

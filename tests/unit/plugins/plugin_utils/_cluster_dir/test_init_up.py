@@ -29,7 +29,7 @@ def test_what_of_the_command_line_cannot_be_meant():
     assert up.mistakes(("a.ini", "b.ini"), "node1") == [
         "-i a.ini -i b.ini: k8n.cluster.up makes the inventory, in k8n_dir. Leave -i out, or run k8n.cluster.deploy "
         "with the inventory that you have.",
-        "--limit node1: k8n.cluster.up is about the whole cluster. For some of its hosts run site.yml in the cluster "
+        "--limit node1: k8n.cluster.up covers the whole cluster. For some of its hosts run site.yml in the cluster "
         "directory, with --limit.",
     ]
 

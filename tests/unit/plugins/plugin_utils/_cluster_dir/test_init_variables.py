@@ -105,13 +105,13 @@ def test_the_report():
         "VARIABLES that are set here and that Kubespray no longer reads:\n"
         "\n"
         "VARIABLE  SET IN                     NOW\n"
-        "b         group_vars/all/all.yml:12  gone in 2.31.0; renamed, at a guess: b2 or b3\n"
-        "a         host_vars/n1:1             gone in 2.30.0\n"
+        "b         group_vars/all/all.yml:12  removed in 2.31.0; possibly renamed to b2 or b3\n"
+        "a         host_vars/n1:1             removed in 2.30.0\n"
         "\n"
-        "Gone in Kubespray 2.31.0, and set nowhere here: 1 variable.\n"
-        "  c (at a guess: c2)\n"
+        "Removed in Kubespray 2.31.0, and not set in your inventory: 1 variable.\n"
+        "  c (possibly now c2)\n"
         "\n"
-        "Not looked into, since encrypted: group_vars/all/vault.yml."
+        "Not checked, because encrypted: group_vars/all/vault.yml."
     )
 
 

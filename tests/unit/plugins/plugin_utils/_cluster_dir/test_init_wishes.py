@@ -55,9 +55,9 @@ def test_every_mistake_of_form():
     with pytest.raises(InitError) as raised:
         wishes.options({"user": "a b", "port": "70000", "zones": "rack1", "etcd": 3})
     assert raised.value.mistakes == (
-        "k8n_user: 'a b' is no login; wanted the name of a user on the hosts, such as admin.",
-        "k8n_port: '70000' is no port; wanted 1 to 65535.",
-        "k8n_zones: 'rack1' is no zone; wanted NAME=NETWORK, such as rack1=10.10.1.0/24.",
+        "k8n_user: 'a b' is not a valid SSH user; expected the name of a user on the hosts, such as admin.",
+        "k8n_port: '70000' is not a port; expected 1 to 65535.",
+        "k8n_zones: 'rack1' is not a zone; expected NAME=NETWORK, such as rack1=10.10.1.0/24.",
     )
 
 
@@ -106,14 +106,15 @@ def test_an_inventory_that_stays_takes_no_wish(inventory):
     with pytest.raises(InitError) as raised:
         options.of_inventory(path, [], {"etcd": 1, "port": 22}, last)
     assert raised.value.mistakes == (
-        "k8n_etcd, k8n_port: give k8n_nodes as well, or write that into cluster.k8n.yml, which is there and counts.",
+        "k8n_etcd, k8n_port: give k8n_nodes as well, or set it in cluster.k8n.yml, which already exists and takes "
+        "precedence.",
     )
     path.write_text("nodes: mine")
     assert options.of_inventory(path, ["10.1.1.3"], {}, last) == {}
     with pytest.raises(InitError) as raised:
         options.of_inventory(path, ["10.1.1.3"], {"etcd": 1}, last)
     assert raised.value.mistakes == (
-        "k8n_etcd: write that into cluster.k8n.yml, which you have changed and which therefore counts.",
+        "k8n_etcd: set it in cluster.k8n.yml, which you have edited and which takes precedence.",
     )
     # Unless it gives way to a new one.
     assert options.of_inventory(path, ["10.1.1.3"], {"etcd": 1}, last, [nodes.FILE]) == {"etcd": 1}
@@ -124,8 +125,8 @@ def test_a_wish_of_the_wrong_form_leaves_the_others_to_be_judged():
     assert wishes.sound(wished) == (
         {"naming": "n{index}"},
         [
-            "k8n_port: '0' is no port; wanted 1 to 65535.",
-            "k8n_zones: 'a' is no zone; wanted NAME=NETWORK, such as rack1=10.10.1.0/24.",
+            "k8n_port: '0' is not a port; expected 1 to 65535.",
+            "k8n_zones: 'a' is not a zone; expected NAME=NETWORK, such as rack1=10.10.1.0/24.",
         ],
     )
 
@@ -182,9 +183,7 @@ class Person:
 def test_one_question_where_the_defaults_will_do_and_none_without_a_person(well):
     person = Person(well)
     assert person.answers({"etcd": 3, "port": 22}) == {"etcd": 3, "port": 22}
-    assert person.asked == [
-        "Is it well to take the defaults for login, jump host, control plane, names, zones?"
-    ]
+    assert person.asked == ["Use the defaults for login, jump host, control plane, names, zones?"]
 
 
 def test_each_question_until_its_answer_has_the_right_form():
@@ -195,7 +194,7 @@ def test_each_question_until_its_answer_has_the_right_form():
         "control_plane": "3",
         "naming": "n{index}",
     }
-    assert person.told == ["- k8n_port: '0' is no port; wanted 1 to 65535."]
+    assert person.told == ["- k8n_port: '0' is not a port; expected 1 to 65535."]
     assert len(person.asked) == 9
     assert Person(False).answers(dict.fromkeys(wishes.VARIABLES, "x")) == dict.fromkeys(
         wishes.VARIABLES, "x"

@@ -123,7 +123,7 @@ def test_what_kubeadm_does_not_write_is_named_and_its_value_is_not(place: str, v
     shown = place.replace("users.", "users[0].").replace("clusters.", "clusters[0].")
     shown = shown.replace("contexts.", "contexts[0].").replace("\x1b", "?")
 
-    assert refusal(changed(place, value)) == [f"{shown} is none of what kubeadm writes"]
+    assert refusal(changed(place, value)) == [f"{shown} is not a field that kubeadm writes"]
 
 
 @pytest.mark.parametrize(
@@ -180,7 +180,7 @@ def test_what_is_no_value_of_its_place(place: str, value: Any, mistake: str) -> 
                 f"{after}: &{after} [{', '.join([f'*{before}'] * 9)}]\n"
                 for before, after in zip("abcdefgh", "bcdefghi", strict=True)
             ),
-            "more than 1000000 values, counting each as often as it is named (*NAME)",
+            "more than 1000000 values, after expanding YAML aliases (*NAME)",
         ),
     ],
 )
@@ -199,8 +199,8 @@ def test_every_mistake_at_once() -> None:
     data["clusters"][0]["cluster"]["proxy-url"] = "http://evil.example:3128"
 
     assert refusal(yaml.safe_dump(data)) == [
-        "clusters[0].cluster.proxy-url is none of what kubeadm writes",
-        "users[0].user.exec is none of what kubeadm writes",
+        "clusters[0].cluster.proxy-url is not a field that kubeadm writes",
+        "users[0].user.exec is not a field that kubeadm writes",
         "users[0].user.client-certificate-data is missing",
         "users[0].user.client-key-data is missing",
     ]

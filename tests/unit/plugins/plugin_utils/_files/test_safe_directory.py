@@ -83,7 +83,7 @@ def test_one_that_everyone_may_write_into(home: Path, below: str) -> None:
     (home / "open").chmod(0o777)
 
     assert mistakes(home / "open" / below, "k8n_dir") == [
-        f"k8n_dir: everyone may write into {home}/open: its mode is 0777, and what is kept there can be replaced."
+        f"k8n_dir: everyone may write into {home}/open: its mode is 0777, so the files in it can be replaced."
         f"\nRun on the control node:\n  chmod o-w {home}/open"
     ]
 
@@ -114,8 +114,10 @@ def test_a_group(home: Path, monkeypatch: pytest.MonkeyPatch) -> None:
 
     owned(monkeypatch, home / "shared")
     assert mistakes(home / "shared" / "prod", "k8n_dir") == [
-        f"k8n_dir: other of the group staff may write into {home}/shared: its mode is 0770, and what is kept there "
-        f"can be replaced.\nRun on the control node:\n  chmod g-w {home}/shared"
+        f"k8n_dir: other of the group staff may write into {home}/shared: its mode is 0770, so the files in it can "
+        "be replaced.\n"
+        "Run on the control node:\n"
+        f"  chmod g-w {home}/shared"
     ]
 
 

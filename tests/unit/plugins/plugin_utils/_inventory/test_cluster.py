@@ -351,7 +351,7 @@ def test_every_kind_of_mistake_at_once(build: Build, tmp_path: Path) -> None:
         " dedicated_control_plane_from, dedicated_etcd_from, etcd, etcd_placement, exclude, groups,"
         " keyed_groups, layout, leading_separator, local_connection, naming, nodes, nodes_file,"
         " plugin, role_names, strict, use_extra_vars, vars, workers, zones",
-        "strict: this is a text ('no'); expected true or false",
+        "strict: this is a string ('no'); expected true or false",
         "etcd_placement: 'far' is not a valid choice; expected near_control_plane or spread or first",
         "nodes.txt, line 1, word 2: '10.1.1.300' is not an IP address"
         " (Octet 300 (> 255) not permitted in '10.1.1.300')",

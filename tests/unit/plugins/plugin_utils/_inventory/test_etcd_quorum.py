@@ -128,13 +128,13 @@ def test_an_even_number_blocks_unless_it_is_explained() -> None:
     problem = problem_of(quorum, best)
     assert (problem["id"], problem["severity"]) == ("even_etcd", "block")
     assert problem["fix"].startswith(
-        "Set `etcd: [a]` in the inventory or, if the even number is meant, say so once: "
+        "Set `etcd: [a]` in the inventory or, if the even number is intended, accept it: "
         "allow_even_etcd: true in the inventory, or even_etcd in the list k8n_waivers."
     )
     [of_others] = _quorum_check.check(quorum, best, "Do it", False, [])
     assert isinstance(of_others, dict)
     assert of_others["fix"].startswith(
-        "Do it or, if the even number is meant, say so once: even_etcd in the list k8n_waivers. "
+        "Do it or, if the even number is intended, accept it: even_etcd in the list k8n_waivers. "
     )
     assert _quorum_check.check(quorum, best, line, True, []) == []
 
@@ -143,11 +143,11 @@ def test_an_even_number_blocks_unless_it_is_explained() -> None:
     ("members", "group", "said"),
     [
         (["a", "b"], None, "Set `etcd: [a, b]` in the inventory"),
-        (["a"], "etcd", "Make a, and no other host, the group etcd of the inventory"),
+        (["a"], "etcd", "Put exactly a into the group etcd of the inventory"),
         (
             ["a", "b", "c"],
             "kube_control_plane",
-            "Make a, b and c, and no other host, the group kube_control_plane of the inventory",
+            "Put exactly a, b and c into the group kube_control_plane of the inventory",
         ),
     ],
 )
@@ -164,16 +164,17 @@ def test_a_zone_whose_loss_stops_etcd_is_a_warning_where_that_could_be_avoided()
     problem = problem_of(quorum, best)
     assert (problem["id"], problem["severity"]) == ("zone_loss", "warn")
     assert problem["message"] == (
-        "The loss of the zone z1 (3 of 3 members) stops etcd, because 2 members must be left. "
-        "These hosts could survive the loss of any zone."
+        "The loss of the zone z1 (3 of 3 members) stops etcd, because quorum is 2 members. A different placement on "
+        "these hosts would survive the loss of any zone."
     )
     assert problem["fix"].startswith(
-        "Set `etcd: [n1, n2, n3]` in the inventory, or name zones that really fail apart (the option zones). "
+        "Set `etcd: [n1, n2, n3]` in the inventory, or define zones that match your failure domains (the option "
+        "zones). "
     )
     [of_others] = _quorum_check.check(quorum, best, "Do it", False, [])
     assert isinstance(of_others, dict)
     assert of_others["fix"].startswith(
-        "Do it, or name zones that really fail apart (the variable k8n_zone). "
+        "Do it, or define zones that match your failure domains (the variable k8n_zone). "
     )
 
 
@@ -182,8 +183,7 @@ def test_two_members_are_not_helped_by_other_zones() -> None:
     quorum = Quorum(("a", "b"), zones)
     found = _quorum_check.check(quorum, _quorum.propose(quorum, zones, ["a"]), "Do it", True, [])
     assert [each["fix"] for each in found if isinstance(each, dict)] == [
-        "Do it. In a cluster that runs, change members only one by one and as Kubespray's docs/operations/nodes.md "
-        "says."
+        "Do it. In a running cluster, change one member at a time, as Kubespray's docs/operations/nodes.md describes."
     ]
 
 

@@ -146,9 +146,9 @@ def test_a_host_that_is_called_like_it(build: Build) -> None:
 @pytest.mark.parametrize(
     ("value", "mistake"),
     [
-        ("198.51.100.7", "this is a text ('198.51.100.7'); expected user@address or user@address:port"),
+        ("198.51.100.7", "this is a string ('198.51.100.7'); expected user@address or user@address:port"),
         (["a@b"], "this is a list (['a@b']); expected user@address or user@address:port"),
-        ("a@b c", "this is a text ('a@b c'); expected user@address or user@address:port"),
+        ("a@b c", "this is a string ('a@b c'); expected user@address or user@address:port"),
         ("a@b:70000", "'70000' is not a port; expected 1 to 65535"),
         ("a@[::1]x", "'x' is not a port; expected 1 to 65535"),
         ("a@1.2.3.400", "'1.2.3.400' is not an IP address (Octet 400 (> 255) not permitted in '1.2.3.400')"),

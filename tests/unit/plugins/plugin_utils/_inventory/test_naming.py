@@ -131,7 +131,7 @@ def test_uses_role() -> None:
             "{ip}x",
             "master",
             [
-                "role_names: this is a text ('master'); expected a mapping such as"
+                "role_names: this is a string ('master'); expected a mapping such as"
                 " {control_plane: master, worker: node}"
             ],
         ),

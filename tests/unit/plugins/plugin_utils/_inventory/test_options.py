@@ -162,21 +162,21 @@ def test_the_environment_speaks_where_the_file_does_not(defaults: dict[str, obje
         (
             {"dedicated_etcd_from": "50", "dedicated_control_plane_from": 0},
             [
-                "dedicated_etcd_from: this is a text ('50'); expected a number of hosts, 1 or more",
+                "dedicated_etcd_from: this is a string ('50'); expected a number of hosts, 1 or more",
                 "dedicated_control_plane_from: this is a number (0); expected a number of hosts, 1 or"
                 " more",
             ],
         ),
         (
             {"allow_even_etcd": "yes"},
-            ["allow_even_etcd: this is a text ('yes'); expected true or false, without quotes"],
+            ["allow_even_etcd: this is a string ('yes'); expected true or false, without quotes"],
         ),
         (
             {"strict": 1, "compose": [], "groups": "x", "keyed_groups": {}},
             [
                 "strict: this is a number (1); expected true or false",
                 "compose: this is a list ([]); expected a mapping of variable names to expressions",
-                "groups: this is a text ('x'); expected a mapping of group names to conditions",
+                "groups: this is a string ('x'); expected a mapping of group names to conditions",
                 "keyed_groups: this is a mapping ({}); expected a list of mappings",
             ],
         ),

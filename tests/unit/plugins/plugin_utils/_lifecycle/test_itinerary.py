@@ -150,9 +150,8 @@ def test_what_the_inventory_sets_is_the_same_in_both(tmp_path: Path, folder: Pat
     ]
     said = text(stops, folder)
     assert (
-        " kube_version is '1.33.9', and Kubespray 2.31.0 has no kubeadm, kubelet and kubectl of it; it has 1.34.3 to "
-        "1.35.4. Set kube_version: 1.35.4, or take it out (each Kubespray has its own), or take "
-        in said
+        " kube_version is '1.33.9', and Kubespray 2.31.0 does not support that version; it supports 1.34.3 to "
+        "1.35.4. Set kube_version: 1.35.4, or remove it for the default, or use " in said
     )
     assert (
         " Every member must first run 3.5.26 or newer; v2.30.0 installs 3.5.21. So set etcd_version: 3.5.26, and run "
@@ -199,7 +198,7 @@ def test_an_etcd_that_depends_on_a_kubernetes_it_does_not_have_is_not_passed_ove
         release(tmp_path, "v2.31.0", new, "weave", kube_version="1.33.9"),
     ]
     assert (
-        "or take a Kubespray that has 1.33.9. Then run this again: the etcd version, and whether it can be rolled "
+        "or use a Kubespray that has 1.33.9. Then run this again: the etcd version, and whether it can be rolled "
         "back, depend on the Kubernetes version.\n" in text(stops, folder)
     )
 

@@ -127,7 +127,7 @@ def test_all_mistakes_at_once(folder: Path) -> None:
     ]
     (folder / deployed.FILE).write_text("{}")
     wrong, damaged = mistakes(folder, source="two words")
-    assert wrong == "k8n_kubespray_source is no URL and no path of a git repository."
+    assert wrong == "k8n_kubespray_source is neither the URL nor the path of a git repository."
     assert damaged.startswith(f"{folder}/.k8n/deployed.json cannot be read: it has no version")
 
 

@@ -76,25 +76,25 @@ def test_start_at_task() -> None:
 
 def test_the_same_command_of_kubespray() -> None:
     assert resume.advice("ansible-playbook site.yml -b", False, ONE_OF_TWO, kubespray=True) == [
-        "TO GO ON, fix what is said above, then run:",
+        "TO GO ON, fix the error above, then run:",
         "  ansible-playbook site.yml -b",
-        "  It is the same command: it starts from the beginning and changes only what is",
-        "  not yet as it should be.",
-        "  --start-at-task is not safe here: Kubespray's tasks need what earlier ones",
-        "  found out.",
+        "  It is the same command: it starts from the beginning and changes only what",
+        "  still needs changing.",
+        "  --start-at-task is not safe here: Kubespray's tasks depend on the results of",
+        "  earlier ones.",
         "  --limit node2 is not safe here: a host's settings need the facts of all.",
     ]
 
 
 def test_the_same_command_of_another_playbook() -> None:
     assert resume.advice("ansible-playbook x.yml", True, ONE_OF_TWO, kubespray=False) == [
-        "TO GO ON, fix what is said above, then run:",
+        "TO GO ON, fix the error above, then run:",
         "  ansible-playbook x.yml",
         "  HIDDEN stands for a value that looks secret: give it again.",
-        "  It is the same command: it starts from the beginning, and what is done stays",
-        "  done as far as the playbook is idempotent. --start-at-task and --limit are",
-        "  left out: they are safe only where no task needs another host or what an",
-        "  earlier task found out.",
+        "  It is the same command: it starts from the beginning, and completed work is",
+        "  kept if the playbook is idempotent. --start-at-task and --limit are left out:",
+        "  they are safe only if no task depends on another host or on an earlier task's",
+        "  result.",
     ]
 
 
@@ -103,10 +103,10 @@ def test_a_shorter_command_where_it_is_safe() -> None:
         "ansible-playbook x.yml", False, ONE_OF_TWO, kubespray=False, limit=True, start=True
     )
     assert lines == [
-        "TO GO ON, fix what is said above, then run:",
+        "TO GO ON, fix the error above, then run:",
         "  ansible-playbook x.yml --limit node2 --start-at-task 'Run it'",
-        "  The other hosts are done, and no task looks at another host.",
-        "  Nothing that comes before this task is needed after it.",
+        "  The other hosts are done, and no task depends on another host.",
+        "  Later tasks do not depend on the skipped ones.",
     ]
 
 
@@ -133,9 +133,9 @@ def test_a_wait_that_would_come_again_is_left_out() -> None:
     lines = resume.advice("ansible-playbook c.yml -b", False, NOT_READY, kubespray=True, waits=True)
     assert lines[1:5] == [
         "  ansible-playbook c.yml -b -e control_plane_node_become_ready_tries=0",
-        "  Where the network plugin is not there yet, Kubespray would wait again for",
-        "  nodes that only the plugin makes Ready, and which it installs later: the",
-        "  variable leaves that wait out.",
+        "  If the network plugin is not installed yet, Kubespray would wait for Ready",
+        "  nodes before installing it, and time out again. The added variable skips that",
+        "  wait.",
     ]
 
 
@@ -157,5 +157,5 @@ def test_what_the_shell_had_ready_is_given_again() -> None:
         "x -i /dev/fd/63", False, ONE_OF_TWO, kubespray=True, once=["/dev/fd/63"], columns=200
     )
     assert lines[2] == (
-        "  /dev/fd/63 is what the shell had ready for this run only: give it as you typed it."
+        "  /dev/fd/63 is temporary shell input, valid only for this run: use what you originally typed."
     )

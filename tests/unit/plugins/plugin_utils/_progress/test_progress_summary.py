@@ -79,7 +79,7 @@ def test_all_hosts_unreachable_is_said_loudly() -> None:
     state.unreachable = dict.fromkeys(("node1", "node2", "node10"), "Task a")
     head = closing(state, count, LOG, [], columns=100)[0][0].splitlines()
     assert head[-1] == (
-        "ALL 3 HOSTS ARE UNREACHABLE: whatever came after that did not happen on any of them."
+        "ALL 3 HOSTS ARE UNREACHABLE: the remaining tasks did not run on any of them."
     )
 
 
@@ -88,7 +88,7 @@ def test_the_only_host_unreachable() -> None:
     state.hosts = {"node1"}
     state.unreachable = {"node1": "Task a"}
     head = closing(state, count, LOG, [])[0][0].splitlines()
-    assert head[-1] == "node1 IS UNREACHABLE: whatever came after that did not happen."
+    assert head[-1] == "node1 IS UNREACHABLE: the remaining tasks did not run."
 
 
 def test_broken_off() -> None:

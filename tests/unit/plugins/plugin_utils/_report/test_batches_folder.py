@@ -150,9 +150,10 @@ def test_hosts_of_the_same_name_in_another_inventory_are_others(folder: Path) ->
     assert list(found.results["probes"]) == ["a", "b", "c"]
     [other] = found.missing
     assert other.startswith(
-        "Batch 2 looked at d at another address than this inventory has. If the folder is another cluster's, give "
-        "another k8n_batches_dir.\nOtherwise run on the control node:\n  ansible-playbook -i /i "
-        "k8n.cluster.preflight --limit @"
+        "Batch 2 checked d at a different address than this inventory has. If the directory belongs to another "
+        "cluster, give another k8n_batches_dir.\n"
+        "Otherwise run on the control node:\n"
+        "  ansible-playbook -i /i k8n.cluster.preflight --limit @"
     )
 
 
@@ -381,6 +382,6 @@ def test_of_other_playbooks_there_is_nothing_to_merge(tmp_path: Path) -> None:
     with pytest.raises(MistakesError) as raised:
         batches.read(tmp_path, HOSTS, NOW)
     assert str(raised.value) == (
-        f"- The batches of {tmp_path}/batches.json run reboot.yml, of which nothing can be merged. That is possible "
-        "with k8n.cluster.preflight, k8n.cluster.verify, k8n.cluster.audit."
+        f"- The batches of {tmp_path}/batches.json run reboot.yml, whose results cannot be merged. Merging supports "
+        "k8n.cluster.preflight, k8n.cluster.verify, k8n.cluster.audit."
     )

@@ -119,7 +119,7 @@ def test_levels_of_some_hosts_and_how_much_was_measured_between_them_are_in_the_
     }
     text = " ".join(page(data).split())
     assert "4 of 4 tried ports are open, on all 2 pairs of hosts. The clocks are" in text
-    assert "Levels of a alone" in text
+    assert "Check levels specific to a" in text
 
 
 def test_junit_and_the_summary_have_what_passed_of_no_host() -> None:
@@ -183,8 +183,8 @@ def test_nothing_that_a_host_says_is_markup() -> None:
 
 def test_the_page_says_it_all_without_script() -> None:
     text = page(document(small()))
-    assert "Nothing is left that the role prepare does not fix" in text
-    for said in (SLOW["message"], DNS["message"], DNS["fix"], "0 of 1 host with nothing wrong."):
+    assert "The prepare role fixes all remaining blocking findings" in text
+    for said in (SLOW["message"], DNS["message"], DNS["fix"], "0 of 1 host without findings."):
         assert said in text
 
 
@@ -194,8 +194,8 @@ def test_the_page_says_it_all_without_script() -> None:
         ("preflight", (), "Kubespray may start"),
         ("preflight", (DNS,), "Kubespray may start"),
         ("preflight", (SLOW,), "1 problem to fix before Kubespray may start"),
-        ("verify", (), "The cluster is what the inventory says"),
-        ("verify", (DNS,), "The cluster is what the inventory says"),
+        ("verify", (), "The cluster matches the inventory"),
+        ("verify", (DNS,), "The cluster matches the inventory"),
         ("verify", (SLOW, SLOW), "2 problems of the cluster to fix"),
     ],
 )
@@ -251,11 +251,13 @@ def test_kubespray_may_start_is_said_only_where_all_that_could_stop_it_is_known(
 
     kubespray = {"Kubespray": "2.31.0"}
     assert headline({}) == (
-        "Nothing blocks, but Kubespray is not installed, so that what it asks for is not known"
+        "No blocking findings, but Kubespray is not installed, so its requirements were not checked"
     )
-    assert headline(kubespray, "swap_on") == "Nothing blocks, but 1 that could is unknown"
+    assert (
+        headline(kubespray, "swap_on") == "No blocking findings, but 1 required check could not run"
+    )
     assert headline(kubespray, "swap_on", "port_taken", "locale_missing") == (
-        "Nothing blocks, but 2 that could are unknown"
+        "No blocking findings, but 2 required checks could not run"
     )
     # One that would only warn.
     assert headline(kubespray, "locale_missing") == "Kubespray may start"

@@ -50,7 +50,7 @@ def test_what_is_no_probe_is_a_row_that_blocks(result: object, said: str) -> Non
         block(
             "probe_failed",
             f"The check did not run: {said}",
-            "Fix what the failed task of this host says above, or run it again with -vvv on this host.",
+            "Fix the error of this host's failed task above, or run it again with -vvv on this host.",
         )
     ]
 
@@ -86,7 +86,7 @@ def test_a_check_between_hosts_that_did_not_run(result: dict[str, Any], failed: 
     wanted = block(
         "between_failed",
         "A check between the hosts did not run: no",
-        "Fix what its failed task says above, or run it again with -vvv.",
+        "Fix the error of the failed task above, or run it again with -vvv.",
     )
     assert [row.problem for row in report.rows] == ([wanted] if failed else [])
 
@@ -142,7 +142,7 @@ def test_a_check_of_the_controller_or_the_inventory_that_did_not_run() -> None:
         block(
             "controller_unknown",
             "The check of the control node did not run: it returned nothing",
-            "Fix what its failed task says above.",
+            "Fix the error of the failed task above.",
         ),
         block(
             "etcd_members",

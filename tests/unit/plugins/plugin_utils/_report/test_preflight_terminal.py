@@ -17,13 +17,13 @@ from preflight_sample import DNS, SLOW, hostile, large, peers, probed
 def test_the_worst_host_comes_first_and_its_rows_stay_together() -> None:
     report = model.build({"a": probed(DNS), "b": probed(DNS, SLOW), "c": probed()}, {})
     assert table(report, 80) == (
-        "PREFLIGHT: 1 of 3 hosts with nothing wrong. Found: 1 that blocks, 2 warnings.\n"
+        "PREFLIGHT: 1 of 3 hosts without findings. Found: 1 blocking, 2 warnings.\n"
         "\n"
         "HOST           FIX  FOUND\n"
         "b     block      1  sudo_slow: One sudo takes 20.0 s.\n"
         "a, b  warn       2  hostname_not_in_hosts: Not in /etc/hosts.\n"
         "\n"
-        "Nothing wrong on: c.\n"
+        "No findings on: c.\n"
         "\n"
         "FIXES, in this order:\n"
         "1. Run k8n.cluster.prepare.\n"
@@ -37,13 +37,13 @@ def test_all_well_is_short() -> None:
     report = model.build(
         {"a": probed(passed=["swap_on", "sudo_slow"]), "b": probed(passed=["swap_on"])}, {}
     )
-    assert table(report, 80) == ("PREFLIGHT: 2 of 2 hosts with nothing wrong.\nChecks: 3 passed.")
+    assert table(report, 80) == ("PREFLIGHT: 2 of 2 hosts without findings.\nChecks: 3 passed.")
 
 
 def test_what_prepare_fixes_has_no_fix_of_its_own() -> None:
     report = model.build({"a": probed(SLOW)}, {"a": ["own_name_lookup"]})
     assert table(report, 80) == (
-        "PREFLIGHT: 0 of 1 host with nothing wrong. Found: 1 that prepare fixes.\n"
+        "PREFLIGHT: 0 of 1 host without findings. Found: 1 that prepare fixes.\n"
         "\n"
         "HOST           FIX  FOUND\n"
         "a     prepare       sudo_slow: One sudo takes 20.0 s."
@@ -60,11 +60,11 @@ def test_what_did_not_pass_and_is_no_problem_is_said() -> None:
     )
     report = model.build({"a": probe, "b": probe}, {}, run=run)
     assert table(report, 100) == (
-        "PREFLIGHT: 2 of 2 hosts with nothing wrong. 10 checks could not be made: sudo does not work.\n"
+        "PREFLIGHT: 2 of 2 hosts without findings. 10 checks could not run: sudo does not work.\n"
         "Checks: 0 passed, 10 unknown.\n"
         "Unknown on a, b: w, x, y and 1 more. sudo does not work.\n"
         "1 check switched off: swap_on.\n"
-        "1 check with another level: zone_loss block.\n"
+        "1 check with a custom level: zone_loss block.\n"
         "Left out of this run: n[7-8]; nothing is known of them, nor of their connections."
     )
 
@@ -74,9 +74,9 @@ def test_levels_that_only_some_hosts_have_are_said_with_them() -> None:
     run = model.Run(levels={"zone_loss": "block"}, host_levels=own)
     text = table(model.build(dict.fromkeys("abc", probed()), {}, run=run), 100)
     assert text.split("\n")[1:] == [
-        "1 check with another level: zone_loss block.",
-        "Levels of a alone: memory_low warn, swap_on off.",
-        "Levels of b alone: none but the default ones.",
+        "1 check with a custom level: zone_loss block.",
+        "Check levels specific to a: memory_low warn, swap_on off.",
+        "Check levels specific to b: the defaults.",
     ]
 
 
@@ -86,8 +86,8 @@ def test_levels_that_only_some_hosts_have_are_said_with_them() -> None:
         (peers(4), "24 of 24 tried ports are open, on all 12 pairs of hosts."),
         (
             peers(3, 497),
-            "8,958 of 8,958 tried ports are open, on 4,479 of 249,500 pairs of hosts: control plane and etcd in "
-            "full, each of 497 workers with 3 of those and 3 workers.",
+            "8,958 of 8,958 tried ports are open, on 4,479 of 249,500 pairs of hosts: all control plane and etcd "
+            "hosts with each other, and each of 497 workers with 3 of those and 3 workers.",
         ),
         # Nothing of which could be a sample: the missing pairs are those of hosts that are unknown themselves.
         (
@@ -126,7 +126,7 @@ def test_no_line_is_wider_than_asked_for_and_long_names_are_whole() -> None:
 
 def test_hundreds_of_hosts_are_a_screen() -> None:
     text = table(large(500, 90), 80)
-    assert text.startswith("PREFLIGHT: 428 of 500 hosts with nothing wrong. Found: 72 warnings.")
+    assert text.startswith("PREFLIGHT: 428 of 500 hosts without findings. Found: 72 warnings.")
     assert len(text.split("\n")) < 40
     assert max(len(line) for line in text.split("\n")) <= 80
 
@@ -155,9 +155,9 @@ def test_the_second_report_of_a_run_says_what_has_changed_and_what_is_left() -> 
         {"a": probed(DNS, passed=["sudo_slow"]), "b": probed(DNS, mount, swap)}, {}
     )
     assert table(second, 100, before) == (
-        "PREFLIGHT: 0 of 2 hosts with nothing wrong. Found: 1 that blocks, 3 warnings.\n"
-        "Since the first look: sudo_slow on a is gone.\n"
-        "Still there, with the fixes above: hostname_not_in_hosts on a, b.\n"
+        "PREFLIGHT: 0 of 2 hosts without findings. Found: 1 blocking, 3 warnings.\n"
+        "Since the first preflight: sudo_slow on a is gone.\n"
+        "Still unresolved (see the fixes above): hostname_not_in_hosts on a, b.\n"
         "\n"
         "HOST           FIX  FOUND\n"
         "b     block      1  mount_noexec: /var is noexec.\n"
@@ -171,7 +171,7 @@ def test_the_second_report_of_a_run_says_what_has_changed_and_what_is_left() -> 
         "\n"
         "Checks: 1 passed."
     )
-    assert "Since the first look" not in table(second, 100, [])
+    assert "Since the first preflight" not in table(second, 100, [])
 
 
 def test_what_nobody_could_look_at_again_is_not_said_to_be_gone() -> None:
@@ -187,8 +187,8 @@ def test_what_nobody_could_look_at_again_is_not_said_to_be_gone() -> None:
         {},
     )
     assert (
-        table(second, 100, before).splitlines()[2]
-        == "Since the first look: sudo_slow on a is gone."
+        table(second, 100, before).splitlines()[1]
+        == "Since the first preflight: sudo_slow on a is gone."
     )
 
 
@@ -196,9 +196,7 @@ def test_the_headline_counts_what_is_unknown_and_says_why() -> None:
     unknown = [{"id": name, "reason": "No root."} for name in ("x", "y")]
     one = model.build({"a": probed(unknown=unknown)}, {})
     assert table(one, 200).splitlines()[0] == (
-        "PREFLIGHT: 1 of 1 host with nothing wrong. 2 checks could not be made: No root."
+        "PREFLIGHT: 1 of 1 host without findings. 2 checks could not run: No root."
     )
     other = model.build({"a": probed(unknown=[*unknown, {"id": "z", "reason": "No idea."}])}, {})
-    assert (
-        table(other, 200).splitlines()[0].endswith("3 checks could not be made, mostly: No root.")
-    )
+    assert table(other, 200).splitlines()[0].endswith("3 checks could not run, mostly: No root.")

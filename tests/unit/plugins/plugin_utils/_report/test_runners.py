@@ -96,7 +96,7 @@ def test_which_fact_cache_others_may_reach(plugin: str, connection: str, shared:
         (
             "reboot.yml",
             True,
-            "which may change hosts, and where a machine is lost its batch runs twice. Run",
+            "which may change hosts, and a batch runs twice if its runner is lost. Run",
         ),
         (
             batches.AUDIT,
@@ -166,7 +166,7 @@ def share(
 def test_a_machine_that_is_lost_gives_its_batch_back(here: Path) -> None:
     left, ran, said = share(here, ["r1", "r2"], {"r1": "No route to host"})
     assert (left, ran) == ([], {"1": "r2", "2": "r2"})
-    assert "LOST: r1: No route to host. It gives batch 1 back." in said
+    assert "LOST: r1: No route to host. Its batch 1 is queued again." in said
     assert said[-1] == "2 of 2 batches | 0:00"
 
 
@@ -247,7 +247,7 @@ def test_why_a_machine_is_lost(here: Path, tmp_path: Path) -> None:
     )
     assert sender.run("sh -c 'cat > /dev/null'", job) == "its connection ended"
     assert sender.run("sh -c 'cat > /dev/null; echo Welcome to r1'", job) == (
-        "it breaks off, or is not ansible-runner, at 'Welcome to r1'"
+        "its output is truncated or not from ansible-runner, at 'Welcome to r1'"
     )
     assert not (here / "batches/1/preflight.json").exists()
 
@@ -311,7 +311,7 @@ def test_a_machine_decides_no_place_where_something_is_written(here: Path, tmp_p
 def test_what_no_runner_says_ends_in_no_traceback(said: str) -> None:
     found = received.receive(io.BytesIO(said.encode()), ["rc"], print)
     assert found.files == {}
-    assert found.why.startswith("it breaks off, or is not ansible-runner, at ")
+    assert found.why.startswith("its output is truncated or not from ansible-runner, at ")
 
 
 def test_an_archive_that_ansible_runner_does_not_write_is_not_unpacked() -> None:

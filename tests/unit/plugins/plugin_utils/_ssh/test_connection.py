@@ -150,7 +150,8 @@ def test_a_shell_that_runs_nothing(monkeypatch, transport):
     assert caught.value.as_problem("server") == problem_of(
         "probe_failed",
         "block",
-        "The login server is accepted, but its shell does not run commands: This account is currently not available.",
+        "The SSH user server is accepted, but its shell does not run commands: This account is currently not "
+        "available.",
         Fix(
             "Give the user a shell, and make sure that its profile files neither print nor exit in non-interactive "
             "sessions.",
@@ -160,7 +161,7 @@ def test_a_shell_that_runs_nothing(monkeypatch, transport):
 
 
 def test_a_shell_that_says_nothing(monkeypatch):
-    with pytest.raises(ShellError, match="it said nothing and ended with 7"):
+    with pytest.raises(ShellError, match="it gave no output and exited with status 7"):
         measure(Connection("ssh"), Shell(monkeypatch, stdout="", rc=7), 3, True, through_channel)
 
 
@@ -176,7 +177,7 @@ def test_an_expired_password():
 def test_an_unknown_login():
     message = ShellError("no").as_problem(None)["message"]
 
-    assert message == "The login is accepted, but its shell does not run commands: no."
+    assert message == "The SSH user is accepted, but its shell does not run commands: no."
 
 
 @pytest.mark.parametrize(

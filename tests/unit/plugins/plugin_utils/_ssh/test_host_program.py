@@ -87,21 +87,21 @@ HEARS = "; exec >&-; cat > /dev/null"
         (":" + HEARS, "the channel was closed"),
         (MARK + ":" + HEARS, "the channel was closed"),
         ("echo k8n-cluster-python not found" + HEARS, "the channel was closed"),
-        (MARK + "echo I am Python; " + SAY + ":" + HEARS, "something else was said first"),
+        (MARK + "echo I am Python; " + SAY + ":" + HEARS, "unexpected output came first"),
         (
             MARK + "sleep 0.5; echo I am Python; " + SAY + ":" + HEARS,
-            "something else was said first",
+            "unexpected output came first",
         ),
         (program.remote_command("/no/python3", "", "") + HEARS, "the channel was closed"),
-        (ECHO + ":" + HEARS, "what came is no JSON"),
-        (ECHO + "echo garbage" + HEARS, "what came is no JSON"),
+        (ECHO + ":" + HEARS, "the response is not JSON"),
+        (ECHO + "echo garbage" + HEARS, "the response is not JSON"),
         (
             ECHO + "head -c 2000000 /dev/zero & :" + HEARS,
             "more than 1048576 bytes came through the channel",
         ),
         (ECHO + "cat > /dev/null", "no answer came through the channel"),
-        (ECHO + "echo []" + HEARS, "what came is not an answer"),
-        (ECHO + """echo '{"measured": 1}'""" + HEARS, "what came is not an answer"),
+        (ECHO + "echo []" + HEARS, "the response has an unexpected format"),
+        (ECHO + """echo '{"measured": 1}'""" + HEARS, "the response has an unexpected format"),
     ],
 )
 def test_anything_else_is_an_error(remote: str, reason: str) -> None:

@@ -123,10 +123,10 @@ def deep(levels: int) -> Any:
 @pytest.mark.parametrize(
     ("value", "text"),
     [
-        (bomb(), "more than 1000000 values, counting each as often as it is named (*NAME)"),
+        (bomb(), "more than 1000000 values, after expanding YAML aliases (*NAME)"),
         (
             bomb("mapping"),
-            "more than 1000000 values, counting each as often as it is named (*NAME)",
+            "more than 1000000 values, after expanding YAML aliases (*NAME)",
         ),
         (endless(), "a list or mapping that holds itself (*NAME)"),
         (deep(MOST_DEPTH + 1), "more than 100 levels of lists and mappings within each other"),

@@ -110,9 +110,9 @@ def test_unknown_ids_are_named_with_what_was_meant() -> None:
     [
         (
             "no",
-            "-e ignore_assert_errors=no is the text 'no', not a boolean. Kubespray tests it with "
-            "`when: not ignore_assert_errors`, and any text that is not empty is true there: every one of its checks "
-            "would be off. Leave it out; nothing fails on this cluster.",
+            "-e ignore_assert_errors=no is the string 'no', not a boolean. Kubespray tests it with `when: not "
+            "ignore_assert_errors`, and any non-empty string is true there: every one of its checks would be off. "
+            "Leave it out; nothing fails on this cluster.",
         ),
         (
             True,
@@ -121,7 +121,7 @@ def test_unknown_ids_are_named_with_what_was_meant() -> None:
         ),
         (
             0,
-            "-e ignore_assert_errors=0 would beat what k8n_waivers decides. "
+            "-e ignore_assert_errors=0 would override k8n_waivers. "
             "Leave it out; nothing fails on this cluster.",
         ),
     ],
@@ -132,18 +132,18 @@ def test_ignore_assert_errors_as_an_extra_variable(given: object, said: str) -> 
 
 def test_nobody_is_told_that_nothing_fails_where_a_check_is_unknown() -> None:
     assert decide.switch_given(0, decide.decide([PASSING, UNKNOWN], [])).endswith(
-        "Leave it out; of the checks that can be made beforehand none fails on this cluster."
+        "Leave it out; no check that can be evaluated before the run fails on this cluster."
     )
 
 
 def test_the_switch_is_answered_with_the_waivers_of_this_cluster() -> None:
     assert decide.switch_given(True, decide.decide([FAILING], [])).endswith(
-        "Leave it out; what accepts the failures of this cluster, and no others, stands above."
+        "Leave it out; the waivers for exactly this cluster's failures are shown above."
     )
     waived = decide.decide([FAILING], [waiver("small")])
     assert decide.switch_given(False, waived) == (
-        "-e ignore_assert_errors=False would beat what k8n_waivers decides. "
-        "Leave it out; your k8n_waivers accept all that fails on this cluster."
+        "-e ignore_assert_errors=False would override k8n_waivers. "
+        "Leave it out; your k8n_waivers already cover every failing check on this cluster."
     )
 
 
@@ -175,8 +175,8 @@ def test_everything_that_stops_is_shown_with_the_waivers_that_would_accept_it() 
         "         roles/x/tasks/main.yml:7\n"
         "\n"
         "Kubespray does not start: 1 of its checks would stop it and 1 cannot be known\n"
-        "before the run, and no waiver names them. Correct them as said above, or waive\n"
-        "them by name in k8n_waivers.\n"
+        "before the run, and no waiver names them. Correct them as described above, or\n"
+        "waive them by name in k8n_waivers.\n"
         "\n"
         "  To accept exactly this, for this run only:  -e "
         '\'{"k8n_waivers": ["small", "ask_the_cluster"]}\''
@@ -189,11 +189,10 @@ def test_no_waiver_is_offered_for_what_nobody_has_looked_at() -> None:
     decision = decide.decide(gates, [])
     assert " ".join(text.audit(gates, decision, "2.31.0", 80).split()).endswith(
         "Kubespray does not start: 1 of its checks would stop it and 1 cannot be known before the run, and no waiver "
-        "names them. Fix first what kept the facts of n2, n3 from being gathered; the failed task above says what "
-        "that was."
+        "names them. First fix fact gathering on n2, n3; see the failed task above."
     )
     assert decide.switch_given(True, decision).endswith(
-        "Leave it out; fix what the report above names first."
+        "Leave it out; first fix the failures in the report above."
     )
 
 
@@ -233,8 +232,8 @@ def test_what_no_waiver_helps_against_blocks_and_is_not_offered(failing: dict[st
     assert not decision.ignore_assert_errors
     shown = " ".join(text.audit([failing], decide.decide([failing], []), "2.31.0", 80).split())
     assert shown.endswith(
-        "Kubespray does not start: 1 of its checks would stop it, and no waiver names it. Correct it as said above; no "
-        "waiver can accept it."
+        "Kubespray does not start: 1 of its checks would stop it, and no waiver names it. Correct it as described "
+        "above; no waiver can accept it."
     )
 
 
@@ -244,7 +243,7 @@ def test_the_waivers_offered_leave_out_what_they_do_not_help_against() -> None:
     assert shown.endswith("""this run only:  -e '{"k8n_waivers": ["small"]}'""")
     assert "waive them by name in k8n_waivers, except options, which no waiver can accept." in shown
     assert (
-        "1 that ignore_assert_errors would switch off. 0 pass, 0 do not apply here, 1 fail. Of the 1 that nothing"
+        "1 that ignore_assert_errors would switch off. 0 pass, 0 do not apply here, 1 fail. Of the 1 that cannot"
         in shown
     )
 
@@ -254,15 +253,15 @@ def test_an_unknown_one_that_nothing_switches_off_needs_no_waiver() -> None:
     assert decide.decide([FAILING, later], [waiver("small")]).ignore_assert_errors
     shown = text.audit([PASSING, later], decide.decide([PASSING, later], []), "2.31.0", 300)
     assert (
-        "Of the 1 that nothing switches off, 0 pass, 0 do not apply here, 0 fail, 1 cannot be known before the run.\n"
+        "Of the 1 that cannot be disabled, 0 pass, 0 do not apply here, 0 fail, 1 cannot be known before the run.\n"
         in shown
     )
 
 
 def test_a_waiver_of_what_nothing_switches_off_is_refused() -> None:
     assert decide.unknown_ids([FAILING, FIXED], [waiver("options")], "2.31.0") == [
-        "k8n_waivers: Kubespray 2.31.0 makes the check 'options' whatever ignore_assert_errors is, so that no waiver "
-        "helps; correct what fails it."
+        "k8n_waivers: Kubespray 2.31.0 runs the check 'options' regardless of ignore_assert_errors, so it cannot be "
+        "waived; fix its cause."
     ]
 
 
@@ -304,8 +303,7 @@ def test_a_fault_of_two_assertions_is_one_entry() -> None:
     assert text.audit(SMALL, decision, "2.31.0", 200) == (
         "KUBESPRAY'S OWN CHECKS: Kubespray 2.31.0 has 2 that ignore_assert_errors would switch off. 0 pass, 0 do not "
         "apply here, 2 fail.\n"
-        "\n"
-        "FAILS    memory_low: Stop_if_memory_is_too_small_for_nodes; "
+        "\nFAILS    memory_low: Stop_if_memory_is_too_small_for_nodes; "
         "Stop_if_memory_is_too_small_for_control_plane_nodes\n"
         "         wanted: memory >= 1024\n"
         "         on n1: memory is 900\n"
@@ -314,11 +312,9 @@ def test_a_fault_of_two_assertions_is_one_entry() -> None:
         "         It matters. fix: Fix it.\n"
         "         roles/x/tasks/main.yml:7\n"
         "         roles/x/tasks/main.yml:7\n"
-        "\n"
-        "Kubespray does not start: 1 of its checks would stop it, and no waiver names it. Correct it as said above, or "
-        "waive it by name in k8n_waivers.\n"
-        "\n"
-        '  To accept exactly this, for this run only:  -e \'{"k8n_waivers": ["memory_low"]}\''
+        "\nKubespray does not start: 1 of its checks would stop it, and no waiver names it. Correct it as described "
+        "above, or waive it by name in k8n_waivers.\n"
+        '\n  To accept exactly this, for this run only:  -e \'{"k8n_waivers": ["memory_low"]}\''
     )
 
 
@@ -357,7 +353,7 @@ def test_a_level_accepts_a_failure_on_the_hosts_that_have_it() -> None:
     assert decide.decide([FAILING], [level("small", "n1")]).in_the_way == ["small"]
     accepted = decide.decide(SMALL, [level("memory_low", "n1")])
     assert decide.switch_given(False, accepted).endswith(
-        "your k8n_checks accept all that fails on this cluster."
+        "your k8n_checks already cover every failing check on this cluster."
     )
 
 

@@ -66,37 +66,37 @@ def test_whose_word_it_is() -> None:
         (
             "true",
             [
-                "k8n_waivers: this is a boolean (True); wanted a list of ids, or of mappings with check, "
+                "k8n_waivers: this is a boolean (True); expected a list of ids, or of mappings with check, "
                 "reason and until."
             ],
         ),
         (
             "{check: even_etcd}",
             [
-                "k8n_waivers: this is a mapping ({'check': 'even_etcd'}); wanted a list of ids, or of mappings with "
+                "k8n_waivers: this is a mapping ({'check': 'even_etcd'}); expected a list of ids, or of mappings with "
                 "check, reason and until."
             ],
         ),
         (
             "even_etcd,",
-            ["k8n_waivers[1]: the id is empty; wanted the id of a check, such as even_etcd."],
+            ["k8n_waivers[1]: the id is empty; expected the id of a check, such as even_etcd."],
         ),
         (
             "[7, ' ', null]",
             [
-                "k8n_waivers[0]: this is a number (7); wanted the id of a check, such as even_etcd, or a mapping with "
+                "k8n_waivers[0]: this is a number (7); expected the id of a check, such as even_etcd, or a mapping with "
                 "check, reason and until.",
-                "k8n_waivers[1]: the id is empty; wanted the id of a check, such as even_etcd.",
-                "k8n_waivers[2]: this is nothing; wanted the id of a check, such as even_etcd, or a mapping with "
+                "k8n_waivers[1]: the id is empty; expected the id of a check, such as even_etcd.",
+                "k8n_waivers[2]: this is nothing; expected the id of a check, such as even_etcd, or a mapping with "
                 "check, reason and until.",
             ],
         ),
         (
             "[{reason: why}, {check: ''}, {check: [even_etcd]}]",
             [
-                "k8n_waivers[0]: check is missing; wanted the id of a check, such as even_etcd.",
-                "k8n_waivers[1].check: the id is empty; wanted the id of a check, such as even_etcd.",
-                "k8n_waivers[2].check: this is a list (['even_etcd']); wanted the id of a check, such as even_etcd.",
+                "k8n_waivers[0]: check is missing; expected the id of a check, such as even_etcd.",
+                "k8n_waivers[1].check: the id is empty; expected the id of a check, such as even_etcd.",
+                "k8n_waivers[2].check: this is a list (['even_etcd']); expected the id of a check, such as even_etcd.",
             ],
         ),
         (
@@ -110,23 +110,23 @@ def test_whose_word_it_is() -> None:
         (
             "[a, {check: even_etcd, reason: 5, until: soon}]",
             [
-                "k8n_waivers[1].reason: this is a number (5); wanted a text.",
-                "k8n_waivers[1].until: this is a text ('soon'); wanted a day such as 2026-12-31.",
+                "k8n_waivers[1].reason: this is a number (5); expected a string.",
+                "k8n_waivers[1].until: this is a string ('soon'); expected a date such as 2026-12-31.",
             ],
         ),
         (
             "[{check: even_etcd, until: '2026-02-30'}, {check: b, until: 20261231}, {check: c, until: '20261231'}]",
             [
-                "k8n_waivers[0].until: this is a text ('2026-02-30'); wanted a day such as 2026-12-31.",
-                "k8n_waivers[1].until: this is a number (20261231); wanted a day such as 2026-12-31.",
-                "k8n_waivers[2].until: this is a text ('20261231'); wanted a day such as 2026-12-31.",
+                "k8n_waivers[0].until: this is a string ('2026-02-30'); expected a date such as 2026-12-31.",
+                "k8n_waivers[1].until: this is a number (20261231); expected a date such as 2026-12-31.",
+                "k8n_waivers[2].until: this is a string ('20261231'); expected a date such as 2026-12-31.",
             ],
         ),
         (
             "[{check: even_etcd, until: 2026-01-31}]",
             [
-                "k8n_waivers[0]: the waiver of even_etcd ended on 2026-01-31. "
-                "Extend its until, or take it out and fix what it waives."
+                "k8n_waivers[0]: the waiver of even_etcd expired on 2026-01-31. Set a later until date, or fix the "
+                "problem and remove the waiver."
             ],
         ),
     ],

@@ -141,9 +141,7 @@ def test_containers_of_one_machine_share_its_uuid_and_that_is_no_problem() -> No
 @pytest.mark.parametrize("uuid", ["03000200-0400-0500-0006-000700080009", "Not Settable", None])
 def test_what_firmware_has_for_a_uuid_is_not_one(uuid: str | None) -> None:
     found = judged({f"n{number}": identity(number, product_uuid=uuid) for number in (1, 2)})
-    reason = (
-        "The host did not say the product UUID: it has none of its own, or only root may read it."
-    )
+    reason = "The host did not report the product UUID: it has none of its own, or only root may read it."
     assert found["n1"] == [Unknown("product_uuid_duplicate", reason)]
 
 
@@ -161,7 +159,7 @@ def test_nothing_known_of_a_host_is_no_pass() -> None:
         Unknown(check.id, "Nothing is known of the host's identity.") for check in clones.CHECKS
     ]
     assert found["n2"] == []
-    assert Unknown("machine_id_duplicate", "The host did not say the machine-id.") in found["n3"]
+    assert Unknown("machine_id_duplicate", "The host did not report the machine-id.") in found["n3"]
 
 
 def test_one_host_has_none_to_be_compared_with() -> None:

@@ -10,7 +10,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.between_hosts.
     AgentError,
 )
 
-STRANGE = "it answered something other than what was asked"
+STRANGE = "it returned an unexpected response"
 
 
 def test_a_line_is_an_object():

@@ -69,8 +69,8 @@ def test_one_port_from_one_host():
             "message": "TCP 2380 (etcd peers) of this host (10.1.1.1) cannot be reached from b: no answer, as when a "
             "firewall drops the packets (wanted: open).",
             # No chain of the host is known that drops it: no command, since that chain need not exist.
-            "fix": "Let 2380/tcp from 10.1.2.1 to 10.1.1.1 through wherever it ends: in a security group, a router or "
-            "firewall on the way, or a firewall of a.",
+            "fix": "Allow 2380/tcp from 10.1.2.1 to 10.1.1.1 in security groups, in routers and firewalls on the "
+            "path, and in the firewall of a.",
         }
     ]
     assert problems("b", found) == []
@@ -112,7 +112,7 @@ def test_different_results_are_different_findings():
 
     assert said == [
         "refused, as when a firewall rejects it (wanted: open).",
-        "the network says that there is no way, as firewalls and routers do (wanted: open).",
+        "no route, as reported by a firewall or router (wanted: open).",
         "something other than this host answers, such as a proxy or a host with the same address (wanted: open).",
     ]
 
@@ -154,7 +154,7 @@ def test_rules_for_ipv4_have_no_part_in_ipv6():
 
     (problem,) = problems("a", found)
 
-    assert problem["fix"].startswith("Let 2380/tcp from fd00::2 to 10.1.1.1 through")
+    assert problem["fix"].startswith("Allow 2380/tcp from fd00::2 to 10.1.1.1 in")
 
 
 def test_many_hosts_are_named_by_their_networks():
@@ -202,7 +202,7 @@ def test_a_host_that_reaches_nobody_is_the_one_to_fix():
     (problem,) = problems("a", found)
     assert problem["message"] == (
         "This host (10.1.1.1) reaches no port of b, c, which others reach: no answer, as when a firewall drops the "
-        "packets; the network says that there is no way, as firewalls and routers do (wanted: open)."
+        "packets; no route, as reported by a firewall or router (wanted: open)."
     )
     assert problem["fix"].startswith("Fix the routes of a and let its firewall")
 
@@ -221,8 +221,8 @@ def test_what_could_not_be_tried():
     assert list(judge("a", found)) == [
         Unknown(
             "port_blocked",
-            "TCP 2380 (etcd peers) could not be tried: only root may listen there, and the login has no sudo without "
-            "a password.",
+            "TCP 2380 (etcd peers) could not be tried: only root may listen there, and the SSH user has no "
+            "passwordless sudo.",
         ),
         Unknown(
             "port_blocked",
@@ -244,7 +244,7 @@ def test_nobody_tried():
 @pytest.mark.parametrize(
     ("names", "known", "reason"),
     [
-        ("ab", [], "The settings name no port: without Kubespray they are not known."),
+        ("ab", [], "The required ports are unknown, because Kubespray's settings list none."),
         ("a", PORTS, "There is no other host."),
     ],
 )

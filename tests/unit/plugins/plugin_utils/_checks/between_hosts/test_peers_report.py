@@ -89,9 +89,12 @@ def test_all_is_well():
 
 
 def test_a_host_without_an_agent_passes_nothing():
-    found = judged(measured({"c": "before"}), {"d": "its connection is local"})
+    found = judged(measured({"c": "before"}), {"d": "its connection type is local"})
 
-    for name, reason in (("c", "the connection to it broke"), ("d", "its connection is local")):
+    for name, reason in (
+        ("c", "the connection to it broke"),
+        ("d", "its connection type is local"),
+    ):
         said = f"Nothing was measured between this host and the others: {reason}."
         assert found["hosts"][name] == {
             "problems": [],
@@ -107,16 +110,14 @@ def test_a_host_without_an_agent_passes_nothing():
 
 @pytest.mark.parametrize(
     ("lost", "without", "counts"),
-    [({"c": "before"}, {}, "6 ways between etcd members the round trip of 2"),
-     ({}, {"d": "its connection is local"}, "12 ways between etcd members the round trip of 6")],
+    [({"c": "before"}, {}, "6 paths between etcd members, latency could be measured on only 2"),
+     ({}, {"d": "its connection type is local"}, "12 paths between etcd members, latency could be measured on only 6")],
 )  # fmt: skip
 def test_a_member_without_an_agent_leaves_etcds_timing_unknown(lost, without, counts):
     cluster = judged(measured(lost), without)["cluster"]
 
     assert cluster["passed"] == []
-    assert cluster["unknown"] == [
-        {"id": "etcd_rtt_high", "reason": f"Of {counts} could be measured."}
-    ]
+    assert cluster["unknown"] == [{"id": "etcd_rtt_high", "reason": f"Of {counts}."}]
 
 
 def test_a_host_that_is_lost_afterwards_keeps_what_was_measured():
@@ -159,7 +160,7 @@ def test_what_blocks_is_said_with_its_host():
     assert text.startswith(
         "b: TCP 2380 (etcd peers) of this host (10.1.1.2) cannot be reached from a: refused"
     )
-    assert " Fix: Let 2380/tcp from 10.1.1.1 to 10.1.1.2 through" in text
+    assert " Fix: Allow 2380/tcp from 10.1.1.1 to 10.1.1.2 in" in text
     assert "clock" not in text
     assert report.blocking(judged(measured())) == ""
 

@@ -102,7 +102,7 @@ def test_ways_that_were_not_measured():
 
     assert judge(MEMBERS, found, SETTINGS) == [
         Unknown(
-            "etcd_rtt_high", "Of 6 ways between etcd members the round trip of 3 could be measured."
+            "etcd_rtt_high", "Of 6 paths between etcd members, latency could be measured on only 3."
         )
     ]
     assert len(judge(MEMBERS, {}, SETTINGS)) == 1

@@ -61,7 +61,9 @@ def test_more_nodes_than_the_pod_network_has_room_for_block(
 def test_nodes_of_calico_borrow_addresses() -> None:
     [problem] = cluster(300, plugin="calico", node_prefixes=[26])
     assert problem["severity"] == "warn"
-    assert problem["message"].endswith("has 300: the others borrow single addresses from them.")
+    assert problem["message"].endswith(
+        "has 300: the remaining nodes must borrow addresses from other nodes' blocks."
+    )
 
 
 def test_a_service_network_without_room_for_dns_blocks() -> None:

@@ -54,8 +54,8 @@ FREE = "to a network that is unused in your environment, before the first deploy
             {
                 "id": "pod_network_overlap",
                 "severity": "block",
-                "message": "The pod network 10.233.64.0/18 (kube_pods_subnet) has the address 10.233.64.5 in it, "
-                "which is one on n1: no pod reaches that host. The network must not contain a host address.",
+                "message": "The pod network 10.233.64.0/18 (kube_pods_subnet) contains 10.233.64.5, an address in "
+                "use on n1: no pod reaches that host. The network must not contain a host address.",
                 "fix": f"Set kube_pods_subnet {FREE}",
             },
         ),
@@ -158,7 +158,7 @@ def test_both_families_are_looked_at_each_with_its_own_variable() -> None:
         (
             network(complete=False),
             SETTINGS,
-            "The host has more addresses and routes than were looked at.",
+            "The host has more addresses and routes than the check can read.",
         ),
         (network(), None, "It is not known which network Kubespray is going to use."),
         (
@@ -181,7 +181,8 @@ def test_a_problem_counts_where_not_all_was_looked_at() -> None:
     assert [each["id"] if isinstance(each, dict) else each for each in found["n1"]] == [
         "pod_network_overlap",
         Unknown(
-            "service_network_overlap", "The host has more addresses and routes than were looked at."
+            "service_network_overlap",
+            "The host has more addresses and routes than the check can read.",
         ),
     ]
 

@@ -50,7 +50,7 @@ def test_none_at_all(home: Path) -> None:
     ]
     assert config_files.values(found) == {
         "file": None,
-        "why": "There is none in any place that Ansible looks in, so its own defaults are in effect.",
+        "why": "No ansible.cfg was found, so Ansible's defaults are in effect.",
         "places": [
             {
                 "path": f"{home}/work/ansible.cfg",

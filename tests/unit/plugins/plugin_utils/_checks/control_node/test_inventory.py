@@ -13,7 +13,7 @@ ALL = {"all": ["cp", "w1", "w2"]}
 def said(old, hosts, new):
     return (
         f"The group {old} has an outdated name, which Kubespray does not put into k8s_cluster: {hosts} would be left "
-        f"out. Call it {new} in the inventory, and so its folder in group_vars."
+        f"out. Rename it to {new} in the inventory and in group_vars."
     )
 
 
@@ -78,6 +78,6 @@ def test_hosts_in_no_group():
 
     assert (problem["id"], problem["severity"]) == ("host_in_no_group", "warn")
     assert problem["message"] == (
-        "spare is in the inventory and in no group: nothing looks at it, and Kubespray installs nothing there."
+        "spare is in the inventory and in no group: no check covers it, and Kubespray installs nothing there."
     )
     assert list(inventory.spare({**groups, "storage": ["nfs", "spare"]})) == []

@@ -227,7 +227,7 @@ def test_without_ssh_there_is_no_sshd() -> None:
 
 def test_what_nobody_measured_is_unknown() -> None:
     told = unknown([{}, probe(), probe()], machine=Machine(2, 24000, None))
-    assert told["timeout_short"] == "Nothing was measured of n1."
+    assert told["timeout_short"] == "No measurements are available for n1."
     assert told["controller_memory_low"] == "The free memory of the control node is unknown."
 
 

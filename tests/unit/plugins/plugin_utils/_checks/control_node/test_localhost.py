@@ -12,8 +12,8 @@ def test_in_a_group_of_kubespray() -> None:
     groups = {"all": ["localhost", "n1"], "kube_node": ["localhost", "n1"], "etcd": ["n1"]}
     assert localhost.problem(groups) == block(
         "localhost_in_inventory",
-        "localhost is a host of the inventory, in the groups kube_node: Kubespray's checks that run once, for all, "
-        "may run there with its variables instead of the cluster's, and pass what fails there.",
+        "localhost is a host of the inventory, in the groups kube_node: Kubespray's run_once checks may use its "
+        "variables instead of the cluster's, and miss errors.",
         "Give the machine its own name and address in the inventory.",
     )
 
@@ -21,9 +21,9 @@ def test_in_a_group_of_kubespray() -> None:
 def test_beside_the_cluster() -> None:
     assert localhost.problem({"all": ["localhost", "n1"], "kube_node": ["n1"]}) == block(
         "localhost_in_inventory",
-        "localhost is a host of the inventory, though in no group of Kubespray: Kubespray's checks that run once, "
-        "for all, may run there with its variables instead of the cluster's, and pass what fails there.",
-        "Take localhost out of the inventory; Ansible knows it without that.",
+        "localhost is a host of the inventory, though in no group of Kubespray: Kubespray's run_once checks may use "
+        "its variables instead of the cluster's, and miss errors.",
+        "Remove localhost from the inventory; Ansible provides it implicitly.",
     )
 
 

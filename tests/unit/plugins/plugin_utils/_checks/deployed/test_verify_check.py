@@ -329,9 +329,9 @@ def test_gather_what_was_registered():
     assert lost["n2"]["id"] == "unreachable"
     assert lost["n3"] == block(
         "probe_failed",
-        "Kubespray did not finish here: this host failed or became unreachable earlier in this run, or was "
-        "stopped when another one did. Nothing is known of it now.",
-        "Fix what the failed task says above, and run k8n.cluster.deploy again.",
+        "Kubespray did not finish here: this host failed or became unreachable earlier in this run, or was stopped "
+        "when another one did. Its current state is unknown.",
+        "Fix the error of the failed task above, and run k8n.cluster.deploy again.",
     )
     assert gather.api_server(cluster) == {"host": "n1", "address": "192.0.2.1"}
 

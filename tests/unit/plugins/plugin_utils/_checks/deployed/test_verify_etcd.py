@@ -116,9 +116,9 @@ def test_a_host_that_is_down_is_known_from_the_others(cluster):
     lose(cluster, "n2")
 
     assert judged(cluster) == [
-        ("n2", Unknown("etcd_clusters_differ", "the host could not be asked.")),
-        ("n2", Unknown("etcd_alarm", "the host could not be asked.")),
-        ("n2", Unknown("etcd_database_large", "the host could not be asked.")),
+        ("n2", Unknown("etcd_clusters_differ", "the host could not be queried.")),
+        ("n2", Unknown("etcd_alarm", "the host could not be queried.")),
+        ("n2", Unknown("etcd_database_large", "the host could not be queried.")),
         (
             "n2",
             block(
@@ -233,7 +233,7 @@ def test_a_host_of_which_no_other_member_tells(cluster):
     for host in ("n1", "n2"):
         cluster.found[host]["etcd"]["health"] = None
 
-    assert ("n3", Unknown("etcd_member_unhealthy", "the host could not be asked.")) in judged(
+    assert ("n3", Unknown("etcd_member_unhealthy", "the host could not be queried.")) in judged(
         cluster
     )
 

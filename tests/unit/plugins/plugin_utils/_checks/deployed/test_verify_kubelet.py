@@ -28,7 +28,7 @@ def test_a_whole_cluster_and_a_host_that_could_not_be_asked(cluster, judge):
     assert judged(judge, cluster) == []
     lose(cluster, "n3")
     assert judged(judge, cluster) == [
-        ("n3", Unknown(check.id, "the host could not be asked.")) for check in judge.HOST_CHECKS
+        ("n3", Unknown(check.id, "the host could not be queried.")) for check in judge.HOST_CHECKS
     ]
 
 

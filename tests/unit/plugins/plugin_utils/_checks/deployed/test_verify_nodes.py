@@ -131,8 +131,8 @@ def test_a_control_plane_host_that_could_not_be_asked(cluster):
     lose(cluster, "n1")
 
     assert [each for place, each in control_plane.judge(cluster) if place == "n1"] == [
-        Unknown("control_plane_missing", "the host could not be asked."),
-        Unknown("api_server_silent", "the host could not be asked."),
+        Unknown("control_plane_missing", "the host could not be queried."),
+        Unknown("api_server_silent", "the host could not be queried."),
     ]
 
 
@@ -464,7 +464,7 @@ def test_pods_that_do_not_run(cluster):
         "count": 20,
         "not_well": [
             pod("metrics-server-7", "n2", "CrashLoopBackOff"),
-            pod("coredns-8", "n3", "CrashLoopBackOff", "it last ended with 1 (Error)"),
+            pod("coredns-8", "n3", "CrashLoopBackOff", "it last exited with status 1 (Error)"),
             pod(
                 "dns-autoscaler-1", "n3", "ImagePullBackOff", "no such host", "r:5000/autoscaler:1"
             ),
@@ -484,8 +484,8 @@ def test_pods_that_do_not_run(cluster):
     ]
     assert found[1][1] == block(
         "system_pod_not_running",
-        "Pods in kube-system are unhealthy: coredns-8 (CrashLoopBackOff). coredns-8: it last ended with 1 (Error). "
-        "The cluster has 2 more unhealthy system pods.",
+        "Pods in kube-system are unhealthy: coredns-8 (CrashLoopBackOff). coredns-8: it last exited with status 1 "
+        "(Error). The cluster has 2 more unhealthy system pods.",
         Fix(
             "Correct the error in the pod's events or log.",
             [

@@ -42,7 +42,7 @@ def test_problems_are_handed_on_and_did_not_pass():
 def test_what_is_not_known_of_a_sudo_that_does_not_work(status):
     judged = judge({**WELL, "sudo": {"status": status}}, [block("sudo_" + status, "No.", "Fix.")])
 
-    assert {each.reason for each in judged.unknown} == {"sudo does not work for the login."}
+    assert {each.reason for each in judged.unknown} == {"sudo does not work for the SSH user."}
     assert [each.id for each in judged.unknown] == [
         name for name in named(("sudo_", "become_")) if name != f"sudo_{status}"
     ]
@@ -51,7 +51,9 @@ def test_what_is_not_known_of_a_sudo_that_does_not_work(status):
 def test_root_needs_no_sudo():
     judged = judge({**WELL, "sudo": {"status": "root"}}, [])
 
-    assert judged.skipped == [(name, "The login is root.") for name in named(("sudo_", "become_"))]
+    assert judged.skipped == [
+        (name, "The SSH user is root.") for name in named(("sudo_", "become_"))
+    ]
 
 
 def test_a_login_is_only_judged_where_there_was_one():
@@ -106,7 +108,7 @@ def test_of_a_host_on_which_nothing_ran_hardly_anything_passes(lost, passed):
 
 def test_a_host_that_does_not_find_its_full_name():
     judged = judge({**WELL, "hostname": {"kernel": "n1", "resolved": None}}, [])
-    assert judged.unknown == [("hostname_fqdn_differs", "The host finds no full name for its own.")]
+    assert judged.unknown == [("hostname_fqdn_differs", "The host cannot resolve its own FQDN.")]
 
 
 def test_a_host_that_keeps_its_name_is_not_measured_by_the_inventorys():
@@ -119,7 +121,7 @@ def test_a_host_that_keeps_its_name_is_not_measured_by_the_inventorys():
     assert judged.skipped == [
         (
             "hostname_mismatch",
-            "Kubespray leaves the host the name that it has (override_system_hostname is false).",
+            "Kubespray keeps the current hostname (override_system_hostname is false).",
         )
     ]
     assert "hostname_mismatch" not in judged.passed

@@ -60,15 +60,15 @@ def test_what_a_judge_says(subject):
         (None, "No module ran on the host."),
         (
             Answer(True, None, {"a": None}, {"a": "it was not done after 5 s"}),
-            "It could not be found out on the host: it was not done after 5 s.",
+            "The check could not collect its data on the host: it was not done after 5 s.",
         ),
         (
             Answer(False, None, {}, {"": "Killed."}),
-            "It could not be found out on the host: Killed.",
+            "The check could not collect its data on the host: Killed.",
         ),
         (
             Answer(False, None, {}, {}),
-            "It could not be found out on the host: nothing was returned.",
+            "The check could not collect its data on the host: nothing was returned.",
         ),
     ],
 )

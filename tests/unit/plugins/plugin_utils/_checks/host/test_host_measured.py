@@ -112,7 +112,7 @@ def test_no_text_of_a_host_becomes_an_order() -> None:
 
     assert "curl" not in json.dumps([values, problems])
     assert values["resolves_to"] == ["fe80::1%eth0", "10.1.1.1"]
-    assert "This host is called 'a name that is none'" in problems[0]["message"]
+    assert "This host is called 'an invalid name'" in problems[0]["message"]
 
 
 @pytest.mark.parametrize(

@@ -63,7 +63,7 @@ def test_a_service_that_reaches_no_server():
 @pytest.mark.parametrize(
     ("container", "reason"),
     [
-        (None, "The host does not say."),
+        (None, "The host did not report this information."),
         ("lxc", "The host is a container, which uses the clock of the underlying machine."),
     ],
 )

@@ -173,7 +173,7 @@ def test_an_origin_that_answers_otherwise():
 
     assert problem == block(
         "download_unreachable",
-        f"https://dl.k8s.io answers, but does not give what Kubespray downloads: {KUBELET} (status 403).",
+        f"https://dl.k8s.io answers, but does not serve these files that Kubespray needs: {KUBELET} (status 403).",
         "Let the proxy or firewall in between pass https://dl.k8s.io, or mirror what Kubespray downloads from there.",
     )
 
@@ -203,7 +203,7 @@ def test_a_mirror_without_a_file():
     listed = ", ".join(f"{url} (status 404)" for url in urls[:5])
     assert problem == block(
         "download_unreachable",
-        f"http://mirror answers, but does not give what Kubespray downloads: {listed} and 2 more.",
+        f"http://mirror answers, but does not serve these files that Kubespray needs: {listed} and 2 more.",
         "Put these files onto http://mirror, or correct the variables that name them: "
         f"v0, v1, v2, v3, v4 and 2 more. {downloads.BUNDLE.text}",
         downloads.BUNDLE.commands,
@@ -212,7 +212,7 @@ def test_a_mirror_without_a_file():
 
 def test_images_without_a_name_are_not_asked_for():
     assert list(downloads.judge(found(), host("k8s_cluster", registries=[]))) == [
-        Skipped(check, "No image has a name that a host could ask for.")
+        Skipped(check, "No image has a valid reference.")
         for check in ("registry_unreachable", "registry_plain_http")
     ]
 

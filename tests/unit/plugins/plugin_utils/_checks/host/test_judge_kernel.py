@@ -77,7 +77,7 @@ def test_a_kernel_whose_modules_an_upgrade_has_removed():
         ),
         (
             {"tree": False, "container": "lxc"},
-            "A container does not show whether its machine can load ip_vs, ip_vs_rr.",
+            "This host is a container, so it is unknown whether its kernel can load ip_vs, ip_vs_rr.",
         ),
     ],
 )
@@ -90,7 +90,7 @@ def test_without_kubespray(settings):
     host = Host("n1", frozenset(), settings=settings)
 
     assert judged(host).unknown == [
-        ("kernel_module_missing", "What this Kubespray configuration wants is not known.")
+        ("kernel_module_missing", "The requirements of this Kubespray configuration are unknown.")
     ]
 
 
@@ -129,7 +129,7 @@ def test_options_that_are_not_known_or_not_wanted():
     assert judged(modules=ALL, config=None).unknown == [
         (
             "kernel_option_missing",
-            "There is neither a /proc/config.gz nor a /boot/config-* for the running kernel to read them in.",
+            "The kernel's build options are unknown: there is neither a /proc/config.gz nor a /boot/config-* for it.",
         )
     ]
     etcd = Host("n1", frozenset({"etcd"}), settings=HOST.settings)

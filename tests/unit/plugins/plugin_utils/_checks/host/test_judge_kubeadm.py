@@ -86,7 +86,7 @@ def test_a_host_at_work_is_not_looked_at_with_the_eyes_of_kubeadm(groups):
 
     assert (result.problems, result.unknown) == ([], [])
     assert {each.reason for each in result.skipped if each.id in ALL[3:]} == {
-        "kubeadm has run on this host already, and does not look again."
+        "kubeadm has run on this host already, and does not repeat its preflight checks."
     }
 
 
@@ -99,8 +99,8 @@ def test_a_run_that_ended_before_the_network_plugin(initialized):
     assert judged({**UNFINISHED, "initialized": initialized}).problems == [
         warn(
             "network_plugin_unfinished",
-            "An earlier run ended after kubeadm and before the network plugin: there is nothing in /etc/cni/net.d yet. "
-            "Kubespray by itself would first wait for Ready nodes, which only the plugin makes.",
+            "An earlier run stopped after kubeadm and before the network plugin: there is nothing in /etc/cni/net.d "
+            "yet. Kubespray by itself would first wait for Ready nodes, and nodes are not Ready without the plugin.",
             "Nothing to do: k8n.cluster.deploy and k8n.cluster.kubespray skip that wait.",
         )
     ]
@@ -215,7 +215,7 @@ def test_controllers_of_cgroups_that_are_missing():
         )
     ]
     assert judged({"controllers": None}).unknown == [
-        ("cgroup_controller_missing", "The host does not say.")
+        ("cgroup_controller_missing", "The host did not report this information.")
     ]
 
 
@@ -250,7 +250,7 @@ def test_what_is_not_known_does_not_pass():
     unknown = judged(kubeadm=None).unknown
     assert [each.id for each in unknown] == ALL[3:]
     assert {each.reason for each in unknown} == {
-        "What this Kubespray configuration wants is not known."
+        "The requirements of this Kubespray configuration are unknown."
     }
 
 

@@ -83,7 +83,7 @@ def test_the_clusters_own_dns_is_nothing_to_replace():
     )
     says = (
         "10.233.0.3 is the cluster's own DNS, which Kubespray writes there: k8n.cluster.verify says why it does not "
-        "answer, and where the cluster is not whole yet, k8n.cluster.deploy goes on without it."
+        "answer. If the installation is unfinished, k8n.cluster.deploy continues without it."
     )
 
     def fix(*servers):

@@ -80,11 +80,13 @@ def test_not_wanted_and_not_known():
         ),
     ]
     assert judged({"complete": False}, ip="10.0.0.6") == [
-        Unknown("ip_not_on_interface", "The host has more addresses than were looked at."),
-        Unknown("network_on_two_interfaces", "The host has more addresses than were looked at."),
+        Unknown("ip_not_on_interface", "The host has more addresses than the check can read."),
+        Unknown(
+            "network_on_two_interfaces", "The host has more addresses than the check can read."
+        ),
     ]
     assert judged({"complete": False}, ip="10.0.0.5") == [
-        Unknown("network_on_two_interfaces", "The host has more addresses than were looked at.")
+        Unknown("network_on_two_interfaces", "The host has more addresses than the check can read.")
     ]
 
 
@@ -132,9 +134,9 @@ def test_one_network_on_two_interfaces(address, network):
     assert with_second("192.168.1.9/24", address) == [
         warn(
             "network_on_two_interfaces",
-            f"{network} is on eth0 and eth1: the host answers through one of them what came in through the other, "
-            "which filters drop, and a network plugin may take another of its addresses than Kubespray.",
-            "Take the address off all of them but one, or make one bond or bridge of them.",
+            f"{network} is on eth0 and eth1: replies can leave through the wrong interface and be dropped, and the "
+            "network plugin may choose a different node address than Kubespray.",
+            "Keep the address on only one of these interfaces, or combine them in a bond or bridge.",
         )
     ]
 
@@ -142,5 +144,5 @@ def test_one_network_on_two_interfaces(address, network):
 def test_single_addresses_and_other_networks_are_no_second_one():
     assert with_second("10.0.0.9/32", "10.0.0.129/25", "fd00::9/128") == []
     assert with_second("10.0.1.9/24", complete=False) == [
-        Unknown("network_on_two_interfaces", "The host has more addresses than were looked at.")
+        Unknown("network_on_two_interfaces", "The host has more addresses than the check can read.")
     ]

@@ -45,7 +45,10 @@ def test_a_fresh_host():
 
 def test_a_login_may_not_see_all():
     assert judged(root=False) == [
-        Unknown("remains_of_cluster", "Nothing was seen, but only root may look into all folders.")
+        Unknown(
+            "remains_of_cluster",
+            "No leftovers were found, but some directories are readable only by root.",
+        )
     ]
     assert [problem["id"] for problem in judged(["/var/lib/k0s"], root=False)] == [
         "remains_of_cluster"
@@ -93,7 +96,7 @@ def test_what_another_kubernetes_has_left():
     ) == [
         warn(
             "remains_of_cluster",
-            "RKE2 does not run, but was here and left /var/lib/rancher/rke2, /etc/rancher/rke2.",
+            "RKE2 is not running, but an earlier installation left /var/lib/rancher/rke2, /etc/rancher/rke2.",
             Fix("If it is no longer needed, uninstall it.", [on_host("rke2-uninstall.sh")]),
         )
     ]
@@ -196,5 +199,8 @@ def test_another_engine():
     )
     assert judged(units=["containerd.service", "docker.service"], engine="docker") == []
     assert judged(units=["docker.service"], engine=None) == [
-        Skipped("container_engine_replaced", "It is not known which one Kubespray is to install.")
+        Skipped(
+            "container_engine_replaced",
+            "It is not known which container runtime Kubespray will install.",
+        )
     ]

@@ -192,7 +192,7 @@ def test_the_login_may_not_write_where_ansible_puts_its_files():
     assert judged(writable=False, above=f"{HOME}/.an sible").problems == [
         block(
             "login_tmp_not_writable",
-            "The login server may not write into /home/server/.an sible, where Ansible puts its files "
+            "The SSH user server may not write into /home/server/.an sible, where Ansible puts its files "
             "(/home/server/.ansible/tmp): each task that copies a file fails.",
             Fix(
                 "Make the user its owner, or set ansible_remote_tmp to a writable directory.",
@@ -285,4 +285,6 @@ def test_what_is_not_known_does_not_pass():
 
     result.add(storage.CHECKS, storage.judge(found, host()))
 
-    assert result.unknown == [(check.id, "The host does not say.") for check in storage.CHECKS]
+    assert result.unknown == [
+        (check.id, "The host did not report this information.") for check in storage.CHECKS
+    ]

@@ -44,7 +44,7 @@ NO_GERMAN = {
     "default_in": ["etc/default/locale", "LANG"],
 }
 BOTH = frozenset({"kube_control_plane", "kube_node", "etcd"})
-UNKNOWN_SETTINGS = "What this Kubespray configuration wants is not known."
+UNKNOWN_SETTINGS = "The requirements of this Kubespray configuration are unknown."
 
 
 def judged(found=None, settings=None, groups=BOTH, thresholds=None):
@@ -132,7 +132,7 @@ PROBLEMS = [
         {"machine": "riscv64"},
         block(
             "architecture_unsupported",
-            "This host is a riscv64, and this Kubespray has no Kubernetes 1.35.4 for it "
+            "This host's CPU architecture is riscv64, and this Kubespray has no Kubernetes 1.35.4 for it "
             "(only for x86_64, aarch64).",
             "Take the host out of the inventory, or choose a kube_version that exists for it.",
         ),
@@ -194,7 +194,7 @@ PROBLEMS = [
         block(
             "swap_on",
             "1400 MiB of swap are in use (/dev/sda5, /swapfile) and only 1253 MiB of memory are available, so "
-            "Kubespray cannot switch swap off, with which kubelet does not start.",
+            "Kubespray cannot switch swap off. The kubelet does not start with swap on.",
             "Free or add memory, or set kubelet_fail_swap_on: false.",
         ),
     ),
@@ -355,7 +355,7 @@ def test_cpus_are_wanted_for_the_roles_of_a_host():
         (
             {"os": {"distributions": [], "any": True}},
             "os_unsupported",
-            "allow_unsupported_distribution_setup allows every one.",
+            "allow_unsupported_distribution_setup allows any distribution.",
         ),
         (
             {"swap": {"fail": False}},
@@ -456,26 +456,29 @@ def test_a_threshold_of_ones_own_is_none_of_kubeadms():
     [
         (
             {"os": {"id": "plan9", "name": None, "version": None}},
-            ("os_unsupported", "It is not known how Ansible calls 'plan9'."),
+            ("os_unsupported", "Cannot determine Ansible's distribution name for 'plan9'."),
         ),
         (
             {"os": {"id": None, "name": None, "version": None}},
-            ("os_unsupported", "The host does not say."),
+            ("os_unsupported", "The host did not report this information."),
         ),
-        ({"init": None, "systemd": False}, ("systemd_missing", "The host does not say.")),
+        (
+            {"init": None, "systemd": False},
+            ("systemd_missing", "The host did not report this information."),
+        ),
         ({"cgroup": None}, ("cgroup_v1", "Nothing is mounted on /sys/fs/cgroup.")),
         (
             {"memory_mb": {"total": None, "available": None}},
-            ("memory_low", "The host does not say."),
+            ("memory_low", "The host did not report this information."),
         ),
-        ({"cpus": None}, ("cpu_low", "The host does not say.")),
-        ({"swap": None}, ("swap_on", "The host does not say.")),
+        ({"cpus": None}, ("cpu_low", "The host did not report this information.")),
+        ({"swap": None}, ("swap_on", "The host did not report this information.")),
         (
             {
                 "swap": [{"name": "a", "used_mb": 1}],
                 "memory_mb": {"total": 2000, "available": None},
             },
-            ("swap_on", "The host does not say."),
+            ("swap_on", "The host did not report this information."),
         ),
     ],
 )

@@ -288,7 +288,8 @@ def test_another_kubernetes_and_another_kubespray(tmp_path: Path) -> None:
         block(
             "kubernetes_version_differs",
             "The control plane on this host is Kubernetes 1.34.3, and this Kubespray installs 1.35.4. Its playbook "
-            "cluster.yml, which deploy runs, does not upgrade: it would put other kubelets beside this control plane.",
+            "cluster.yml, which deploy runs, does not upgrade: it would install kubelets that do not match the "
+            "control plane.",
             Fix(
                 "To keep the cluster at 1.34.3, set kube_version: 1.34.3, or use the Kubespray that installed it.",
                 [

@@ -278,7 +278,7 @@ def test_a_command_that_may_change_something_is_not_asked_for(tree: Tree) -> Non
     assert result["verdicts"]["look"]["h1"] == verdict(
         "unknown",
         reason="it depends on what Kubespray does in 'Looking' at roles/check/tasks/main.yml:1: "
-        "it runs command on the host, which an audit does not",
+        "it runs command on the host, which the audit cannot simulate",
     )
 
 
@@ -323,9 +323,9 @@ def test_what_an_audit_cannot_do_on_a_host_is_unknown(tree: Tree) -> None:
     result = tree.audit()
     assert result["requests"] == {}
     assert {gate: hosts["h1"]["reason"] for gate, hosts in result["verdicts"].items()} == {
-        "in_a_shell": "it runs shell on the host, which an audit does not",
-        "loops": "it loops",
-        "elsewhere": "it runs a command with options that an audit does not follow",
+        "in_a_shell": "it runs shell on the host, which the audit cannot simulate",
+        "loops": "the task has a loop",
+        "elsewhere": "it runs a command with options that the audit does not support",
     }
     assert {gate["state"] for gate in result["report"]} == {"unknown"}
 
@@ -396,7 +396,7 @@ def test_an_include_that_nobody_can_name_makes_what_it_may_hold_unknown(tree: Tr
         [
             {
                 "hosts": [],
-                "reason": "what roles/main/tasks/main.yml:1 includes cannot be said before the run",
+                "reason": "the tasks that roles/main/tasks/main.yml:1 includes cannot be determined before the run",
             }
         ],
     )
@@ -486,6 +486,6 @@ def test_of_a_kubernetes_that_is_not_there_the_cure_names_those_that_are(tree: T
     gate = next(each for each in tree.audit({"h1": variables})["report"] if each["fixed"])
     assert gate["alias"] == "kube_version_unknown"
     assert gate["fix"] == (
-        "kube_version is 'v1.33.1', and Kubespray 1.0.0 has no kubeadm, kubelet and kubectl of it; it has 1.33.0 to "
+        "kube_version is 'v1.33.1', and Kubespray 1.0.0 does not support that version; it supports 1.33.0 to "
         "1.33.1. Write kube_version: 1.33.1, without anything before or after the numbers."
     )

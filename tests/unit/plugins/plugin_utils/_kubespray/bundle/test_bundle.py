@@ -116,7 +116,7 @@ def test_a_program_that_is_not_there() -> None:
     with pytest.raises(fetch.FetchError) as caught:
         fetch.run("no-such-program")
     assert str(caught.value) == (
-        "no-such-program does not run here (No such file or directory); install the package that has it"
+        "no-such-program cannot be run on this machine (No such file or directory); install the package that has it"
     )
 
 
@@ -179,7 +179,7 @@ def test_an_image_that_there_is_not_for_every_machine(remote: Path, tmp_path: Pa
     both = PAUSE._replace(architectures=("amd64", "arm64"))
     with pytest.raises(fetch.FetchError) as caught:
         fetch.fetch([both], tmp_path, lambda _text: None)
-    assert str(caught.value) == "registry.k8s.io/pause:3.10: there is none for arm64"
+    assert str(caught.value) == "registry.k8s.io/pause:3.10: there is no image for arm64"
     assert "--all" in (tmp_path / "asked").read_text()
 
 

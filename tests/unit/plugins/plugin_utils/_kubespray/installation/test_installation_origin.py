@@ -55,9 +55,9 @@ def test_a_commit_alone(version: str) -> None:
     with pytest.raises(origin.OriginError) as caught:
         origin.of_refs(REFS, version, SOURCE)
     assert str(caught.value) == (
-        f"kubespray_version is '{version}', which is neither a tag nor a branch of {SOURCE}. A commit is taken with "
-        "the tag or branch that it is the newest of (master@COMMIT, all 40 digits), or as a folder in which it is "
-        "checked out (/path/to/kubespray)."
+        f"kubespray_version is '{version}', which is neither a tag nor a branch of {SOURCE}. To use a commit, name "
+        "the tag or branch that points to it (master@COMMIT, all 40 digits), or a directory in which it is checked "
+        "out (/path/to/kubespray)."
     )
 
 
@@ -83,8 +83,8 @@ def test_what_is_none(version: str) -> None:
 @pytest.mark.parametrize("version", ["--upload-pack=x", "a b", "a;b", "-", "a\nb", "a:b", "v1^{}"])
 def test_a_name_that_git_would_read_otherwise(version: str) -> None:
     assert origin.name_mistakes(version) == [
-        f"kubespray_version is '{version}', which is no tag ({collection.TESTED_VERSION}), no branch (master), "
-        "no folder (/path/to/kubespray) and not 'installed'."
+        f"kubespray_version is '{version}', which is not a tag ({collection.TESTED_VERSION}), a branch (master), a "
+        "directory (/path/to/kubespray) or 'installed'."
     ]
 
 
@@ -102,16 +102,17 @@ def test_a_name_that_git_would_read_otherwise(version: str) -> None:
 )
 def test_a_secret_in_the_url_is_refused_and_not_repeated(source: str) -> None:
     assert origin.source_mistakes(source) == [
-        "k8n_kubespray_source holds a login or a token, which git would show to every login of this machine. Leave "
-        "out of the URL what stands before its @ or looks like a key in it, and give it to git's own store."
-        "\nRun on the control node:\n  git config --global credential.helper store"
+        "k8n_kubespray_source contains credentials or a token, which git would expose to every user of this machine. "
+        "Remove them from the URL, and use git's credential store.\n"
+        "Run on the control node:\n"
+        "  git config --global credential.helper store"
     ]
 
 
 @pytest.mark.parametrize("source", ["--upload-pack=x", "two words", "https://["])
 def test_what_is_no_repository(source: str) -> None:
     assert origin.source_mistakes(source) == [
-        "k8n_kubespray_source is no URL and no path of a git repository."
+        "k8n_kubespray_source is neither the URL nor the path of a git repository."
     ]
 
 

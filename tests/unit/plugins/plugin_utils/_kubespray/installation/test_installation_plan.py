@@ -148,7 +148,7 @@ def test_a_change_of_this_collection_makes_another(tmp_path: Path, own: Path) ->
 def test_a_tag_with_its_commit(tmp_path: Path) -> None:
     made = make(tmp_path, f"v3@{'3' * 40}")
     assert (made.origin.version, made.origin.identity) == ("v3", "3" * 40)
-    assert "Nobody has said" not in made.text()
+    assert "This commit is not pinned" not in made.text()
     # One that is here is the same, pinned or not.
     complete(made)
     assert make(tmp_path, "v3").ready
@@ -162,8 +162,8 @@ def test_a_tag_that_is_another_commit(tmp_path: Path, is_here: bool) -> None:
     with pytest.raises(plan.PlanError) as caught:
         make(tmp_path, f"v3@{'4' * 40}")
     assert list(caught.value.mistakes) == [
-        f"kubespray_version: the tag v3 of {collection.SOURCE} is the commit {'3' * 40}, and not {'4' * 40}. Somebody "
-        "has moved it, or this is not the repository that you mean. Look at what is different before you take it: "
+        f"kubespray_version: the tag v3 of {collection.SOURCE} is the commit {'3' * 40}, and not {'4' * 40}. The tag "
+        "or branch was moved, or this is the wrong repository. Review the difference before you accept it: "
         f"kubespray_version=v3@{'3' * 40}."
     ]
 
@@ -188,12 +188,12 @@ def test_an_upgrade_keeps_the_one_to_go_back_to_and_removes_older_ones(tmp_path:
     three = make(tmp_path, "v3")
     assert (three.current, three.obsolete) == (two.release, [one.release])
     assert three.text().splitlines() == [
-        f"Kubespray v3 (tag, 333333333333) from {collection.SOURCE} goes into {three.release}",
-        "Nobody has said that this is the right commit. Compare it with one that you know; it is pinned by "
+        f"Kubespray v3 (tag, 333333333333) from {collection.SOURCE} will be installed in {three.release}",
+        "This commit is not pinned. Compare it with a trusted source, then pin it with "
         f"kubespray_version=v3@{'3' * 40}",
-        "Python packages are taken by version, not by content; controller_lock_file pins them",
-        f"It takes the place of {two.release}, which stays for a way back",
-        f"To be removed, an older one: {one.release}",
+        "Python packages are pinned by version only; set controller_lock_file to verify their hashes",
+        f"It replaces {two.release}, which is kept for rollback",
+        f"Older installation to remove: {one.release}",
     ]
     assert three.diff()["before"] == (
         f"{one.release.name}\n{two.release.name}\ncurrent -> {two.release.name}\n"
@@ -228,7 +228,7 @@ def test_a_half_made_release_is_named_and_its_place_taken(tmp_path: Path) -> Non
     assert (again.half_made, again.release) == ([interrupted.release], interrupted.release)
     assert again.obsolete == []
     assert again.current == one.release
-    assert f"of an interrupted run: {interrupted.release}" in again.text()
+    assert f"Incomplete installation to remove: {interrupted.release}" in again.text()
 
 
 def test_in_a_copy_of_the_directory_nothing_is_to_go_back_to(tmp_path: Path) -> None:
@@ -238,7 +238,7 @@ def test_in_a_copy_of_the_directory_nothing_is_to_go_back_to(tmp_path: Path) -> 
     made = make(tmp_path / "staging")
     copied = made.release.parent / one.release.name
     assert (made.ready, made.current, made.half_made) == (False, None, [copied])
-    assert "which stays for a way back" not in made.text()
+    assert "which is kept for rollback" not in made.text()
 
 
 def test_a_damaged_release_is_replaced_by_one_beside_it(tmp_path: Path) -> None:
@@ -280,7 +280,7 @@ def test_all_mistakes_at_once_and_no_password_among_them(tmp_path: Path, own: Pa
     ]
     assert f"controller_lock_file: {tmp_path}/lock.txt is not a file." in said
     assert f"controller_wheelhouse: {tmp_path}/wheels is not a folder." in said
-    assert "controller_python: /no/python is no Python 3 that starts." in said
+    assert "controller_python: /no/python is not a working Python 3." in said
     assert (
         f"k8n_dir is {own}/prod, inside the collection {own} that is going to be copied into it. "
         "Choose a folder outside."
@@ -290,7 +290,7 @@ def test_all_mistakes_at_once_and_no_password_among_them(tmp_path: Path, own: Pa
 
 def test_no_directory() -> None:
     assert mistakes(Wanted("", "v1")) == [
-        "The cluster directory is not given. Say where: -e k8n_dir=NAME"
+        "The cluster directory is not given. Add: -e k8n_dir=NAME"
     ]
 
 
@@ -317,7 +317,7 @@ def test_a_directory_in_which_one_may_not_write(
     """The tests run as root, who may write everywhere."""
     monkeypatch.setattr(os, "access", lambda path, mode: False)
     assert mistakes(Wanted(str(tmp_path / "prod"), "v1")) == [
-        f"k8n_dir is {tmp_path}/prod, and this login may not write in {tmp_path}."
+        f"k8n_dir is {tmp_path}/prod, and you cannot write to {tmp_path}."
     ]
 
 
@@ -381,6 +381,6 @@ def test_a_directory_that_everyone_may_write_into(tmp_path: Path) -> None:
     (tmp_path / "open").chmod(0o777)
 
     assert mistakes(Wanted(str(tmp_path / "open" / "prod"), "v1")) == [
-        f"k8n_dir: everyone may write into {tmp_path}/open: its mode is 0777, and what is kept there can be replaced."
+        f"k8n_dir: everyone may write into {tmp_path}/open: its mode is 0777, so the files in it can be replaced."
         f"\nRun on the control node:\n  chmod o-w {tmp_path}/open"
     ]

@@ -24,7 +24,7 @@ def lacks(path: Path, ara: bool = False) -> list[str]:
     with pytest.raises(release.ReleaseError) as caught:
         release.check(path, ara)
     first, *rest = str(caught.value).splitlines()
-    assert first == f"Kubespray 2.31.0 lacks in {path}:"
+    assert first == f"Kubespray 2.31.0 has missing dependencies in {path}:"
     return rest
 
 
@@ -54,7 +54,7 @@ def test_everything_missing_or_wrong_is_named_at_once(sound: Path) -> None:
 def test_a_collection_that_ansible_does_not_bring_is_named(sound: Path) -> None:
     shutil.rmtree(sound / "venv" / "lib" / MINOR / "site-packages" / "ansible_collections")
     assert lacks(sound) == [
-        "  - the collection ansible.utils >=2.5.0: not there, and the package ansible does not bring it"
+        "  - the collection ansible.utils >=2.5.0: not installed, and not part of the ansible package"
     ]
 
 

@@ -89,14 +89,14 @@ def test_what_is_said() -> None:
     assert judged.problems == [
         warn(
             "boolean_as_text",
-            "drain_nodes (hosts.ini:2) is the text 'no', and Kubespray takes it as a condition: there any text "
-            "counts as true, or ends the task from ansible-core 2.19 on.",
+            "drain_nodes (hosts.ini:2) is the string 'no', and Kubespray uses it as a condition: any non-empty "
+            "string counts as true, or fails the task from ansible-core 2.19 on.",
             "Give a boolean: drain_nodes: false in group_vars, without quotes, or -e '{\"drain_nodes\": false}'.",
         ),
         warn(
             "boolean_as_text",
-            "a is the text 'true', and Kubespray takes it as a condition: there any text "
-            "counts as true, or ends the task from ansible-core 2.19 on.",
+            "a is the string 'true', and Kubespray uses it as a condition: any non-empty string counts as true, or "
+            "fails the task from ansible-core 2.19 on.",
             "Give a boolean: a: true in group_vars, without quotes, or -e '{\"a\": true}'.",
         ),
     ]

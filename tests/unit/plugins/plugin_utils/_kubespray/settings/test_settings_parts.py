@@ -136,7 +136,7 @@ def test_the_modules_are_those_of_the_tasks_that_run(
             {"name": "new", "why": "Kubespray: Try", "required": False},
             {"name": "fl", "why": "Kubespray: Net", "required": True},
             {"name": "vh", "why": "Kubespray: Runtime", "required": True},
-            {"name": "vxlan", "why": "flannel puts packets into vxlan", "required": True},
+            {"name": "vxlan", "why": "flannel encapsulates packets with vxlan", "required": True},
         ],
         "builtin_ok": True,
         "minimum": None,
@@ -568,15 +568,15 @@ GOOD = versions.Kubernetes("2.31.0", "1.35.4", KNOWN)
     ("wanted", "fix"),
     [
         ("v1.33.1", "Write kube_version: 1.33.1, without anything before or after the numbers."),
-        ("1.34.9", "Set kube_version: 1.34.10, or take a Kubespray that has 1.34.9."),
+        ("1.34.9", "Set kube_version: 1.34.10, or use a Kubespray that has 1.34.9."),
         (
             "1.36.9",
-            "Set kube_version: 1.35.4, or take it out (each Kubespray has its own), or take a Kubespray that has "
+            "Set kube_version: 1.35.4, or remove it for the default, or use a Kubespray that has "
             "1.36.9.",
         ),
         (
             "latest",
-            "Set kube_version: 1.35.4, or take it out (each Kubespray has its own), or take a Kubespray that has "
+            "Set kube_version: 1.35.4, or remove it for the default, or use a Kubespray that has "
             "latest.",
         ),
     ],
@@ -585,7 +585,7 @@ def test_a_kubernetes_that_kubespray_has_not(wanted: str, fix: str) -> None:
     assert wrong.judge([], {}, GOOD._replace(wanted=wanted)).problems == [
         block(
             "kube_version_unknown",
-            f"kube_version is {wanted!r}, and Kubespray 2.31.0 has no kubeadm, kubelet and kubectl of it; it has "
+            f"kube_version is {wanted!r}, and Kubespray 2.31.0 does not support that version; it supports "
             "1.33.0 to 1.35.4.",
             fix,
         )
@@ -621,15 +621,14 @@ def test_what_is_said_of_wrong_settings() -> None:
     assert judged.problems == [
         block(
             "registry_invalid",
-            "registry_host is 'http://r/', with which an image's name begins; such a name is no URL and has no slash "
-            "at its end.",
-            "Write host[:port][/path], without http:// and in small letters, here registry_host: r. A registry without "
+            "registry_host is 'http://r/', but an image name prefix must have no URL scheme and no trailing slash.",
+            "Write host[:port][/path], without http:// and in lower case, here registry_host: r. A registry without "
             "TLS goes into containerd_registries_mirrors, whose mirrors have a host with http://.",
         ),
         block(
             "download_url_invalid",
             "a_url is 'b/c', which is not an address to download from.",
-            "Begin it with http:// or https://, also in files_repo where a_url is made of that.",
+            "Begin it with http:// or https://, also in files_repo if a_url is derived from it.",
         ),
     ]
     assert wrong.judge([], {}, GOOD).passed == [check.id for check in wrong.CHECKS]
@@ -654,7 +653,7 @@ GOOD_MIRROR = {
             "containerd_registries_mirrors[0] has a mirror without capabilities",
         ),
         ({"repo:5000": "http://repo:5000"}, "containerd_registries_mirrors is a mapping"),
-        ("repo:5000", "containerd_registries_mirrors is a text"),
+        ("repo:5000", "containerd_registries_mirrors is a string"),
         ([GOOD_MIRROR, {"mirrors": []}], "containerd_registries_mirrors[1] has no prefix"),
         (
             [{"prefix": "docker.io", "mirrors": ["http://10.0.0.1"]}],

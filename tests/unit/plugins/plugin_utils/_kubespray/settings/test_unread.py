@@ -134,4 +134,4 @@ def test_what_is_said() -> None:
     ]
     many = judged(*(Unread(f"kube_{number}", "", ()) for number in range(7)))
     assert len(many) == 6
-    assert many[-1]["message"] == "2 more are not read either: kube_5, kube_6."
+    assert many[-1]["message"] == "2 more variables are also unused: kube_5, kube_6."
