@@ -15,7 +15,7 @@
       k8n.cluster.inventory_check:
       run_once: true
 
-- name: Reach the hosts and lock the cluster
+- name: Configure SSH access and lock the cluster
   ansible.builtin.import_playbook: k8n.cluster.lock
 
 - name: Maintain the hosts

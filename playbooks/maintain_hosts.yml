@@ -2,7 +2,7 @@
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 # A child run of maintain. The extra variable _k8n_maintain names the hosts of each play; the other plays have none.
-- name: Reach the hosts
+- name: Configure SSH access to the hosts
   ansible.builtin.import_playbook: k8n.cluster.reach
 
 - name: Forecast the drains
