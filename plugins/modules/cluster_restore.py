@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: cluster_restore
-short_description: Restore a snapshot on installed or blank control plane hosts
+short_description: Restore a snapshot on installed or blank control plane hosts (building block)
 version_added: 0.2.0
 author:
   - The k8n maintainers (@k8n)
@@ -19,6 +19,7 @@ description:
   - Run it once, with C(run_once).
 extends_documentation_fragment:
   - k8n.cluster.attributes
+  - k8n.cluster.building_block
 options:
   snapshot:
     description: The result of M(k8n.cluster.snapshot_store) for an opened snapshot, or its registered name.

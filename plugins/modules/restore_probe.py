@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: restore_probe
-short_description: Read what is installed on a host before a restore
+short_description: Read what is installed on a host before a restore (building block)
 version_added: 0.2.0
 author:
   - The k8n maintainers (@k8n)
@@ -15,6 +15,7 @@ description:
   - Provides the input of M(k8n.cluster.cluster_restore). It must run as root.
 extends_documentation_fragment:
   - k8n.cluster.attributes.host
+  - k8n.cluster.building_block
   - k8n.cluster.places
 options:
   etcd_cert_dir:
