@@ -201,6 +201,9 @@ class Run:
     def failed(self, result: Any, host: str, ignore: bool) -> None:
         """A host failed a task."""
         name = self._over(result)
+        # The child runs of such a task may have changed the cluster before one failed.
+        if result._task.action in _PARENTS and result._result.get("changed"):
+            self.state.changed[name] += 1
         if not ignore and not has_rescue(result._task):
             self._lost(self.state.failed, name, result._task)
         self._report.failed(result, host, ignore)
