@@ -61,7 +61,7 @@ def test_address_mistakes_are_reported_once_for_each_entry() -> None:
         (True, "a boolean (True)"),
         (3, "a number (3)"),
         (1.5, "a number (1.5)"),
-        ("x", "a text ('x')"),
+        ("x", "a string ('x')"),
         ([1], "a list ([1])"),
         ({"a": 1}, "a mapping ({'a': 1})"),
         (b"x", "another type (b'x')"),
