@@ -94,9 +94,9 @@ options:
         host in a new or smaller zone does so if there are fewer zones than members. With O(layout=auto), reaching
         O(dedicated_etcd_from) moves the members if O(control_plane) is a list, or the control plane if it is a
         number.
-      - In these cases the group C(all) gets C(k8n_etcd_pin). It contains the O(etcd) setting, or the
-        O(control_plane), O(etcd) and O(workers) settings, that pin the current layout. After deployment, put them in
-        the source file in place of the existing ones.
+      - In these cases the group C(all) gets C(k8n_etcd_pin). It contains the settings that pin the current layout,
+        either O(etcd) alone or O(control_plane), O(etcd) and O(workers). After deployment, copy them into the source
+        file, replacing the existing settings.
       - C(k8n_etcd_pin) is computed from the current list. If hosts were added or removed since deployment, list the
         cluster's actual members instead.
       - In a directory created by C(k8n.cluster.init), M(k8n.cluster.cluster_record) records the deployed layout, and

@@ -15,8 +15,8 @@ deprecated:
   why: A lookup has no task result, and cannot pass passwords or the variables of an import to a child run.
   alternative: Use M(k8n.cluster.cluster_site).
 description:
-  - In the C(hosts) of a play, it does the work of M(k8n.cluster.cluster_site) when that play starts, and returns
-    C(localhost). If a child run fails, this run stops with an error.
+  - When used in the C(hosts) keyword of a play, this lookup acts like M(k8n.cluster.cluster_site) at the start of the
+    play and returns C(localhost). If a child run fails, the parent run stops with an error.
   - Nothing runs for an empty string, in check mode, or when Ansible only lists hosts, tasks or tags.
 options:
   _terms:
@@ -27,7 +27,7 @@ options:
 """
 
 EXAMPLES = r"""
-- name: The cluster, by the directory that was made above
+- name: Deploy the cluster from its directory
   hosts: "{{ lookup('k8n.cluster.cluster_run', '/home/me/prod') }}"
   gather_facts: false
   tasks: []

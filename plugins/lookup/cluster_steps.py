@@ -15,19 +15,19 @@ deprecated:
   why: A lookup has no task result, and cannot pass passwords or the variables of an import to a child run.
   alternative: Use M(k8n.cluster.cluster_apply).
 description:
-  - In the C(hosts) of a play, it does the work of M(k8n.cluster.cluster_apply) when that play starts, and returns
-    C(localhost). If a child run fails, this run stops with an error.
+  - When used in the C(hosts) keyword of a play, this lookup acts like M(k8n.cluster.cluster_apply) at the start of
+    the play and returns C(localhost). If a child run fails, the parent run stops with an error.
   - Nothing runs for an empty string, in check mode, or when Ansible only lists hosts, tasks or tags.
 options:
   _terms:
-    description: The file with the plan, as M(k8n.cluster.cluster_plan) returns it.
+    description: Path of the plan file returned by M(k8n.cluster.cluster_plan).
     type: list
     elements: string
     required: true
 """
 
 EXAMPLES = r"""
-- name: Carry the plan out
+- name: Apply the plan
   hosts: "{{ lookup('k8n.cluster.cluster_steps', '/home/me/prod/.k8n/plan.json') }}"
   gather_facts: false
   tasks: []

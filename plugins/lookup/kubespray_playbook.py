@@ -11,13 +11,14 @@ version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
 description:
-  - Names an imported playbook of Kubespray if Kubespray is installed and this ansible-core may run it.
-  - Otherwise it names C(k8n.cluster.check_kubespray), which says what to install. Without this a missing
-    Kubespray ends with C(Could not find or access) before any play of ours can explain it, because
-    M(ansible.builtin.import_playbook) is resolved before anything runs.
+  - Returns the name of the Kubespray playbook to import, if Kubespray is installed and supports this ansible-core
+    version.
+  - Otherwise it returns C(k8n.cluster.check_kubespray), which reports what to install. Because
+    M(ansible.builtin.import_playbook) is resolved before any play runs, importing a missing Kubespray directly fails
+    with only C(Could not find or access).
 options:
   _terms:
-    description: Names of playbooks of Kubespray, such as V(cluster).
+    description: Kubespray playbook names, such as V(cluster).
     type: list
     elements: string
     required: true
@@ -26,13 +27,13 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Run Kubespray where it is usable, explain where it is not
+- name: Run Kubespray, or report why it cannot run
   ansible.builtin.import_playbook: "{{ lookup('k8n.cluster.kubespray_playbook', 'cluster') }}"
 """
 
 RETURN = r"""
 _raw:
-  description: For each term the name of the playbook to import.
+  description: The name of the playbook to import for each term.
   type: list
   elements: string
 """

@@ -11,13 +11,13 @@ version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
 description:
-  - Where an inventory has a host C(bastion), Kubespray's defaults set C(ansible_ssh_common_args), so that its plays
-    reach all hosts through that one. This is that value, read from the installed Kubespray and evaluated for the host
-    of the task, for a play that runs before Kubespray's and must reach the hosts in the same way.
-  - Without Kubespray, or where it has no such default, it is C(ProxyJump) through the bastion.
+  - If the inventory has a host named C(bastion), Kubespray's defaults set C(ansible_ssh_common_args) to connect
+    through it. This lookup reads that default from the installed Kubespray and evaluates it for the current host, so
+    that earlier plays can connect in the same way.
+  - If Kubespray is not installed or has no such default, the lookup returns a C(ProxyJump) option for the bastion.
 options:
   _terms:
-    description: None are taken.
+    description: This lookup takes no terms.
     type: list
     elements: string
     default: []
@@ -26,7 +26,7 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Reach the hosts as Kubespray will
+- name: Connect to the hosts in the same way as Kubespray
   ansible.builtin.set_fact:
     ansible_ssh_common_args: "{{ lookup('k8n.cluster.kubespray_ssh_args') }}"
   when:
@@ -36,7 +36,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 _raw:
-  description: The arguments as one text.
+  description: The SSH arguments as a single string.
   type: list
   elements: string
 """

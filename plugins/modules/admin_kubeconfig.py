@@ -11,29 +11,30 @@ version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
 description:
-  - Takes the administrator's kubeconfig of a control plane host, as M(ansible.builtin.slurp) has read it, and writes
-    C(artifacts/admin.conf) beside the inventory, for its owner only (0600).
-  - A kubeconfig can name commands that C(kubectl) runs, files that it reads and proxies that it goes through. So what
-    is written is built from values that kubeadm puts into one, which are the names, the certificates and the key,
-    each of them checked. Anything else in it is refused, and nothing is written then.
-  - The server's address is the inventory's.
+  - Takes the admin kubeconfig that M(ansible.builtin.slurp) read from a control plane host, and writes it to
+    C(artifacts/admin.conf) beside the inventory with mode 0600.
+  - A kubeconfig can make C(kubectl) run commands, read files and use proxies. The file is therefore rebuilt from the
+    validated names, certificates and key that kubeadm generates. If the kubeconfig contains anything else, it is
+    rejected and nothing is written.
+  - The server address comes from the inventory.
   - Runs on the control node and contacts no host.
 extends_documentation_fragment:
   - k8n.cluster.attributes
   - k8n.cluster.building_block
 options:
   slurped:
-    description: The result of M(ansible.builtin.slurp), or the name of the variable that it is registered in.
+    description: The result of M(ansible.builtin.slurp), or the name of the registered variable.
     type: raw
     required: true
   host:
-    description: The host that it came from.
+    description: The host that the kubeconfig was read from.
     type: str
     required: true
   address:
     description:
-      - The address at which the host's API server is reached from elsewhere. It takes the place of the one in the
-        kubeconfig, unless that is C(apiserver_loadbalancer_domain_name) or the address in C(loadbalancer_apiserver).
+      - The address that clients use to reach the host's API server. It replaces the server address in the kubeconfig,
+        unless the kubeconfig points to C(apiserver_loadbalancer_domain_name) or the address in
+        C(loadbalancer_apiserver).
     type: str
     required: true
 seealso:
@@ -41,14 +42,14 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: Read it
+- name: Read the admin kubeconfig
   ansible.builtin.slurp:
     src: /etc/kubernetes/admin.conf
   become: true
   no_log: true
   register: kubeconfig
 
-- name: Write it
+- name: Save the admin kubeconfig
   k8n.cluster.admin_kubeconfig:
     # By its name, so that it is in no argument that may be shown.
     slurped: kubeconfig

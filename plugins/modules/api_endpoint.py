@@ -12,12 +12,13 @@ version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
 description:
-  - Without a load balancer kubeadm writes the address of the first control plane host into C(admin.conf) on the others,
-    and into the ConfigMaps by which new hosts join. No playbook of Kubespray changes it there.
-  - This module writes the address of the host itself in its place, and restarts what has used the old one. With a load
-    balancer it changes nothing.
-  - The playbook C(k8n.cluster.api_endpoint) runs it on one host of the control plane after another.
-  - It must run as root, so with C(become).
+  - Without a load balancer, kubeadm writes the address of the first control plane host into C(admin.conf) on the
+    other control plane hosts, and into the ConfigMaps that new hosts use to join. No Kubespray playbook updates this
+    address.
+  - This module replaces it with the current host's address, and restarts the components that used the old address. If
+    the cluster has a load balancer, nothing changes.
+  - The playbook C(k8n.cluster.api_endpoint) runs this module on one control plane host at a time.
+  - Requires root privileges (C(become)).
 extends_documentation_fragment:
   - k8n.cluster.attributes.changes
   - k8n.cluster.places.login
@@ -25,12 +26,13 @@ extends_documentation_fragment:
 options:
   first:
     description:
-      - Whether this host becomes the first one. Then its address also goes into the ConfigMaps C(cluster-info),
-        C(kubeadm-config) and, unless that uses the balancer of each node, C(kube-proxy).
+      - Whether this host becomes the first control plane host. If V(true), its address is also written to the
+        ConfigMaps C(cluster-info), C(kubeadm-config) and C(kube-proxy). C(kube-proxy) is skipped if it uses the
+        node-local load balancer.
     type: bool
     default: false
   timeout:
-    description: How many seconds the API server may take to come back, where it restarts.
+    description: Seconds to wait for the API server after a restart.
     type: float
     default: 300.0
 seealso:
@@ -38,7 +40,7 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: Have new hosts join by this one
+- name: Make new hosts join through this host
   k8n.cluster.api_endpoint:
     first: true
   become: true
@@ -46,7 +48,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 moved:
-  description: The files and the ConfigMaps that led to another host.
+  description: The files and ConfigMaps that pointed to another host.
   returned: success
   type: list
   elements: str

@@ -11,10 +11,10 @@ version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
 description:
-  - Writes what tasks have registered on the hosts of the play into C(answers.json), readable by its owner only. The
-    playbooks C(k8n.cluster.verify) and C(k8n.cluster.audit) do so in a batch, and C(k8n.cluster.merge) judges the
-    answers of all batches together.
-  - Works on the control node and contacts no host. Run it once, with C(run_once).
+  - Writes the registered results of the play's hosts to C(answers.json), readable only by its owner. The playbooks
+    C(k8n.cluster.verify) and C(k8n.cluster.audit) do this for each batch, and C(k8n.cluster.merge) evaluates all
+    batches together.
+  - Runs on the control node and contacts no host. Run it once, with C(run_once).
 extends_documentation_fragment:
   - k8n.cluster.attributes
   - k8n.cluster.building_block
@@ -27,32 +27,32 @@ seealso:
 options:
   results:
     description:
-      - By the names that M(k8n.cluster.batch_reports) returns them by, the names that the results of each host are
-        registered by.
-      - A host that lacks one of them is left out.
+      - The results to save. Each key is a return value of M(k8n.cluster.batch_reports), and each value is the name of
+        a registered variable.
+      - Hosts that lack any of the registered variables are omitted.
     type: dict
     required: true
   started:
     description:
-      - When the hosts began to be asked, in ISO 8601 in UTC, such as V(2026-11-30T09:00:00Z).
-      - Without it, the moment in which this module runs.
+      - The time when probing started, as an ISO 8601 UTC timestamp such as V(2026-11-30T09:00:00Z).
+      - Defaults to the current time.
     type: str
     default: ""
   dest:
-    description: The folder for the file.
+    description: The directory to write C(answers.json) to.
     type: path
     required: true
 """
 
 EXAMPLES = r"""
-- name: Ask every host
+- name: Probe every host
   k8n.cluster.cluster_probe:
     name: "{{ inventory_hostname }}"
     node: true
   become: true
   register: probe
 
-- name: Keep what they answered
+- name: Save the results
   k8n.cluster.batch_answers:
     results: {probes: probe}
     dest: batches/1
@@ -61,7 +61,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 path:
-  description: The file, V(null) in check mode.
+  description: Path of the results file, or V(null) in check mode.
   returned: success
   type: str
   sample: batches/1/answers.json

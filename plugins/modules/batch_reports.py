@@ -11,10 +11,11 @@ version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
 description:
-  - Returns it as the tasks of the batches had, so that the hosts can be compared, judged and reported as if one run had
-    looked at all of them. The playbook C(k8n.cluster.merge) does that.
-  - Prints which hosts no batch has looked at, or at another address, and which batches ran more than an hour ago.
-  - Works on the control node and contacts no host.
+  - Returns the saved task results in their original format, so that the playbook C(k8n.cluster.merge) can compare and
+    report on all hosts as in a single run.
+  - Lists hosts that were not checked or were checked at a different address, and batches that ran more than an hour
+    ago.
+  - Runs on the control node and contacts no host.
 extends_documentation_fragment:
   - k8n.cluster.attributes
   - k8n.cluster.building_block
@@ -24,68 +25,69 @@ seealso:
   - module: k8n.cluster.preflight_report
 options:
   src:
-    description: The folder that M(k8n.cluster.batches) has written.
+    description: The directory created by M(k8n.cluster.batches).
     type: path
     required: true
 """
 
 EXAMPLES = r"""
-- name: Read what the batches have left
+- name: Read the results of the batches
   k8n.cluster.batch_reports:
     src: batches
 """
 
 RETURN = r"""
 playbook:
-  description: What ran in the batches.
+  description: The playbook that the batches ran.
   returned: success
   type: str
   sample: k8n.cluster.preflight
 probes:
   description:
-    - For each host what M(k8n.cluster.node_probe) had returned, where RV(playbook) is C(k8n.cluster.preflight), and
-      M(k8n.cluster.cluster_probe), where it is C(k8n.cluster.verify).
-    - Options that take the results of all hosts by name take this one as C(NAME.probes), where a task has registered
-      it as C(NAME); likewise RV(states) and RV(commands).
-  returned: after these playbooks
+    - Per-host results of M(k8n.cluster.node_probe) if RV(playbook) is C(k8n.cluster.preflight), or of
+      M(k8n.cluster.cluster_probe) if it is C(k8n.cluster.verify).
+    - If this module's result is registered as C(NAME), you can pass C(NAME.probes) to options that accept a variable
+      name. The same applies to RV(states) and RV(commands).
+  returned: after C(k8n.cluster.preflight) or C(k8n.cluster.verify)
   type: dict
 states:
-  description: For each host what M(k8n.cluster.kubeadm_state) had returned.
+  description: Per-host results of M(k8n.cluster.kubeadm_state).
   returned: after C(k8n.cluster.verify)
   type: dict
 workload:
-  description: For each host the result of the probe step of M(k8n.cluster.workload_test).
+  description: Per-host results of the probe step of M(k8n.cluster.workload_test).
   returned: after C(k8n.cluster.verify)
   type: dict
   version_added: 0.2.0
 commands:
-  description: For each host what M(k8n.cluster.kubespray_commands) had returned.
+  description: Per-host results of M(k8n.cluster.kubespray_commands).
   returned: after C(k8n.cluster.audit)
   type: dict
 left_out:
-  description: The hosts of which there is nothing.
+  description: The hosts that have no saved results.
   returned: success
   type: list
   elements: str
 started:
-  description: When the first batch began, in UTC and ISO 8601.
+  description: The start time of the first batch, as an ISO 8601 UTC timestamp.
   returned: success
   type: str
   sample: "2026-12-19T18:00:00Z"
 asked_since:
   description:
-    - Since when the hosts were asked, had all batches begun at once and ended now, in UTC and ISO 8601.
-    - The clocks in RV(probes) are those that the hosts would have now, for M(k8n.cluster.cluster_check).
+    - The probe start time, adjusted as if all batches had run concurrently and just finished, as an ISO 8601 UTC
+      timestamp.
+    - The clock readings in RV(probes) are also adjusted to the present, for M(k8n.cluster.cluster_check).
   returned: success
   type: str
   sample: "2026-12-19T18:40:00Z"
 missing:
-  description: A sentence for each batch that has no report of some of its hosts.
+  description: One message for each batch that lacks results for some of its hosts.
   returned: success
   type: list
   elements: str
 old:
-  description: A sentence for each batch that ran more than an hour ago.
+  description: One message for each batch that ran more than an hour ago.
   returned: success
   type: list
   elements: str

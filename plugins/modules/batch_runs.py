@@ -11,14 +11,14 @@ version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
 description:
-  - Sends each batch that M(k8n.cluster.batches) has planned, and that has no report since then, to one of several
-    machines. There C(ansible-runner) runs it, and the report comes back into the folder. Where each batch has its
-    report, all run again.
-  - A machine that is lost gives its batch to another one. A batch that fails does not stop the others.
-  - Each machine gets the cluster directory in which this runs, the collections, and the secrets that this run was
-    given. What it gets is removed there at the end of each batch.
-  - The batches of an audit need a fact cache that all machines reach, such as redis or a folder on a share.
-  - The guide C(docs/automation.md) says what such a machine needs.
+  - Sends each batch planned by M(k8n.cluster.batches) that has no report yet to a runner machine. C(ansible-runner)
+    runs the batch there, and the report is copied back to O(src). If every batch already has a report, all batches
+    run again.
+  - If a runner becomes unavailable, its batch moves to another runner. A failed batch does not stop the others.
+  - Each runner receives the current cluster directory, the collections and the secrets of this run. They are removed
+    from the runner after each batch.
+  - Audit batches need a fact cache that all runners can reach, such as Redis or a shared directory.
+  - See C(docs/automation.md) for the runner requirements.
 extends_documentation_fragment:
   - k8n.cluster.attributes
   - k8n.cluster.building_block
@@ -27,21 +27,21 @@ attributes:
     support: none
     details: It is skipped in check mode.
 requirements:
-  - ansible-runner, on the control node and on the other machines
+  - ansible-runner on the control node and the runner machines
 seealso:
   - module: k8n.cluster.batches
   - module: k8n.cluster.batch_reports
 options:
   src:
-    description: The folder that M(k8n.cluster.batches) has written.
+    description: The directory created by M(k8n.cluster.batches).
     type: path
     required: true
   runners:
     description:
-      - The machines, each by its name for C(ssh), such as V(admin@10.9.0.1). One that is named twice runs two batches
-        at a time.
-      - In place of a name, a command that reads what C(ansible-runner transmit) writes, and answers as C(ansible-runner
-        worker) does.
+      - The runner machines as SSH destinations, such as V(admin@10.9.0.1). List a machine twice to run two batches on
+        it at a time.
+      - An entry can also be a command that reads the output of C(ansible-runner transmit) and behaves like
+        C(ansible-runner worker).
     type: list
     elements: str
     required: true

@@ -11,10 +11,10 @@ version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
 description:
-  - The control plane and etcd come first, then the workers, of which each batch has its share of each zone.
+  - Control plane and etcd hosts come first. The workers of each zone are spread evenly across the batches.
   - Prints a table, and with O(dest) writes the batches as JSON, as files for C(--limit) and as a script that runs them.
     The guide C(docs/automation.md) has an example.
-  - Works on the control node and contacts no host.
+  - Runs on the control node and contacts no host.
 extends_documentation_fragment:
   - k8n.cluster.attributes
   - k8n.cluster.building_block
@@ -26,21 +26,21 @@ seealso:
 options:
   size:
     description:
-      - How many hosts a batch has at most. It has fewer where this machine has not enough free memory.
-      - By default it grows with the inventory, which each batch reads whole. It is 100 for up to about 500 hosts, 150
-        for 1,000, and 550 for 5,000.
+      - Maximum number of hosts per batch. Batches are smaller if the control node is low on memory.
+      - The default grows with the inventory, because every batch loads the whole inventory. It is 100 for up to about
+        500 hosts, 150 for 1,000, and 550 for 5,000.
     type: int
   playbook:
     description:
       - The playbook that runs for each batch.
-      - With any other, except C(k8n.cluster.audit) and C(k8n.cluster.verify), each host of etcd and the control plane
-        has a batch of its own, since the playbook may interrupt it.
-      - Before C(k8n.cluster.kubespray), or a playbook of C(kubernetes_sigs.kubespray), the script gathers the facts of
-        all hosts.
+      - For playbooks other than C(k8n.cluster.preflight), C(k8n.cluster.audit) and C(k8n.cluster.verify), each etcd
+        and control plane host gets its own batch, because the playbook may disrupt the host.
+      - For C(k8n.cluster.kubespray) and the C(kubernetes_sigs.kubespray) playbooks, the generated script first
+        gathers facts from all hosts.
     type: str
     default: k8n.cluster.preflight
   dest:
-    description: The folder for the files, readable by its owner only. Without it none is written.
+    description: The output directory, readable only by its owner. If omitted, no files are written.
     type: path
 """
 
@@ -52,7 +52,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 batches:
-  description: The names of the hosts of each batch.
+  description: The host names in each batch.
   returned: success
   type: list
   elements: list

@@ -11,14 +11,13 @@ version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
 description:
-  - Finds hosts that are copies of each other, by hostname, machine-id, product UUID, MAC addresses and SSH host keys.
-  - Finds node addresses that are ambiguous, of the wrong IP family or shared, and shared node and etcd member names.
-  - Finds addresses and routes of hosts that the networks of pods and services overlap with, pod and service networks
-    that overlap with each other, and ones that are too small for the cluster. What a live cluster itself has set up on
-    its hosts is not an overlap.
-  - Works on the control node and contacts no host. Run it once, with C(run_once).
-  - It never fails. Problems of severity V(block) are those with which Kubespray would fail or the cluster would not
-    work.
+  - Detects cloned hosts by comparing hostnames, machine IDs, product UUIDs, MAC addresses and SSH host keys.
+  - Detects node addresses that are ambiguous, duplicated or in the wrong IP family, and duplicate node and etcd
+    member names.
+  - Detects pod and service subnets that are too small, overlap each other, or overlap host addresses and routes.
+    Addresses and routes created by the running cluster are ignored.
+  - Runs on the control node and contacts no host. Run it once, with C(run_once).
+  - The module never fails. Severity V(block) means that Kubespray would fail or the cluster would not work.
 extends_documentation_fragment:
   - k8n.cluster.attributes
   - k8n.cluster.building_block
@@ -28,16 +27,16 @@ seealso:
 options:
   probes:
     description:
-      - For each host the registered result of its M(k8n.cluster.node_probe).
-      - The dictionary, or the name that the results are registered by, for those of all hosts of the play. With a name
-        many hosts take much less time, since Ansible has no template to fill in.
+      - Per-host results of M(k8n.cluster.node_probe).
+      - Pass a dictionary keyed by host, or the name of the variable registered on the play's hosts. Passing the name
+        is much faster with many hosts, because it avoids templating.
     type: raw
     required: true
   settings:
     description:
       - The result of M(k8n.cluster.kubespray_settings).
-      - The dictionary, or the name that a task has registered it by.
-      - Without it nothing is said of the networks of pods and services.
+      - Pass the dictionary or the name of the registered variable.
+      - If omitted, the pod and service subnets are not checked.
     type: raw
     default: {}
   batch:
@@ -49,12 +48,12 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Look at the hosts
+- name: Probe the hosts
   k8n.cluster.node_probe:
     fail: false
   register: probe
 
-- name: Ask what Kubespray wants of the hosts
+- name: Read Kubespray's host requirements
   k8n.cluster.kubespray_settings:
   register: settings
   run_once: true
@@ -66,7 +65,7 @@ EXAMPLES = r"""
   register: between
   run_once: true
 
-- name: Insist on hosts that are not copies
+- name: Fail if any hosts are clones
   ansible.builtin.assert:
     that: "'machine_id_duplicate' in item.value.passed"
   loop: "{{ between.hosts | dict2items }}"
@@ -76,8 +75,8 @@ EXAMPLES = r"""
 RETURN = r"""
 hosts:
   description:
-    - For each host of O(probes) whose probe found anything what was found out about it, with the keys of RV(cluster).
-    - A problem that hosts have in common is one of each of them, with the same text.
+    - Check results for each host in O(probes) that returned data, with the same keys as RV(cluster).
+    - A problem that involves several hosts is listed for each host, with the same message.
   type: dict
   returned: always
   sample:
@@ -89,28 +88,28 @@ hosts:
           reason: "The host did not say the product UUID: it has none of its own, or only root may read it."
       skipped: []
 cluster:
-  description: What was found out about the cluster as a whole.
+  description: Cluster-wide check results.
   type: dict
   returned: always
   contains:
     problems:
-      description: What is not as wanted.
+      description: The problems found.
       type: list
       elements: dict
       contains:
         id:
-          description: The name of the check.
+          description: The check id.
           type: str
           sample: pod_network_small
         severity:
-          description: V(block) if Kubespray would fail or the cluster would not work, else V(warn).
+          description: V(block) if Kubespray would fail or the cluster would not work, otherwise V(warn).
           type: str
           choices: [block, warn]
         message:
-          description: What was found and what was wanted.
+          description: What was found and what was expected.
           type: str
         fix:
-          description: What fixes it.
+          description: How to fix the problem.
           type: str
         commands:
           description: The commands at the end of the fix, each with C(line), C(where), C(user) and C(purpose).
@@ -119,17 +118,17 @@ cluster:
           elements: dict
           version_added: 0.2.0
     passed:
-      description: The names of the checks that found nothing.
+      description: The ids of the checks that passed.
       type: list
       elements: str
       sample: [pod_service_overlap, service_network_small]
     unknown:
-      description: The checks that could not be made.
+      description: The checks that could not be evaluated.
       type: list
       elements: dict
       contains: &check
         id:
-          description: The name of the check.
+          description: The check id.
           type: str
         reason:
           description: Why.

@@ -11,15 +11,14 @@ version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
 description:
-  - Fetches the files and images that Kubespray is going to download with this inventory and its settings. Which they
-    are is Kubespray's own list C(downloads), what the CNI and add-ons fetch besides, and what C(kubeadm) says it pulls.
-  - They come from their public addresses, also where the settings are those of a closed place (C(files_repo),
-    C(registry_host)). A mirror that the settings name otherwise, such as with C(github_url), is used.
-  - Files are fetched with C(curl) and compared with Kubespray's checksums, images with C(skopeo), several at a time.
-    Each that is done is said.
-  - What is there and whole is not fetched again, and half a file is continued. So the same command goes on after a
-    failure.
-  - The role C(bundle) uses it and adds the rest.
+  - Downloads the files and images that Kubespray needs for this inventory. These are Kubespray's C(downloads) list,
+    additional CNI and add-on downloads, and the images that C(kubeadm) pulls.
+  - Downloads use the public URLs, even if the air-gapped settings C(files_repo) and C(registry_host) are set. Mirrors
+    configured through other variables, such as C(github_url), are used.
+  - Files are downloaded with C(curl) and verified against Kubespray's checksums. Images are downloaded with
+    C(skopeo). Downloads run in parallel, and each is reported when it finishes.
+  - Completed downloads are skipped and partial files are resumed, so you can rerun the same command after a failure.
+  - The role C(bundle) calls this module and adds the rest of the bundle.
 extends_documentation_fragment:
   - k8n.cluster.attributes
   - k8n.cluster.building_block
@@ -29,14 +28,15 @@ attributes:
     details: It is skipped in check mode.
 options:
   path:
-    description: The folder. It must be there.
+    description: The bundle directory, which must exist.
     type: path
     required: true
   machines:
     description:
-      - The machines of the cluster's hosts, as C(uname -m) names them. That of the control node must be among them, for
-        C(kubeadm) runs there.
-      - For one machine an image is fetched for that one alone, for several with all that it has.
+      - CPU architectures of the cluster's hosts, as printed by C(uname -m). Include the control node's architecture,
+        because C(kubeadm) runs on the control node.
+      - If you list one architecture, images are downloaded for that architecture only. If you list several, all
+        architectures of each image are downloaded.
     type: list
     elements: str
     default: [x86_64]
@@ -53,14 +53,14 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: Fetch what the hosts are going to download
+- name: Download the files and images that the hosts need
   k8n.cluster.bundle:
     path: /media/stick/bundle
 """
 
 RETURN = r"""
 manifest:
-  description: What is in the folder, also written there as C(manifest.json).
+  description: The contents of the bundle, also written to C(manifest.json).
   type: dict
   returned: success, unless O(validate_only=true)
   contains:
@@ -68,17 +68,17 @@ manifest:
       description: The version of Kubernetes.
       type: str
     machines:
-      description: The machines that it is for.
+      description: The CPU architectures in the bundle.
       type: list
       elements: str
     files:
-      description: For each file, by its path below C(files), its C(size) in bytes and its C(checksum).
+      description: The C(size) in bytes and C(checksum) of each file, keyed by its path under C(files).
       type: dict
     images:
-      description: For each image, by its full name, its C(size) in bytes, C(digest) and C(path) below C(images).
+      description: The C(size) in bytes, C(digest) and C(path) under C(images) of each image, keyed by its full name.
       type: dict
     variables:
-      description: The variables of Kubespray that name the same below C(files_repo) and C(registry_host).
+      description: The Kubespray variables that redirect the downloads to C(files_repo) and C(registry_host).
       type: dict
     not_included:
       description: What the cluster needs and the bundle lacks, such as Helm charts. Each is also printed as a warning.

@@ -12,26 +12,26 @@ version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
 description:
-  - Where a certificate of kubeadm ends soon, C(kubeadm certs renew all) makes all of them again, and the API server,
-    the controller manager, the scheduler and kube-vip of the host start again, since they read some only at their
-    start. Nothing is renewed where no kubelet runs that would start them.
-  - Where the kubelet's own C(kubelet.crt) ends soon, the kubelet makes a new one when it starts again. Its pods go on.
-  - On a host of the control plane it ends when the API server there answers, so that the next host can follow. It does
-    not wait for that where certificates of kubeadm's own etcd have ended, whose members need each other.
-  - The kubeconfig of root follows where it is a copy of C(admin.conf).
-  - The playbook C(k8n.cluster.renew) runs it on one host of the control plane after another.
-  - It must run as root, so with C(become).
+  - If a kubeadm certificate expires soon, C(kubeadm certs renew all) renews all of them. The host's API server,
+    controller manager, scheduler and kube-vip are then restarted, because they read some certificates only at
+    startup. Nothing is renewed if the kubelet is not running.
+  - If C(kubelet.crt) expires soon, the kubelet is restarted and generates a new certificate. Pods keep running.
+  - On a control plane host, the module waits until the local API server responds. It does not wait if the
+    certificates of a kubeadm-managed etcd have expired, because the etcd members depend on each other.
+  - If root's kubeconfig is a copy of C(admin.conf), it is updated too.
+  - The playbook C(k8n.cluster.renew) runs this module on one control plane host at a time.
+  - Requires root privileges (C(become)).
 extends_documentation_fragment:
   - k8n.cluster.attributes.changes
   - k8n.cluster.places
   - k8n.cluster.building_block
 options:
   days:
-    description: How many days a certificate must still be good for, to be left as it is.
+    description: Renew certificates that expire within this number of days.
     type: float
     default: 30.0
   timeout:
-    description: How many seconds the API server, and the kubelet, may take to come back.
+    description: Seconds to wait for the API server and the kubelet to restart.
     type: float
     default: 300.0
 seealso:
@@ -39,14 +39,14 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: Renew what ends within a month
+- name: Renew certificates that expire within a month
   k8n.cluster.certificate_renewal:
   become: true
 """
 
 RETURN = r"""
 renewed:
-  description: The files whose certificates ended soon, the first to end first.
+  description: The files whose certificates were about to expire, earliest expiry first.
   returned: success
   type: list
   elements: str

@@ -22,7 +22,8 @@ seealso:
   - module: k8n.cluster.cluster_plan
 options:
   states:
-    description: For each control plane host the result of M(k8n.cluster.kubeadm_state), or the registered name.
+    description: The result of M(k8n.cluster.kubeadm_state) for each control plane host, or the name of the registered
+      variable.
     type: raw
     required: true
 """
@@ -42,7 +43,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 confirmed:
-  description: The variables whose change needed a confirmation and has one.
+  description: The variables whose changes required confirmation and were confirmed.
   returned: success
   type: list
   elements: str

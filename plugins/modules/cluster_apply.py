@@ -11,7 +11,7 @@ version_added: 0.2.0
 author:
   - The k8n maintainers (@k8n)
 description:
-  - Runs each step as child runs of C(ansible-playbook) on the control node, and fails at the first that fails.
+  - Runs each step through child C(ansible-playbook) processes on the control node, and stops at the first failure.
   - It neither validates the plan nor locks the cluster. The playbook C(k8n.cluster.apply) does both first.
   - A child run inherits the options and passwords of this run and the C(vars) of the play, and its output is live.
     It stops if this run is interrupted or killed.
@@ -26,7 +26,7 @@ attributes:
     details: It returns no diff of its own.
 options:
   path:
-    description: The plan file, as M(k8n.cluster.cluster_plan) returns it. If empty, nothing runs.
+    description: The plan file, as returned by M(k8n.cluster.cluster_plan). If empty, nothing runs.
     type: path
     required: true
 """

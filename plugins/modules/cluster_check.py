@@ -11,14 +11,13 @@ version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
 description:
-  - Puts together what M(k8n.cluster.cluster_probe) returned of all hosts and compares it with the inventory. The etcd
-    members, the control plane and the nodes must be the hosts of their groups, each of them healthy; no certificate may
-    end soon; the kernel settings that Kubespray has written must be in force; the cluster's DNS must answer; nothing
-    may keep pods from their nodes.
-  - What follows from another finding is in C(unknown), and names that one.
-  - A check that could not be made is in C(unknown), with the reason. It never passes.
-  - It never fails because of what it finds.
-  - Works on the control node and contacts no host.
+  - Compares the M(k8n.cluster.cluster_probe) results of all hosts with the inventory. It checks that etcd members,
+    control plane hosts and nodes match their groups and are healthy, no certificate expires soon, Kubespray's kernel
+    settings are in effect, cluster DNS responds, and nothing prevents pods from being scheduled.
+  - A check that fails because of another finding is listed in C(unknown), with a reference to that finding.
+  - A check that could not be evaluated is listed in C(unknown) with the reason, and never counts as passed.
+  - Findings never make the task fail.
+  - Runs on the control node and contacts no host.
 extends_documentation_fragment:
   - k8n.cluster.attributes
   - k8n.cluster.building_block
@@ -28,49 +27,49 @@ seealso:
 options:
   probes:
     description:
-      - For each host the registered result of its M(k8n.cluster.cluster_probe), also where the host was unreachable.
-      - A host of the cluster that is not in here, nor in O(left_out), has failed earlier in the run, which is a problem
-        that blocks.
-      - The dictionary, or the name that the results are registered by, for those of all hosts of the play.
+      - Per-host results of M(k8n.cluster.cluster_probe), including unreachable hosts.
+      - A cluster host that is in neither O(probes) nor O(left_out) is assumed to have failed earlier in the run, and
+        is reported as a blocking problem.
+      - Pass a dictionary keyed by host, or the name of the variable registered on the play's hosts.
     type: raw
     required: true
   left_out:
     description:
-      - The hosts of the cluster that the run was not meant for, because of C(--limit).
-      - They are in RV(hosts) only where the others tell of a problem there.
+      - The cluster hosts that C(--limit) excludes from the run.
+      - An excluded host appears in RV(hosts) only if another host reports a problem with it.
     type: list
     elements: str
     default: []
   started:
     description:
-      - When the hosts began to be asked, in ISO 8601 in UTC, such as V(2026-11-30T09:00:00Z). Their clocks are held
-        against each other and against the control node's, between then and now.
-      - Without it, the moment in which this module runs.
+      - The time when probing started, as an ISO 8601 UTC timestamp such as V(2026-11-30T09:00:00Z). Host clocks are
+        compared with each other and with the control node, allowing for the elapsed time.
+      - Defaults to the current time.
     type: str
     default: ""
   thresholds:
     description:
-      - The user's own thresholds, as the variable C(k8n_thresholds) has them. Wrong ones make the task fail.
-      - C(etcd_database_percent) is the largest part of its quota, in percent, that etcd's database may have. The
-        default is 80.
-      - C(certificate_days) is how many days a certificate must be good for. The default is 30.
+      - Threshold overrides, in the format of C(k8n_thresholds). Invalid thresholds make the task fail.
+      - C(etcd_database_percent) is the maximum size of the etcd database, as a percentage of its quota. The default
+        is 80.
+      - C(certificate_days) is the minimum remaining validity of a certificate, in days. The default is 30.
     type: dict
     default: {}
   workload:
     description:
-      - The result of the probe step of M(k8n.cluster.workload_test) for each host, given like O(probes).
-      - Without it, the checks of the workload test are left out.
+      - Per-host results of the probe step of M(k8n.cluster.workload_test), in the same format as O(probes).
+      - If omitted, the workload checks are not reported.
     type: raw
     version_added: 0.2.0
   checks:
     description:
-      - The value of C(k8n_checks). A finding that is switched off or lowered to a warning does not suppress its
-        blocking consequences. M(k8n.cluster.preflight_report) applies the levels themselves.
+      - The value of C(k8n_checks). If a check is disabled or lowered to a warning, blocking problems caused by the
+        same fault are still reported. The severity overrides are applied by M(k8n.cluster.preflight_report).
     type: dict
     default: {}
     version_added: 0.2.0
   host_checks:
-    description: Replaces O(checks) for the hosts that it names.
+    description: Per-host severity overrides, which replace O(checks) for the listed hosts.
     type: dict
     default: {}
     version_added: 0.2.0
@@ -83,7 +82,7 @@ EXAMPLES = r"""
   register: cluster
   run_once: true
 
-- name: Insist on a whole etcd
+- name: Fail if etcd is unhealthy
   ansible.builtin.assert:
     that: "'etcd_member_unhealthy' in cluster.hosts[item].passed"
   loop: "{{ groups['etcd'] }}"
@@ -92,20 +91,20 @@ EXAMPLES = r"""
 
 RETURN = r"""
 hosts:
-  description: For each host of the cluster what was found.
+  description: Check results for each cluster host.
   type: dict
   returned: success
   contains: &found
     problems:
-      description: What is not as wanted, each with C(id), C(severity), C(message) and C(fix).
+      description: The problems found, each with C(id), C(severity), C(message) and C(fix).
       type: list
       elements: dict
     passed:
-      description: The ids of the checks that found nothing wrong.
+      description: The ids of the checks that passed.
       type: list
       elements: str
     unknown:
-      description: The checks that could not be made, each with C(id) and C(reason).
+      description: The checks that could not be evaluated, each with C(id) and C(reason).
       type: list
       elements: dict
     skipped:
@@ -131,7 +130,7 @@ hosts:
           reason: its etcd member does not answer.
       skipped: []
 cluster:
-  description: The same for the cluster as a whole.
+  description: Cluster-wide check results, with the same keys as each entry of RV(hosts).
   type: dict
   returned: success
   contains: *found
@@ -142,8 +141,8 @@ cluster:
     skipped: []
 api_server:
   description:
-    - The first control plane host whose API server answers, as C(host), and at which C(address) others reach it.
-    - V(null) where none answers.
+    - The first control plane C(host) whose API server responds, and the C(address) that clients use to reach it.
+    - V(null) if no API server responds.
   type: dict
   returned: success
   sample:
@@ -167,31 +166,31 @@ workload:
       type: dict
   sample: {status: not_run, text: "Traffic was not tested: verify ran in check mode.", failed_probes: {}}
 etcd_names:
-  description: What each host that is an etcd member is called in etcd.
+  description: The etcd member name of each etcd host.
   type: dict
   returned: always
   sample: {node1: etcd1}
 nodes:
-  description: The nodes that the cluster has. Empty where no API server answers.
+  description: The cluster's nodes. Empty if no API server responds.
   type: list
   elements: dict
   returned: success
   contains:
     name:
-      description: Its name.
+      description: The node name.
       type: str
     status:
-      description: Its state, as kubectl shows it.
+      description: The node status, as shown by kubectl.
       type: str
     roles:
-      description: Its roles, sorted.
+      description: The node's roles, sorted.
       type: list
       elements: str
     version:
-      description: The version of its kubelet.
+      description: The kubelet version.
       type: str
     address:
-      description: Its first address.
+      description: The node's first address.
       type: str
   sample:
     - {name: node-10-10-1-3, status: Ready, roles: [control-plane], version: v1.35.4, address: 10.10.1.3}

@@ -11,15 +11,14 @@ version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
 description:
-  - Writes the given files and the sample C(group_vars) of a Kubespray into a directory. All of it is written,
-    or nothing.
-  - What it has written is remembered by checksums in C(.k8n/init.json). A file that somebody else has changed, deleted
-    or put there since is left alone and named in a table. A file of the sample that a new Kubespray has no more is
-    removed, unless it has been changed.
-  - The variables that Kubespray knows are remembered, too. Those that a new Kubespray no longer mentions are
-    named, with where they are set in C(group_vars), C(host_vars) and the inventory, and guesses of their new names.
-  - The directory and what is in it are readable for their owner only. What is there already keeps its mode.
-  - The role P(k8n.cluster.init#role) is the way to use it. It runs on the control node.
+  - Writes the given files and Kubespray's sample C(group_vars) to a directory. Either all files are written or none.
+  - Checksums of the written files are recorded in C(.k8n/init.json). Files that you have since changed, deleted or
+    added are left alone and listed in a table. Unmodified sample files that a new Kubespray version no longer ships
+    are removed.
+  - Kubespray's variable names are also recorded. Variables that a new Kubespray version no longer uses are listed,
+    with their locations in C(group_vars), C(host_vars) and the inventory, and their likely replacements.
+  - The directory and its contents are readable only by their owner. Existing files and directories keep their mode.
+  - Runs on the control node. Use it through the role P(k8n.cluster.init#role).
 extends_documentation_fragment:
   - k8n.cluster.attributes
   - k8n.cluster.building_block
@@ -28,56 +27,57 @@ attributes:
     details: []
   diff_mode:
     support: full
-    details: Of the files that are left alone it prints the difference, too.
+    details: The diff also covers files that are left alone.
 options:
   path:
-    description: The directory. It is made where it is missing.
+    description: The cluster directory. It is created if missing.
     type: str
     required: true
   files:
-    description: Paths in the directory and the texts for them, the sample aside.
+    description: The files to write in addition to Kubespray's sample, as a mapping of relative paths to contents.
     type: dict
     required: true
   kubespray:
     description:
-      - A checkout of Kubespray, with its C(inventory/sample).
-      - Without it, the directory's C(group_vars) stay as they are.
+      - Path of a Kubespray checkout that contains C(inventory/sample).
+      - If omitted, the directory's C(group_vars) are not changed.
     type: path
   known_hosts:
-    description: The text of the known_hosts, as RV(k8n.cluster.host_keys#module:content) has it. It is always written.
+    description: The content of the known_hosts file, from RV(k8n.cluster.host_keys#module:content). This file is
+      always written.
     type: str
     required: true
   folders:
-    description: Folders of the directory to make.
+    description: Subdirectories to create.
     type: list
     elements: str
     default: []
   overwrite:
-    description: Files to write although they have been changed. The old file is kept as C(FILE.DATE~).
+    description: Files to overwrite even if they were modified. The old file is kept as C(FILE.DATE~).
     type: list
     elements: str
     default: []
   hosts:
-    description: Number of hosts of the cluster, for what is said at the end.
+    description: Number of cluster hosts, shown in the final summary.
     type: int
     required: true
   unknown_hosts:
-    description: Names of the hosts without a known key, for what is said at the end.
+    description: Names of the hosts without a known SSH host key, shown in the final summary.
     type: list
     elements: str
     default: []
   again:
-    description: Extra variables for another run, for the text at the end.
+    description: Extra variables to include in the rerun command in the final summary.
     type: dict
     default: {}
   goes_on:
-    description: Whether the run works with these hosts at once. Then it does not say what to run next.
+    description: Whether the same run connects to the hosts next. If V(true), the next steps are not printed.
     type: bool
     default: false
 """
 
 EXAMPLES = r"""
-- name: A directory with an inventory and Kubespray's sample
+- name: Create a directory with an inventory and Kubespray's sample
   k8n.cluster.cluster_directory:
     path: prod
     kubespray: ~/kubespray
@@ -96,25 +96,25 @@ path:
   returned: success
   sample: /home/me/prod
 kubespray_version:
-  description: The version of the Kubespray whose sample is in it.
+  description: The Kubespray version that the sample came from.
   type: str
   returned: success
   sample: 2.31.0
 files:
   description:
-    - What happened to each file. V(made), V(updated), V(removed), V(replaced), V(same), or V(yours) for one that was
-      left alone.
+    - The outcome for each file. One of V(made), V(updated), V(removed), V(replaced), V(same) and V(yours) (left
+      alone).
   type: dict
   returned: success
   sample: {ansible.cfg: updated, site.yml: yours}
 backups:
-  description: The backups of the files of O(overwrite).
+  description: Backups of the files listed in O(overwrite).
   type: list
   elements: str
   returned: success
   sample: ["ansible.cfg.2026-11-24@07:00:00~"]
 removed_variables:
-  description: Variables that Kubespray knew when the directory was made, and no longer knows.
+  description: Variables that were removed from Kubespray after the directory was created.
   type: list
   elements: dict
   returned: success
@@ -123,14 +123,14 @@ removed_variables:
       description: The variable.
       type: str
     gone_in:
-      description: The version of Kubespray in which it was found to be gone.
+      description: The Kubespray version in which the removal was detected.
       type: str
     guesses:
-      description: New names that are like it, best first.
+      description: Likely replacements, best match first.
       type: list
       elements: str
     set_in:
-      description: Where it is set in the directory, as FILE:LINE.
+      description: The locations that set the variable, as FILE:LINE.
       type: list
       elements: str
 """

@@ -11,91 +11,89 @@ version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
 description:
-  - Checks the path, the nodes, the version and source of Kubespray and the other things from which
-    M(k8n.cluster.cluster_directory) makes a cluster directory, and says what follows from them.
-  - Fails with all mistakes at once, which name the variables of the playbook C(k8n.cluster.init). Runs on the
-    control node, contacts no host and writes nothing.
+  - Validates the path, nodes, Kubespray version and source, and other inputs of M(k8n.cluster.cluster_directory), and
+    returns the derived settings.
+  - Reports all errors together, using the variable names of the playbook C(k8n.cluster.init). Runs on the control
+    node, contacts no host and writes nothing.
 extends_documentation_fragment:
   - k8n.cluster.attributes
   - k8n.cluster.building_block
 options:
   path:
-    description: The cluster directory. A relative path starts where ansible-playbook was started.
+    description: The cluster directory. A relative path is resolved from the working directory of ansible-playbook.
     type: str
     required: true
   nodes:
     description:
-      - The machines, as the option O(k8n.cluster.ip_list#inventory:nodes) of the inventory plugin takes them. In a
-        text, a comma separates like a blank; a text in which that could mean something else is refused.
-      - If empty, the inventory that is in the directory counts.
+      - The hosts, in the format of O(k8n.cluster.ip_list#inventory:nodes). In a string, both commas and spaces
+        separate hosts. An ambiguous string is rejected.
+      - If empty, the directory's existing inventory is used.
     type: raw
   kubespray_version:
     description:
       - A tag or branch of Kubespray, the path of a checkout, or V(installed).
-      - If empty, the Kubespray that C(k8n.cluster.controller) has installed into the directory, else
-        V(installed).
+      - Defaults to the version that C(k8n.cluster.controller) installed into the directory, otherwise V(installed).
     type: str
     default: ""
   kubespray_source:
-    description: The git repository of Kubespray. If empty, the public one.
+    description: Kubespray's git repository. If empty, the public repository is used.
     type: str
     default: ""
   known_hosts:
-    description: A file with keys of hosts, in the format of known_hosts.
+    description: A file of SSH host keys in known_hosts format.
     type: str
     default: ""
   overwrite:
-    description: The files that O(k8n.cluster.cluster_directory#module:overwrite) is going to name.
+    description: The files that will be passed to O(k8n.cluster.cluster_directory#module:overwrite).
     type: list
     elements: str
     default: []
   ara:
-    description: Whether ARA is to record the runs.
+    description: Whether to record runs with ARA.
     type: bool
     default: false
   goes_on:
     description:
-      - Whether the run works with these hosts at once. Then O(nodes) that leave out hosts of the inventory that is
-        there are a mistake, else a warning.
+      - Whether the same run connects to the hosts next. If V(true), omitting existing inventory hosts from O(nodes)
+        is an error instead of a warning.
     type: bool
     default: false
   control_plane:
     description:
-      - How many hosts are control plane, or which, as the option O(k8n.cluster.ip_list#inventory:control_plane) of
-        the inventory plugin takes them.
+      - Number or list of control plane hosts; see O(k8n.cluster.ip_list#inventory:control_plane).
     type: raw
   etcd:
     description:
-      - How many hosts are members of etcd, or which, as O(k8n.cluster.ip_list#inventory:etcd) takes them.
+      - Number or list of etcd members; see O(k8n.cluster.ip_list#inventory:etcd).
     type: raw
   naming:
     description:
-      - A pattern for the names of hosts, as O(k8n.cluster.ip_list#inventory:naming) takes it.
+      - Pattern for host names; see O(k8n.cluster.ip_list#inventory:naming).
     type: str
     default: ""
   zones:
     description:
-      - Zones and their networks, as O(k8n.cluster.ip_list#inventory:zones) takes them, or a text such as
+      - Zones and their networks, in the format of O(k8n.cluster.ip_list#inventory:zones) or as a string such as
         V(rack1=10.10.1.0/24,rack2=10.10.2.0/24).
     type: raw
   user:
     description:
-      - The login on the hosts, C(ansible_user) of all of them.
+      - SSH user (C(ansible_user)) for all hosts.
     type: str
     default: ""
   port:
     description:
-      - The port of their sshd, C(ansible_port) of all of them.
+      - SSH port (C(ansible_port)) for all hosts.
     type: raw
   jump_host:
     description:
-      - The host that the others are reached through, as O(k8n.cluster.ip_list#inventory:bastion) takes it.
+      - SSH jump host; see O(k8n.cluster.ip_list#inventory:bastion).
     type: str
     default: ""
 """
 
 EXAMPLES = r"""
-- name: Check a list of machines
+- name: Validate a list of hosts
   k8n.cluster.cluster_inputs:
     path: prod
     nodes: 10.10.1.2-4,10.20.1.3
@@ -115,7 +113,7 @@ nodes:
   returned: success
   sample: [10.10.1.2-4, 10.20.1.3]
 options:
-  description: The other options of the inventory, those that it has from an earlier run among them.
+  description: The other inventory options, including those kept from an earlier run.
   type: dict
   returned: success
   sample:
@@ -124,12 +122,12 @@ options:
       all:
         ansible_user: admin
 hosts:
-  description: Number of hosts that they make, or that the inventory in the directory has.
+  description: Number of hosts in RV(nodes), or in the directory's existing inventory.
   type: int
   returned: success
   sample: 4
 targets:
-  description: These hosts, except this machine itself.
+  description: The inventory hosts, excluding the control node.
   type: list
   elements: dict
   returned: success
@@ -138,24 +136,24 @@ targets:
       description: Name of the host.
       type: str
     address:
-      description: Its C(ansible_host).
+      description: The host's C(ansible_host).
       type: str
     port:
-      description: The port of its sshd.
+      description: The host's SSH port.
       type: int
     local:
       description: Always V(false).
       type: bool
     jump:
-      description: The host that it is reached through, as C(ssh) takes one, or empty.
+      description: The jump host as an SSH destination, or an empty string.
       type: str
 kubespray_path:
-  description: A checkout of the wanted Kubespray on this machine. Empty if there is none.
+  description: Path of a local checkout of the requested Kubespray version. Empty if there is none.
   type: str
   returned: success
   sample: /home/me/kubespray
 kubespray_repository:
-  description: The repository to fetch it from.
+  description: The repository to fetch Kubespray from.
   type: str
   returned: success
   sample: https://github.com/kubernetes-sigs/kubespray.git
@@ -165,7 +163,7 @@ kubespray_version:
   returned: success
   sample: v2.31.0
 kubespray_commit:
-  description: The commit that this must be. Empty if none was given.
+  description: The commit that the tag or branch must point to. Empty if none was given.
   type: str
   returned: success
   sample: 1c9add48975060f45396b34d8e022c30d7f80dab
@@ -175,28 +173,28 @@ known_hosts:
   returned: success
   sample: /home/me/keys
 ara_callback_plugins:
-  description: The folder with ARA's callback plugin. Empty without O(ara).
+  description: The directory with ARA's callback plugin. Empty without O(ara).
   type: str
   returned: success
   sample: /home/me/venv/lib/python3.11/site-packages/ara/plugins/callback
 settings:
-  description: What Ansible's settings should be for these hosts on this machine.
+  description: Recommended Ansible settings for these hosts and this control node.
   type: dict
   returned: success
   contains:
     cores:
-      description: Number of processors of this machine.
+      description: Number of CPU cores on the control node.
       type: int
     memory_mb:
-      description: Memory of this machine in MiB.
+      description: Memory of the control node, in MiB.
       type: int
     forks:
-      description: How many hosts to work on at a time.
+      description: Number of hosts to process in parallel.
       type: int
     timeout:
       description: Seconds to wait for SSH and sudo.
       type: int
     control_persist:
-      description: How long an SSH connection stays open, as ssh takes it.
+      description: How long an SSH connection stays open, as a C(ControlPersist) value.
       type: str
 """

@@ -11,8 +11,8 @@ version_added: 0.2.0
 author:
   - The k8n maintainers (@k8n)
 description:
-  - Keeps a lease file on hosts, in C(/tmp) or the directory in their variable C(k8n_lock_dir). It needs neither sudo
-    nor Python there, and never reports a change.
+  - Keeps a lease file on each host, in C(/tmp) or the directory set in C(k8n_lock_dir). It needs neither sudo nor
+    Python on the hosts, and never reports a change.
   - A process on the control node renews each lease, and removes it when the run ends for any reason.
   - Leases whose IDs are in the extra variable C(k8n_break_lock) are ignored. The steps of M(k8n.cluster.cluster_apply)
     share the lock of their parent run.
@@ -29,13 +29,15 @@ options:
   state:
     description:
       - V(claimed) tries to take the lease on the task's host. Claim hosts one at a time, in sorted order.
-      - V(locked) evaluates the claims. If another run holds any of the hosts, it releases all and fails.
+      - V(locked) checks the results of the claims. If another run holds a lease on any host, the task releases its
+        own leases and fails.
       - V(released) removes this run's leases.
     type: str
     choices: [claimed, locked, released]
     required: true
   required:
-    description: Whether O(state=locked) also fails if every claimed host was unreachable or not writable.
+    description: Whether O(state=locked) also fails if no lease could be written because every host was unreachable or
+      denied the write.
     type: bool
     default: true
 """

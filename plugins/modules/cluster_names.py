@@ -11,10 +11,11 @@ version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
 description:
-  - Makes a line for each host of C(k8s_cluster), C(kube_control_plane), C(kube_node), C(etcd) and C(calico_rr), with
-    the first of C(access_ip), C(ip), C(access_ip6), C(ip6) and C(ansible_host) that it has and its names.
-  - The addresses are those of the inventory, whatever a host says of itself in its facts, and each of them has to be
-    one. Else the task fails, and names the hosts and what was found.
+  - Generates a line for each host in C(k8s_cluster), C(kube_control_plane), C(kube_node), C(etcd) and C(calico_rr).
+    The line contains the host's names and the first defined of C(access_ip), C(ip), C(access_ip6), C(ip6) and
+    C(ansible_host).
+  - Addresses come from the inventory, never from facts. If any value is not an IP address, the task fails and lists
+    the hosts and values.
   - Runs on the control node, contacts no host and changes nothing.
 extends_documentation_fragment:
   - k8n.cluster.attributes
@@ -23,7 +24,7 @@ options: {}
 """
 
 EXAMPLES = r"""
-- name: By which names the hosts of the cluster find each other
+- name: Generate the /etc/hosts entries
   k8n.cluster.cluster_names:
   register: names
   run_once: true

@@ -11,23 +11,25 @@ version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
 description:
-  - Says which playbook of Kubespray does what for which hosts, in which order, what it interrupts, and what is refused
-    and why. It writes that to C(.k8n/plan.json) beside the inventory, with a digest of what it was made from.
-  - Workers are added and removed, and so are hosts of the control plane, also the first one. Members of etcd come
-    and go one at a time, after a snapshot, while a majority of them answers. Certificates that end soon are renewed.
-  - Changed settings of Kubespray come with a run of all of its C(cluster.yml) where one is planned anyway. Else the
-    part of it that reads them brings them. C(.k8n/settings.json) beside the inventory says what was set before; without
-    it none is found, and the plan says so.
+  - Lists the Kubespray playbooks to run, their order, target hosts and expected disruption, and any refused changes
+    with the reason. The plan is saved to C(.k8n/plan.json) beside the inventory, with a digest of its inputs.
+  - A plan can add and remove workers and control plane hosts, including the first control plane host. etcd members
+    are added or removed one at a time, after a snapshot, and only while etcd has quorum. Certificates that expire
+    soon are renewed.
+  - Changed Kubespray settings are applied by a full C(cluster.yml) run if the plan already has one, otherwise by the
+    parts of that playbook that use them. The previous settings come from C(.k8n/settings.json) beside the inventory.
+    If that file is missing, the plan reports that it cannot detect changed settings.
   - If there are no steps, it lists the findings of the read-only checks of C(k8n.cluster.verify). It always lists
     drift.
-  - It refuses what M(k8n.cluster.change_guard) would, unless the extra variable C(k8n_confirm) names it. The extra
-    variable C(k8n_repair) requests a step that repairs drift, and C(k8n_accept_budgets) names PodDisruptionBudgets
-    that do not block a drain.
-  - Everything else that differs is refused, with what to do instead.
-  - Where another Kubespray is installed than the cluster was made with, it plans the upgrade to that, and nothing else.
-  - Where members of etcd or hosts of the control plane do not answer, it says what Kubespray's
-    C(recover_control_plane.yml) would do to what is left. Where their data is lost, it plans how etcd comes back.
-  - Works on the control node and contacts no host. Run it once, with C(run_once).
+  - Changes that M(k8n.cluster.change_guard) rejects are refused unless the extra variable C(k8n_confirm) lists them.
+    The extra variable C(k8n_repair) requests a step that repairs drift, and C(k8n_accept_budgets) lists
+    PodDisruptionBudgets that do not block a drain.
+  - All other changes are refused, with a suggested alternative.
+  - If the installed Kubespray version differs from the version that deployed the cluster, only the upgrade is
+    planned.
+  - If etcd members or control plane hosts do not respond, the plan explains how Kubespray's
+    C(recover_control_plane.yml) would affect the remaining hosts. If etcd data is lost, it plans the recovery.
+  - Runs on the control node and contacts no host. Run it once, with C(run_once).
 extends_documentation_fragment:
   - k8n.cluster.attributes
   - k8n.cluster.building_block
@@ -37,66 +39,70 @@ seealso:
   - module: k8n.cluster.drain_forecast
 options:
   probes:
-    description: For each host the result of its M(k8n.cluster.cluster_probe).
+    description: Per-host results of M(k8n.cluster.cluster_probe).
     type: dict
     required: true
   settings:
-    description: The result of M(k8n.cluster.kubespray_settings), or the name that a task has registered it by.
+    description: The result of M(k8n.cluster.kubespray_settings), or the name of the registered variable.
     type: raw
     required: true
   differences:
-    description: The result of M(k8n.cluster.deployed_check), or the name that a task has registered it by.
+    description: The result of M(k8n.cluster.deployed_check), or the name of the registered variable.
     type: raw
     required: true
   states:
-    description: For each control plane host the result of M(k8n.cluster.kubeadm_state), or the registered name.
+    description: The result of M(k8n.cluster.kubeadm_state) for each control plane host, or the name of the registered
+      variable.
     type: raw
     default: {}
     version_added: 0.2.0
   forecast:
     description:
-      - What M(k8n.cluster.drain_forecast) returned of each node that is no host of the inventory, and before an upgrade
-        of every node.
+      - The M(k8n.cluster.drain_forecast) results for nodes that are not in the inventory, or for all nodes before an
+        upgrade.
     type: dict
     default: {}
   left_out:
-    description: Hosts that this run leaves out. A plan is about all of a cluster, so it fails where there are any.
+    description: Hosts excluded from this run. The task fails if the list is not empty, because a plan must cover the
+      whole cluster.
     type: list
     elements: str
     default: []
   checks:
     description:
-      - The user's own levels, as the variable C(k8n_checks) has them.
-      - In an upgrade C(variable_unread) blocks, unless it has another level here.
+      - Severity overrides, in the format of C(k8n_checks).
+      - The check C(variable_unread) blocks an upgrade unless you override its severity.
     type: dict
     default: {}
   host_checks:
-    description: For each host that has its own C(k8n_checks), the levels that replace O(checks).
+    description: Per-host severity overrides, which replace O(checks) for the listed hosts.
     type: dict
     default: {}
     version_added: 0.2.0
   started:
-    description: When probing began, as ISO 8601 in UTC. Host clocks are compared with the time since then.
+    description: The time when probing started, as an ISO 8601 UTC timestamp. It is used to check the hosts' clocks.
     type: str
     default: ""
     version_added: 0.2.0
   thresholds:
     description:
-      - The user's own thresholds, as the variable C(k8n_thresholds) has them.
-      - C(certificate_days) is how many days a certificate must be good for. The default is 30.
+      - Threshold overrides, in the format of C(k8n_thresholds).
+      - C(certificate_days) is the minimum remaining validity of a certificate, in days. The default is 30.
     type: dict
     default: {}
   apply:
     description:
-      - Whether the plan is about to be carried out. It must then be what is left of the saved one, or the task fails.
-      - Where none was saved, it asks at the terminal.
-      - Where a step resets a host, it asks for the name of the cluster, unless the extra variable C(k8n_reset) has it.
+      - Whether the plan is about to be applied. If V(true), the task fails unless the new plan matches the remaining
+        steps of the saved plan.
+      - If there is no saved plan, the module prompts for confirmation.
+      - If a step resets a host, the module prompts for the cluster name, unless the extra variable C(k8n_reset)
+        provides it.
     type: bool
     default: false
 """
 
 EXAMPLES = r"""
-- name: Say what is to be done
+- name: Plan the changes
   k8n.cluster.cluster_plan:
     probes: "{{ probes }}"
     settings: settings
@@ -107,7 +113,7 @@ EXAMPLES = r"""
 RETURN = r"""
 outcome:
   description:
-    - The first of the choices that applies.
+    - The result of planning. If several choices apply, the first is returned.
     - It is also written to C(.k8n/plan-result.json), with RV(steps), RV(refused) and RV(settings).
   returned: if a plan was made or refused
   type: str
@@ -127,18 +133,18 @@ steps:
   elements: str
   sample: [Add the worker node5]
 refused:
-  description: What is refused, and why.
+  description: The refused changes, with reasons.
   returned: success
   type: list
   elements: str
   sample: []
 path:
-  description: The file with the plan.
+  description: Path of the plan file.
   returned: success
   type: str
   sample: /home/me/prod/.k8n/plan.json
 go:
-  description: Whether the steps may follow now.
+  description: Whether the plan can be applied now.
   returned: success
   type: bool
 """

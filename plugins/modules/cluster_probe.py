@@ -12,15 +12,14 @@ version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
 description:
-  - Asks etcd on the host (C(etcdctl)), the API server (C(kubectl), on control plane hosts), the cluster's DNS (as the
-    host's kubelet gives it to pods), systemd for the kubelet and the container engine, an API server with the kubelet's
-    own kubeconfig, and the registries of the host's images. It reads the end dates of the host's certificates, what
-    Kubespray has set up, and which of the kernel settings among that are not in force. All at once, in one execution.
-  - It judges nothing. M(k8n.cluster.cluster_check) does, with the answers of all hosts.
-  - It never fails because of what it finds. What could not be asked is V(null), with the reason beside it.
-  - It must run as root, so with C(become), and changes nothing. C(kubectl) is only used in a way that leaves no cache
-    behind.
-  - No key and no certificate is returned, only paths, dates and names.
+  - In one execution, queries the local etcd member (C(etcdctl)), the API server on control plane hosts (C(kubectl)),
+    the cluster DNS that pods use, the kubelet and container runtime services, and the registries of the host's
+    images. It also tests the kubelet's kubeconfig, reads certificate expiry dates and the configuration written by
+    Kubespray, and finds kernel settings that are not in effect.
+  - It only collects data. M(k8n.cluster.cluster_check) evaluates the results of all hosts.
+  - Findings never make the task fail. Data that could not be collected is returned as V(null), with the reason.
+  - Requires root privileges (C(become)). It changes nothing and leaves no C(kubectl) cache behind.
+  - It returns only the paths, dates and names of certificates, never the certificates or keys.
 extends_documentation_fragment:
   - k8n.cluster.attributes.host
   - k8n.cluster.places
@@ -29,7 +28,7 @@ seealso:
   - module: k8n.cluster.cluster_check
 options:
   name:
-    description: The host's name in the inventory, which Kubespray puts into the names of etcd's certificates.
+    description: The host's inventory name, which Kubespray uses in the file names of the etcd certificates.
     type: str
     required: true
   etcd:
@@ -41,40 +40,40 @@ options:
     type: bool
     default: false
   node:
-    description: Whether a kubelet is to run on the host.
+    description: Whether the host should run a kubelet.
     type: bool
     default: false
   etcd_cert_dir:
-    description: Where etcd has its certificates, Kubespray's variable C(etcd_cert_dir).
+    description: The etcd certificate directory (Kubespray's C(etcd_cert_dir)).
     type: path
     default: /etc/ssl/etcd/ssl
   sysctl_file:
-    description: Where Kubespray writes kernel settings, its variable C(sysctl_file_path).
+    description: The file that Kubespray writes kernel settings to (C(sysctl_file_path)).
     type: path
     default: /etc/sysctl.d/99-sysctl.conf
   container_manager:
-    description: The container engine, Kubespray's variable C(container_manager).
+    description: The container runtime (Kubespray's C(container_manager)).
     type: str
     default: containerd
   containerd_cfg_dir:
-    description: Where containerd has its configuration, Kubespray's variable C(containerd_cfg_dir).
+    description: The containerd configuration directory (Kubespray's C(containerd_cfg_dir)).
     type: path
     default: /etc/containerd
   timeout:
-    description: Seconds after which one question is given up.
+    description: Timeout for each request, in seconds.
     type: float
     default: 10.0
   wait:
     description:
-      - How many seconds to wait at most for nodes that are not Ready yet, for system pods that do not run yet, for an
-        API server that the kubelet does not reach yet, for webhooks, and for the cluster's DNS.
-      - With V(0), the default, what is there now is returned.
+      - Maximum number of seconds to wait for nodes to become Ready, system pods to run, the kubelet to reach the API
+        server, and webhooks and cluster DNS to respond.
+      - The default, V(0), returns the current state without waiting.
     type: float
     default: 0.0
 """
 
 EXAMPLES = r"""
-- name: Ask every host
+- name: Probe every host
   k8n.cluster.cluster_probe:
     name: "{{ inventory_hostname }}"
     etcd: "{{ 'etcd' in group_names }}"
@@ -86,36 +85,36 @@ EXAMPLES = r"""
 
 RETURN = r"""
 etcd:
-  description: What etcd on this host says, V(null) without O(etcd).
+  description: The state reported by the local etcd member, V(null) without O(etcd).
   returned: always
   type: dict
   contains:
     configured:
-      description: Whether Kubespray or kubeadm has set up an etcd on the host.
+      description: Whether Kubespray or kubeadm has configured etcd on the host.
       type: bool
     name:
-      description: The member's name by its configuration, V(null) where that names none.
+      description: The configured member name, V(null) if none is set.
       type: str
     urls:
-      description: The peer and client URLs that it announces by its configuration.
+      description: The peer and client URLs that the member is configured to advertise.
       type: list
       elements: str
     quota_bytes:
-      description: How large the database may get, in bytes, V(null) where the configuration does not say.
+      description: The database quota in bytes, V(null) if none is configured.
       type: int
     v2_keys:
-      description: Up to 20 keys at the top of the v2 store; V(null) where etcd does not tell.
+      description: Up to 20 top-level keys of the v2 store, V(null) if etcd does not return them.
       type: list
       elements: str
-      returned: where the member answers and has the v2 API on
+      returned: if the member responds and its v2 API is enabled
     empty:
-      description: Whether the member's database is missing, or has no key of Kubernetes.
+      description: Whether the member's database is missing or contains no Kubernetes keys.
       type: bool
     service:
-      description: The state of C(etcd.service) in the words of systemd, V(null) where there is none.
+      description: The systemd state of C(etcd.service), V(null) if the unit does not exist.
       type: str
     status:
-      description: The member's own state, V(null) where it does not answer.
+      description: The member's own state, V(null) if it does not respond.
       type: dict
       contains:
         cluster:
@@ -125,26 +124,26 @@ etcd:
           description: The member's id, in hexadecimal.
           type: str
         leader:
-          description: The id of the leader that it follows, V("0") where it knows none.
+          description: The id of the member's leader, V("0") if it has no leader.
           type: str
         term:
-          description: Its raft term.
+          description: The member's Raft term.
           type: int
         version:
           description: etcd's version.
           type: str
         size_bytes:
-          description: The size of the database's file, in bytes.
+          description: The size of the database file, in bytes.
           type: int
         used_bytes:
-          description: How many bytes of it are in use.
+          description: The database space in use, in bytes.
           type: int
         errors:
           description: The member's errors and alarms.
           type: list
           elements: str
     members:
-      description: The members of the cluster as this one knows them, V(null) where it does not answer.
+      description: The member list reported by the local member, V(null) if it does not respond.
       type: list
       elements: dict
       contains:
@@ -152,20 +151,20 @@ etcd:
           description: The member's id, in hexadecimal.
           type: str
         name:
-          description: Its name, empty where it was added and has never started.
+          description: The member name, empty if the member was added but has never started.
           type: str
         urls:
-          description: Its peer and client URLs.
+          description: The member's peer and client URLs.
           type: list
           elements: str
         started:
-          description: Whether it has ever started.
+          description: Whether the member has ever started.
           type: bool
         learner:
-          description: Whether it has no vote.
+          description: Whether the member is a learner (non-voting).
           type: bool
     health:
-      description: How each member answers this host, V(null) where that could not be asked.
+      description: The health of each member as seen from this host, V(null) if it could not be checked.
       type: list
       elements: dict
       contains:
@@ -173,7 +172,7 @@ etcd:
           description: The member's client URL.
           type: str
         error:
-          description: What is wrong, V(null) where it is healthy.
+          description: The error, V(null) if the member is healthy.
           type: str
     errors:
       description: Why C(status), C(members) or C(health) are V(null).
@@ -204,12 +203,12 @@ etcd:
         error: null
     errors: {}
 kubernetes:
-  description: What the API server of this host says, V(null) without O(control_plane).
+  description: The state reported by the local API server, V(null) without O(control_plane).
   returned: always
   type: dict
   contains:
     missing:
-      description: What Kubespray should have put here and is not there, of C(kubectl) and C(admin.conf).
+      description: Which of C(kubectl) and C(admin.conf) are missing from the host.
       type: list
       elements: str
     version:
@@ -224,42 +223,42 @@ kubernetes:
           description: The node's name.
           type: str
         addresses:
-          description: Its addresses.
+          description: The node's addresses.
           type: list
           elements: str
         ready:
-          description: Whether it is Ready. V(Unknown) where its kubelet has fallen silent.
+          description: Whether the node is Ready. V(Unknown) if its kubelet has stopped reporting.
           type: str
           choices: ["True", "False", "Unknown"]
         why:
-          description: Why it is not Ready.
+          description: Why the node is not Ready.
           type: str
         roles:
-          description: Its roles.
+          description: The node's roles.
           type: list
           elements: str
         taints:
-          description: Its taints, as C(key:effect).
+          description: The node's taints, as C(key:effect).
           type: list
           elements: str
         version:
-          description: Its kubelet's version.
+          description: The kubelet version.
           type: str
         cordoned:
-          description: Whether no new pod is placed on it.
+          description: Whether the node is cordoned.
           type: bool
         cordoned_since:
-          description: Since when, V(null) where Kubernetes does not say.
+          description: When the node was cordoned, V(null) if unknown.
           type: str
         pod_ranges:
-          description: The ranges of its pods.
+          description: The node's pod CIDRs.
           type: list
           elements: str
         in_flannel:
-          description: Whether flannel has written into the node how the other nodes reach its pods.
+          description: Whether flannel has annotated the node so that other nodes can reach its pods.
           type: bool
         pressure:
-          description: Its conditions beside C(Ready) that are true, each with C(type) and C(why).
+          description: The node's active conditions other than C(Ready), each with C(type) and C(why).
           type: list
           elements: dict
     pods:
@@ -267,7 +266,7 @@ kubernetes:
       type: dict
       contains:
         count:
-          description: How many there are.
+          description: The number of pods.
           type: int
         not_well:
           description:
@@ -281,13 +280,14 @@ kubernetes:
           description: Always V(0), because the list is complete.
           type: int
         dns:
-          description: Of the pods of CoreDNS, the C(count), and how many are C(ready).
+          description: The number of CoreDNS pods (C(count)) and how many are C(ready).
           type: dict
     daemonsets:
       description:
-        - The DaemonSets in C(kube-system) that have no pod on a node that they are meant for, each with C(name),
-          C(critical) (whether it serves the node itself), and these nodes in C(missing). C(more) is always V(0).
-        - Of each node its name (C(node)), and whether the template excludes it by its name (C(excluded)).
+        - The DaemonSets in C(kube-system) that lack a pod on an eligible node, each with C(name), C(critical)
+          (whether the node depends on it) and the affected nodes in C(missing). C(more) is always V(0).
+        - Each affected node has its name in C(node). C(excluded) shows whether the pod template excludes the node by
+          name.
       type: list
       elements: dict
     dns_replicas:
@@ -296,11 +296,12 @@ kubernetes:
       elements: dict
     budgets:
       description:
-        - The first 20 PodDisruptionBudgets that let no pod go though all are well, in C(found), and how many C(more).
-        - Each has C(namespace), C(name), C(pods), and C(needed), how many of them must stay.
+        - C(found) lists the first 20 PodDisruptionBudgets that allow no evictions even though all their pods are
+          healthy. C(more) counts the rest.
+        - Each has C(namespace), C(name), C(pods) and C(needed), the number of pods that must stay available.
       type: dict
     dns_policies:
-      description: The NetworkPolicies that select CoreDNS, where none of them admits a question to it.
+      description: The NetworkPolicies that select CoreDNS, if none of them allows DNS queries.
       type: list
       elements: str
     webhooks:
@@ -309,40 +310,40 @@ kubernetes:
         - Each has C(kind), C(configuration), C(target), C(error) and C(rules).
       type: dict
     last_words:
-      description: Where the API server does not answer, the line in its log that tells best why.
+      description: The most relevant line of the API server's log, if the server does not respond.
       type: str
     errors:
-      description: Why one of these is V(null).
+      description: The reason for each value that is V(null).
       type: dict
   sample: null
 kubelet:
-  description: The host as a node, V(null) without O(node).
+  description: The state of the kubelet and container runtime, V(null) without O(node).
   returned: always
   type: dict
   contains:
     service:
-      description: The state of C(kubelet.service) in the words of systemd, V(null) where there is none.
+      description: The systemd state of C(kubelet.service), V(null) if the unit does not exist.
       type: str
     health:
-      description: Why the running kubelet does not say that it is well, V(null) where it does.
+      description: The error from the running kubelet's health check, V(null) if it is healthy.
       type: str
     said:
-      description: The last error in the kubelet's journal, where it does not run.
+      description: The last error in the kubelet's journal, if the kubelet is not running.
       type: str
     engine:
-      description: The services of the container engine, each with C(unit) and C(state).
+      description: The services of the container runtime, each with C(unit) and C(state).
       type: list
       elements: dict
     login:
       description:
-        - What an API server answers to the kubelet's own kubeconfig, V(null) where there is none.
-        - It has the URL of the C(server), the C(status) of HTTP, whether the API server C(known) who asked, and
-          the C(error) where there was no answer.
+        - The result of an API request with the kubelet's kubeconfig, V(null) if there is no kubeconfig.
+        - It contains the C(server) URL, the HTTP C(status), whether the client was authenticated (C(known)), and the
+          C(error) if there was no response.
       type: dict
     ranges:
       description:
-        - Where the pods of the host have their addresses from, each with C(name) and C(address). That is a bridge, or
-          flannel's file, where the network plugin makes them of the node's range.
+        - The sources of pod addresses on the host, each with C(name) and C(address). If the network plugin uses the
+          node's pod CIDR, a source is a bridge or flannel's subnet file.
       type: list
       elements: dict
   sample:
@@ -356,17 +357,17 @@ kubelet:
       - {name: cni0, address: 10.233.65.1/24}
 registries:
   description:
-    - The registries that containerd has in its C(certs.d) and that images on the host are from, V(null) without O(node)
-      and where there are none.
+    - The registries in containerd's C(certs.d) that the host's images come from. V(null) without O(node) or if there
+      are none.
   returned: always
   type: list
   elements: dict
   contains:
     registry:
-      description: Its name, as images have it.
+      description: The registry name used in image references.
       type: str
     servers:
-      description: What is asked for it, each with C(url), and C(error), V(null) where it answers.
+      description: The registry's endpoints, each with C(url) and C(error), which is V(null) if the endpoint responds.
       type: list
       elements: dict
   sample:
@@ -375,16 +376,15 @@ registries:
         - {url: "https://registry.example.org:5000/v2/", error: null}
 dns:
   description:
-    - Whether the cluster's DNS answers this host, V(null) without O(node) and where there is no configuration of a
-      kubelet.
+    - The result of a cluster DNS query from this host. V(null) without O(node) or if the kubelet is not configured.
   returned: always
   type: dict
   contains:
     name:
-      description: The name that was asked for.
+      description: The queried name.
       type: str
     answers:
-      description: For each name server its C(error), V(null) where it answers.
+      description: The C(error) for each name server, V(null) if the server responds.
       type: list
       elements: dict
   sample:
@@ -398,14 +398,15 @@ certificates:
   type: dict
   contains:
     count:
-      description: How many files with certificates there are.
+      description: The number of certificate files.
       type: int
     first:
-      description: The first five to end, each with C(path) and C(not_after), in seconds since 1970.
+      description: The five certificates that expire first, each with C(path) and C(not_after) (a Unix timestamp in
+        seconds).
       type: list
       elements: dict
     unreadable:
-      description: At most five files that hold no certificate that can be read.
+      description: Up to five files that contain no readable certificate.
       type: list
       elements: str
   sample:
@@ -415,20 +416,20 @@ certificates:
         not_after: 4934044800
     unreadable: []
 sysctl:
-  description: The kernel settings that Kubespray has written, V(null) where there is no such file.
+  description: The kernel settings that Kubespray has written, V(null) if there is no such file.
   returned: always
   type: dict
   contains:
     path:
-      description: The file.
+      description: Path of the file.
       type: str
     count:
-      description: How many settings it holds.
+      description: The number of settings in the file.
       type: int
     differ:
       description:
-        - The settings that are not in force, each with C(key), C(written) and C(running).
-        - C(running) is V(null) where the kernel has no such setting.
+        - The settings that are not in effect, each with C(key), C(written) and C(running).
+        - C(running) is V(null) if the kernel has no such setting.
       type: list
       elements: dict
   sample:
@@ -437,17 +438,16 @@ sysctl:
     differ: []
 settings:
   description:
-    - What Kubespray has set up on the host, for M(k8n.cluster.host_drift). These are the settings of the kubelet,
-      containerd, the kernel and the static pods, the versions of programs, and the names in certificates.
-    - Each has its C(place), which is a file or V(programs), its C(name) and its C(value). That of a secret is not
-      returned.
+    - The configuration that Kubespray applied to the host, for M(k8n.cluster.host_drift). It covers the kubelet,
+      containerd, kernel and static pod settings, the versions of binaries, and the names in certificates.
+    - Each entry has a C(place) (a file or V(programs)), a C(name) and a C(value). Secret values are not returned.
   returned: always
   type: list
   elements: dict
   sample:
     - {place: /etc/kubernetes/kubelet-config.yaml, name: maxPods, value: "110"}
 clock:
-  description: When the host was asked, by its own clock, in seconds since 1970.
+  description: The host's clock at the time of the probe, as a Unix timestamp in seconds.
   returned: always
   type: int
   sample: 1796031237

@@ -11,17 +11,16 @@ version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
 description:
-  - Writes what the cluster was made with to C(.k8n/deployed.json) beside the inventory. These are its hosts and where
-    Ansible reaches them, those of the control plane and the etcd members in their order, the members' names in etcd,
-    the networks, the cluster's name, the network plugin, the container engine, and the versions of Kubernetes and
-    Kubespray.
-  - P(k8n.cluster.ip_list#inventory) keeps to it. A list of addresses that grows or is sorted then moves no etcd member
-    and no host of the control plane; only whoever names hosts in O(k8n.cluster.ip_list#inventory:control_plane) or
-    O(k8n.cluster.ip_list#inventory:etcd) does. M(k8n.cluster.deployed_check) compares any inventory with it. Commit the
-    file; it holds no secret.
-  - The other Kubespray variables go to C(.k8n/settings.json), with which M(k8n.cluster.cluster_plan) compares the
-    inventory. Values that may be secret are not stored. If the file is missing, it is written when Kubespray has run,
-    or with O(adopt). If it cannot be written, that is a warning.
+  - Records the deployed configuration in C(.k8n/deployed.json) beside the inventory. The file lists the hosts and
+    their addresses, the control plane hosts and etcd members in order, the etcd member names, the subnets, the
+    cluster name, the network plugin, the container runtime, and the Kubernetes and Kubespray versions.
+  - P(k8n.cluster.ip_list#inventory) follows this file, so adding or reordering addresses does not move etcd members
+    or control plane hosts. They move only if you list hosts in O(k8n.cluster.ip_list#inventory:control_plane) or
+    O(k8n.cluster.ip_list#inventory:etcd). M(k8n.cluster.deployed_check) compares any inventory with the file. Commit
+    the file; it contains no secrets.
+  - The other Kubespray variables are recorded in C(.k8n/settings.json), which M(k8n.cluster.cluster_plan) compares
+    with the inventory. Values that may be secret are not stored. A missing file is created after a Kubespray run or
+    with O(adopt). If the file cannot be written, the module prints a warning.
   - Fails if an existing file cannot be read. O(adopt) replaces a damaged file and keeps a copy, but never replaces a
     file of a newer release. Writes C(.k8n/.gitignore) if it is missing, and warns if git still ignores the files.
   - Runs on the control node and contacts no host.
@@ -30,36 +29,36 @@ extends_documentation_fragment:
   - k8n.cluster.building_block
 options:
   settings:
-    description: The result of M(k8n.cluster.kubespray_settings), or the name that a task has registered it by.
+    description: The result of M(k8n.cluster.kubespray_settings), or the name of the registered variable.
     type: raw
     default: {}
   etcd_names:
-    description: For each host that is an etcd member its name in etcd, as M(k8n.cluster.cluster_check) returns them.
+    description: The etcd member name of each etcd host, as returned by M(k8n.cluster.cluster_check).
     type: dict
     default: {}
   nodes:
     description:
-      - The names of the cluster's nodes. A host that has left the inventory stays in the file as long as it is one of
-        them, since M(k8n.cluster.cluster_plan) needs its address to remove it.
+      - The names of the cluster's nodes. A host removed from the inventory stays in the state file while it is still
+        a node, because M(k8n.cluster.cluster_plan) needs its address to remove it.
     type: list
     elements: str
     default: []
   installed:
     description:
-      - Whether the installed Kubespray has just run. Otherwise the version that was written down before stays, as long
-        as the cluster has the same Kubernetes, and so do the settings of hosts that were written down.
+      - Whether the installed Kubespray has just run. If V(false), the recorded host settings are kept. The recorded
+        Kubespray version is also kept, unless the cluster's Kubernetes version has changed.
     type: bool
     default: false
   adopt:
     description:
-      - Write the files also where the playbook C(k8n.cluster.init) has not made the directory. All settings then count
-        as deployed.
+      - Write the state files even if the directory was not created by C(k8n.cluster.init). All current settings are
+        recorded as deployed.
     type: bool
     default: false
 """
 
 EXAMPLES = r"""
-- name: Keep to what is deployed
+- name: Record the deployed cluster
   k8n.cluster.cluster_record:
     settings: __settings
   run_once: true
@@ -67,7 +66,8 @@ EXAMPLES = r"""
 
 RETURN = r"""
 path:
-  description: The file, V(null) where none is written, also where the inventory has no group C(etcd).
+  description: Path of the state file. V(null) if no file is written, for example if the inventory has no C(etcd)
+    group.
   type: str
   returned: success
   sample: /home/me/prod/.k8n/deployed.json

@@ -11,24 +11,25 @@ version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
 description:
-  - Says what a reset of the whole cluster takes, and asks for its name at the terminal. It fails where the answer is
-    another one, or where nobody is there.
-  - The extra variable C(k8n_reset) with the name stands for the answer. In C(group_vars) it counts for nothing.
-  - The name is the one that C(.k8n/deployed.json) has, else Kubespray's variable C(cluster_name).
-  - It resets nothing itself. The playbook C(k8n.cluster.reset) does.
-  - Works on the control node and contacts no host. Run it once, with C(run_once).
+  - Shows what a cluster reset deletes, and prompts for the cluster name. It fails if the name is wrong or there is no
+    terminal.
+  - To skip the prompt, set the extra variable C(k8n_reset) to the cluster name. The variable is ignored in
+    C(group_vars).
+  - The name comes from C(.k8n/deployed.json), otherwise from Kubespray's C(cluster_name).
+  - The playbook C(k8n.cluster.reset) performs the actual reset.
+  - Runs on the control node and contacts no host. Run it once, with C(run_once).
 extends_documentation_fragment:
   - k8n.cluster.attributes
   - k8n.cluster.building_block
 options:
   settings:
-    description: The result of M(k8n.cluster.kubespray_settings), or the name that a task has registered it by.
+    description: The result of M(k8n.cluster.kubespray_settings), or the name of the registered variable.
     type: raw
     required: true
 """
 
 EXAMPLES = r"""
-- name: Say what goes, and ask for the name of the cluster
+- name: Show what will be deleted and prompt for the cluster name
   k8n.cluster.cluster_reset:
     settings: settings
   run_once: true
@@ -37,15 +38,15 @@ EXAMPLES = r"""
 
 RETURN = r"""
 confirmed:
-  description: Whether the cluster was named. V(false) in check mode, in which nobody is asked.
+  description: Whether the reset was confirmed. V(false) in check mode, which does not prompt.
   returned: success
   type: bool
 snapshot:
-  description: Whether a snapshot of etcd is to come first, which is only asked at the terminal.
+  description: Whether the user chose to take an etcd snapshot first. This is offered only on a terminal.
   returned: success
   type: bool
 directory:
-  description: The directory of the inventory, whatever a fact of a host says.
+  description: The inventory directory. Host facts cannot override it.
   returned: success
   type: str
   sample: /home/me/prod

@@ -22,15 +22,16 @@ extends_documentation_fragment:
   - k8n.cluster.building_block
 options:
   snapshot:
-    description: The result of M(k8n.cluster.snapshot_store) for an opened snapshot, or its registered name.
+    description: The result of M(k8n.cluster.snapshot_store) for an opened snapshot, or the name of the registered
+      variable.
     type: raw
     required: true
   probes:
-    description: The result of M(k8n.cluster.restore_probe) for each host, or its registered name.
+    description: The result of M(k8n.cluster.restore_probe) for each host, or the name of the registered variable.
     type: raw
     required: true
   settings:
-    description: The result of M(k8n.cluster.kubespray_settings), or its registered name.
+    description: The result of M(k8n.cluster.kubespray_settings), or the name of the registered variable.
     type: raw
     required: true
 """

@@ -11,46 +11,46 @@ version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
 description:
-  - Prints the nodes as C(kubectl get nodes) does, where the administrator's kubeconfig is, and what to run next. With
-    P(k8n.cluster.progress#callback) that comes at the very end of a run that ended well.
+  - Prints the nodes in the format of C(kubectl get nodes), the path of the admin kubeconfig, and the next steps. With
+    P(k8n.cluster.progress#callback), the summary appears at the end of a successful run.
   - Runs on the control node and contacts no host.
 extends_documentation_fragment:
   - k8n.cluster.attributes
   - k8n.cluster.building_block
 options:
   nodes:
-    description: The nodes, as RV(k8n.cluster.cluster_check#module:nodes) has them.
+    description: The nodes from RV(k8n.cluster.cluster_check#module:nodes).
     type: list
     elements: dict
     required: true
     suboptions:
       name:
-        description: Its name.
+        description: The node name.
         type: str
         required: true
       status:
-        description: Its state, as kubectl shows it.
+        description: The node status, as shown by kubectl.
         type: str
         required: true
       roles:
-        description: Its roles.
+        description: The node's roles.
         type: list
         elements: str
         required: true
       version:
-        description: The version of its kubelet.
+        description: The kubelet version.
         type: str
         required: true
       address:
-        description: Its first address.
+        description: The node's first address.
         type: str
         required: true
   host:
-    description: A control plane host with an API server that answers.
+    description: A control plane host whose API server responds.
     type: str
     required: true
   kubeconfig:
-    description: The administrator's kubeconfig on this machine. Empty if there is none.
+    description: Path of the admin kubeconfig on the control node. Empty if there is none.
     type: str
     default: ""
   workload:
@@ -61,7 +61,7 @@ options:
 """
 
 EXAMPLES = r"""
-- name: What there is now
+- name: Print the cluster summary
   k8n.cluster.cluster_summary:
     nodes: "{{ cluster.nodes }}"
     host: "{{ cluster.api_server.host }}"
@@ -70,7 +70,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 text:
-  description: What was printed, or will be.
+  description: The summary text.
   type: str
   returned: success
   sample: "NODES\nNAME   STATUS  ROLES          VERSION  ADDRESS\nnode1  Ready   control-plane  v1.35.4  10.10.1.2"

@@ -11,9 +11,8 @@ version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
 description:
-  - The first step of the playbook C(k8n.cluster.up). It looks at the command line, and asks the person at the terminal
-    for what only a person can know. Where there is no terminal, or where the environment variable E(CI) is set, it
-    fails instead and names the variable that decides it.
+  - The first step of the playbook C(k8n.cluster.up). It checks the command line and prompts for missing input. If
+    there is no terminal or E(CI) is set, it fails instead and names the variable to set.
   - Runs on the control node, contacts no host and writes nothing.
 extends_documentation_fragment:
   - k8n.cluster.attributes
@@ -21,23 +20,23 @@ extends_documentation_fragment:
 options:
   path:
     description:
-      - The cluster directory. A relative path starts where ansible-playbook was started.
-      - If empty, the cluster directory that ansible-playbook was started in, else C(cluster) below the current one.
+      - The cluster directory. A relative path is resolved from the working directory of ansible-playbook.
+      - Defaults to the working directory if it is a cluster directory, otherwise to C(./cluster).
     type: str
     default: ""
   nodes:
-    description: The machines, as O(k8n.cluster.cluster_inputs#module:nodes) takes them.
+    description: The hosts, in the format of O(k8n.cluster.cluster_inputs#module:nodes).
     type: raw
   kubespray_version:
     description:
       - A tag or branch of Kubespray, the path of a checkout, or V(installed).
-      - If empty, the Kubespray that is there counts.
+      - If empty, the installed Kubespray is used.
     type: str
     default: ""
 """
 
 EXAMPLES = r"""
-- name: What is to be done, and where
+- name: Select the directory and Kubespray version
   k8n.cluster.cluster_up:
     path: prod
     nodes: 10.10.1.2-4,10.20.1.3
@@ -51,16 +50,16 @@ path:
   returned: success
   sample: /home/me/prod
 nodes:
-  description: The machines, as they were given or answered. Empty where the directory has its inventory.
+  description: The hosts from O(nodes) or the prompt. Empty if the directory's existing inventory is used.
   type: raw
   returned: success
   sample: 10.10.1.2-4,10.20.1.3
 controller:
-  description: Whether Kubespray is to be installed into the directory first.
+  description: Whether Kubespray must be installed into the directory first.
   type: bool
   returned: success
 command:
-  description: The command that goes on from there, without values that look secret.
+  description: The command that continues the deployment, without values that look like secrets.
   type: str
   returned: success
   sample: ansible-playbook /home/me/prod/site.yml -u admin -b

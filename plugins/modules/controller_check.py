@@ -11,17 +11,17 @@ version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
 description:
-  - Compares ansible-core, Python, the libraries and the collections with what the installed Kubespray asks for.
-  - Says which C(ansible.cfg) is in effect and why, which others are there and not read, which of its keys this Ansible
-    does not know, and which of them environment variables override.
-  - Judges forks, timeout, the connection C(ssh), the fact cache and the callbacks for the hosts of the play. The values
-    are those that Ansible has resolved, from whatever source.
-  - Contacts no host. It takes what it has to know of the hosts from O(probes).
-  - It never fails. Problems of severity V(block) are those with which Kubespray would fail.
+  - Compares ansible-core, Python, the libraries and the collections with the requirements of the installed Kubespray.
+  - Reports which C(ansible.cfg) is in effect and why, ignored configuration files, unrecognized keys, and keys that
+    environment variables override.
+  - Checks that the effective forks, timeout, C(ssh) connection, fact cache and callback settings suit the hosts of
+    the play.
+  - Contacts no host. Host data comes from O(probes).
+  - The module never fails. Severity V(block) means that Kubespray would fail.
 notes:
-  - The options of the connection are those of the host that the task runs for. Run it once, with C(run_once).
-  - Pipelining on a host whose sudo wants a terminal is a problem of that host, V(sudo_requires_tty) of
-    M(k8n.cluster.node_probe).
+  - Connection options are taken from the task's host. Run the module once, with C(run_once).
+  - If pipelining is enabled and sudo requires a terminal, M(k8n.cluster.node_probe) reports V(sudo_requires_tty) for
+    that host.
   - A C(stdout_callback) that is not installed stops Ansible before any task.
 extends_documentation_fragment:
   - k8n.cluster.attributes
@@ -32,27 +32,27 @@ seealso:
 options:
   probes:
     description:
-      - For each host the registered result of its M(k8n.cluster.node_probe).
-      - The dictionary, or the name that the results are registered by, for those of all hosts of the play.
-      - Without it the timeout, the limits of the hosts' sshd and what their sudo asks for are unknown, and the hosts
-        that forks are compared with are those of Kubespray's groups.
+      - Per-host results of M(k8n.cluster.node_probe).
+      - Pass a dictionary keyed by host, or the name of the variable registered on the play's hosts.
+      - If omitted, the timeout, sshd limit and sudo checks are reported as unknown, and forks is compared with the
+        number of hosts in Kubespray's groups.
     type: raw
     default: {}
 """
 
 EXAMPLES = r"""
-- name: Look at the hosts
+- name: Probe the hosts
   k8n.cluster.node_probe:
     fail: false
   register: probe
 
-- name: Look at the control node and its settings
+- name: Check the control node and its settings
   k8n.cluster.controller_check:
     probes: probe
   register: controller
   run_once: true
 
-- name: Show what to fix here
+- name: Show what to fix on the control node
   ansible.builtin.debug:
     var: controller.problems
   run_once: true
@@ -60,12 +60,12 @@ EXAMPLES = r"""
 
 RETURN = r"""
 ansible_core:
-  description: The version of ansible-core that runs.
+  description: The running ansible-core version.
   type: str
   returned: always
   sample: 2.18.19
 python:
-  description: The Python that it runs on.
+  description: The Python interpreter that runs Ansible.
   type: dict
   returned: always
   contains:
@@ -73,59 +73,60 @@ python:
       description: The path of the interpreter.
       type: str
     version:
-      description: Its version.
+      description: The version number.
       type: str
   sample:
     path: /home/me/k8n/bin/python3
     version: 3.13.5
 kubespray:
-  description: The installed Kubespray, V(null) where there is none or it cannot be read.
+  description: The installed Kubespray, V(null) if there is none or it cannot be read.
   type: dict
   returned: always
   contains:
     version:
-      description: Its version.
+      description: The version number.
       type: str
     path:
-      description: The folder it is installed in.
+      description: The installation directory.
       type: str
     ansible_core_window:
-      description: The ansible-core versions that it accepts, as a version specifier.
+      description: The supported ansible-core versions, as a version specifier.
       type: str
   sample:
     version: 2.31.0
     path: /home/me/.ansible/collections/ansible_collections/kubernetes_sigs/kubespray
     ansible_core_window: ">=2.18.0,<2.19.0"
 config:
-  description: The configuration file of Ansible.
+  description: The Ansible configuration file.
   type: dict
   returned: always
   contains:
     file:
-      description: The one in effect, V(null) if there is none.
+      description: The file in effect, V(null) if there is none.
       type: str
       sample: /home/me/prod/ansible.cfg
     why:
-      description: Why it is that one, as a sentence.
+      description: A sentence that explains why Ansible uses this file.
       type: str
       sample: The environment variable ANSIBLE_CONFIG names it.
     places:
-      description: The places that Ansible looks in, in its order.
+      description: The locations that Ansible searches, in order.
       type: list
       elements: dict
       contains:
         path:
-          description: The file.
+          description: Path of the file.
           type: str
           sample: /home/me/prod/ansible.cfg
         source:
-          description: Why Ansible looks there.
+          description: Why Ansible searches this location.
           type: str
           sample: ANSIBLE_CONFIG
         state:
           description:
-            - V(in_effect), or why it is not read.
-            - V(later) means that one before it is, V(world_writable) that anybody may write into its folder.
+            - V(in_effect), or the reason why the file is not read.
+            - V(later) means that an earlier file takes precedence. V(world_writable) means that the directory is
+              world-writable.
           type: str
           choices: [in_effect, later, missing, unreadable, world_writable]
           sample: in_effect
@@ -147,29 +148,29 @@ config:
           type: str
           sample: ANSIBLE_FORKS
 machine:
-  description: The size of this machine, and what it leaves to Ansible.
+  description: The control node's resources and limits.
   type: dict
   returned: always
   contains:
     cores:
-      description: How many cores it has.
+      description: The number of CPU cores.
       type: int
       sample: 4
     memory_mb:
-      description: All of its memory, in MiB.
+      description: Total memory, in MiB.
       type: int
       sample: 7940
     memory_available_mb:
-      description: The memory that processes could have now without swapping, in MiB, V(null) where it is not known.
+      description: Memory available without swapping, in MiB. V(null) if unknown.
       type: int
       sample: 5210
     open_files:
-      description: How many files one process may have open, V(null) where there is no limit.
+      description: How many files one process may have open, V(null) if there is no limit.
       type: int
       sample: 1024
 settings:
   description:
-    - What was judged, each as RV(settings.forks) with a value and where it was set, in the words of
+    - The checked settings. Like RV(settings.forks), each has a value and its origin as shown by
       C(ansible-config dump).
   type: dict
   returned: always
@@ -181,37 +182,37 @@ settings:
         value: 20
         origin: /home/me/prod/ansible.cfg
     fact_caching:
-      description: The plugin that keeps facts.
+      description: The fact cache plugin.
       type: dict
     callbacks_enabled:
-      description: The callbacks that are enabled beside that of the terminal.
+      description: The enabled callbacks other than the stdout callback.
       type: dict
     host_key_checking:
-      description: Whether hosts' keys are verified, V(null) where the connection is not C(ssh).
+      description: Whether hosts' keys are verified, V(null) if the connection is not C(ssh).
       type: dict
     control_persist:
-      description: Whether ssh keeps connections open, V(null) where the connection is not C(ssh).
+      description: Whether ssh keeps connections open, V(null) if the connection is not C(ssh).
       type: dict
 problems:
-  description: What was found that is not as wanted, none if all is well.
+  description: The problems found. Empty if there are none.
   returned: always
   type: list
   elements: dict
   contains:
     id:
-      description: The name of the problem.
+      description: The check id.
       type: str
       sample: config_key_unknown
     severity:
-      description: V(block) if Kubespray would fail, else V(warn).
+      description: V(block) if Kubespray would fail, otherwise V(warn).
       type: str
       choices: [block, warn]
       sample: warn
     message:
-      description: What was found and what was wanted.
+      description: What was found and what was expected.
       type: str
     fix:
-      description: What fixes it.
+      description: How to fix the problem.
       type: str
     commands:
       description: The commands at the end of the fix, each with C(line), C(where), C(user) and C(purpose).
@@ -221,28 +222,28 @@ problems:
       version_added: 0.2.0
   sample: []
 passed:
-  description: The ids of the checks by which all is as wanted.
+  description: The ids of the checks that passed.
   returned: always
   type: list
   elements: str
   sample: [forks_low, timeout_short]
 unknown:
-  description: The checks that could not be made.
+  description: The checks that could not be evaluated.
   returned: always
   type: list
   elements: dict
   contains: &check
     id:
-      description: The name of the check.
+      description: The check id.
       type: str
     reason:
-      description: Why not, in one sentence.
+      description: The reason, in one sentence.
       type: str
   sample:
     - id: sshd_max_sessions
       reason: The limits of sshd are not known on n1, where only root may read them.
 not_applicable:
-  description: The checks that do not apply, such as those of ssh where the connection is another.
+  description: The checks that do not apply, such as SSH checks with a different connection plugin.
   returned: always
   type: list
   elements: dict

@@ -11,10 +11,10 @@ version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
 description:
-  - Makes a cluster directory, for its owner only, and in it the folder of a release, which must not be there, and marks
-    that with the run that makes it.
-  - To take it back removes the release only where it has the mark of this run, and of the folders above it those that
-    this run has made and that are empty. What others have put beside it meanwhile stays.
+  - Creates a cluster directory that only its owner can access, and a release directory inside it. The release
+    directory must not exist yet, and is marked as belonging to this run.
+  - Cleanup removes the release directory only if this run created it, along with empty parent directories that this
+    run created. Files that others added outside the release directory are kept.
   - Runs on the control node and contacts no host.
 extends_documentation_fragment:
   - k8n.cluster.attributes
@@ -25,29 +25,29 @@ options:
     type: path
     required: true
   release:
-    description: The folder of the release, as RV(k8n.cluster.controller_plan#module:release) has it.
+    description: The release directory from RV(k8n.cluster.controller_plan#module:release).
     type: path
     required: true
   made:
-    description: The folders that were made, as RV(made) of an earlier task of this run has them; for O(state=absent).
+    description: For O(state=absent), the directories that an earlier task of this run returned in RV(made).
     type: list
     elements: path
     default: []
   state:
-    description: Whether to make them or to take them back.
+    description: Whether to create or remove the directories.
     type: str
     choices: [present, absent]
     default: present
 """
 
 EXAMPLES = r"""
-- name: Make the folders
+- name: Create the directories
   k8n.cluster.controller_folders:
     directory: /srv/prod
     release: /srv/prod/.k8n/controller/2.31.0-0a1b2c3d
   register: folders
 
-- name: Take them back
+- name: Remove the directories
   k8n.cluster.controller_folders:
     directory: /srv/prod
     release: /srv/prod/.k8n/controller/2.31.0-0a1b2c3d
@@ -57,13 +57,13 @@ EXAMPLES = r"""
 
 RETURN = r"""
 made:
-  description: The folders that were made, the topmost first.
+  description: The created directories, parents first.
   type: list
   elements: str
   returned: with O(state=present)
   sample: [/srv/prod, /srv/prod/.k8n, /srv/prod/.k8n/controller, /srv/prod/.k8n/controller/2.31.0-0a1b2c3d]
 removed:
-  description: The folders that were removed.
+  description: The directories that were removed.
   type: list
   elements: str
   returned: with O(state=absent)

@@ -11,32 +11,33 @@ version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
 description:
-  - Holds the installations of the directory for this run, and fails where another run is at work on them. Not in check
-    mode.
-  - Finds the Kubespray that was asked for, names the folder that its installation goes into, and says whether that is
-    there and whole. The role P(k8n.cluster.controller#role) does the rest.
-  - Fails with all mistakes at once. Runs on the control node and changes nothing. It asks git for a tag or a branch,
-    but not for a tag that is already there.
+  - Locks the directory's installations for this run, and fails if another run holds the lock. No lock is taken in
+    check mode.
+  - Resolves the requested Kubespray version, and returns its installation directory and whether a complete
+    installation exists. The role P(k8n.cluster.controller#role) performs the installation.
+  - Reports all errors together. Runs on the control node and changes nothing. It queries the git repository for a tag
+    or branch, unless the tag is already installed.
 extends_documentation_fragment:
   - k8n.cluster.attributes
   - k8n.cluster.building_block
 options:
   directory:
-    description: The cluster directory. An empty text is a mistake, which is reported with all others.
+    description: The cluster directory. An empty string is reported together with any other input errors.
     type: str
     required: true
   version:
     description:
-      - A tag or branch of Kubespray's repository, a folder, or V(installed).
-      - Empty is the newest release that this collection was tested with.
+      - A tag or branch of Kubespray's repository, a directory, or V(installed).
+      - If empty, the newest release tested with this collection is used.
     type: str
     default: ""
   source:
-    description: URL or path of Kubespray's git repository. Empty is the one on GitHub.
+    description: URL or path of Kubespray's git repository. If empty, GitHub is used.
     type: str
     default: ""
   python:
-    description: The Python for the venv, as a path or a name in E(PATH). Empty leaves the choice.
+    description: Python for the virtual environment, as a path or a name in E(PATH). If empty, an interpreter is
+      selected automatically.
     type: str
     default: ""
   lock_file:
@@ -44,7 +45,7 @@ options:
     type: str
     default: ""
   wheelhouse:
-    description: A folder of wheels.
+    description: A directory of wheels.
     type: str
     default: ""
   proxy:
@@ -52,13 +53,13 @@ options:
     type: str
     default: ""
   ara:
-    description: Whether ARA is wanted too.
+    description: Whether to also install ARA.
     type: bool
     default: false
 """
 
 EXAMPLES = r"""
-- name: Is there anything to do
+- name: Plan the installation
   k8n.cluster.controller_plan:
     directory: prod
     version: v2.31.0
@@ -72,7 +73,7 @@ directory:
   returned: success
   sample: /home/me/prod
 origin:
-  description: The Kubespray that was found.
+  description: The resolved Kubespray source.
   type: dict
   returned: success
   contains:
@@ -81,65 +82,65 @@ origin:
       type: str
       sample: tag
     version:
-      description: The name of the tag or branch, else the version in the collection's metadata.
+      description: The name of the tag or branch, otherwise the version in the collection's metadata.
       type: str
       sample: v2.31.0
     place:
-      description: The repository or the folder.
+      description: The repository or the directory.
       type: str
       sample: https://github.com/kubernetes-sigs/kubespray.git
     identity:
-      description: The commit, else a digest of the folder's content.
+      description: The commit, otherwise a digest of the directory's content.
       type: str
       sample: 8f4ac1e0b5ba0e8f6d8f6a8c0a4f1f1c5f1d7a31
 repository:
-  description: The place as git takes it.
+  description: The repository location to pass to git.
   type: str
   returned: success
   sample: https://github.com/kubernetes-sigs/kubespray.git
 own_collection:
-  description: The folder of this collection as it is running.
+  description: The directory of the running copy of this collection.
   type: str
   returned: success
   sample: /home/me/.ansible/collections/ansible_collections/k8n/cluster
 digest:
-  description: SHA-256 of all that determines the installation.
+  description: SHA-256 of all installation inputs.
   type: str
   returned: success
   sample: 4a7f3c0e6a9b
 release:
-  description: The folder of the installation.
+  description: The installation directory.
   type: str
   returned: success
   sample: /home/me/prod/.k8n/controller/v2.31.0-4a7f3c0e
 ready:
-  description: Whether it is there and has all that its Kubespray asks for.
+  description: Whether the installation exists and meets Kubespray's requirements.
   type: bool
   returned: success
   sample: false
 python:
-  description: The Python that was asked for, as a path, or an empty text.
+  description: Path of the requested Python interpreter, or an empty string.
   type: str
   returned: success
   sample: /usr/bin/python3.12
 lock_file:
-  description: Absolute path of the lock file, or an empty text.
+  description: Absolute path of the lock file, or an empty string.
   type: str
   returned: success
   sample: ""
 wheelhouse:
-  description: Absolute path of the folder of wheels, or an empty text.
+  description: Absolute path of the directory of wheels, or an empty string.
   type: str
   returned: success
   sample: ""
 requirements:
-  description: What is installed beside Kubespray's C(requirements.txt).
+  description: Packages installed in addition to Kubespray's C(requirements.txt).
   type: list
   elements: str
   returned: success
   sample: [distlib]
 half_made:
-  description: Folders that interrupted runs left.
+  description: Directories left behind by interrupted runs.
   type: list
   elements: str
   returned: success
@@ -152,7 +153,8 @@ first_missing:
   returned: success
   sample: /home/me/prod
 obsolete:
-  description: Installations that go once this one is current. The one that is current now is never among them.
+  description: Installations to remove once the new one is active. The currently active installation is never
+    included.
   type: list
   elements: str
   returned: success

@@ -11,26 +11,27 @@ version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
 description:
-  - Reads from a Kubespray's own files which ansible-core it wants, and chooses a Python that runs it and can make a
-    venv. The system's own comes before others, and the newest of the others first.
-  - Looks at C(/usr/bin), E(PATH), C(~/.pyenv), C(~/.local) (uv) and the Python that runs this.
-  - Fails where none fits, and says which were found, which is wanted and what to install. Changes nothing.
+  - Reads the required ansible-core version from Kubespray's files, and selects a Python interpreter that supports it
+    and can create a virtual environment. The system Python is preferred, then the newest version.
+  - Searches C(/usr/bin), E(PATH), C(~/.pyenv) and C(~/.local) (uv), and also considers the running interpreter.
+  - If no interpreter is suitable, it fails and reports the versions found, the version required and what to install.
+    Changes nothing.
 extends_documentation_fragment:
   - k8n.cluster.attributes
   - k8n.cluster.building_block
 options:
   path:
-    description: The folder of the Kubespray, a checkout or an installed collection.
+    description: Path of a Kubespray checkout or installed collection.
     type: path
     required: true
   python:
-    description: Look at this Python only. Empty looks at all.
+    description: Consider only this interpreter. If empty, all interpreters found are considered.
     type: path
     default: ""
 """
 
 EXAMPLES = r"""
-- name: Which Python runs this Kubespray
+- name: Select a Python interpreter for Kubespray
   k8n.cluster.controller_python:
     path: /home/me/kubespray
   register: chosen
@@ -38,22 +39,22 @@ EXAMPLES = r"""
 
 RETURN = r"""
 python:
-  description: The Python that fits; for a venv, the one that the venv was made from.
+  description: The selected interpreter. For a virtual environment, its base interpreter is returned.
   type: str
   returned: success
   sample: /usr/bin/python3.11
 python_version:
-  description: Its version.
+  description: The version number.
   type: str
   returned: success
   sample: 3.11.2
 kubespray_version:
-  description: The version in the Kubespray's metadata.
+  description: The version in Kubespray's metadata.
   type: str
   returned: success
   sample: 2.31.0
 ansible_core_window:
-  description: The ansible-core versions that the Kubespray accepts, as a version specifier.
+  description: The ansible-core versions that Kubespray supports, as a version specifier.
   type: str
   returned: success
   sample: ">=2.18.0,<2.19.0"

@@ -11,46 +11,45 @@ version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
 description:
-  - Compares what is installed in a folder that the role P(k8n.cluster.controller#role) made with what the Kubespray in
-    it asks for. These are the packages of its C(requirements.txt), its window of ansible-core and the collections that
-    it depends on.
-  - Fails with all that is missing or of another version. Runs on the control node and changes nothing.
+  - Checks an installation created by the role P(k8n.cluster.controller#role) against Kubespray's C(requirements.txt),
+    supported ansible-core versions and collection dependencies.
+  - Fails with a list of all missing or mismatched dependencies. Runs on the control node and changes nothing.
 extends_documentation_fragment:
   - k8n.cluster.attributes
   - k8n.cluster.building_block
 options:
   path:
-    description: The folder of the installation.
+    description: The installation directory.
     type: path
     required: true
   ara:
-    description: Whether ARA has to be there too.
+    description: Whether ARA must also be installed.
     type: bool
     default: false
   activate:
-    description: The file to source, which is named at the end.
+    description: Path of the activation script to show in the final message.
     type: path
 """
 
 EXAMPLES = r"""
-- name: Is the current installation whole
+- name: Verify the current installation
   k8n.cluster.controller_verify:
     path: /home/me/prod/.k8n/controller/current
 """
 
 RETURN = r"""
 kubespray:
-  description: The version of Kubespray in it.
+  description: The installed Kubespray version.
   type: str
   returned: success
   sample: 2.31.0
 ansible_core:
-  description: The version of ansible-core in it.
+  description: The installed ansible-core version.
   type: str
   returned: success
   sample: 2.18.19
 python:
-  description: The version of its Python.
+  description: The installation's Python version.
   type: str
   returned: success
   sample: 3.11.2

@@ -11,13 +11,13 @@ version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
 description:
-  - Finds where a live cluster and its inventory disagree, which no playbook of Kubespray does. These are the hosts of
-    the control plane and the etcd members, their order and who is first, the cluster's name, address families, the
-    networks of pods and services, the network plugin, the container engine, Kubernetes and Kubespray.
-  - Finds an etcd or a kubelet that an unfinished upgrade has left, where this Kubespray would put an older one back.
-  - What the cluster is comes from the control plane hosts themselves and from C(.k8n/deployed.json) beside the
-    inventory, which M(k8n.cluster.cluster_record) writes. Before a first installation there is neither.
-  - Works on the control node and contacts no host. Run it once, with C(run_once). It never fails.
+  - Detects differences between a running cluster and its inventory, which Kubespray does not check. It compares the
+    control plane hosts and etcd members (including their order and first host), cluster name, address families, pod
+    and service subnets, network plugin, container runtime, and Kubernetes and Kubespray versions.
+  - Detects etcd or kubelet versions from an unfinished upgrade that the installed Kubespray would downgrade.
+  - The cluster state comes from the control plane hosts and from C(.k8n/deployed.json) beside the inventory, which
+    M(k8n.cluster.cluster_record) writes. Neither source is available before the first installation.
+  - Runs on the control node and contacts no host. Run it once, with C(run_once). It never fails.
 extends_documentation_fragment:
   - k8n.cluster.attributes
   - k8n.cluster.building_block
@@ -27,43 +27,43 @@ seealso:
 options:
   probes:
     description:
-      - For each host the registered result of its M(k8n.cluster.node_probe) or M(k8n.cluster.kubeadm_state).
-      - The dictionary, or the name that the results are registered by, for those of all hosts of the play.
+      - Per-host results of M(k8n.cluster.node_probe) or M(k8n.cluster.kubeadm_state).
+      - Pass a dictionary keyed by host, or the name of the variable registered on the play's hosts.
     type: raw
     required: true
   settings:
     description:
       - The result of M(k8n.cluster.kubespray_settings).
-      - The dictionary, or the name that a task has registered it by.
+      - Pass the dictionary or the name of the registered variable.
     type: raw
     default: {}
   recorded:
     description:
-      - Whether C(.k8n/deployed.json) counts. Without it only the hosts say what the cluster is, as the playbook
-        C(k8n.cluster.adopt) wants it, which writes that file.
+      - Whether to use C(.k8n/deployed.json). If V(false), the cluster state comes only from the hosts. The playbook
+        C(k8n.cluster.adopt) sets this to V(false), because it writes that file.
     type: bool
     default: true
   planned:
     description:
-      - The hosts that groups of the inventory are about to get, in their order, such as C(etcd). While the inventory
-        has exactly these, a group is compared with nothing.
-      - The playbook C(k8n.cluster.apply) gives it for a change that was planned.
+      - The planned host list, in order, for inventory groups such as C(etcd). A group that exactly matches its
+        planned list is not compared with the cluster.
+      - The playbook C(k8n.cluster.apply) sets this option for planned changes.
     type: dict
     default: {}
 """
 
 EXAMPLES = r"""
-- name: Look at the control plane
+- name: Probe the control plane
   k8n.cluster.kubeadm_state:
   become: true
   register: state
 
-- name: Ask what Kubespray would install
+- name: Read Kubespray's settings
   k8n.cluster.kubespray_settings:
   register: settings
   run_once: true
 
-- name: Compare the two
+- name: Compare the cluster with the inventory
   k8n.cluster.deployed_check:
     probes: state
     settings: settings
@@ -73,7 +73,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 hosts:
-  description: For each host with an API server or etcd what was found out about it, with the keys of RV(cluster).
+  description: Check results for each host that has an API server or etcd, with the same keys as RV(cluster).
   type: dict
   returned: always
   sample:
@@ -83,28 +83,28 @@ hosts:
       unknown: []
       skipped: []
 cluster:
-  description: What was found out about the cluster as a whole.
+  description: Cluster-wide check results.
   type: dict
   returned: always
   contains:
     problems:
-      description: What is not as wanted.
+      description: The problems found.
       type: list
       elements: dict
       contains:
         id:
-          description: The name of the check.
+          description: The check id.
           type: str
           sample: cluster_setting_changed
         severity:
-          description: V(block) if Kubespray would fail or the cluster would not work, else V(warn).
+          description: V(block) if Kubespray would fail or the cluster would not work, otherwise V(warn).
           type: str
           choices: [block, warn]
         message:
-          description: What was found and what was wanted.
+          description: What was found and what was expected.
           type: str
         fix:
-          description: What fixes it.
+          description: How to fix the problem.
           type: str
         commands:
           description: The commands at the end of the fix, each with C(line), C(where), C(user) and C(purpose).
@@ -113,17 +113,17 @@ cluster:
           elements: dict
           version_added: 0.2.0
     passed:
-      description: The names of the checks that found nothing.
+      description: The ids of the checks that passed.
       type: list
       elements: str
       sample: [cluster_member_moved, kubespray_changed]
     unknown:
-      description: The checks that could not be made.
+      description: The checks that could not be evaluated.
       type: list
       elements: dict
       contains: &check
         id:
-          description: The name of the check.
+          description: The check id.
           type: str
         reason:
           description: Why.
@@ -135,8 +135,9 @@ cluster:
       contains: *check
 upgrade:
   description:
-    - Whether C(.k8n/deployed.json) names another Kubespray or Kubernetes than the installed Kubespray would bring.
-    - It stays so until an upgrade has ended and was written down.
+    - Whether the Kubespray or Kubernetes version in C(.k8n/deployed.json) differs from what the installed Kubespray
+      would deploy.
+    - It remains V(true) until the upgrade has finished and is recorded.
   type: bool
   returned: always
 """

@@ -12,9 +12,9 @@ version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
 description:
-  - Asks the API server of a control plane host for all pods, PodDisruptionBudgets and PersistentVolumes, and returns
-    what a drain of each node would mean. It changes nothing.
-  - It must run as root on a host of the control plane, so with C(become).
+  - Reads all pods, PodDisruptionBudgets and PersistentVolumes from the local API server, and returns the effect of
+    draining each node. It changes nothing.
+  - Must run on a control plane host with root privileges (C(become)).
 extends_documentation_fragment:
   - k8n.cluster.attributes.host
   - k8n.cluster.places.login
@@ -31,7 +31,7 @@ options:
     default: {}
     version_added: 0.2.0
   timeout:
-    description: For how many seconds each question is asked.
+    description: Timeout for each request, in seconds.
     type: float
     default: 10.0
 seealso:
@@ -39,7 +39,7 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: What a drain would mean
+- name: Predict the effect of a drain
   k8n.cluster.drain_forecast:
     nodes: [node5]
   become: true
@@ -48,7 +48,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 nodes:
-  description: For each node what leaves it, V(null) where the API server does not answer.
+  description: The workloads that a drain would evict from each node, V(null) if the API server does not respond.
   returned: always
   type: dict
   sample:

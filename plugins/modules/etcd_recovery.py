@@ -12,13 +12,13 @@ version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
 description:
-  - These are the steps of the playbooks C(k8n.cluster.etcd_restore) and C(k8n.cluster.etcd_rejoin), which
-    C(k8n.cluster.apply) runs. C(k8n.cluster.plan) says beforehand which of them is safe.
-  - It deletes nothing. What the member had stays in its data folder, as C(member.before-TIME).
-  - V(restored) and V(followed) do their work each time.
-  - etcd must be one that Kubespray has installed as a service, or a static pod of kubeadm. While that pod is stopped,
-    its manifest is C(etcd.yaml.stopped) in O(kube_config_dir).
-  - It must run as root, so with C(become).
+  - Implements the steps of the playbooks C(k8n.cluster.etcd_restore) and C(k8n.cluster.etcd_rejoin), which
+    C(k8n.cluster.apply) runs. C(k8n.cluster.plan) reports which playbook is safe to use.
+  - It deletes nothing. The member's old data is kept in its data directory as C(member.before-TIME).
+  - V(restored) and V(followed) are not idempotent.
+  - etcd must run as a service installed by Kubespray or as a kubeadm static pod. While the pod is stopped, its
+    manifest is kept as C(etcd.yaml.stopped) in O(kube_config_dir).
+  - Requires root privileges (C(become)).
 extends_documentation_fragment:
   - k8n.cluster.attributes.changes
   - k8n.cluster.places.login
@@ -28,7 +28,7 @@ attributes:
     support: none
 options:
   state:
-    description: What the member is to be.
+    description: The desired state of the etcd member.
     type: str
     required: true
     choices:
@@ -41,14 +41,16 @@ options:
       joined: It has joined the others, first as a learner, and has their data.
       followed: For a control plane host, which need not be a member. Its pods restart and read the restored etcd.
   archive:
-    description: For V(restored), a file on the host that M(k8n.cluster.etcd_snapshot) has made of this cluster.
+    description: For V(restored), the path on the host of a snapshot of this cluster, created by
+      M(k8n.cluster.etcd_snapshot).
     type: path
   fingerprints:
-    description: For V(checked), the snapshot's CA fingerprints, as M(k8n.cluster.snapshot_store) returns them.
+    description: For V(checked), the snapshot's CA fingerprints, as returned by M(k8n.cluster.snapshot_store).
     type: dict
     version_added: 0.2.0
   required_bytes:
-    description: For V(checked), the free space that the data directory needs. The default is the size of its database.
+    description: For V(checked), the free space required in the data directory. Defaults to the size of the current
+      database.
     type: int
     version_added: 0.2.0
   peers:
@@ -63,18 +65,18 @@ options:
     default: /etc/kubernetes/ssl
     version_added: 0.2.0
   timeout:
-    description: How many seconds each of restoring, starting and joining may take.
+    description: Timeout for each restore, start or join operation, in seconds.
     type: float
     default: 300.0
 seealso:
   - module: k8n.cluster.etcd_snapshot
   - name: Disaster recovery
-    description: What etcd's own guide says.
+    description: The etcd disaster recovery guide.
     link: https://etcd.io/docs/v3.6/op-guide/recovery/
 """
 
 EXAMPLES = r"""
-- name: Let a member that has lost its disk get the data of the others
+- name: Rejoin a member that has lost its data
   k8n.cluster.etcd_recovery:
     state: "{{ item }}"
   loop: [left, joined]
@@ -89,7 +91,7 @@ peer_url:
   sample: https://192.0.2.11:2380
   version_added: 0.2.0
 revision:
-  description: The last revision in the member's database, V(0) where it has no data.
+  description: The last revision in the member's database, V(0) if it has no data.
   returned: for O(state=stopped)
   type: int
   sample: 48211

@@ -12,22 +12,22 @@ version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
 description:
-  - Runs on a host that has another member. It takes one out only where all others are well, and ends when they are so
-    again. A member that is no longer there is no failure.
-  - What is left on the host of that member stays as it is. The playbook C(k8n.cluster.etcd_leave) takes it away, and
-    C(k8n.cluster.apply) runs that after a snapshot.
-  - It must run as root on a host with an etcd that Kubespray has installed, so with C(become).
+  - Runs on the host of a remaining member. It removes the member only if all other members are healthy, then waits
+    until they are healthy again. It succeeds if the member was already removed.
+  - The removed member's host is not cleaned up. The playbook C(k8n.cluster.etcd_leave), which C(k8n.cluster.apply)
+    runs after a snapshot, does the cleanup.
+  - Must run with root privileges (C(become)) on a host where Kubespray installed etcd.
 extends_documentation_fragment:
   - k8n.cluster.attributes.changes
   - k8n.cluster.places.programs
   - k8n.cluster.building_block
 options:
   member:
-    description: The id of the member, in hexadecimal, as C(etcdctl member list) has it.
+    description: The member id in hexadecimal, as shown by C(etcdctl member list).
     type: str
     required: true
   timeout:
-    description: How many seconds the others may take to be well again.
+    description: Seconds to wait for the remaining members to become healthy.
     type: float
     default: 60.0
 seealso:
@@ -36,7 +36,7 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: Take a member out of etcd
+- name: Remove an etcd member
   k8n.cluster.etcd_removal:
     member: 26f2568bdb1ee078
   become: true

@@ -12,12 +12,12 @@ version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
 description:
-  - When members of etcd have changed, Kubespray's C(cluster.yml) writes them into C(kubeadm-config.yaml) on each host
-    of the control plane, and the API servers go on with those that they were started with. This module changes
-    C(--etcd-servers) in the manifest of the host's API server, and nothing else there.
-  - It ends when the API server answers again, so that the next host can follow.
-  - The playbook C(k8n.cluster.etcd_servers) runs it on one host of the control plane after another.
-  - It must run as root, so with C(become).
+  - After etcd membership changes, Kubespray's C(cluster.yml) updates C(kubeadm-config.yaml) on each control plane
+    host, but the API servers keep using the old endpoints. This module updates only C(--etcd-servers) in the host's
+    API server manifest.
+  - It waits until the API server responds again, so that the next host can be updated safely.
+  - The playbook C(k8n.cluster.etcd_servers) runs this module on one control plane host at a time.
+  - Requires root privileges (C(become)).
 extends_documentation_fragment:
   - k8n.cluster.attributes.changes
   - k8n.cluster.places.login
@@ -28,12 +28,12 @@ attributes:
 options:
   first:
     description:
-      - Whether this is the first host of the control plane, which also writes the members into the ConfigMap
-        C(kubeadm-config). From there a new host of the control plane takes them.
+      - Whether this is the first control plane host. If V(true), the etcd endpoints are also written to the ConfigMap
+        C(kubeadm-config), which new control plane hosts read.
     type: bool
     default: false
   timeout:
-    description: How many seconds the API server may take to come back.
+    description: Seconds to wait for the API server after a restart.
     type: float
     default: 300.0
 seealso:
@@ -41,7 +41,7 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: Tell the API server of the first control plane host who the members of etcd are
+- name: Update the etcd endpoints on the first control plane host
   k8n.cluster.etcd_servers:
     first: true
   become: true

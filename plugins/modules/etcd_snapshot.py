@@ -12,14 +12,14 @@ version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
 description:
-  - Saves a snapshot of etcd on one of its members, restores it into an etcd of its own beside that, and counts the keys
-    there. It fails where there are fewer than nine tenths of those that etcd has.
-  - Nobody but root can reach that second etcd, which is gone when the module ends. The host needs room for the database
-    three times below O(path).
+  - Saves a snapshot on an etcd member, restores it into a temporary etcd instance on the same host, and counts the
+    keys. It fails if the restored instance has fewer than 90% of the live cluster's keys.
+  - Only root can access the temporary instance, which is removed when the module finishes. O(path) needs free disk
+    space of three times the database size.
   - With kubeadm-managed etcd, C(etcdutl) restores and checks the database, and no second etcd starts.
   - The archive has a manifest with checksums, and the certificate directories of etcd and Kubernetes.
   - The playbook C(k8n.cluster.snapshot) fetches the result.
-  - It must run as root on a host with an etcd that Kubespray has installed, so with C(become).
+  - Must run with root privileges (C(become)) on a host where Kubespray installed etcd.
 extends_documentation_fragment:
   - k8n.cluster.attributes.changes
   - k8n.cluster.places.programs
@@ -29,11 +29,12 @@ attributes:
     support: none
 options:
   path:
-    description: The folder to make, for root only, which then holds C(etcd.tar.gz). It must not be there yet.
+    description: The directory to create for C(etcd.tar.gz), accessible only to root. The directory must not exist
+      yet.
     type: path
     required: true
   certificates:
-    description: Folders with certificates and keys that go into the archive, too. One that is not there is left out.
+    description: Directories of certificates and keys to include in the archive. Missing directories are skipped.
     type: list
     elements: path
     default: []
@@ -53,7 +54,7 @@ options:
     default: /etc/kubernetes/ssl
     version_added: 0.2.0
   timeout:
-    description: How many seconds saving, and restoring, may each take.
+    description: Timeout for saving the snapshot, and again for the test restore, in seconds.
     type: float
     default: 600.0
 seealso:
@@ -70,7 +71,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 key_count:
-  description: How many keys were in what was restored.
+  description: The number of keys in the restored snapshot.
   returned: success
   type: int
   sample: 1260

@@ -11,8 +11,8 @@ version_added: 0.2.0
 author:
   - The k8n maintainers (@k8n)
 description:
-  - Fails the task, and prints each command on its own line, below where and as whom to run it. In a task result, the
-    default callback escapes line breaks and quotes.
+  - Fails the task and prints each command on its own line, under a heading that names the host and user. The commands
+    are printed separately because the default callback escapes line breaks and quotes in task results.
   - Runs on the control node, contacts no host and runs none of the commands.
 extends_documentation_fragment:
   - k8n.cluster.attributes
@@ -21,7 +21,7 @@ seealso:
   - module: ansible.builtin.fail
 options:
   msg:
-    description: What was found and what to do.
+    description: The error message, including how to fix the error.
     type: str
     required: true
   commands:
@@ -30,7 +30,8 @@ options:
     elements: str
     required: true
   host:
-    description: The host on which root runs the commands. By default, the current user runs them on the control node.
+    description: The host on which the commands should be run as root. By default, they are shown as commands for the
+      current user on the control node.
     type: str
   purpose:
     description: The start of the heading above the commands, such as V(To read the log).

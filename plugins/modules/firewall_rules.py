@@ -18,11 +18,12 @@ extends_documentation_fragment:
   - k8n.cluster.building_block
 options:
   settings:
-    description: The result of M(k8n.cluster.kubespray_settings), or its registered name.
+    description: The result of M(k8n.cluster.kubespray_settings), or the name of the registered variable.
     type: raw
     required: true
   sources:
-    description: The value of C(prepare_firewall_sources), to validate. If not empty, it must include this host.
+    description: The value of C(prepare_firewall_sources) to validate. A non-empty list must include this host's
+      address.
     type: list
     elements: str
     default: []

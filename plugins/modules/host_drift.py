@@ -11,12 +11,11 @@ version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
 description:
-  - Compares the settings that M(k8n.cluster.cluster_probe) found on each host with those in C(.k8n/hosts.json) beside
-    the inventory. These are the settings of the kubelet, containerd, the kernel and the static pods, the versions of
-    programs, and the names in certificates.
-  - Writes that file, too, where there is a folder C(.k8n). A host that is not in it yet is added. One that
-    C(.k8n/deployed.json) does not have yet is not finished, and is written down again. Commit the file; it holds no
-    secret.
+  - Compares the settings that M(k8n.cluster.cluster_probe) found on each host with C(.k8n/hosts.json) beside the
+    inventory. The comparison covers the kubelet, containerd, kernel and static pod settings, the versions of
+    binaries, and the names in certificates.
+  - If the C(.k8n) directory exists, new hosts are added to the file. Hosts that are not yet in C(.k8n/deployed.json)
+    count as partly installed and are recorded again. Commit the file; it contains no secrets.
   - Runs on the control node and contacts no host.
 extends_documentation_fragment:
   - k8n.cluster.attributes
@@ -26,29 +25,31 @@ seealso:
 options:
   probes:
     description:
-      - For each host the registered result of its M(k8n.cluster.cluster_probe).
-      - The dictionary, or the name that the results are registered by, for those of all hosts of the play.
+      - Per-host results of M(k8n.cluster.cluster_probe).
+      - Pass a dictionary keyed by host, or the name of the variable registered on the play's hosts.
     type: raw
     required: true
   installed:
-    description: Whether Kubespray has just run. What is on the hosts is then written down, and nothing is found.
+    description: Whether Kubespray has just run. If V(true), the current host settings are recorded and no drift is
+      reported.
     type: bool
     default: false
   adopt:
-    description: Likewise for what somebody has changed on purpose, also where there is no folder C(.k8n).
+    description: Accept intentional changes by recording the current host settings, even if the C(.k8n) directory does
+      not exist.
     type: bool
     default: false
 """
 
 EXAMPLES = r"""
-- name: Ask every host
+- name: Probe every host
   k8n.cluster.cluster_probe:
     name: "{{ inventory_hostname }}"
     node: true
   become: true
   register: probe
 
-- name: Find what somebody has changed
+- name: Detect configuration drift
   k8n.cluster.host_drift:
     probes: probe
   run_once: true
@@ -57,8 +58,8 @@ EXAMPLES = r"""
 RETURN = r"""
 hosts:
   description:
-    - For each host that has answered its C(problems), and which checks have C(passed), are C(unknown) or were
-      C(skipped), as M(k8n.cluster.cluster_check) returns them.
+    - The C(problems) and the C(passed), C(unknown) and C(skipped) checks of each responding host, in the format of
+      M(k8n.cluster.cluster_check).
   type: dict
   returned: success
   sample:
@@ -68,7 +69,7 @@ hosts:
       unknown: []
       skipped: []
 cluster:
-  description: The same keys for the cluster as a whole, of which nothing is said.
+  description: Cluster-wide results with the same keys, which are always empty.
   type: dict
   returned: success
   sample: {problems: [], passed: [], unknown: [], skipped: []}

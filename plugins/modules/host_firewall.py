@@ -39,7 +39,7 @@ options:
     elements: str
     default: []
   sources:
-    description: Addresses and subnets that may reach O(ports) and the pods. If empty, any address may.
+    description: Addresses and subnets that may reach O(ports) and the pods. If empty, all addresses are allowed.
     type: list
     elements: str
     default: []
@@ -53,7 +53,7 @@ options:
     type: bool
     default: false
   ssh_ports:
-    description: SSH ports in addition to those of the current connection and of sshd.
+    description: SSH ports to allow, in addition to the current connection's port and the ports that sshd listens on.
     type: list
     elements: int
     default: []
@@ -66,7 +66,8 @@ options:
     type: int
     default: 120
   confirm:
-    description: RV(connection) of the call that enabled the firewall. If set, the module only cancels the timer.
+    description: The RV(connection) value returned by the call that enabled the firewall. If set, the module only
+      cancels the rollback timer.
     type: str
 seealso:
   - module: k8n.cluster.firewall_rules
@@ -99,7 +100,7 @@ before:
   returned: success, without O(confirm)
   sample: "ufw: inactive, disabled at boot\n"
 after:
-  description: The same after the call.
+  description: The state of the firewall and this module's rules after the call.
   type: str
   returned: success, without O(confirm)
   sample: "ufw: active, enabled at boot\nallow from 10.233.64.0/18\n"

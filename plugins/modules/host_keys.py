@@ -11,25 +11,25 @@ version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
 description:
-  - Adds to what a known_hosts holds the keys of a given file and, by choice, those that unknown hosts show, whose
-    fingerprints it prints. It writes nothing; RV(content) is the content for the file.
-  - A key never takes the place of another one. If a host shows, or the given file has, another key than the one that is
-    known, it fails and names every such host with both fingerprints and the command that forgets the old key.
-  - Runs on the control node and asks 32 hosts at a time with C(ssh-keyscan), 4 through a jump host. A host that does
-    not answer within 10 seconds is named and left out.
-  - Where a host has no known key and O(trust=false), it asks the person at the terminal whether to trust what the hosts
-    show, whose fingerprints it prints first. It does not ask in check mode, nor where there is no terminal or the
-    environment variable E(CI) is set.
+  - Merges an existing known_hosts file with the keys from another file and, optionally, keys scanned from unknown
+    hosts, whose fingerprints are printed. It writes nothing and returns the result in RV(content).
+  - Known keys are never replaced. If a scanned or supplied key differs from the known key, the module fails and lists
+    each affected host, both fingerprints and the command that removes the old key.
+  - Runs on the control node and scans 32 hosts at a time with C(ssh-keyscan), or 4 through a jump host. Hosts that do
+    not respond within 10 seconds are reported and skipped.
+  - If a host has no known key and O(trust=false), the module prints the scanned fingerprints and asks whether to
+    trust them. It does not prompt in check mode, without a terminal, or if E(CI) is set.
 extends_documentation_fragment:
   - k8n.cluster.attributes
   - k8n.cluster.building_block
 options:
   path:
-    description: The known_hosts, which need not be there yet. Its hashed names and patterns count, too.
+    description: Path of the known_hosts file, which does not have to exist. Hashed host names and patterns are
+      supported.
     type: path
     required: true
   hosts:
-    description: The hosts, as RV(k8n.cluster.cluster_inputs#module:targets) has them.
+    description: The hosts from RV(k8n.cluster.cluster_inputs#module:targets).
     type: list
     elements: dict
     required: true
@@ -43,36 +43,37 @@ options:
         type: str
         required: true
       port:
-        description: Port of its sshd.
+        description: The host's SSH port.
         type: int
         default: 22
       local:
-        description: Whether it is this machine itself, which needs no key.
+        description: Whether the host is the control node, which needs no host key.
         type: bool
         default: false
       jump:
         description:
-          - The host that it is reached through, as C(ssh) takes one, such as V(ssh://admin@198.51.100.7:22). That one
-            asks it for its key. Empty if there is none.
+          - The jump host as an SSH destination, such as V(ssh://admin@198.51.100.7:22). The host key is scanned from
+            the jump host. Empty for a direct connection.
         type: str
         default: ""
   trust:
     description:
-      - Trust, on this first use, the key that an unknown host shows. Of a host's keys one is kept, Ed25519 before ECDSA
-        before RSA.
+      - Trust the keys of unknown hosts on first use. One key is kept per host, preferring Ed25519, then ECDSA, then
+        RSA.
     type: bool
     default: false
   source:
     description: A file with keys to add, in the format of known_hosts.
     type: path
   goes_on:
-    description: Whether the run works with these hosts at once. Then it fails where one of them has no known key.
+    description: Whether the same run connects to the hosts next. If V(true), the module fails if any host has no
+      known key.
     type: bool
     default: false
 """
 
 EXAMPLES = r"""
-- name: Which hosts have no known key
+- name: Find hosts that have no known key
   k8n.cluster.host_keys:
     path: prod/known_hosts
     hosts:
@@ -82,12 +83,12 @@ EXAMPLES = r"""
 
 RETURN = r"""
 content:
-  description: The text for the known_hosts.
+  description: The content of the known_hosts file.
   type: str
   returned: success
   sample: "10.10.1.2 ssh-ed25519 AAAA..."
 added:
-  description: The keys that are trusted from now on.
+  description: The newly trusted keys.
   type: list
   elements: dict
   returned: success
@@ -96,10 +97,10 @@ added:
       description: Name of the host.
       type: str
     key:
-      description: Kind of the key.
+      description: The key type.
       type: str
     fingerprint:
-      description: Its fingerprint, as C(ssh-keygen -l) shows it.
+      description: The key's fingerprint, as shown by C(ssh-keygen -l).
       type: str
 unknown:
   description: Names of the hosts that have no key in RV(content).

@@ -108,7 +108,7 @@ problems:
       type: str
       sample: hostname_not_in_hosts
     severity:
-      description: V(block) if Kubespray would fail, else V(warn).
+      description: V(block) if Kubespray would fail, otherwise V(warn).
       type: str
       sample: warn
     message:

@@ -11,10 +11,10 @@ version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
 description:
-  - Fails where the inventory has no control plane, or has groups with an outdated name (C(kube-master),
-    C(kube-node), C(k8s-cluster), C(calico-rr)) with hosts that Kubespray would leave out for it.
-  - Fails where a variable whose name begins with C(k8n_) is one that nothing reads, with the one that was meant.
-  - All mistakes are said at once. Runs on the control node and contacts no host.
+  - Fails if the inventory has no control plane host, or if Kubespray would skip hosts because their group has a
+    legacy name (C(kube-master), C(kube-node), C(k8s-cluster), C(calico-rr)).
+  - Fails if an unknown variable starts with C(k8n_), and suggests the correct name.
+  - Reports all errors together. Runs on the control node and contacts no host.
 extends_documentation_fragment:
   - k8n.cluster.attributes
   - k8n.cluster.building_block
@@ -22,20 +22,20 @@ seealso:
   - module: k8n.cluster.kubespray_check
 options:
   control_plane:
-    description: Whether there must be a control plane host. Otherwise any host of a cluster will do.
+    description: Whether the inventory must have a control plane host. If V(false), any cluster host is sufficient.
     type: bool
     default: true
 """
 
 EXAMPLES = r"""
-- name: Stop before any host is looked at if hosts would be left out
+- name: Check the inventory before contacting any host
   k8n.cluster.inventory_check:
   run_once: true
 """
 
 RETURN = r"""
 directory:
-  description: The directory of the inventory, whatever a fact of a host says.
+  description: The inventory directory. Host facts cannot override it.
   returned: success
   type: str
   sample: /home/me/prod

@@ -12,14 +12,14 @@ version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
 description:
-  - A run of Kubespray that ends between C(kubeadm init) and the network plugin cannot be continued by Kubespray
-    alone. It waits for Ready nodes of the control plane wherever kubeadm has run before, and installs the network
-    plugin, without which no node is Ready, only after that. The playbook C(k8n.cluster.kubespray) asks this module, and
-    then leaves out the wait by Kubespray's own variable C(control_plane_node_become_ready_tries).
-  - Where there is no network plugin yet, it asks the API server on the host, with C(kubectl), whether C(kubeadm init)
-    came to its end.
-  - A run that was killed leaves a C(kubeadm) at work on the host. It waits for that, up to a quarter of a minute.
-  - It must run as root, so with C(become), and changes nothing.
+  - Kubespray cannot resume a run that stopped after C(kubeadm init) but before the network plugin was installed. It
+    first waits for the control plane nodes to become Ready, which requires the network plugin. The playbook
+    C(k8n.cluster.kubespray) uses this module to detect that state, and skips the wait by setting Kubespray's
+    C(control_plane_node_become_ready_tries).
+  - If no network plugin is installed yet, the module queries the local API server with C(kubectl) to check whether
+    C(kubeadm init) completed.
+  - If a killed run left C(kubeadm) running on the host, the module waits up to 15 seconds for it to exit.
+  - Requires root privileges (C(become)) and changes nothing.
 extends_documentation_fragment:
   - k8n.cluster.attributes.host
   - k8n.cluster.places
@@ -29,12 +29,12 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: How far has kubeadm come
+- name: Read the kubeadm state
   k8n.cluster.kubeadm_state:
   become: true
   register: state
 
-- name: Tell what is missing
+- name: Report a missing network plugin
   ansible.builtin.debug:
     msg: kubeadm has run here, and there is no network plugin yet.
   when: state.without_network
@@ -42,23 +42,24 @@ EXAMPLES = r"""
 
 RETURN = r"""
 ran:
-  description: Whether kubeadm has run here, as Kubespray itself finds it out (C(/var/lib/kubelet/config.yaml)).
+  description: Whether kubeadm has run on the host. Like Kubespray, the module checks for
+    C(/var/lib/kubelet/config.yaml).
   returned: success
   type: bool
 joined:
-  description: Whether kubelet has its own C(kubelet.conf).
+  description: Whether C(kubelet.conf) exists.
   returned: success
   type: bool
 joining:
-  description: Whether there is a C(bootstrap-kubelet.conf), with which kubelet gets its own.
+  description: Whether C(bootstrap-kubelet.conf) exists, which the kubelet uses for TLS bootstrapping.
   returned: success
   type: bool
 ca:
-  description: Whether the cluster's C(ca.crt) is there.
+  description: Whether the cluster's C(ca.crt) exists.
   returned: success
   type: bool
 networks:
-  description: At most five names of network plugins' files in C(/etc/cni/net.d).
+  description: The names of up to five CNI configuration files in C(/etc/cni/net.d).
   returned: success
   type: list
   elements: str
@@ -68,14 +69,15 @@ without_network:
   type: bool
 initialized:
   description:
-    - Where RV(without_network) is true, whether C(kubeadm init) came to its end. Until then nobody can join, and
+    - If RV(without_network) is true, whether C(kubeadm init) completed. If it did not, no node can join, and
       Kubespray does not run it again.
-    - V(null) where the API server does not say.
+    - V(null) if this could not be determined from the API server.
   returned: success
   type: bool
 control_plane:
   description:
-    - With what the control plane on the host was made, by the files that kubelet reads. V(null) where it has none.
+    - The host's control plane configuration, from the files that the kubelet reads. V(null) if the host has no
+      control plane.
   returned: success
   type: dict
   contains:
@@ -83,25 +85,25 @@ control_plane:
       description: The version of the API server.
       type: str
     cluster_name:
-      description: The cluster's name, V(null) where it is Kubernetes' own default.
+      description: The cluster's name, V(null) if it is Kubernetes' own default.
       type: str
     services:
-      description: The networks of services, one of each address family.
+      description: The service subnets, one per address family.
       type: list
       elements: str
     pods:
-      description: The networks of pods, likewise.
+      description: The pod subnets, one per address family.
       type: list
       elements: str
     etcd:
-      description: The URLs of the etcd members, in the order in which the inventory had them.
+      description: The etcd member URLs, in the inventory order at deployment.
       type: list
       elements: str
     runtime:
-      description: The socket of the container engine.
+      description: The socket of the container runtime.
       type: str
 api_server:
-  description: The settings of the API server on which stored data and access depend. V(null) if the host has none.
+  description: The API server settings that affect stored data and access. V(null) if the host has no API server.
   returned: success
   type: dict
   version_added: 0.2.0
@@ -123,16 +125,16 @@ api_server:
       elements: str
 versions:
   description:
-    - The version of the program C(kubelet) on a host of the control plane, and of C(etcd) on a member that is a
-      service. An upgrade replaces these first.
-    - A program that is not there has no key; one that does not say its version has V(null).
+    - The version of the C(kubelet) binary on a control plane host, and of C(etcd) if it runs as a service. An upgrade
+      replaces these binaries first.
+    - Missing binaries are omitted. The value is V(null) if a binary does not report its version.
   returned: success
   type: dict
   sample:
     etcd: 3.6.10
     kubelet: 1.35.4
 timeouts:
-  description: The commands that timed out twice, by the return value that is incomplete as a result.
+  description: The commands that timed out twice, keyed by the affected return value.
   returned: if a command timed out
   type: dict
   version_added: 0.2.0

@@ -12,36 +12,37 @@ version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
 description:
-  - A kubelet renews the certificate that it logs in with. Where that ends while the host is off, it no longer can, and
-    does not start.
-  - This module says whether that is so. With O(kubeconfig) it gives the kubelet a new one, and restarts it.
+  - The kubelet rotates its own client certificate. If the certificate expires while the host is powered off, the
+    kubelet cannot renew it and fails to start.
+  - This module reports whether the certificate has expired. If O(kubeconfig) is set, it installs a new certificate
+    and restarts the kubelet.
   - The playbook C(k8n.cluster.renew) runs it on all nodes.
-  - It must run as root, so with C(become).
+  - Requires root privileges (C(become)).
 extends_documentation_fragment:
   - k8n.cluster.attributes.changes
   - k8n.cluster.building_block
 options:
   kubeconfig:
-    description: What C(kubeadm kubeconfig user) has printed for this node on a control plane host.
+    description: The output of C(kubeadm kubeconfig user) for this node, generated on a control plane host.
     type: str
 seealso:
   - module: k8n.cluster.certificate_renewal
 """
 
 EXAMPLES = r"""
-- name: Know whether the kubelet is locked out
+- name: Check whether the kubelet client certificate has expired
   k8n.cluster.kubelet_login:
   become: true
 """
 
 RETURN = r"""
 ended:
-  description: Whether its certificate had ended.
+  description: Whether the client certificate had expired.
   returned: success
   type: bool
   sample: false
 node:
-  description: The name of its node, by the inventory alone. A host must not choose as whom it logs in.
+  description: The node name. It comes only from the inventory, so that a host cannot choose its own identity.
   returned: success
   type: str
   sample: node-10-10-1-3

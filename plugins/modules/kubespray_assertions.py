@@ -11,28 +11,28 @@ version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
 description:
-  - Finds in the installed collection C(kubernetes_sigs.kubespray) every task that its C(ignore_assert_errors) would
-    switch off (assertions, commands, and the checks of included roles), and every assertion and failure that nothing
-    switches off. It evaluates each of them on each host that it would run on, with Kubespray's defaults, your variables
-    and the host's facts. Which checks there are is read from Kubespray's files.
-  - Gather facts first, such as C(network) and C(hardware); the check of a host without facts is unknown.
-  - Checks that are commands need to run on the hosts. RV(requests) holds what M(k8n.cluster.kubespray_commands) is to
-    run there; given its results as O(measured), a second call evaluates these, too.
+  - Reads the checks from the installed collection C(kubernetes_sigs.kubespray). These are all tasks that
+    C(ignore_assert_errors) disables (assertions, commands and checks in included roles), and all assert and fail
+    tasks that cannot be disabled. Each check is evaluated for the hosts it would run on, using Kubespray's defaults,
+    your variables and the host's facts.
+  - Gather facts first, such as C(network) and C(hardware). Checks on a host without facts are reported as unknown.
+  - Command-based checks must run on the hosts. Pass RV(requests) to M(k8n.cluster.kubespray_commands), then call this
+    module again with the results in O(measured).
   - A check that cannot be evaluated beforehand is V(unknown), with the reason. It is never counted as passed.
-  - Works for all hosts at once and contacts none. The playbook C(k8n.cluster.audit) has the whole order.
+  - Evaluates all hosts in one call and contacts no host. See the playbook C(k8n.cluster.audit) for the full sequence.
 extends_documentation_fragment:
   - k8n.cluster.attributes
   - k8n.cluster.building_block
 options:
   playbook:
     description:
-      - The playbook of Kubespray that is going to run, such as V(cluster), V(scale) or V(upgrade_cluster).
-      - The default is the extra variable C(k8n_playbook), else V(cluster).
+      - The Kubespray playbook that will run, such as V(cluster), V(scale) or V(upgrade_cluster).
+      - The default is the extra variable C(k8n_playbook), otherwise V(cluster).
     type: str
   measured:
     description:
-      - For each host the registered result of its M(k8n.cluster.kubespray_commands).
-      - The dictionary, or the name that the results are registered by, for those of all hosts of the play.
+      - Per-host results of M(k8n.cluster.kubespray_commands).
+      - Pass a dictionary keyed by host, or the name of the variable registered on the play's hosts.
     type: raw
     default: {}
 """
@@ -47,7 +47,7 @@ EXAMPLES = r"""
   register: audit
   run_once: true
 
-- name: Show those that would stop Kubespray
+- name: Show the checks that would stop Kubespray
   ansible.builtin.debug:
     var: audit.gates | selectattr('state', 'equalto', 'fails')
   run_once: true
@@ -60,52 +60,53 @@ kubespray_version:
   returned: success
   sample: 2.31.0
 gates:
-  description: All checks of this Kubespray, in the order of file and line.
+  description: All checks of the installed Kubespray, sorted by file and line.
   type: list
   elements: dict
   returned: success
   contains:
     id:
-      description: The name of the task in lower case, every run of other signs than letters and digits an underscore.
+      description: The task name in lower case, with each sequence of non-alphanumeric characters replaced by an
+        underscore.
       type: str
       sample: stop_if_even_number_of_etcd_hosts
     alias:
-      description: The id of the check that stands for the same fault, else null.
+      description: The id of the equivalent check in this collection, or null.
       type: str
       sample: even_etcd
     task:
       description: The name of Kubespray's task.
       type: str
     file:
-      description: The file with the task, below Kubespray's folder.
+      description: The task file, relative to the Kubespray directory.
       type: str
       sample: roles/validate_inventory/tasks/main.yml
     line:
-      description: Its line, from 1 on.
+      description: The task's line number, starting at 1.
       type: int
     fixed:
-      description: Whether nothing switches it off, not even C(ignore_assert_errors).
+      description: Whether the check always runs, even with C(ignore_assert_errors).
       type: bool
     waivable:
       description:
-        - Whether a waiver helps. Not where it is fixed, and not where a value is such that the check itself cannot be
-          evaluated with it.
+        - Whether the check can be waived. V(false) if the check cannot be disabled, or if an invalid value prevents
+          its evaluation.
       type: bool
     once:
-      description: Whether Kubespray makes the check on one host for all.
+      description: Whether Kubespray runs the check once for all hosts.
       type: bool
     state:
-      description: The worst that it says on a host; V(not_run) where its conditions hold on none.
+      description: The worst result across hosts. V(not_run) if the check's conditions are not met on any host.
       type: str
       choices: [fails, unknown, passes, not_run]
     passes:
-      description: Number of hosts on which it passes.
+      description: Number of hosts that pass the check.
       type: int
     not_run:
-      description: Number of hosts on which its conditions do not hold.
+      description: Number of hosts on which the check's conditions are not met.
       type: int
     failures:
-      description: What fails, hosts with the same failure together.
+      description: The failures. Hosts with the same failure are grouped.
       type: list
       elements: dict
       contains:
@@ -117,7 +118,7 @@ gates:
           description: The expression that is false, or the command that fails.
           type: str
         variables:
-          description: The variables that it read, with their values as text.
+          description: The variables that the check read, with their values as strings.
           type: dict
         values:
           description:
@@ -125,10 +126,10 @@ gates:
             - Use RV(gates[].failures[].variables), which has the same content.
           type: dict
         message:
-          description: What Kubespray would say.
+          description: The error message that Kubespray would print.
           type: str
     unknown:
-      description: Where it cannot be evaluated beforehand.
+      description: The hosts on which the check cannot be evaluated in advance.
       type: list
       elements: dict
       contains:
@@ -140,13 +141,13 @@ gates:
           description: Why.
           type: str
     meaning:
-      description: What the check is for.
+      description: The purpose of the check.
       type: str
     fix:
-      description: What to do when it fails.
+      description: How to fix a failure.
       type: str
 requests:
-  description: For each host what M(k8n.cluster.kubespray_commands) has to run there, if O(measured) lacks it.
+  description: Per-host requests for M(k8n.cluster.kubespray_commands) that have no result in O(measured) yet.
   type: dict
   returned: success
   sample:

@@ -11,16 +11,15 @@ version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
 description:
-  - Finds the installed collection C(kubernetes_sigs.kubespray) and reads from its own files its version, the
-    ansible-core versions that it accepts and the collections and Python libraries that it asks for.
+  - Finds the installed collection C(kubernetes_sigs.kubespray) and reads its version, supported ansible-core
+    versions, and required collections and Python libraries.
   - Checks that the waivers of Kubespray's own checks, in the variable C(k8n_waivers), are well-formed and have not
     expired.
-  - Checks that C(k8n_playbook) is an extra variable if it is set, for only then it is the playbook that runs.
-  - Checks that localhost is not a host of the inventory, where it would take over those of Kubespray's checks that run
-    once.
-  - Checks what M(k8n.cluster.inventory_check) checks, that C(--limit) leaves a host of the cluster, and that become is
-    on for every host of it.
-  - Fails with all mistakes at once and the commands that fix them. Runs on the control node and contacts no host.
+  - Checks that C(k8n_playbook), if set, is an extra variable, because it has no effect otherwise.
+  - Checks that localhost is not in the inventory, because Kubespray's run-once checks would then run on localhost.
+  - Runs the checks of M(k8n.cluster.inventory_check). Also checks that C(--limit) matches a cluster host and that
+    become is enabled for every cluster host.
+  - Reports all errors together, with the commands that fix them. Runs on the control node and contacts no host.
 extends_documentation_fragment:
   - k8n.cluster.attributes
   - k8n.cluster.building_block
@@ -39,12 +38,12 @@ kubespray_version:
   returned: success
   sample: 2.31.0
 kubespray_path:
-  description: The folder it is installed in.
+  description: The installation directory.
   type: str
   returned: success
   sample: /home/me/.ansible/collections/ansible_collections/kubernetes_sigs/kubespray
 ansible_core_window:
-  description: The ansible-core versions that it accepts, as a version specifier.
+  description: The supported ansible-core versions, as a version specifier.
   type: str
   returned: success
   sample: ">=2.18.0,<2.19.0"

@@ -12,22 +12,21 @@ version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
 description:
-  - Runs on a host the commands that M(k8n.cluster.kubespray_assertions) asks for. Those are commands of Kubespray's own
-    tasks which Kubespray declares to change nothing (C(changed_when) is false), such as its test of the control groups
-    and its ping.
-  - A command that fails is a result, not a failure of this module.
+  - Runs the commands requested by M(k8n.cluster.kubespray_assertions) on a host. They come from Kubespray tasks that
+    are marked read-only (C(changed_when) is false), such as the cgroup and ping tests.
+  - A failed command is returned as a result and does not fail the task.
 extends_documentation_fragment:
   - k8n.cluster.attributes.host
   - k8n.cluster.building_block
 options:
   requests:
-    description: What RV(k8n.cluster.kubespray_assertions#module:requests) holds for the host.
+    description: This host's entry in RV(k8n.cluster.kubespray_assertions#module:requests).
     type: list
     elements: dict
     required: true
     suboptions:
       kind:
-        description: Whether to run a command, or to look whether a file is there.
+        description: Whether to run a command or check that a file exists.
         type: str
         choices: [command, stat]
         required: true
@@ -39,13 +38,13 @@ options:
         description: The file to look for.
         type: str
   timeout:
-    description: Seconds after which a command is ended.
+    description: Timeout for each command, in seconds.
     type: float
     default: 20
 """
 
 EXAMPLES = r"""
-- name: Run the checks that are commands
+- name: Run the command-based checks
   k8n.cluster.kubespray_commands:
     requests: "{{ plan.requests[inventory_hostname] }}"
   register: commands
@@ -54,7 +53,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 results:
-  description: One for each of O(requests), in their order.
+  description: One result for each item of O(requests), in the same order.
   type: list
   elements: dict
   returned: success
@@ -63,7 +62,8 @@ results:
       description: The request.
       type: dict
     result:
-      description: What M(ansible.builtin.command) or M(ansible.builtin.stat) would return, as conditions read it.
+      description: The result in the format of M(ansible.builtin.command) or M(ansible.builtin.stat), for use in
+        conditions.
       type: dict
   sample:
     - request: {kind: stat, path: /usr/local/bin/calicoctl.sh}

@@ -11,19 +11,20 @@ version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
 description:
-  - Shows every check of Kubespray that would stop it, with where, why and how to fix it, and which of them are waived.
-  - Where all that fail are waived by name, RV(ignore_assert_errors) is true. Where none fails it is false. Else the
-    task fails with all of them at once.
-  - Since C(ignore_assert_errors) switches off all checks, one that cannot be evaluated beforehand must be waived by
-    name, too, as soon as another one is.
-  - The waivers are the variable C(k8n_waivers), the same on all hosts of the play. It is a list of ids, of mappings or
-    of both, or a text of ids with commas. A mapping has C(check) (the id of a check), and may have C(reason) (a text)
-    and C(until) (the last day on which it holds, such as C(2026-12-31)).
-  - What C(k8n_checks) of a host sets to V(warn) or V(off) is waived on that host.
-  - Where C(k8n_allow_even_etcd) of an etcd member is true, as C(allow_even_etcd) of the inventory C(ip_list) sets it,
-    the inventory itself waives V(even_etcd).
+  - Shows every check that would stop Kubespray, with the affected hosts, the cause, the fix, and whether it is
+    waived.
+  - RV(ignore_assert_errors) is false if no check fails, and true if every failing check is waived. Otherwise the task
+    fails and lists the checks.
+  - C(ignore_assert_errors) disables all checks. If you waive one check, you must therefore also waive every check
+    that cannot be evaluated in advance.
+  - Waivers come from C(k8n_waivers), which must be the same on all hosts of the play. It is a list of ids or
+    mappings, or a comma-separated string of ids. A mapping has C(check) (the check id), and optionally C(reason) (a
+    string) and C(until) (the last valid day, such as C(2026-12-31)).
+  - A check set to V(warn) or V(off) in a host's C(k8n_checks) is waived on that host.
+  - V(even_etcd) is also waived if C(k8n_allow_even_etcd) is true for an etcd member. The C(allow_even_etcd) option of
+    the C(ip_list) inventory plugin sets this variable.
   - An unknown id and an expired waiver are errors; a waiver of a check that does not fail is a warning.
-  - Refuses C(ignore_assert_errors) as an extra variable, and says which waivers do what it was meant to do.
+  - Rejects C(ignore_assert_errors) as an extra variable, and suggests the equivalent waivers.
   - Runs on the control node and contacts no host.
 extends_documentation_fragment:
   - k8n.cluster.attributes
@@ -41,14 +42,14 @@ options:
     default: false
   told:
     description:
-      - The RV(k8n.cluster.preflight_report#module:problems) of a preflight of the same run. What it has shown of a host
-        is not shown again.
+      - The RV(k8n.cluster.preflight_report#module:problems) from an earlier preflight in the same run. Findings
+        already shown for a host are not repeated.
     type: list
     elements: dict
 """
 
 EXAMPLES = r"""
-- name: Accept an even number of etcd members, and nothing else, until the third one is there
+- name: Temporarily accept an even number of etcd members
   k8n.cluster.kubespray_decision:
     audit: "{{ audit }}"
   vars:
@@ -76,13 +77,13 @@ accepted:
       description: The id of the check.
       type: str
     source:
-      description: The variable that waives it.
+      description: The variable that contains the waiver.
       type: str
     reason:
-      description: Why, or null.
+      description: The reason for the waiver, or null.
       type: str
     until:
-      description: The last day on which the waiver holds, or null.
+      description: The last day on which the waiver is valid, or null.
       type: str
 blocking:
   description: The checks that would stop Kubespray and are not waived.

@@ -12,13 +12,13 @@ version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
 description:
-  - Fetches every file that Kubespray is going to download from C(files_repo) and compares it with Kubespray's checksum.
-    Nothing is kept.
-  - Compares every image in C(registry_host) with its digest, if C(k8n_images) has it, and sees to it that for each
-    architecture of the cluster's hosts all its layers are there.
-  - A file that is not there at all is what M(k8n.cluster.node_probe) says of each host, C(download_unreachable).
-  - It is the view of one host, the task's, for all. Run it once, with C(run_once). It transfers as much as one host's
-    downloads.
+  - Downloads every file that Kubespray needs from C(files_repo) and verifies it against Kubespray's checksum. The
+    files are not kept.
+  - Verifies every image in C(registry_host) against its digest in C(k8n_images), if listed, and checks that all
+    layers exist for each CPU architecture in the cluster.
+  - Missing files are reported per host by M(k8n.cluster.node_probe), as C(download_unreachable).
+  - The task's host checks the mirrors on behalf of all hosts. Run the module once, with C(run_once). It transfers as
+    much data as one host downloads during installation.
   - It never fails. It changes nothing.
 extends_documentation_fragment:
   - k8n.cluster.attributes.host
@@ -26,29 +26,29 @@ extends_documentation_fragment:
 options:
   probes:
     description:
-      - For each host the registered result of its M(k8n.cluster.node_probe), which says what machine it is.
-      - The dictionary, or the name that the results are registered by.
+      - Per-host results of M(k8n.cluster.node_probe), which provide the CPU architectures.
+      - Pass the dictionary or the name of the registered variable.
     type: raw
     required: true
   settings:
     description:
       - The result of M(k8n.cluster.kubespray_settings).
-      - The dictionary, or the name that a task has registered it by.
+      - Pass the dictionary or the name of the registered variable.
     type: raw
     required: true
   proxies:
-    description: The variables C(http_proxy), C(https_proxy) and C(no_proxy) that Kubespray's downloads go by.
+    description: The C(http_proxy), C(https_proxy) and C(no_proxy) values that Kubespray uses for downloads.
     type: dict
     default: {}
   before:
     description:
-      - The name that an earlier task of the same run has registered its result of this module by.
-      - If all was there then, and the same is asked for now, that result is returned again and nothing is fetched.
-        What was wrong or not known is looked at again.
+      - The name of a registered variable that holds an earlier result of this module from the same run.
+      - If the earlier check passed for the same files and images, its result is reused and nothing is downloaded.
+        Failed or inconclusive checks are repeated.
     type: str
     default: ""
   wants:
-    description: What the host is to look at. The action plugin fills it in.
+    description: The files and images to check. The action plugin sets this option.
     type: dict
 seealso:
   - module: k8n.cluster.kubespray_settings
@@ -56,24 +56,24 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: Look at the hosts
+- name: Probe the hosts
   k8n.cluster.node_probe:
     fail: false
   register: probe
 
-- name: Ask what Kubespray wants
+- name: Read Kubespray's settings
   k8n.cluster.kubespray_settings:
   register: settings
   run_once: true
 
-- name: Compare what is there with it
+- name: Check the mirrors
   k8n.cluster.mirror_check:
     probes: probe
     settings: settings
   register: mirror
   run_once: true
 
-- name: Insist on every file and image
+- name: Fail unless every file and image is available
   ansible.builtin.assert:
     that: mirror.cluster.problems == []
   run_once: true
@@ -81,12 +81,13 @@ EXAMPLES = r"""
 
 RETURN = r"""
 hosts:
-  description: Always empty, since what is said is true of all hosts. There as in M(k8n.cluster.between_check).
+  description: Always empty, because the findings apply to all hosts. Included to match the format of
+    M(k8n.cluster.between_check).
   type: dict
   returned: always
   sample: {}
 cluster:
-  description: What was found out, with the keys of RV(k8n.cluster.between_check#module:cluster).
+  description: The check results, with the same keys as RV(k8n.cluster.between_check#module:cluster).
   type: dict
   returned: always
   sample:
@@ -95,9 +96,9 @@ cluster:
     unknown: []
     skipped: []
 asked:
-  description: Tells whether two results are about the same files and images, as O(before) needs it.
+  description: Identifies the set of checked files and images, for use with O(before).
   type: str
-  returned: if a host has looked
+  returned: if a host checked the mirrors
   sample: 5f70bf18a086007016e948b04aed3b82103a36bea41755b6cddfaf10ace3c6ef
 """
 

@@ -33,7 +33,8 @@ options:
     type: str
     default: ""
   attempts:
-    description: The drain and its fallbacks, in order. If it is empty, the node is only cordoned.
+    description: The drain attempts to make, in order, until one succeeds. If the list is empty, the node is only
+      cordoned.
     type: list
     elements: dict
     default: []
@@ -47,7 +48,7 @@ options:
         type: str
         required: true
       retries:
-        description: How often a failed drain is repeated.
+        description: Number of times to retry a failed drain.
         type: int
         default: 0
       delay:

@@ -65,7 +65,7 @@ EXAMPLES = r"""
       locale_missing: "off"
   register: probe
 
-- name: Other thresholds
+- name: Override the thresholds
   k8n.cluster.node_probe:
     thresholds:
       sudo_seconds: 1
@@ -87,27 +87,27 @@ python:
       description: The path of the interpreter.
       type: str
     version:
-      description: Its version.
+      description: The version number.
       type: str
   sample:
     path: /usr/bin/python3
     version: 3.11.2
 latency:
   description:
-    - What M(k8n.cluster.ssh_latency) returns, under the same names, without problems and fix.
+    - The return values of M(k8n.cluster.ssh_latency), except C(problems) and C(fix).
     - V(null) if it was not run.
   returned: always
   type: dict
 sudo:
   description:
-    - What M(k8n.cluster.sudo_check) returns, under the same names, without problems and fix.
+    - The return values of M(k8n.cluster.sudo_check), except C(problems) and C(fix).
     - With a working become method other than sudo, the probe runs as root, so the status is V(root).
     - V(null) if it was not run.
   returned: always
   type: dict
 hostname:
   description:
-    - What M(k8n.cluster.hostname_check) returns, under the same names, without problems and fix.
+    - The return values of M(k8n.cluster.hostname_check), except C(problems) and C(fix).
     - V(null) if it was not run.
   returned: always
   type: dict
@@ -172,15 +172,14 @@ problems:
   contains:
     id:
       description:
-        - The check id. Beside those of the three modules there are V(unreachable) (no
-          connection), V(python_missing) (no Python, or one too old for this Ansible),
-          V(probe_failed) (the login's shell, home or Python does not work) and those of the host
-          itself, such as V(disk_space_low). RV(passed), RV(unknown) and RV(not_applicable) have the
-          names of all others.
+        - The check id. In addition to the ids of the three combined modules, it can be V(unreachable) (no
+          connection), V(python_missing) (Python is missing or too old for this Ansible), V(probe_failed) (the SSH
+          user's shell, home directory or Python does not work) or a host check such as V(disk_space_low). RV(passed),
+          RV(unknown) and RV(not_applicable) list the remaining checks.
       type: str
       sample: unreachable
     severity:
-      description: V(block) if Kubespray would fail, else V(warn).
+      description: V(block) if Kubespray would fail, otherwise V(warn).
       type: str
       sample: block
     message:
@@ -213,10 +212,10 @@ unknown:
   elements: dict
   contains: &check
     id:
-      description: The name of the check.
+      description: The check id.
       type: str
     reason:
-      description: Why not, in one sentence.
+      description: The reason, in one sentence.
       type: str
   sample:
     - id: kernel_module_missing

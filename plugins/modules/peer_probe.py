@@ -13,83 +13,84 @@ author:
 description:
   - Runs once, on the control node, and starts a small agent on every host at the same time, over the SSH connections
     that Ansible keeps open. It costs less than half of an C(ansible.builtin.ping) of the same hosts.
-  - B(Clocks.) How far each is from the median of all, bracketed by the round trip of the question.
-  - B(Ports.) Each port of O(settings) that one group of hosts must offer to another is opened for a moment and tried
-    from the others. Where a service has it already, a connection to that is tried.
-  - B(Round trips) between the control plane and the etcd members, against the timing of etcd.
-  - B(Packet sizes.) Whether packets as large as the interface sends them, or as the pods' network needs them, arrive.
-  - Control plane and etcd members are tried all against all. Each further host is tried with O(neighbours) of these,
-    both ways, and with as many further hosts. RV(sample) says how many that were.
-  - Nothing remains on the hosts. An agent ends with its connection, and at the latest four minutes after its last
-    command, whatever becomes of the control node. It writes no file.
-  - An agent is started as root, with C(sudo -n), only where a port below 1024 has to be opened and the host's
-    M(k8n.cluster.node_probe) found that sudo works without a password. Else it runs as the login.
+  - B(Clocks.) Measures each clock's offset from the median of all hosts. The round-trip time bounds the error.
+  - B(Ports.) Briefly listens on each port in O(settings) that other hosts must reach, and connects from those hosts.
+    If a service already uses the port, the test connects to that service.
+  - B(Round trips.) Compares the latency between control plane and etcd hosts with the etcd timing settings.
+  - B(Packet sizes.) Checks that packets arrive at the interface MTU, or at the size that the pod network needs.
+  - All pairs of control plane and etcd hosts are tested. Each worker is tested in both directions against
+    O(neighbours) of those hosts, and against the same number of workers. RV(sample) reports the counts.
+  - Nothing remains on the hosts, and the agent writes no files. It exits when its connection closes, or at most four
+    minutes after its last command, even if the control node fails.
+  - The agent runs as root, with C(sudo -n), only if it must open a port below 1024 and M(k8n.cluster.node_probe)
+    found passwordless sudo. Otherwise it runs as the SSH user.
 extends_documentation_fragment:
   - k8n.cluster.attributes
   - k8n.cluster.building_block
 notes:
   - Call it once, with C(run_once), after M(k8n.cluster.node_probe), whose connections it uses.
-  - A host is measured that has the connection C(ssh) and a Python. A host that wants a password to log in is measured
-    while a connection to it is open, as it is for the time of C(ControlPersist). For every other host all checks are
-    in RV(hosts) as unknown, with the reason.
-  - The hosts listen where Kubernetes will, on C(ip), else on the address of the default route, and are tried at
-    C(access_ip) where the inventory has it; without C(ipv4_stack), on C(ip6) and at C(access_ip6).
-  - A service that starts in these seconds on a port that it did not have before finds it taken, and has to try again.
-  - A service of a running cluster that is tried may log a connection that said nothing.
+  - Hosts need the C(ssh) connection plugin and Python. A host that requires an SSH password is tested only while a
+    C(ControlPersist) connection to it is open. For other hosts, RV(hosts) lists all checks as unknown, with the
+    reason.
+  - Like Kubernetes, the agents listen on C(ip), falling back to the address of the default route. Peers connect to
+    C(access_ip) if it is set. Without C(ipv4_stack), C(ip6) and C(access_ip6) are used.
+  - A service that starts during the test may find its port in use and have to retry.
+  - Services of a running cluster may log the test as a connection that sent no data.
 seealso:
   - module: k8n.cluster.node_probe
   - module: k8n.cluster.preflight_report
 options:
   probes:
     description:
-      - For each host to measure, the registered result of its M(k8n.cluster.node_probe).
-      - The dictionary, or the name that the results are registered by, for those of all hosts of the play.
+      - The result of M(k8n.cluster.node_probe) for each host to test.
+      - Pass a dictionary keyed by host, or the name of the variable registered on the play's hosts.
     type: raw
     required: true
   settings:
     description:
-      - What the cluster's configuration of Kubespray means for its hosts, as C(k8n.cluster.kubespray_settings) returns
-        it. Read are the keys C(ports), C(etcd) and C(network).
-      - C(ports) is a list of dictionaries, of which C(port), C(protocol) (V(tcp) or V(udp)), C(on) (the group of the
-        hosts that listen), C(from) (the group of the hosts that connect, V(null) for a port that only the host itself
-        uses) and C(why) (a few words) are read. Quote the key C(on) where you write YAML.
-      - The dictionary, or the name that a task has registered it by.
-      - Without it no port is tried.
+      - The result of C(k8n.cluster.kubespray_settings). Only the keys C(ports), C(etcd) and C(network) are used.
+      - C(ports) is a list of dictionaries with the keys C(port), C(protocol) (V(tcp) or V(udp)), C(on) (the group
+        that listens), C(from) (the group that connects, or V(null) for a local port) and C(why) (a short
+        description). Quote the key C(on) in YAML.
+      - Pass the dictionary or the name of the registered variable.
+      - If omitted, no ports are tested.
     type: raw
     default: {}
   thresholds:
     description:
-      - Other thresholds than those by default. Names that belong to other checks are not looked at.
-      - V(clock_offset_seconds) is how far a clock may be from the median of all in seconds, by default V(0.5).
-      - V(clock_offset_block_seconds) is from where on that blocks in seconds, by default V(60). A certificate that one
-        host has just made is not valid yet on another.
+      - Threshold overrides by name. Thresholds for other checks are ignored.
+      - V(clock_offset_seconds) is the maximum offset of a host's clock from the median, in seconds. The default is
+        V(0.5).
+      - V(clock_offset_block_seconds) is the offset at which the finding becomes blocking, in seconds. The default is
+        V(60). With a large offset, a certificate issued on one host is not yet valid on another.
     type: dict
     default: {}
   neighbours:
     description:
-      - With how many of the control plane and etcd members, and with how many of its own kind, a further host is tried.
+      - The number of control plane or etcd hosts, and also the number of other workers, that each worker is tested
+        against.
     type: int
     default: 3
   timeout:
     description:
-      - How long the agent of one host may take until it listens, in seconds, a login included. What it is asked then
-        has bounds of its own.
+      - Seconds to wait for each host's agent to start listening, including the SSH login. The individual tests have
+        their own timeouts.
     type: float
     default: 20
   fail:
     description:
-      - Whether a problem that blocks makes the task fail. With V(false) problems are only returned.
+      - Whether a blocking problem makes the task fail. If V(false), problems are only returned.
     type: bool
     default: true
 """
 
 EXAMPLES = r"""
-- name: Look at the hosts
+- name: Probe the hosts
   k8n.cluster.node_probe:
     fail: false
   register: probe
 
-- name: Measure between them
+- name: Test the network between the hosts
   k8n.cluster.peer_probe:
     probes: probe
     settings:
@@ -119,24 +120,25 @@ EXAMPLES = r"""
 
 RETURN = r"""
 hosts:
-  description: For each host what its checks said.
+  description: Check results for each host.
   returned: always
   type: dict
   contains:
     problems:
-      description: What was found that is not as wanted, each with C(id), C(severity), C(message) and C(fix).
+      description: The problems found, each with C(id), C(severity), C(message) and C(fix).
       type: list
       elements: dict
     passed:
-      description: The ids of the checks that found nothing.
+      description: The ids of the checks that passed.
       type: list
       elements: str
     unknown:
-      description: The checks that could not be made, or not in all parts, each with C(id) and C(reason).
+      description: The checks that could not be fully evaluated, each with C(id) and C(reason).
       type: list
       elements: dict
     skipped:
-      description: The checks that do not apply, or not in all parts, each with C(id) and C(reason).
+      description: The checks that were fully or partly skipped because they do not apply, each with C(id) and
+        C(reason).
       type: list
       elements: dict
   sample:
@@ -155,7 +157,7 @@ hosts:
       unknown: []
       skipped: []
 cluster:
-  description: What the checks said that are of the cluster, as RV(hosts) has it for one host.
+  description: Cluster-wide check results, with the same keys as each entry of RV(hosts).
   returned: always
   type: dict
   sample:
@@ -164,16 +166,16 @@ cluster:
     unknown: []
     skipped: []
 clock:
-  description: For each host how far its clock is from the control node's.
+  description: Each host's clock offset from the control node.
   returned: always
   type: dict
   contains:
     offset_s:
-      description: How much it is ahead, in seconds.
+      description: How far the host's clock is ahead, in seconds.
       type: float
       sample: 0.0004
     error_s:
-      description: By how much that may be wrong, in seconds, half of the quickest of five round trips.
+      description: The margin of error in seconds, which is half of the fastest of five round trips.
       type: float
       sample: 0.0011
   sample:
@@ -182,35 +184,34 @@ clock:
       error_s: 0.0011
 rtt_ms:
   description:
-    - For each host of the control plane and each etcd member the round trip to each other, the median of five, in
-      milliseconds.
-    - A pair that has no port open between them is missing.
+    - The round-trip time between each pair of control plane and etcd hosts, in milliseconds (median of five).
+    - Pairs with no open port between them are omitted.
   returned: always
   type: dict
   sample:
     node-10-10-1-2:
       node-10-10-2-2: 0.412
 ports:
-  description: What became of the ports.
+  description: The results of the port tests.
   returned: always
   type: dict
   contains:
     pairs:
-      description: From each host to each other to which any was tried, how many were tried and how many were open.
+      description: The numbers of tested and open ports for each source and destination host.
       type: dict
       sample:
         node-10-10-1-2:
           node-10-10-2-2: {tried: 5, open: 5}
     tried:
-      description: How many were tried, each from one host to another.
+      description: The total number of tested connections.
       type: int
       sample: 264
     open:
-      description: How many of them were open.
+      description: The number of successful connections.
       type: int
       sample: 263
     blocked:
-      description: The first 500 of the others, each with C(from), C(to), C(port), C(protocol) and C(result).
+      description: The first 500 failed connections, each with C(from), C(to), C(port), C(protocol) and C(result).
       type: list
       elements: dict
       sample:
@@ -220,16 +221,16 @@ ports:
           protocol: tcp
           result: timeout
 sample:
-  description: Between how many hosts was measured.
+  description: The numbers of tested hosts and pairs.
   returned: always
   type: dict
   contains:
     hubs:
-      description: How many hosts are of the control plane or etcd members. They are tried all against all.
+      description: The number of control plane and etcd hosts. All pairs of these hosts are tested.
       type: int
       sample: 3
     workers:
-      description: How many others there are.
+      description: The number of other hosts.
       type: int
       sample: 5
     neighbours:
@@ -237,11 +238,11 @@ sample:
       type: int
       sample: 3
     pairs:
-      description: How many pairs of hosts were tried, each direction counted.
+      description: The number of tested host pairs, counting each direction separately.
       type: int
       sample: 51
     possible_pairs:
-      description: How many there are.
+      description: The number of pods.
       type: int
       sample: 56
 """

@@ -11,12 +11,12 @@ version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
 description:
-  - Prints one table of all problems, worst first, and below it the fixes in the order to apply them. The same finding
-    on many hosts is one row. What passed is counted; what is unknown, switched off or left out is said.
-  - Writes C(preflight.html), C(preflight.json) and C(preflight.junit.xml), or those of O(report), into O(dest). The
-    guide C(docs/reference.md) says what is in them.
-  - Runs on the control node and contacts no host. It fails only at wrong O(checks) and O(thresholds); RV(blocking)
-    tells whether a play should go on.
+  - Prints a table of all problems, worst first, followed by the fixes in the order to apply them. Identical findings
+    on several hosts share a row. Passed checks are counted, and anything unknown, disabled or excluded is listed.
+  - Writes C(preflight.html), C(preflight.json) and C(preflight.junit.xml) to O(dest). O(report) changes the base
+    name. See C(docs/reference.md) for the formats.
+  - Runs on the control node and contacts no host. It fails only if O(checks) or O(thresholds) is invalid. Use
+    RV(blocking) to decide whether the play should continue.
 extends_documentation_fragment:
   - k8n.cluster.attributes
   - k8n.cluster.building_block
@@ -25,94 +25,94 @@ attributes:
     details: It prints the table and writes no file.
 options:
   report:
-    description: The playbook whose report it is. The headline begins with it, and the files are called by it.
+    description: The name of the reporting playbook, used in the headline and the file names.
     type: str
     choices: [preflight, verify]
     default: preflight
   probes:
     description:
-      - For each host the registered result of its M(k8n.cluster.node_probe).
-      - The dictionary, or the name that the results are registered by, for those of all hosts of the play. Of one that
-        failed earlier the report then says so.
-      - A result without RV(k8n.cluster.node_probe#module:problems), because the task itself failed, is a problem that
-        blocks.
+      - Per-host results of M(k8n.cluster.node_probe).
+      - Pass a dictionary keyed by host, or the name of the variable registered on the play's hosts. If you pass the
+        name, the report also lists hosts that failed earlier in the run.
+      - If the probe task failed and returned no RV(k8n.cluster.node_probe#module:problems), a blocking problem is
+        reported.
     type: raw
     required: true
   fixed_by_prepare:
     description:
-      - For each host the parts of the role P(k8n.cluster.prepare#role) that are going to run there, as C(fixes.yml) of
-        its tasks names them. Each check knows which of them fixes what it finds.
-      - Such a problem is shown as V(prepare) and does not block.
-      - The dictionary, or the name that each host of the play has its list by, from M(ansible.builtin.set_fact).
+      - The parts of the role P(k8n.cluster.prepare#role) that will run on each host, as named in the role's
+        C(tasks/fixes.yml).
+      - Problems that the role will fix are shown as V(prepare) and are not blocking.
+      - Pass a dictionary keyed by host, or the name of a list variable set on each host with
+        M(ansible.builtin.set_fact).
     type: raw
     default: {}
   mended:
     description:
       - Deprecated, and will be removed in version 1.0.0. Use O(fixed_by_prepare).
-      - Like that option, but lists the check ids that the role will fix on each host.
+      - The ids of the checks that the prepare role will fix on each host.
     type: raw
     default: {}
   controller:
     description:
-      - What M(k8n.cluster.controller_check) returned.
-      - A result without RV(k8n.cluster.controller_check#module:problems), because the task itself failed, is a problem
-        worth knowing.
-      - The dictionary, or the name that a task has registered it by, as with O(quorum), O(settings) and each of
-        O(between).
+      - The result of M(k8n.cluster.controller_check).
+      - If that task failed and returned no RV(k8n.cluster.controller_check#module:problems), a warning is reported.
+      - Pass the dictionary or the name of the registered variable. O(quorum), O(settings) and the items of O(between)
+        accept the same forms.
     type: raw
   quorum:
     description:
-      - What M(k8n.cluster.quorum) returned.
-      - A result without RV(k8n.cluster.quorum#module:problems), because the task itself failed, is a problem that
-        blocks.
+      - The result of M(k8n.cluster.quorum).
+      - If that task failed and returned no RV(k8n.cluster.quorum#module:problems), a blocking problem is reported.
     type: raw
   between:
     description:
-      - Results of checks between the hosts, each with what it says of each host and of the cluster.
-      - A result that is none, because the task itself failed, is a problem worth knowing. A skipped task's is left out.
+      - Results of cross-host checks, each with per-host and cluster-wide findings.
+      - A failed task is reported as a warning. Results of skipped tasks are ignored.
     type: list
     elements: raw
     default: []
   before:
     description:
-      - The RV(problems) of an earlier report of the same run. What of them is left and does not block is not told
-        again, and what is gone is.
+      - The RV(problems) of an earlier report in the same run. Resolved problems are listed, and remaining
+        non-blocking problems are not repeated.
     type: list
     elements: dict
   settings:
-    description: What M(k8n.cluster.kubespray_settings) returned.
+    description: The result of M(k8n.cluster.kubespray_settings).
     type: raw
     default: {}
   checks:
     description:
-      - The ids of checks, each to V(off), V(warn) or V(block). It counts for everything that is reported here, but for
-        the hosts in O(host_checks).
+      - A mapping of check ids to V(off), V(warn) or V(block). It applies to the whole report, except for the hosts in
+        O(host_checks).
     type: dict
     default: {}
   host_checks:
     description:
-      - For each host the same, for what was found on it and said of it, as M(k8n.cluster.preflight_settings) returned
-        it.
+      - Per-host severity overrides in the format of O(checks), as returned by M(k8n.cluster.preflight_settings).
     type: dict
     default: {}
   thresholds:
-    description: Names of thresholds, each to a number above 0. They are only reported here.
+    description: A mapping of threshold names to positive numbers. This module only includes the thresholds in the
+      report.
     type: dict
     default: {}
   started:
-    description: When the run began, in UTC and ISO 8601.
+    description: The start time of the run, as an ISO 8601 UTC timestamp.
     type: str
     default: ""
   dest:
     description:
-      - The folder for the files, which is made if need be. It is readable by its owner only, as are the files, which
-        replace those of an earlier run.
-      - Without it they go into C(reports) where the working directory is a cluster directory, and else are not written.
+      - The report directory, which is created if missing. The directory and files are readable only by their owner.
+        Earlier reports are overwritten.
+      - Defaults to C(reports) if the working directory is a cluster directory. Otherwise no files are written by
+        default.
     type: path
 """
 
 EXAMPLES = r"""
-- name: Show what is wrong where
+- name: Report the findings
   k8n.cluster.preflight_report:
     probes: probe
   run_once: true
@@ -126,7 +126,7 @@ ready:
   returned: always
   sample: [node-10-10-1-3]
 blocking:
-  description: Number of problems that block.
+  description: Number of blocking problems.
   type: int
   returned: always
   sample: 0
@@ -137,21 +137,21 @@ problems:
   returned: always
   contains:
     host:
-      description: Name of the host, or V((inventory\)) for a problem of the inventory itself,
-        V((controller\)) for one of the control node, V((cluster\)) for one of no single host.
+      description: The host name, or V((inventory\)), V((controller\)) or V((cluster\)) for a problem with the
+        inventory, the control node or the whole cluster.
       type: str
     severity:
-      description: Whether it blocks, is fixed by the role prepare, or is only worth knowing.
+      description: Whether the problem is blocking, will be fixed by the prepare role, or is a warning.
       type: str
       choices: [block, prepare, warn]
     id:
-      description: Stable name of the problem.
+      description: The stable check id.
       type: str
     message:
-      description: What was found and what was wanted.
+      description: What was found and what was expected.
       type: str
     fix:
-      description: What to do about it.
+      description: How to fix the problem.
       type: str
     commands:
       description: The commands at the end of the fix, each with C(line), C(where), C(user) and C(purpose).
@@ -160,18 +160,18 @@ problems:
       elements: dict
       version_added: 0.2.0
 files:
-  description: The paths of the files that were written, none where none was.
+  description: The paths of the report files. Empty if no files were written.
   type: dict
   returned: always
   contains:
     html:
-      description: The page for a person.
+      description: The HTML report.
       type: str
     json:
-      description: The same for machines.
+      description: The JSON report.
       type: str
     junit:
-      description: The same for a CI system.
+      description: The JUnit report for CI systems.
       type: str
   sample:
     html: reports/preflight.html

@@ -11,14 +11,14 @@ version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
 description:
-  - Reads the variables C(k8n_checks) and C(k8n_thresholds) of the hosts, and those that are about a whole run, and
-    fails with every mistake in them at once, each with what was found, what was wanted, and the hosts if not all have
-    it.
-  - They count from the inventory, C(group_vars), C(host_vars), the play and the command line. A fact of such a name,
-    with which a host would choose what is checked or where the control node writes, is ignored with a warning.
-  - C(k8n_checks) maps the id of a check to V(off), V(warn) or V(block); C(k8n_thresholds) maps the name of a threshold
-    to a number above 0. The guide C(docs/reference.md) lists both. A check that C(k8n_waivers) names has the level
-    V(warn).
+  - Validates each host's C(k8n_checks) and C(k8n_thresholds), and the variables that apply to the whole run. All
+    errors are reported together, with the value found, the value expected and, if only some hosts are affected, their
+    names.
+  - The variables can be set in the inventory, C(group_vars), C(host_vars), the play or on the command line. Facts
+    with these names are ignored with a warning, so that a host cannot control what is checked or where the control
+    node writes.
+  - C(k8n_checks) maps check ids to V(off), V(warn) or V(block). C(k8n_thresholds) maps threshold names to positive
+    numbers. See C(docs/reference.md) for the ids and names. A check listed in C(k8n_waivers) has the level V(warn).
   - Runs on the control node and contacts no host.
 extends_documentation_fragment:
   - k8n.cluster.attributes
@@ -35,7 +35,7 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: Stop at a wrong name before any host is asked
+- name: Validate the check settings before contacting any host
   k8n.cluster.preflight_settings:
     hosts: "{{ ansible_play_hosts }}"
   run_once: true
@@ -43,41 +43,43 @@ EXAMPLES = r"""
 
 RETURN = r"""
 started:
-  description: When this was, in UTC and ISO 8601, which M(k8n.cluster.preflight_report) takes for the start of the run.
+  description: The current time as an ISO 8601 UTC timestamp, which M(k8n.cluster.preflight_report) uses as the start
+    of the run.
   type: str
   returned: success
   sample: "2026-11-25T09:30:00Z"
 levels:
   description:
-    - What C(k8n_checks) and C(k8n_waivers) say for each host for which that is not what counts for the run, which
-      M(k8n.cluster.preflight_report) goes by.
+    - The severity overrides from C(k8n_checks) and C(k8n_waivers) for each host that differs from RV(run). Used by
+      M(k8n.cluster.preflight_report).
   type: dict
   returned: success
   sample:
     node-10-10-1-3: {"swap_on": "off"}
 thresholds:
   description:
-    - C(k8n_thresholds) of each host with other checks or thresholds than the run, where they differ from the defaults.
+    - The non-default C(k8n_thresholds) of each host whose checks or thresholds differ from RV(run).
   type: dict
   returned: success
   sample:
     node-10-10-1-3: {"etcd_fsync_p99_ms": 20.0}
 run:
-  description: What counts for the run as a whole, by the variables of the first of O(hosts).
+  description: The settings for the whole run, taken from the first host in O(hosts).
   type: dict
   returned: success
   contains:
     levels:
-      description: Its C(k8n_checks).
+      description: The value of C(k8n_checks).
       type: dict
     thresholds:
-      description: Its C(k8n_thresholds).
+      description: The value of C(k8n_thresholds).
       type: dict
     report_dir:
-      description: C(k8n_report_dir), V(null) where there is none.
+      description: C(k8n_report_dir), V(null) if there is none.
       type: str
     batch:
-      description: C(k8n_batch), whether the playbook C(merge) does later what needs all hosts.
+      description: The value of C(k8n_batch). If V(true), checks that need all hosts are deferred to the playbook
+        C(merge).
       type: bool
     between:
       description: C(k8n_between).
@@ -93,10 +95,10 @@ run:
       type: bool
       version_added: 0.2.0
     verify_wait_seconds:
-      description: C(k8n_verify_wait_seconds), V(null) where it is not set.
+      description: C(k8n_verify_wait_seconds), V(null) if it is not set.
       type: float
 etcd_members:
-  description: The hosts that are or will be members of etcd, which is the control plane where kubeadm makes them.
+  description: The current or future etcd members. With kubeadm-managed etcd, these are the control plane hosts.
   type: list
   elements: str
   returned: success

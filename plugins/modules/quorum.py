@@ -21,7 +21,7 @@ extends_documentation_fragment:
   - k8n.cluster.attributes
 options:
   members:
-    description: The etcd members. The default is the group C(etcd), else C(kube_control_plane).
+    description: The etcd members. The default is the group C(etcd), otherwise C(kube_control_plane).
     type: list
     elements: str
   zones:
@@ -38,7 +38,7 @@ EXAMPLES = r"""
   register: quorum
   run_once: true
 
-- name: Insist on surviving the loss of any zone
+- name: Fail unless etcd survives the loss of any zone
   ansible.builtin.assert:
     that: quorum.zones | rejectattr('if_lost', 'equalto', 'keeps quorum') | length == 0
     fail_msg: "Better: {{ quorum.best }}"
@@ -71,7 +71,7 @@ zones:
       description: Name of the zone.
       type: str
     members:
-      description: The members in it.
+      description: The members in the zone.
       type: list
       elements: str
     if_lost: &lost
@@ -83,7 +83,7 @@ zones:
       type: str
       choices: [the rest has the majority, the cut-off side has the majority, no side has a majority]
 pairs:
-  description: The same for each pair of members.
+  description: Effect of a failure of each pair of members.
   type: list
   elements: dict
   returned: success
@@ -114,14 +114,14 @@ problems:
       description: V(even_etcd), V(zone_loss) or V(etcd_not_pinned).
       type: str
     severity:
-      description: Whether it blocks.
+      description: Whether the problem is blocking.
       type: str
       choices: [block, warn]
     message:
       description: What was found and what is required.
       type: str
     fix:
-      description: What to do about it.
+      description: How to fix the problem.
       type: str
     commands:
       description: The commands at the end of the fix, each with C(line), C(where), C(user) and C(purpose).
@@ -142,10 +142,10 @@ unknown:
   elements: dict
   contains: &check
     id:
-      description: The name of the check.
+      description: The check id.
       type: str
     reason:
-      description: Why not, in one sentence.
+      description: The reason, in one sentence.
       type: str
   sample:
     - id: zone_loss

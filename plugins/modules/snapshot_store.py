@@ -20,7 +20,7 @@ extends_documentation_fragment:
   - k8n.cluster.building_block
 options:
   state:
-    description: What to do.
+    description: The operation to perform.
     type: str
     required: true
     choices:
@@ -28,7 +28,8 @@ options:
       stored: Verify C(etcd.tar.gz) in RV(staging), add the keys in C(pki) there, store it, and delete old snapshots.
       opened: Decrypt and verify a snapshot.
   name:
-    description: For V(stored), RV(name). For V(opened), a path, or a file name in the snapshot directory.
+    description: For V(stored), the RV(name) returned by V(prepared). For V(opened), a path, or a file name in the
+      snapshot directory.
     type: str
     default: ""
 """

@@ -32,7 +32,7 @@ EXAMPLES = r"""
   k8n.cluster.ssh_latency:
   register: ssh
 
-- name: Hosts in another country
+- name: Measure hosts over a high-latency link
   k8n.cluster.ssh_latency:
     samples: 50
     max_connect_seconds: 10
@@ -61,7 +61,7 @@ connect_seconds:
   sample: 0.312
 rtt_ms:
   description:
-    - What one round trip takes. What is measured depends on RV(method).
+    - The round-trip time. RV(method) shows how it was measured.
     - V(null) if RV(local).
   returned: when the login shell works
   type: dict
@@ -73,7 +73,7 @@ rtt_ms:
       description: The median, in milliseconds.
       type: float
     p95:
-      description: The time that 95 % of the round trips do not exceed, in milliseconds.
+      description: The 95th percentile, in milliseconds.
       type: float
     max:
       description: The longest round trip, in milliseconds.
@@ -141,7 +141,7 @@ problems:
       type: str
       sample: ssh_slow_connect
     severity:
-      description: V(block) if Kubespray would fail, else V(warn). Only V(probe_failed) blocks.
+      description: V(block) if Kubespray would fail, otherwise V(warn). Only V(probe_failed) blocks.
       type: str
       sample: warn
     message:

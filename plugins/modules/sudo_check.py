@@ -47,7 +47,7 @@ EXAMPLES = r"""
     samples: 10
     fail: false
   register: sudo
-- name: Show it
+- name: Show the result
   ansible.builtin.debug:
     msg: "{{ sudo.status }} in {{ sudo.seconds.median | default('?') }} s. {{ sudo.fix }}"
 """

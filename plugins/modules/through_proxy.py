@@ -11,30 +11,31 @@ version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
 description:
-  - Runs a module with E(http_proxy) and E(https_proxy) set. A proxy may hold a password, and the keyword
-    C(environment) of a task would write it into the command line of a shell, where every login of the machine can read
-    it. Here it is in the environment of the module's process only, and in no output.
+  - Runs a module with E(http_proxy) and E(https_proxy) set. A proxy URL can contain a password, and the
+    C(environment) task keyword would put it on a shell command line that any local user can read. This action passes
+    it only in the module's process environment, and keeps it out of the output.
 extends_documentation_fragment:
   - k8n.cluster.attributes
   - k8n.cluster.building_block
 attributes:
   check_mode:
     support: full
-    details: As far as the module that it runs.
+    details: Depends on the wrapped module.
   diff_mode:
     support: full
-    details: As far as the module that it runs.
+    details: Depends on the wrapped module.
 options:
   module:
-    description: The module's full name. One that is an action of the control node, such as a template, is none.
+    description: The fully qualified module name. Modules implemented as action plugins, such as template, are not
+      supported.
     type: str
     required: true
   args:
-    description: Its options.
+    description: The module's options.
     type: dict
     default: {}
   proxy:
-    description: The proxy, as C(http://[USER:PASSWORD@]HOST:PORT). Empty leaves the environment as it is.
+    description: The proxy, as C(http://[USER:PASSWORD@]HOST:PORT). If empty, the environment is not changed.
     type: str
     default: ""
 """
@@ -52,7 +53,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 msg:
-  description: What the module says; everything else of its result is there too.
+  description: The wrapped module's message. Its other return values are also passed through.
   type: str
-  returned: when the module says it
+  returned: if the wrapped module returns a message
 """

@@ -11,9 +11,9 @@ version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
 description:
-  - Says for each release what it brings, which settings of this inventory it no longer reads, which defaults mean
-    something else, and the commands of that step. All of it is read from the releases themselves.
-  - Works on the control node and contacts no host. Each release is fetched into a folder that is removed in the end.
+  - For each release, lists what it installs, the inventory settings that it no longer reads, changed defaults, and
+    the upgrade commands. This information is read from the releases.
+  - Runs on the control node and contacts no host. Each release is fetched into a temporary directory.
 extends_documentation_fragment:
   - k8n.cluster.attributes
   - k8n.cluster.building_block
@@ -21,32 +21,33 @@ seealso:
   - module: k8n.cluster.controller_plan
 options:
   made_by:
-    description: The release that made the cluster. By default C(.k8n/deployed.json) beside the inventory says it.
+    description: The Kubespray release that deployed the cluster. Defaults to the release recorded in
+      C(.k8n/deployed.json) beside the inventory.
     type: str
     default: ""
   version:
-    description: The release to go to. By default the newest one.
+    description: The target release. Defaults to the newest release.
     type: str
     default: ""
   source:
-    description: URL or path of Kubespray's repository. By default the one that the installed release came from.
+    description: URL or path of Kubespray's repository. Defaults to the source of the installed release.
     type: str
     default: ""
   proxy:
-    description: The proxy to the repository.
+    description: The proxy used to reach the repository.
     type: str
     default: ""
 """
 
 EXAMPLES = r"""
-- name: Say through which releases it goes
+- name: Show the upgrade path
   k8n.cluster.upgrade_path:
     version: v2.31.0
 """
 
 RETURN = r"""
 releases:
-  description: The releases to go through, in order; none where the cluster has the wanted one.
+  description: The releases to upgrade through, in order. Empty if the cluster is already at the target release.
   returned: success
   type: list
   elements: str

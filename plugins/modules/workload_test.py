@@ -45,7 +45,7 @@ options:
     type: bool
     default: true
   wait:
-    description: For O(step=plan), how many seconds a failure is retried. It is always retried for 20 seconds.
+    description: For O(step=plan), the number of seconds to keep retrying failed tests. The minimum is 20 seconds.
     type: float
     default: 0.0
   plan:

@@ -22,7 +22,7 @@ argument_specs:
         version_added: 0.1.0
       bundle_machines:
         description:
-          - CPU architectures of the hosts, as printed by C(uname -m). Include that of the control node.
+          - CPU architectures of the hosts, as printed by C(uname -m). Include the control node's architecture.
         type: list
         elements: str
         default: [x86_64]

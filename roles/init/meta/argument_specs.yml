@@ -19,7 +19,7 @@ argument_specs:
       init_dir:
         description:
           - Cluster directory. It is created if missing. A relative path is resolved from the working directory.
-          - In the playbook, C(k8n_dir).
+          - The playbook variable is C(k8n_dir).
         type: str
         required: true
         version_added: 0.1.0
@@ -30,28 +30,28 @@ argument_specs:
             address is rejected. List items are passed on unchanged.
           - The path of a file is read like O(k8n.cluster.ip_list#inventory:nodes_file), and its hosts are copied.
           - Required only for the first run. Later runs use the directory's inventory.
-          - In the playbook, C(k8n_nodes).
+          - The playbook variable is C(k8n_nodes).
         type: raw
         default: []
         version_added: 0.1.0
       init_control_plane:
         description:
           - Number or list of control plane hosts; see O(k8n.cluster.ip_list#inventory:control_plane).
-          - In the playbook, C(k8n_control_plane).
+          - The playbook variable is C(k8n_control_plane).
         type: raw
         default: []
         version_added: 0.1.0
       init_etcd:
         description:
           - Number or list of etcd members; see O(k8n.cluster.ip_list#inventory:etcd).
-          - In the playbook, C(k8n_etcd).
+          - The playbook variable is C(k8n_etcd).
         type: raw
         default: []
         version_added: 0.1.0
       init_naming:
         description:
           - Pattern for host names; see O(k8n.cluster.ip_list#inventory:naming).
-          - In the playbook, C(k8n_naming).
+          - The playbook variable is C(k8n_naming).
         type: str
         default: ""
         version_added: 0.1.0
@@ -59,28 +59,28 @@ argument_specs:
         description:
           - Zones and their networks, in the format of O(k8n.cluster.ip_list#inventory:zones) or as a string such as
             V(rack1=10.10.1.0/24,rack2=10.10.2.0/24).
-          - In the playbook, C(k8n_zones).
+          - The playbook variable is C(k8n_zones).
         type: raw
         default: []
         version_added: 0.1.0
       init_user:
         description:
           - SSH user (C(ansible_user)) of all hosts.
-          - In the playbook, C(k8n_user).
+          - The playbook variable is C(k8n_user).
         type: str
         default: ""
         version_added: 0.1.0
       init_port:
         description:
           - SSH port (C(ansible_port)) of all hosts.
-          - In the playbook, C(k8n_port).
+          - The playbook variable is C(k8n_port).
         type: raw
         default: []
         version_added: 0.1.0
       init_jump_host:
         description:
           - SSH bastion; see O(k8n.cluster.ip_list#inventory:bastion).
-          - In the playbook, C(k8n_jump_host).
+          - The playbook variable is C(k8n_jump_host).
         type: str
         default: ""
         version_added: 0.1.0
@@ -90,7 +90,7 @@ argument_specs:
             checkout, or V(installed) for the tag of the installed collection.
           - Defaults to the version that C(k8n.cluster.controller) installed into the directory, otherwise
             V(installed).
-          - In the playbook, C(kubespray_version).
+          - The playbook variable is C(kubespray_version).
         type: str
         default: ""
         version_added: 0.1.0
@@ -98,7 +98,7 @@ argument_specs:
         description:
           - URL or path of the git repository to fetch from if the version is not available locally.
           - If empty, C(https://github.com/kubernetes-sigs/kubespray.git).
-          - In the playbook, C(k8n_kubespray_source).
+          - The playbook variable is C(k8n_kubespray_source).
         type: str
         default: ""
         version_added: 0.1.0
@@ -106,14 +106,14 @@ argument_specs:
         description:
           - Scan the SSH host keys, print their fingerprints and trust them on first use.
           - If a known host key has changed, the role fails and writes nothing.
-          - In the playbook, C(k8n_trust_host_keys).
+          - The playbook variable is C(k8n_trust_host_keys).
         type: bool
         default: false
         version_added: 0.1.0
       init_known_hosts:
         description:
           - File in known_hosts format whose host keys are added.
-          - In the playbook, C(k8n_known_hosts).
+          - The playbook variable is C(k8n_known_hosts).
         type: str
         default: ""
         version_added: 0.1.0
@@ -128,7 +128,7 @@ argument_specs:
         description:
           - Record every run with ARA, in a database in the directory. Install ARA first with the C(controller_ara)
             option of C(k8n.cluster.controller).
-          - In the playbook, C(k8n_ara).
+          - The playbook variable is C(k8n_ara).
         type: bool
         default: false
         version_added: 0.1.0

@@ -154,8 +154,8 @@ argument_specs:
       prepare_firewall_sources:
         description:
           - Addresses and subnets that may reach the cluster's ports, the NodePorts and the pods. Include all hosts,
-            load balancers and API clients. If empty, any address may.
-          - It does not restrict SSH.
+            load balancers and API clients. If empty, all addresses are allowed.
+          - This option does not restrict SSH.
         type: list
         elements: str
         default: []
