@@ -355,7 +355,7 @@ ports:
       "on": etcd
       not_on: null
       from: etcd
-      why: etcd, among its members
+      why: etcd peers
       process: [etcd]
 downloads:
   description: What is downloaded from the web.

@@ -138,7 +138,7 @@ def test_preflight_names_each_file_and_image_that_is_not_whole(bundle: Bundle) -
 
 def test_the_commands_that_it_names_make_it_whole_and_a_node_becomes_ready(bundle: Bundle) -> None:
     images = len(bundle.manifest()["images"])
-    assert f"{images} of {images} images are there already." in bundle.make().output
+    assert f"{images} of {images} images are already in the bundle." in bundle.make().output
     bundle.serve()
     ran = bundle.cluster.run(*DEPLOY)
     assert ran.code == 0, ran.output[-5000:]

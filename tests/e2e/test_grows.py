@@ -139,5 +139,5 @@ def test_one_worker_comes(cluster: LabCluster) -> None:
     assert titles(cluster) == [f"Add the worker {SIXTH}"]
     # It is a node by then, and not finished.
     apply_until(cluster, "/roles/kubernetes/node-label/")
-    assert f"not recorded as finished: {SIXTH}." in well(cluster.run(*PLAN))
+    assert f"not recorded as complete: {SIXTH}." in well(cluster.run(*PLAN))
     add(cluster)

@@ -50,7 +50,7 @@ def test_a_new_host_takes_the_place_of_the_first_one(cluster: LabCluster) -> Non
             cluster.run(*VERIFY).output.split()
         )
         refused = cluster.run(*PLAN).output
-        assert f"\nREFUSED: Lost, or down: {FIRST}." in refused
+        assert f"\nREFUSED: Lost or down: {FIRST}." in refused
         assert "Recommended: replace each lost host in the inventory" in refused
         assert settles(lambda: silent(cluster, SECOND) == {FIRST})
         only(cluster, STACKED[1:])

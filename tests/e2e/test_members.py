@@ -48,7 +48,7 @@ def test_no_member_changes_while_another_one_is_down(cluster: LabCluster) -> Non
     cluster.said(FIRST, "sudo systemctl start etcd")
     assert planned.code != 0
     assert (
-        f"\nREFUSED: Lost, or down: {FIRST}. etcd: 2 of 3 members respond, quorum is 2"
+        f"\nREFUSED: Lost or down: {FIRST}. etcd: 2 of 3 members respond, quorum is 2"
         in planned.output
     )
 

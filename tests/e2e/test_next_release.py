@@ -75,7 +75,7 @@ def test_each_task_came_to_the_same_on_each_host_without_the_speed_ups(
 ) -> None:
     well(plain)
     # What a speed-up says where it leaves an ansible-core alone.
-    assert "does not know ansible-core" not in first.output
+    assert "does not support ansible-core" not in first.output
     with_them, without = came_to(first), came_to(plain)
     assert (with_them - without, without - with_them) == ({}, {})
     assert with_them.total() > 1500

@@ -62,7 +62,7 @@ def test_plan_refuses_it_as_lost_or_down_and_finds_nothing_else(
     cluster: LabCluster, deployed: Ran
 ) -> None:
     said = cluster.run(*PLAN).output
-    assert f"\nREFUSED: Lost, or down: {FIRST}. etcd: {STANDING}\n" in said
+    assert f"\nREFUSED: Lost or down: {FIRST}. etcd: {STANDING}\n" in said
     assert said.count("\nREFUSED: ") == 1
 
 

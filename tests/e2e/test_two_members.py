@@ -27,8 +27,11 @@ def test_two_members_are_refused_before_any_host(cluster: LabCluster) -> None:
     assert ran.code == 1
     assert ran.results == []
     said = " ".join(ran.output.split())
-    assert "etcd: 2 etcd members are an even number: the majority is 2," in said
-    assert "allow_even_etcd: true (or a waiver of even_etcd in k8n_waivers) if you must" in said
+    assert "etcd: 2 etcd members are an even number: quorum is 2," in said
+    assert (
+        "allow_even_etcd: true (or a waiver of even_etcd in k8n_waivers) to keep an even count"
+        in said
+    )
 
 
 def test_two_members_are_accepted_by_a_waiver(cluster: LabCluster) -> None:

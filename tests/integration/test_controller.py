@@ -266,7 +266,7 @@ def test_a_failure_in_an_empty_place_leaves_it_empty(small: Path, tmp_path: Path
     failed = controller(new / "folder" / "prod", kubespray_version=str(small))
     assert failed.code == 2
     assert (
-        "Kubespray 9.1.0 wants ansible-core >=2.16.4,<2.17.0; this collection runs on 2.17 and later."
+        "Kubespray 9.1.0 requires ansible-core >=2.16.4,<2.17.0; this collection runs on 2.17 and later."
         in failed.output
     )
     assert 'It failed at the task \\"Choose a Python\\"' in failed.output

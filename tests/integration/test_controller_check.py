@@ -189,6 +189,6 @@ def test_what_the_playbook_itself_says(cluster: Path) -> None:
     }
     assert (
         found["controller_unknown"]["message"]
-        == "The check of the control node did not run: no controller"
+        == "The control node check did not run: no controller"
     )
     assert found["etcd_members"]["message"] == "no members"

@@ -212,7 +212,7 @@ def test_a_missing_kubespray_is_explained_before_any_host(tmp_path: Path) -> Non
     assert ran.code == 2
     assert ran.tasks() == [CHECK]
     assert (
-        "Kubespray is not installed: the collection kubernetes_sigs.kubespray is in none of"
+        "Kubespray is not installed: the collection kubernetes_sigs.kubespray was not found in"
         in ran.output
     )
     assert (
@@ -237,7 +237,7 @@ def test_another_core_than_kubespray_wants_is_explained_before_any_host(
     ran = deploy("-b", env={"ANSIBLE_COLLECTIONS_PATH": f"{tmp_path}{os.pathsep}{ours}"})
     assert ran.code == 2
     assert ran.tasks() == [CHECK]
-    assert "wants ansible-core >=2.30.0,<2.31.0; this is ansible-core 2." in ran.output
+    assert "requires ansible-core >=2.30.0,<2.31.0; this is ansible-core 2." in ran.output
 
 
 @pytest.mark.usefixtures("demo", "kubespray")

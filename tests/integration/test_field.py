@@ -117,8 +117,8 @@ all:
 
     assert (
         "etcd: 2 members, majority 2, survives no loss. The loss of the zone 192.0.2.0/24 stops it.\n"
-        "kubeadm runs an etcd member on each host of kube_control_plane (etcd_deployment_type: kubeadm). The group "
-        "etcd, which has node1, node2, node3, has no effect; give it the same hosts, or none.\n"
+        "kubeadm runs an etcd member on each host of kube_control_plane (etcd_deployment_type: kubeadm). The etcd "
+        "group (node1, node2, node3) is ignored; list the same hosts in it, or leave it empty.\n"
     ) in ran.output
     document = json.loads((tmp_path / "preflight.json").read_text())
     even = [each for each in document["findings"] if each.get("check") == "even_etcd"]

@@ -64,7 +64,7 @@ def test_what_it_makes_and_says(made: tuple[Path, Ran], repository: Path) -> Non
     assert ran.code == 0, ran.output
     assert (
         f"CLUSTER DIRECTORY {directory}, for Kubespray 2.31.0. Files: 31 made.\n\n"
-        f"{directory} is the directory of a cluster of 2 hosts: look at cluster.k8n.yml and group_vars. Then:\n"
+        f"{directory} is the cluster directory for 2 hosts: review cluster.k8n.yml and group_vars. Then:\n"
         "  # SSH needs the keys of 2 hosts (node-10-91-1-2, node-10-91-1-3):\n"
         f'  ansible-playbook k8n.cluster.init -e \'{{"k8n_dir": "{directory}"}}\' -e kubespray_version=v2.31.0 '
         f"-e k8n_kubespray_source={repository} -e k8n_trust_host_keys=true\n"
@@ -306,9 +306,10 @@ def test_nothing_given(tmp_path: Path) -> None:
     ran = run("ansible-playbook", "k8n.cluster.init", cwd=tmp_path)
     assert ran.code == 2
     assert (
-        "- k8n_dir: nothing is given; name the directory, such as -e k8n_dir=prod, or" in ran.output
+        "- k8n_dir: not set; specify the cluster directory, such as -e k8n_dir=prod, or"
+        in ran.output
     )
-    assert "- k8n_nodes: nothing is given, and there is no cluster.k8n.yml yet;" in ran.output
+    assert "- k8n_nodes: not set, and cluster.k8n.yml does not exist yet;" in ran.output
     assert list(tmp_path.iterdir()) == []
 
 

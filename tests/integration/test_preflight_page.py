@@ -213,10 +213,10 @@ def test_the_quorum_says_what_each_zone_takes_with_it(opened: Open) -> None:
 def test_the_heatmaps_have_each_pair_and_are_warmer_where_it_is_worse(opened: Open) -> None:
     page = opened(SAMPLE["cluster"]())
     assert page.locator("#between > p").inner_text() == (
-        "11 of 12 tried ports are open, on all 6 pairs of hosts. The clocks are at most 2.0 ms apart."
+        "11 of 12 tested ports are open across all 6 pairs of hosts. The clocks are at most 2.0 ms apart."
     )
     assert page.locator("#between h3").all_inner_texts() == [
-        "Round trip, in ms", "Ports tried and not open",
+        "Round trip, in ms", "Tested ports that are not open",
     ]  # fmt: skip
     round_trips, ports = page.locator("table.heat").all()
     assert round_trips.locator("thead th").all_inner_texts() == [

@@ -84,9 +84,9 @@ FAILED  node1  Break
         {NOT_ZERO}
         rc: 1
         cmd: ["false"]
-        (The task's block has a rescue, which runs now.)
+        (The block's rescue section runs next.)
 
-FAILED after 0:00, the first at task 6 of 10: 2 failed, 0 unreachable of 3
+FAILED after 0:00, first failure at task 6 of 10: 2 failed, 0 unreachable of 3
 hosts; 4 changes on 3 hosts.
 
 WHERE IT FAILED
@@ -97,7 +97,7 @@ Full log: DIR/logs/TIME-site.log
 
 TO GO ON, fix the error above, then run:
   ansible-playbook site.yml -f 1 -e db_password=HIDDEN
-  HIDDEN stands for a value that looks secret: give it again.
+  HIDDEN hides a value that may be a secret: replace it with the real value.
   It is the same command: it starts from the beginning, and completed work is
   kept if the playbook is idempotent. --start-at-task and --limit are left out:
   they are safe only if no task depends on another host or on an earlier task's
@@ -201,7 +201,7 @@ def test_all_hosts_unreachable(folder: Path) -> None:
         ran.output, folder
     )
     assert "\n        means: SSH cannot connect to this address and port.\n" in ran.output
-    assert "\nUNREACHABLE  node2  the same\n" in ran.output
+    assert "\nUNREACHABLE  node2  same error\n" in ran.output
     assert (
         "\nALL 2 HOSTS ARE UNREACHABLE: the remaining tasks did not run on any of them.\n"
         in ran.output

@@ -167,7 +167,7 @@ def test_old_facts_do_not_count_where_a_worker_lacks_the_share(prod: Path, tmp_p
     ]
     said = in_batches(prod, [*without, *worker(prod)], "jsonfile", str(share))
     assert (
-        "- The facts that batch 2 has gathered of n2 are not in the fact cache of this run. Use the same cache for "
+        "- The facts that batch 2 gathered for n2 are not in the fact cache of this run. Use the same cache for "
         "both (fact_caching_connection), and run that batch again."
     ) in said, said
     assert "There is nothing to merge" in said

@@ -39,7 +39,7 @@ def test_it_asks_once_and_stops_where_the_hosts_are_not_ready(
             ("SSH user", "server\r"),
             ("SSH port", "22\r"),
             ("SSH jump host", "\r"),
-            ("The control plane: how many", "1\r"),
+            ("Control plane hosts: a count", "1\r"),
             ("etcd members: an odd count", "1\r"),
             ("Hostname pattern", "\r"),
             ("Zones, as", "\r"),

@@ -34,7 +34,7 @@ def are_known(
 def say_unknown(callback: str, changed: list[str]) -> None:
     """Say that the callback does nothing, because these parts of Ansible have changed."""
     Display().warning(
-        f"The callback k8n.cluster.{callback} does not know ansible-core {__version__} and does nothing:"
+        f"The callback k8n.cluster.{callback} does not support ansible-core {__version__} and is disabled:"
         f" {', '.join(changed)} changed. The run is slower; its results are the same."
     )
 

@@ -49,5 +49,7 @@ def of_hosts(given: object, task_vars: Mapping[str, Any]) -> dict[str, Any]:
     hostvars = task_vars["hostvars"]
     found = {host: hostvars.raw_get(host).get(given) for host in task_vars["ansible_play_hosts"]}
     if all(each is None for each in found.values()):
-        raise RegisteredError(f"is {show(given)}, which no host has, and must be {_WANTED}")
+        raise RegisteredError(
+            f"is {show(given)}, but no host has that variable; it must be {_WANTED}"
+        )
     return found

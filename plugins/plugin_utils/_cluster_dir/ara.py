@@ -39,7 +39,7 @@ def callback_plugins(directory: Path, running: str) -> str:
     if not Path(folder).is_absolute() or not Path(folder).is_dir():
         raise InitError(
             Fix(
-                f"k8n_ara: {interpreter} has no ARA. Run k8n.cluster.controller with k8n_ara=true, "
+                f"k8n_ara: ARA is not installed for {interpreter}. Run k8n.cluster.controller with k8n_ara=true, "
                 "or install it with pip.",
                 [on_control_node([interpreter, "-m", "pip", "install", "ara[server]"])],
             )

@@ -28,8 +28,8 @@ def resolve(given: str) -> Path:
     """The absolute path; raises InitError where no cluster directory can be there."""
     if not given.strip():
         raise InitError(
-            f"{VARIABLE}: nothing is given; name the directory, such as -e {VARIABLE}=prod, or -e {VARIABLE}=. for "
-            "the one that you are in."
+            f"{VARIABLE}: not set; specify the cluster directory, such as -e {VARIABLE}=prod, or -e {VARIABLE}=. for "
+            "the current directory."
         )
     # Without dots, so that what is looked at is what is written.
     path = Path(os.path.abspath(expand(given, VARIABLE)))
@@ -38,7 +38,7 @@ def resolve(given: str) -> Path:
     unsafe = _UNSAFE.search(str(path))
     if unsafe:
         raise InitError(
-            f"{VARIABLE}: {str(path)!r} holds {unsafe.group()!r}, which ansible.cfg cannot hold in a path; "
+            f"{VARIABLE}: {str(path)!r} contains {unsafe.group()!r}, which ansible.cfg does not allow in a path; "
             "choose another name."
         )
     try:
@@ -48,8 +48,8 @@ def resolve(given: str) -> Path:
     here = Path.cwd()
     if above != path and here in path.parents and (here / record.FILE).is_file():
         raise InitError(
-            f"{VARIABLE}: {here} is a cluster directory, and {path} would be nested inside it. Give -e {VARIABLE}=. "
-            "for the one that you are in, or a path outside of it."
+            f"{VARIABLE}: {here} is a cluster directory, and {path} would be nested inside it. Use -e {VARIABLE}=. "
+            "for the current directory, or a path outside it."
         )
     if not above.is_dir():
         raise InitError(
@@ -65,7 +65,7 @@ def resolve(given: str) -> Path:
         if folder.is_dir() and not os.access(folder, os.R_OK | os.X_OK):
             raise InitError(
                 f"{VARIABLE}: permission denied for {folder}; another user or a run with sudo may have created it. "
-                "Work as its owner, or choose another directory."
+                "Run as its owner, or choose another directory."
             )
     return path
 
@@ -84,8 +84,8 @@ def mixed_up(config: str | None, playbooks: Iterable[str], here: Path) -> list[s
     own = shlex.quote(str(ours / "activate"))
     cure = f". {own}" if (ours / "activate").is_file() else export_config(ours)
     return [
-        f"This would work on the cluster of {theirs}, and not on that of {ours}: ANSIBLE_CONFIG is {config}, set by "
-        f"that directory's activate script. Run first: {cure}"
+        f"This command would act on the cluster in {theirs} instead of the one in {ours}: ANSIBLE_CONFIG is "
+        f"{config}, set by that directory's activate script. Run first: {cure}"
     ]
 
 

@@ -247,7 +247,10 @@ def _differing(
 
 def _refusal(known_hosts: Path, target: Target, known: Key, shown: Key) -> str:
     if known.marker:
-        return f"{target.name} ({target.address}) shows a key that {known_hosts} revokes: {shown.fingerprint}."
+        return (
+            f"{target.name} ({target.address}) presents a host key that is revoked in {known_hosts}: "
+            f"{shown.fingerprint}."
+        )
     return (
         f"{target.name} ({target.address}) presents a changed SSH host key: {shown.kind} {shown.fingerprint}, and "
         f"{known_hosts} has {known.kind} {known.fingerprint}. If you are sure that the host was reinstalled, remove "

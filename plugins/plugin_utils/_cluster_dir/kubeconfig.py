@@ -81,7 +81,7 @@ def _load(content: str) -> object:
     try:
         raw = base64.b64decode(content, validate=True)
         if len(raw) > _MOST_BYTES:
-            raise OutsideError(f"it has more than {_MOST_BYTES >> 10} KiB")
+            raise OutsideError(f"it is larger than {_MOST_BYTES >> 10} KiB")
         data = yaml.safe_load(raw.decode("utf-8"))
         bounded(data)
     except OutsideError as exc:
@@ -108,7 +108,7 @@ def _wrong_keys(data: object) -> Iterator[str]:
         if not isinstance(found, Mapping):
             # Each thing once, whatever would be in it.
             if not place or isinstance(_at(data, place.rpartition(".")[0]), Mapping):
-                yield f"{place or 'it'} is not one mapping"
+                yield f"{place or 'it'} is not a single mapping"
             continue
         dot = f"{place}." if place else ""
         for key in found:
@@ -119,7 +119,7 @@ def _wrong_keys(data: object) -> Iterator[str]:
 
 def _wrong_values(data: object) -> Iterator[str]:
     if (_at(data, "apiVersion"), _at(data, "kind")) != ("v1", "Config"):
-        yield "apiVersion and kind are not v1 and Config"
+        yield "expected apiVersion v1 and kind Config"
     if _at(data, "preferences"):
         yield "preferences is not empty"
     for place in _NAMES:

@@ -48,7 +48,7 @@ VARIABLES = (
 _NAMED = 5
 
 NOTHING_GIVEN = (
-    f"{VARIABLE}: nothing is given, and there is no {FILE} yet; list the addresses of the machines, "
+    f"{VARIABLE}: not set, and {FILE} does not exist yet; list the host addresses, "
     f"such as -e {VARIABLE}=10.10.1.2-4,10.20.1.3."
 )
 
@@ -93,8 +93,9 @@ def entries(value: object, warn: Callable[[str], object] = lambda _message: None
     item = f"""-e '{{"{VARIABLE}": ["{bound}"]}}'"""
     if named is not None:
         raise InitError(
-            f"{VARIABLE}: {named!r} is not an address. In a string, a comma separates nodes; a host with its own "
-            f'name is an item of a list, name,ip, such as -e \'{{"{VARIABLE}": ["db1,10.10.3.3"]}}\'.'
+            f"{VARIABLE}: {named!r} is not an address. In a string, a comma separates nodes; to name "
+            "a host, pass name,ip as "
+            f'a list item, such as -e \'{{"{VARIABLE}": ["db1,10.10.3.3"]}}\'.'
         )
     if len(words) > 1:
         raise InitError(
@@ -158,8 +159,9 @@ def dropped(before: Iterable[Target], after: Iterable[Target]) -> str:
         return ""
     remove = "ansible-playbook k8n.cluster.kubespray -b -e k8n_playbook=remove_node -e node="
     return Fix(
-        f"{VARIABLE} has fewer machines than {FILE} had: without {some(names, _NAMED)}. Kubespray does not remove a "
-        "node that is only taken out of the inventory. If one is in the cluster, put it back and remove it first.",
+        f"{VARIABLE} omits hosts that are in {FILE}: {some(names, _NAMED)}. Kubespray does not remove a "
+        "node that is only deleted from the inventory. If a host is still in the cluster, list it "
+        "again and remove its node first.",
         [
             on_control_node(
                 remove + shlex.quote(",".join(names)), purpose="In the cluster directory"
@@ -174,7 +176,7 @@ def ignored(given: Iterable[Target], there: Iterable[Target]) -> str:
     if not names:
         return ""
     return (
-        f"{VARIABLE} lists machines that are not in {FILE}: {some(names, _NAMED)}. init does not overwrite your "
+        f"{VARIABLE} lists hosts that are not in {FILE}: {some(names, _NAMED)}. init does not overwrite your "
         f"edits: add them to that file, or set init_overwrite={FILE}, which keeps a backup of yours."
     )
 
@@ -192,8 +194,8 @@ def renamed(hosts: Iterable[Target], there: Iterable[Target], file: str) -> str:
     new, old, address = found[0]
     more = f" ({len(found) - 1} more like this)" if found[1:] else ""
     return (
-        f"{VARIABLE}: {file}, which is in the directory, calls {address} {old}, and {FILE} would call it "
-        f"{new}{more}. A node of a running cluster cannot be renamed. Give the names, as items of a list, -e "
+        f"{VARIABLE}: {file} in this directory gives {address} the name {old}, but {FILE} would name it "
+        f"{new}{more}. A node of a running cluster cannot be renamed. Pass the existing names as list items, -e "
         f'\'{{"{VARIABLE}": ["{old},{address}"]}}\', or continue with -i {file} and without init; if that cluster '
         f"is gone, delete {file}."
     )

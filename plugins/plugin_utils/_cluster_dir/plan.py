@@ -88,7 +88,7 @@ def plan(
         if path in overwrite and step.kind == KEEP:
             if step.why == _LINK:
                 mistakes.append(
-                    f"init_overwrite: {path} is or lies behind a symbolic link; replace that by hand first."
+                    f"init_overwrite: {path} is a symbolic link or is under one; replace the link manually first."
                 )
             step = Step(path, REPLACE, step.before, after)
         steps.append(step)
@@ -106,7 +106,7 @@ def plan(
 
 _CHANGED = "you changed it"
 _DELETED = "you deleted it"
-_BEFORE = "it was there before"
+_BEFORE = "not created by init"
 _LINK = "a symbolic link"
 
 

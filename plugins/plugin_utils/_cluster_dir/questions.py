@@ -16,10 +16,10 @@ from . import wishes
 from .mistakes import InitError
 
 _QUESTIONS = {
-    "user": "SSH user [the one that ansible-playbook is called with]:",
+    "user": "SSH user [same as for this ansible-playbook run]:",
     "port": "SSH port [22]:",
     "jump_host": "SSH jump host, as user@address [none]:",
-    "control_plane": "The control plane: how many hosts, or which addresses [1]:",
+    "control_plane": "Control plane hosts: a count, or their addresses [1]:",
     "etcd": "etcd members: an odd count, or their addresses [3 with three or more hosts]:",
     "naming": "Hostname pattern [node-{ip}]:",
     "zones": "Zones, as rack1=10.10.1.0/24,rack2=10.10.2.0/24 [one for each /24]:",

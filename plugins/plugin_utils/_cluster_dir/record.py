@@ -59,8 +59,8 @@ STATE = StateFile(
     FILE,
     1,
     _parse,
-    "Restore it from version control, or delete it; every file that differs from what init writes then counts as "
-    "yours and is left alone.",
+    "Restore it from version control, or delete it; init then treats files that differ from its own output as "
+    "your edits, and keeps them.",
     oldest=0,
     sort_keys=True,
 )

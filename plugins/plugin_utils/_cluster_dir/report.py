@@ -50,9 +50,9 @@ def files(directory: Path, steps: Sequence[Step], version: str, check: bool) -> 
     if news:
         lines += [
             "",
-            "Your files are left alone. --check --diff shows what init would write in their place;",
+            "Your edited files were kept. --check --diff shows the version that init would write;",
             f"-e init_overwrite={','.join(news)}",
-            "writes it and keeps yours as FILE.DATE~.",
+            "writes that version and backs up yours as FILE.DATE~.",
         ]
     return "\n".join(lines)
 
@@ -64,7 +64,7 @@ def _what(step: Step, version: str) -> str:
         return f"{KEEP}: {step.why}"
     if step.after is None:
         return f"{KEEP}: {step.why}; Kubespray {version} has no such file, so delete it if nothing in it is needed"
-    whose = f"Kubespray {version}'s" if is_sample(step.path) else "what init writes now"
+    whose = f"Kubespray {version}'s" if is_sample(step.path) else "the generated version"
     more, less = step.counts()
     return f"{KEEP}: {step.why}; {whose} differs (+{more} -{less} lines)"
 
@@ -158,12 +158,12 @@ def host_keys(found: Found, check: bool) -> str:
             "",
             "If the SSH port or address differs, set ansible_port or ansible_host for the host in cluster.k8n.yml,",
             "group_vars or host_vars. For hosts behind a jump host, add this option to cluster.k8n.yml:",
-            "bastion: user@address. Your ssh must be able to log in there without a prompt.",
+            "bastion: user@address. SSH login to the jump host must work without a prompt.",
             "Otherwise, collect the keys manually and pass -e k8n_known_hosts=keys.",
             *command_lines(
                 on_control_node(
                     f"ssh JUMPHOST ssh-keyscan -t ed25519 -p {each.port} {word(each.address)} >> keys",
-                    purpose="With your jump host as JUMPHOST",
+                    purpose="With JUMPHOST replaced by your jump host",
                 )
                 for each, _why in found.silent
             ),
@@ -177,17 +177,17 @@ TRUST = "Trust these keys from now on?"
 def question(found: Found) -> str:
     """What to ask the person at the terminal about hosts whose keys are not known."""
     return (
-        f"SSH knows no key of {counted(len(found.unknown))} ({some(_names(found), _NAMED)}). Fetch the host keys "
-        "now, and show the fingerprints?"
+        f"No SSH host key is known for {counted(len(found.unknown))} ({some(_names(found), _NAMED)}). Fetch the "
+        "host keys now, and show the fingerprints?"
     )
 
 
 def no_key(found: Found) -> str:
     """Why a run cannot go on to these hosts."""
     return (
-        f"SSH knows no key of {counted(len(found.unknown))} ({some(_names(found), _NAMED)}), so Ansible cannot "
-        "connect. Give k8n_known_hosts=FILE with their keys, or k8n_trust_host_keys=true to trust the keys that they "
-        "present now. Nothing was written."
+        f"No SSH host key is known for {counted(len(found.unknown))} ({some(_names(found), _NAMED)}), so Ansible "
+        "cannot connect. Set k8n_known_hosts=FILE to supply their keys, or k8n_trust_host_keys=true to trust the "
+        "keys that they present now. Nothing was written."
     )
 
 
@@ -214,7 +214,7 @@ def closing(
     other = config and Path(config).absolute() != directory / "ansible.cfg"
     database = shlex.quote(str(directory / ARA_FOLDER))
     lines = [
-        f"{directory} is the directory of a cluster of {counted(hosts)}: look at cluster.k8n.yml and group_vars. Then:"
+        f"{directory} is the cluster directory for {counted(hosts)}: review cluster.k8n.yml and group_vars. Then:"
     ]
     if unknown:
         extra = {"k8n_dir": str(directory), **again, "k8n_trust_host_keys": "true"}

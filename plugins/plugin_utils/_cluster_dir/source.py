@@ -28,8 +28,8 @@ CURRENT = Path(".k8n") / "controller" / "current" / "kubespray"
 _VERSION = "kubespray_version"
 _SOURCE = "k8n_kubespray_source"
 _HOW = (
-    f"Give {_VERSION}=TAG (such as {_VERSION}={collection.TESTED_VERSION}) or {_VERSION}=PATH of a checkout of "
-    f"Kubespray, or run k8n.cluster.controller first."
+    f"Set {_VERSION}=TAG (such as {_VERSION}={collection.TESTED_VERSION}) or {_VERSION}=PATH (a "
+    f"Kubespray checkout), or run k8n.cluster.controller first."
 )
 
 
@@ -93,7 +93,7 @@ def _choose(
         if in_use and not wanted:
             return Source(current.resolve())
         if installed is None:
-            raise InitError(f"{_VERSION}: no Kubespray is installed here. {_HOW}")
+            raise InitError(f"{_VERSION}: Kubespray is not installed. {_HOW}")
         wanted = f"v{_version(installed)}"
     path = expand(wanted, _VERSION)
     if (path / SAMPLE).is_dir():
@@ -102,7 +102,7 @@ def _choose(
     if wanted.startswith(("/", "~", ".")):
         found = f"{path} has no {SAMPLE}" if path.is_dir() else f"there is no directory {path}"
         raise InitError(
-            f"{_VERSION}: {found}; an installed collection has no sample either. {_HOW}"
+            f"{_VERSION}: {found}; an installed collection does not include the sample inventory. {_HOW}"
         )
     wanted, commit = collection.pinned(wanted)
     if not collection.REF.fullmatch(wanted) or ".." in wanted:
@@ -111,7 +111,7 @@ def _choose(
         there = _commit(current)
         if commit and there != commit:
             raise InitError(
-                f"{_VERSION}: the Kubespray in this directory is the commit {there or 'of a folder'}, and "
+                f"{_VERSION}: the Kubespray in this directory is {f'at commit {there}' if there else 'a local copy'}, "
                 f"not {commit}. Run k8n.cluster.controller with this {_VERSION} first."
             )
         return Source(current.resolve())

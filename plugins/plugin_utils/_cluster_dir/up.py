@@ -51,13 +51,13 @@ def mistakes(inventories: Collection[str], limit: str | None) -> list[str]:
     found = []
     if inventories:
         found.append(
-            f"-i {' -i '.join(inventories)}: {PLAYBOOK} makes the inventory, in {directory.VARIABLE}. Leave -i out, or "
-            "run k8n.cluster.deploy with the inventory that you have."
+            f"-i {' -i '.join(inventories)}: {PLAYBOOK} creates its own inventory in {directory.VARIABLE}. Omit -i, or "
+            "run k8n.cluster.deploy with your existing inventory."
         )
     if limit:
         found.append(
-            f"--limit {limit}: {PLAYBOOK} covers the whole cluster. For some of its hosts run {SITE} in the cluster "
-            "directory, with --limit."
+            f"--limit {limit}: {PLAYBOOK} covers the whole cluster. To target specific hosts, run {SITE} in the "
+            "cluster directory with --limit."
         )
     return found
 
@@ -76,8 +76,8 @@ def needs_controller(path: Path, wanted: str, installed: str | None) -> bool | N
 def no_kubespray(path: Path) -> str:
     """What to give where nobody can be asked."""
     return (
-        f"No Kubespray is installed here. Give kubespray_version={collection.TESTED_VERSION}, or another tag, branch "
-        f"or path of a checkout, and it is installed into {path}, with its dependencies."
+        f"Kubespray is not installed. Set kubespray_version={collection.TESTED_VERSION} (or another tag, branch "
+        f"or checkout path) to install it into {path} with its dependencies."
     )
 
 

@@ -58,7 +58,8 @@ def apply(
     except OSError as exc:
         changes.undo()
         raise InitError(
-            f"{exc.filename or directory}: {exc.strerror}. Nothing was changed; fix that and run it again."
+            f"{exc.filename or directory}: {exc.strerror}. Nothing was changed; fix the error and run "
+            "the command again."
         ) from exc
     except BaseException:
         # Such as Ctrl-C.

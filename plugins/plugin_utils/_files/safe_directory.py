@@ -40,8 +40,8 @@ def is_root_directory(given: str) -> bool:
 def root_mistake(variable: str, given: str) -> str:
     """What to say of one."""
     return (
-        f"{variable} is {given!r}, which is the root directory; a variable of the shell in it was probably empty. Name "
-        "a directory below it, such as /srv/prod."
+        f"{variable} is {given!r}, which is the root directory; a shell variable in the path was probably empty. "
+        "Specify a subdirectory, such as /srv/prod."
     )
 
 
@@ -76,19 +76,19 @@ def _mistakes(directory: Path, variable: str, sticky_helps: bool) -> Iterator[st
     if found.st_uid not in _trusted() and found.st_uid != _UNMAPPED:
         name = _user(found.st_uid)
         yield (
-            f"{variable}: {directory} belongs to {name}, who may write into it and replace what is kept there. Work "
+            f"{variable}: {directory} belongs to {name}, who may write to it and replace its files. Run "
             f"as {name}, choose another directory, or change its owner."
             + _run(f"chown {shlex.quote(_user(os.geteuid()))} {shown}", "root")
         )
     if mode & stat.S_ISVTX and sticky_helps:
         return
     if mode & stat.S_IWOTH:
-        yield f"{variable}: everyone may write into {directory}: {theirs}." + _run(
+        yield f"{variable}: all users may write to {directory}: {theirs}." + _run(
             f"chmod o-w {shown}"
         )
     elif mode & stat.S_IWGRP and (others := _others(found.st_gid)):
         yield (
-            f"{variable}: {', '.join(sorted(others)[:3])} of the group {_group(found.st_gid)} may write into "
+            f"{variable}: {', '.join(sorted(others)[:3])} in the group {_group(found.st_gid)} may write to "
             f"{directory}: {theirs}." + _run(f"chmod g-w {shown}")
         )
 

@@ -27,7 +27,7 @@ def find_duplicates(nodes: Sequence[Node], mistakes: Mistakes) -> set[int]:
                 doubled.add(number)
                 found.add(
                     node.place,
-                    f"{address} is {_use(address, owner)} the host at {owner.place} already;"
+                    f"{address} is already {_use(address, owner)} the host at {owner.place};"
                     " keep one of the two",
                 )
     found.report()
@@ -45,8 +45,8 @@ def check_families(nodes: Sequence[Node], mistakes: Mistakes) -> None:
     if only4 is not None and only6 is not None:
         mistakes.add(
             only6.place,
-            f"{only6.primary} is the address of a host with IPv6 only, but {only4.primary}"
-            f" ({only4.place}) is one of a host with IPv4 only; all hosts must share an address"
+            f"{only6.primary} is an IPv6-only host, but {only4.primary}"
+            f" ({only4.place}) is an IPv4-only host; all hosts must share an address"
             " family",
         )
 
@@ -62,7 +62,7 @@ def locate(nodes: Sequence[Node], zones: Zones, mistakes: Mistakes) -> list[str]
         if zone is None:
             outside.add(
                 node.place,
-                f"{node.primary} is in no network of zones; add its network to a zone",
+                f"{node.primary} is outside all networks listed in zones; add its network to a zone",
             )
         elif not node.inside:
             for address, around in located:

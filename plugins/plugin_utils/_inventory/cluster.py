@@ -31,7 +31,7 @@ _NO_NODES = (
     "no nodes are given; set nodes to a list of addresses, or nodes_file to the path of"
     " such a list, or set the environment variable K8N_NODES"
 )
-_NO_OCTETS = "is IPv6, which has no octets for naming; use {ip} there or give the host a name"
+_NO_OCTETS = "is IPv6, so the naming pattern cannot use its octets; use {ip} in the pattern or give the host a name"
 
 
 def build_cluster(
@@ -92,7 +92,7 @@ def build_cluster(
     if bastion and BASTION in names:
         mistakes.add(
             "bastion",
-            f"{hosts[names.index(BASTION)].place} has a host with this name; give it another one",
+            f"{hosts[names.index(BASTION)].place} has a host with this reserved name; rename that host",
         )
     local = _find_local(hosts, is_local, mistakes) if options.local_connection == "auto" else None
     mistakes.raise_if_any()
@@ -233,8 +233,8 @@ def _find_local(
         if found is not None:
             mistakes.add(
                 node.place,
-                f"{node.primary} is an address of this machine, like {hosts[found].primary}"
-                f" ({hosts[found].place}); one machine is one host, keep one of the two or write"
+                f"{node.primary} and {hosts[found].primary} ({hosts[found].place}) are both addresses of the "
+                "control node; keep only one of them, or set"
                 " local_connection: never",
             )
         else:

@@ -146,7 +146,10 @@ def read(folder: Path, mistakes: Mistakes) -> Deployed | None:
         return STATE.read(folder)
     except StateError as exc:
         # adopt is no fix here: it needs the inventory.
-        restore = "Restore it from version control, or set control_plane and etcd as deployed and move the file away"
+        restore = (
+            "Restore it from version control, or set control_plane and etcd to the deployed hosts "
+            "and move the file away"
+        )
         fix = restore if isinstance(exc, DamagedError) else exc.fix.rstrip(".")
         mistakes.add(str(FILE), f"it cannot be read: {exc.cause}. {fix}")
         return None

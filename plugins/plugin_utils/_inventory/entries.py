@@ -25,8 +25,8 @@ Address: TypeAlias = IPv4Address | IPv6Address
 Network: TypeAlias = IPv4Network | IPv6Network
 
 FORMS = (
-    "an address, a range 10.10.1.2-10.10.1.9 or 10.10.1.2-9, a network 10.10.1.0/28,"
-    " ip,access_ip, name,ip or name,ip,access_ip"
+    "an address, a range (10.10.1.2-10.10.1.9 or 10.10.1.2-9), a network (10.10.1.0/28),"
+    " 'ip,access_ip', 'name,ip' or 'name,ip,access_ip'"
 )
 _ADDRESS_LIKE = re.compile(r"[0-9.]+|[0-9A-Fa-f.]*:[0-9A-Fa-f:.]*(%.*)?")
 # Names such as 10-1-1-5, db1.dc-1.example.com and 1.2-a.example.com are not ranges.
@@ -105,7 +105,7 @@ def explain_bare_name(word: str) -> str:
     """Why a word without an address is no node, and what to write."""
     if word == "-":
         return (
-            "'-' is not an entry; write a range without spaces (10.10.1.2-10.10.1.9), and do not"
+            "'-' is not a valid host entry; write a range without spaces (10.10.1.2-10.10.1.9), and do not"
             " put '-' before the entries of a string"
         )
     if word.startswith("#"):
@@ -126,7 +126,7 @@ def explain_bare_name(word: str) -> str:
         return f"{show(word)} is in brackets; write the IPv6 address without them"
     if re.fullmatch(r"[A-Za-z0-9][A-Za-z0-9.-]*", word):
         return f"{show(word)} is a name without an address; write for example {word},10.10.1.2"
-    return f"{show(word)} is not an entry; expected {FORMS}"
+    return f"{show(word)} is not a valid host entry; expected one of: {FORMS}"
 
 
 def _check_notation(address: Address, text: str) -> None:
@@ -198,7 +198,7 @@ def _parse_comma(word: str) -> Entry:
         )
     name = None if addresses[0] else parts.pop(0)
     if not 1 <= len(parts) <= 2 or not all(map(is_address_like, parts)):
-        raise EntryError(f"{show(word)} is not an entry; expected {FORMS}")
+        raise EntryError(f"{show(word)} is not a valid host entry; expected one of: {FORMS}")
     first = parse_address(parts[0])
     access = parse_address(parts[1]) if len(parts) == 2 else None
     if access is not None and access.version != first.version:

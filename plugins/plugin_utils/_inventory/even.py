@@ -18,14 +18,14 @@ def explain_even(members: int, total: int, listed: bool) -> str:
     fewer, more = members - 1, members + 1
     counts = [fewer, more] if more <= total else [fewer]
     if listed:
-        remedy = f"name {' or '.join(map(str, counts))} of them"
+        remedy = f"list {' or '.join(map(str, counts))} of the hosts"
     else:
         remedy = "write " + " or ".join(f"etcd: {count}" for count in counts)
     return (
-        f"{members} etcd members are an even number: the majority is {majority(members)}, so they"
-        f" survive the loss of {losses(members)}; {fewer} with a majority of {majority(fewer)}"
+        f"{members} etcd members are an even number: quorum is {majority(members)}, so they"
+        f" survive the loss of {losses(members)}; {fewer} with a quorum of {majority(fewer)}"
         f" {'survives' if fewer == 1 else 'survive'} the loss of {losses(fewer)} just as well."
-        " The extra member adds no safety, and a network split into two halves of"
-        f" {members // 2} stops both; {remedy}, or allow_even_etcd: true (or a"
-        " waiver of even_etcd in k8n_waivers) if you must"
+        " The extra member adds no fault tolerance, and a network partition into two halves of"
+        f" {members // 2} stops etcd; {remedy}, or allow_even_etcd: true (or a"
+        " waiver of even_etcd in k8n_waivers) to keep an even count"
     )

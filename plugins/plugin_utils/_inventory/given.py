@@ -86,7 +86,7 @@ def _numbers(
     if key in known_zones or key in hosts.zones:
         numbers = [number for number, zone in enumerate(hosts.zones) if zone == key]
         if not numbers:
-            mistakes.add(place, f"no host in the list is in the zone {show(key)}; remove it")
+            mistakes.add(place, f"zone {show(key)} has no hosts; remove this entry")
         return numbers
     hint = did_you_mean(key, known_zones)
     if hint and not _known(key, hosts.directory):

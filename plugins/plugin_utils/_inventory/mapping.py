@@ -131,12 +131,14 @@ def read_variables(
     if value is None:
         return {}
     if not isinstance(value, Mapping):
-        mistakes.add(place, f"this is {describe(value)}; expected a mapping name: value")
+        mistakes.add(
+            place, f"this is {describe(value)}; expected a mapping of variable names to values"
+        )
         return {}
     try:
         bounded(value)
     except OutsideError as e:
-        mistakes.add(place, f"{e}; expected valid host variable values")
+        mistakes.add(place, f"the host variables contain {e}, which is not supported")
     for key in value:
         if not isinstance(key, str) or not _VARIABLE.fullmatch(key):
             mistakes.add(
@@ -147,6 +149,6 @@ def read_variables(
                 place,
                 f"{key} is host-specific; set it in the host's entry in nodes"
                 if of_many
-                else f"write {key} beside vars, not inside it",
+                else f"write {key} at the same level as vars, not inside it",
             )
     return value

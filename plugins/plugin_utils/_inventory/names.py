@@ -36,8 +36,8 @@ def name_mistake(name: str) -> str:
         return f"'{name}' looks like an address, not a name; write for example node-{name}"
     if len(name) > MAX_NAME:
         return (
-            f"{show(name)} has {len(name)} characters, but the name of a node has at most"
-            f" {MAX_NAME}; write a shorter one"
+            f"{show(name)} has {len(name)} characters, but the limit for a node name is"
+            f" {MAX_NAME}; shorten it"
         )
     if _NAME.fullmatch(name):
         return ""

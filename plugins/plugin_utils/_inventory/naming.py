@@ -21,7 +21,7 @@ from .node import Node
 PLACEHOLDERS = ("role", "index", "ip", "octet1", "octet2", "octet3", "octet4", "zone")
 ROLES = ("control_plane", "etcd", "worker")
 
-_ALLOWED = "allowed are " + ", ".join(f"{{{field}}}" for field in PLACEHOLDERS)
+_ALLOWED = "valid placeholders are " + ", ".join(f"{{{field}}}" for field in PLACEHOLDERS)
 _LITERAL = re.compile(r"[a-z0-9.-]*")
 _UNSAFE = re.compile(r"[^a-z0-9]+")
 
@@ -84,7 +84,7 @@ def read_naming(pattern: object, role_names: object, mistakes: Mistakes) -> Nami
                 raise ValueError("format specifiers are unsupported")
             parts.append((literal, field))
     except ValueError as e:
-        mistakes.add("naming", f"{show(pattern)} is not a pattern ({e}); {_ALLOWED}")
+        mistakes.add("naming", f"{show(pattern)} is not a valid naming pattern ({e}); {_ALLOWED}")
         return None
     _check_parts(parts, mistakes)
     return Naming(parts, roles) if len(mistakes) == before else None
@@ -150,8 +150,8 @@ class Names:
         if other is not node:
             self._mistakes.add(
                 node.place,
-                f"{node.primary} gets the name '{name}', which {other.primary} ({other.place}) has"
-                " too; give one a name of its own, or put {ip} or more octets into naming",
+                f"{node.primary} gets the name '{name}', which {other.primary} ({other.place}) already"
+                " uses; name one of them explicitly, or add {ip} or more octets to the naming pattern",
             )
         elif node.name is None and (mistake := name_mistake(name)):
             self._invalid.append(mistake)

@@ -137,7 +137,7 @@ def _check_groups(groups: object, mistakes: Mistakes) -> None:
         if group in _OWN_GROUPS:
             mistakes.add(
                 f"groups, {group}",
-                f"this group is filled by {_OWN_GROUPS[group]} alone; choose another name",
+                f"this group is reserved for the hosts selected by {_OWN_GROUPS[group]}; choose another name",
             )
 
 
@@ -162,9 +162,7 @@ def _count_or_list(option: str, value: object, mistakes: Mistakes) -> int | Entr
         mistakes.add(option, f"{show(value)} is too few; expected 1 or more")
         return None
     if isinstance(value, int) and value > _MOST_HOSTS:
-        mistakes.add(
-            option, f"{show(value)} is more than any cluster has; expected a count of hosts"
-        )
+        mistakes.add(option, f"{show(value)} is too large; expected a number of hosts")
         return None
     return value if value is None or isinstance(value, int) else Entries(value)
 

@@ -61,11 +61,11 @@ def explain_even(members: int) -> str:
     survive = "survives" if fewer == 1 else "survive"
     ways = "way" if splits == 1 else "ways"
     return (
-        f"{members} etcd members are an even number: the majority is {majority(members)}, so they survive the loss "
-        f"of {losses(members)}; {fewer} with a majority of {majority(fewer)} {survive} the loss of {losses(fewer)} "
-        f"just as well. The extra member adds one copy of the data and no tolerance. It costs one more vote for each "
-        f"write, and {splits} {ways} to split the network into halves of {half}, where no side has a majority and "
-        f"etcd stops (no split brain: nothing is written then)."
+        f"{members} etcd members are an even number: quorum is {majority(members)}, so they survive the loss "
+        f"of {losses(members)}; {fewer} with a quorum of {majority(fewer)} {survive} the loss of {losses(fewer)} "
+        "just as well. The extra member adds a copy of the data but no fault tolerance. Each write needs one more "
+        f"vote. The network can also split in {splits} {ways} into halves of {half}: neither half has quorum, so "
+        f"etcd stops accepting writes (no split brain)."
     )
 
 
@@ -236,4 +236,4 @@ def by_kubeadm(members: Sequence[str], group: Sequence[str]) -> str:
     text = "kubeadm runs an etcd member on each host of kube_control_plane (etcd_deployment_type: kubeadm)."
     if set(group) in (set(), set(members)):
         return text
-    return f"{text} The group etcd, which has {', '.join(group)}, has no effect; give it the same hosts, or none."
+    return f"{text} The etcd group ({', '.join(group)}) is ignored; list the same hosts in it, or leave it empty."

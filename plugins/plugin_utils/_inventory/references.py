@@ -115,7 +115,7 @@ class Directory:
     def _by_name(self, name: str) -> list[int]:
         found = self._name_index().get(name, set())
         if len(found) > 1:
-            raise EntryError(f"{show(name)} fits {len(found)} hosts; write the address")
+            raise EntryError(f"{show(name)} matches {len(found)} hosts; use the address instead")
         return list(found)
 
     def _name_index(self) -> dict[str, set[int]]:
@@ -151,13 +151,13 @@ def find_all(
             left = [position for position in positions if position not in excluded]
             if not left:
                 raise EntryError(
-                    f"{show(item.value)} is removed by {excluded[positions[0]]}; delete it there"
-                    " or here"
+                    f"{show(item.value)} is excluded by {excluded[positions[0]]}; remove one of"
+                    " the two entries"
                 )
             for position in left:
                 if position in found and option != "exclude":
                     raise EntryError(
-                        f"{show(item.value)} is the host of {found[position]}; list it once"
+                        f"{show(item.value)} is the same host as {found[position]}; list it once"
                     )
                 found.setdefault(position, item.place)
         except EntryError as e:

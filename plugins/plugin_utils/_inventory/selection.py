@@ -145,8 +145,8 @@ def _check_room(wishes: Wishes, total: int, mistakes: Mistakes) -> None:
     if members + count > total:
         mistakes.add(
             "layout",
-            f"auto gives etcd ({members}) and the control plane ({count}) hosts of their own from"
-            f" dedicated_etcd_from: {wishes.dedicated_etcd_from} hosts on, but there are only"
+            f"auto needs separate hosts for etcd ({members}) and the control plane ({count}) because "
+            f"dedicated_etcd_from is {wishes.dedicated_etcd_from}, but the list has only"
             f" {total}; add nodes, raise dedicated_etcd_from or write layout: stacked",
         )
 

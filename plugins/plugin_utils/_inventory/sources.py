@@ -88,7 +88,7 @@ def read_nodes_file(
         reason = e.strerror if isinstance(e, OSError) else e
         mistakes.add(
             option,
-            f"cannot read {name} (looked for in {folder}): {reason}; give the path of a readable"
+            f"cannot read {name} (searched in {folder}): {reason}; give the path of a readable"
             " text file",
         )
         return []

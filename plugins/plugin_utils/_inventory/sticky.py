@@ -51,8 +51,8 @@ def settle(
         if option in written and value is not None and value != len(members):
             mistakes.add(
                 option,
-                f"it is {value}, and the cluster was deployed with {len(members)} ({FILE}); to change that, "
-                f"list the hosts; the current ones, in order, are {option}: [{', '.join(addresses)}]",
+                f"set to {value}, but the cluster was deployed with {len(members)} ({FILE}); to change the count, "
+                f"list the hosts explicitly; the current ones, in order, are {option}: [{', '.join(addresses)}]",
             )
             continue
         missing = [address for address in addresses if address not in known]
@@ -60,7 +60,7 @@ def settle(
         for address in missing:
             mistakes.add(
                 "nodes",
-                f"{address} is {what} of the deployed cluster ({FILE}) and no longer in the list; add it back. "
+                f"{address} is {what} of the deployed cluster ({FILE}) but is no longer in the list; add it back. "
                 f"{_LEAVES[option]}: {option}: [{stay}]; if the whole cluster is gone, delete {FILE}",
             )
         if not missing:
@@ -83,8 +83,8 @@ def check_names(
             if name and known.get(address, name) != name:
                 mistakes.add(
                     node.place,
-                    f"{address} is {known[address]} in the deployed cluster ({FILE}) and would be called {name}; write "
-                    f"{known[address]},{address}",
+                    f"{address} is {known[address]} in the deployed cluster ({FILE}) and would be renamed to "
+                    f"{name}; write {known[address]},{address}",
                 )
 
 

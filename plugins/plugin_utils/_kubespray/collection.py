@@ -47,7 +47,7 @@ TESTED_CORE = "2.18"
 REF = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_./+-]*")
 # A tag or branch with the commit that it must be.
 _PINNED = re.compile(r"(?P<name>.+)@(?P<commit>[0-9a-f]{40}(?:[0-9a-f]{24})?)")
-NOT_INSTALLED = f"Kubespray is not installed: the collection {COLLECTION} is in none of Ansible's collection paths."
+NOT_INSTALLED = f"Kubespray is not installed: the collection {COLLECTION} was not found in Ansible's collection paths."
 # Kubespray and all that it asks for, whatever Python runs this.
 IN_A_VENV = "ansible-playbook k8n.cluster.controller -e k8n_dir=NAME && . NAME/activate"
 # The variables of the play in playbooks/ansible_version.yml, to the operators its task applies to them.
@@ -112,12 +112,12 @@ def read(path: Path) -> Kubespray:
         window = SpecifierSet(",".join(part for part in parts if part))
     except InvalidSpecifier as exc:
         raise KubesprayError(
-            f"{path}: cannot read which ansible-core Kubespray wants: {exc}.", path
+            f"{path}: cannot determine which ansible-core version Kubespray requires: {exc}.", path
         ) from exc
     if not len(window):
         raise KubesprayError(
-            f"{path}: neither meta/runtime.yml nor playbooks/ansible_version.yml says which ansible-core "
-            "Kubespray wants.",
+            f"{path}: neither meta/runtime.yml nor playbooks/ansible_version.yml specifies which ansible-core version "
+            "Kubespray requires.",
             path,
         )
     return Kubespray(path, str(metadata(path)["version"]), window)
@@ -181,13 +181,13 @@ def _yaml(root: Path, name: str) -> Any:
 
 
 def _unreadable(root: Path, path: Path, exc: Exception) -> KubesprayError:
-    return KubesprayError(f"Cannot read {path} of Kubespray: {exc}.", root)
+    return KubesprayError(f"Cannot read the Kubespray file {path}: {exc}.", root)
 
 
 def unreadable(path: Path, exc: Exception) -> KubesprayError:
     """A file of Kubespray's roles or playbooks that cannot be read."""
     why = " ".join(str(exc).split())
-    return damaged(f"{path}: this file of Kubespray cannot be read: {why}.")
+    return damaged(f"{path}: cannot read this Kubespray file: {why}.")
 
 
 def damaged(why: str) -> KubesprayError:

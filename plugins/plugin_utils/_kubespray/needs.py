@@ -67,7 +67,7 @@ def dependencies(path: Path) -> dict[str, str]:
     named = metadata(path).get("dependencies") or {}
     if not isinstance(named, Mapping):
         raise KubesprayError(
-            f"{path}: the dependencies in MANIFEST.json or galaxy.yml are not names of collections, each with its "
+            f"{path}: the dependencies in MANIFEST.json or galaxy.yml are not a mapping of collection names to "
             "versions.",
             path,
         )
@@ -123,7 +123,7 @@ def collection_range(path: Path, name: str, wanted: str) -> SpecifierSet:
         )
     except InvalidSpecifier as exc:
         raise KubesprayError(
-            f"{path}: cannot read which {name} Kubespray wants: {exc}.", path
+            f"{path}: cannot determine which {name} version Kubespray requires: {exc}.", path
         ) from exc
 
 
@@ -162,7 +162,7 @@ def usable(path: Path | None, core_version: str) -> Kubespray:
     if not accepts(kubespray, core_version):
         raise KubesprayError(
             Fix(
-                f"Kubespray {kubespray.version} in {path} wants ansible-core {kubespray.window}; "
+                f"Kubespray {kubespray.version} in {path} requires ansible-core {kubespray.window}; "
                 f"this is ansible-core {core_version}.\n"
                 "  Create a virtual environment for it, or install a Kubespray release whose meta/runtime.yml "
                 "accepts this ansible-core.",

@@ -71,9 +71,12 @@ def cure(found: Kubernetes) -> str:
     wanted = str(found.wanted)
     bare = _NUMBERS.search(wanted)
     if bare and bare[0] in found.known:
-        return f"Write kube_version: {bare[0]}, without anything before or after the numbers."
+        return f"Write kube_version: {bare[0]}, without a prefix or suffix."
     # The newest of the same minor release.
     same = [each for each in found.known if bare and minor(each) == minor(bare[0])]
     if same:
-        return f"Set kube_version: {same[-1]}, or use a Kubespray that has {wanted}."
-    return f"Set kube_version: {found.known[-1]}, or remove it for the default, or use a Kubespray that has {wanted}."
+        return f"Set kube_version: {same[-1]}, or use a Kubespray release that supports {wanted}."
+    return (
+        f"Set kube_version: {found.known[-1]}, or remove it for the default, or use a Kubespray "
+        f"release that supports {wanted}."
+    )

@@ -30,7 +30,7 @@ SHAPE = {
     "key_names": [str],
 }
 UNREADABLE = "The API servers could no longer read the encrypted data in etcd."
-LOCKED_OUT = "Clients that depend on it would lose access."
+LOCKED_OUT = "Clients that depend on this setting would lose access."
 _EXTRA = "kube_kubeadm_apiserver_extra_args"
 _ENCRYPTION = "encryption-provider-config"
 # Each flag is there only while its variable is true.
@@ -158,14 +158,14 @@ def _encryption(live: Mapping[str, Any], values: Values) -> Iterator[Risk]:
         if dropped:
             yield Risk(
                 "kube_encryption_resources",
-                f"it lacks {some(dropped)}, which the live API server encrypts",
+                f"the new value omits {some(dropped)}, which the live API server encrypts",
                 UNREADABLE,
             )
     algorithm = values.text("kube_encryption_algorithm")
     if algorithm and {*live["providers"]} - {algorithm}:
         yield Risk(
             "kube_encryption_algorithm",
-            f"it is {algorithm}, and the live API server uses {some(live['providers'])}",
+            f"the new value is {algorithm}, but the live API server uses {some(live['providers'])}",
             UNREADABLE,
         )
     # Stored values name their key. After a manual rotation, Kubespray keeps the first key only, and renames it.

@@ -51,8 +51,8 @@ def of_upgrade(
     evicted = sum(drain["pods"] for drain in drains.values())
     then = f", then {counted(workers, 'worker')}, by default {at_once} at a time" if workers else ""
     yield (
-        f"Each node is drained, upgraded and uncordoned: the control plane one by one{then}. Pods to evict at "
-        f"present: {evicted}."
+        f"Each node is drained, upgraded and uncordoned: the control plane one by one{then}. Pods to "
+        f"evict: {evicted}."
     )
     notes: dict[str, list[str]] = {}
     for host, drain in drains.items():
@@ -74,7 +74,8 @@ def _begun(cluster: Cluster, kubernetes: str, count: int) -> Iterator[str]:
             f"All nodes run Kubernetes {kubernetes} already.",
             [
                 playbook(
-                    "adopt", purpose="If the upgrade is finished, skip this plan. To record that"
+                    "adopt",
+                    purpose="If the upgrade has already completed, skip this plan. To record it as complete",
                 )
             ],
         )
@@ -87,11 +88,13 @@ def _etcd(cluster: Cluster, was: str, now: str) -> Iterator[str]:
     if is_other:
         yield f"The upgrade to etcd {now} cannot be undone: the snapshot restores only the data."
     if cluster.etcd_state.in_pods:
-        downtime = "" if quorum.losses(len(cluster.etcd)) else " The API is down meanwhile."
+        downtime = (
+            "" if quorum.losses(len(cluster.etcd)) else " The API is down during the restart."
+        )
         yield f"kubeadm may restart the etcd pods, one at a time.{downtime}"
     elif is_other or (was != now and not quorum.losses(len(cluster.etcd))):
         # Before another minor release Kubespray restarts the old one, to empty its store of version 2.
-        twice = ", which it does twice" if is_other else ""
+        twice = " (this happens twice)" if is_other else ""
         yield f"The API is down for about 25 seconds while etcd restarts{twice}."
     elif was != now:
         yield "The etcd members restart one at a time."

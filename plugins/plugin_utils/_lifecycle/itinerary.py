@@ -125,7 +125,7 @@ def _sentences(step: Step) -> Iterator[str]:
     if changes.defaults:
         values = (
             # Of a list or a mapping too little could be shown.
-            f"{name} ({show(was)}, then {show(now)})" if isinstance(now, (str, int)) else name
+            f"{name} (from {show(was)} to {show(now)})" if isinstance(now, (str, int)) else name
             for name, (was, now) in changes.defaults.items()
         )
         yield f"Changed defaults that your inventory does not override: {some(values, _MOST)}."
@@ -138,7 +138,7 @@ def _etcd(old: Release, new: Release) -> str:
     least = next((each for each in new.etcd_from if versions.minor(each) == was), "")
     before = f" Every member must first run {least} or newer; {old.tag} installs {old.etcd}."
     if versions.order(old.etcd) < versions.order(least):
-        before += f" So set etcd_version: {least}, and run its upgrade_cluster again."
+        before += f" Set etcd_version: {least}, and run that release's upgrade_cluster again."
     return (
         f"etcd {old.etcd} to {new.etcd} cannot be undone: the snapshot restores only the "
         f"data.{before if least else ''} See also etcd's upgrade requirements: "

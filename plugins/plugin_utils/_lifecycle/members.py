@@ -109,7 +109,7 @@ def refused(cluster: Cluster, record: Deployed | None, change: Change) -> Iterat
     """Why the members do not change so."""
     if record is None:
         yield (
-            f"The etcd members differ from the inventory, and no {FILE} says what was deployed.",
+            f"The etcd members differ from the inventory, and there is no {FILE} that records the deployed members.",
             Fix(
                 "Finish the first installation, or list the current members in the inventory and adopt the cluster "
                 "before you change them.",
@@ -146,8 +146,8 @@ def refused(cluster: Cluster, record: Deployed | None, change: Change) -> Iterat
         variables = cluster.hosts[host].variables
         if change.join and variables.get("access_ip") not in (None, "", variables.get("ip")):
             yield (
-                f"{host} has an access_ip that is not its ip. Kubespray would configure a new member with one address "
-                "while etcd has the other, so the new member would never start.",
+                f"{host} has an access_ip that differs from its ip. Kubespray would configure a new member with one "
+                "address while etcd has the other, so the new member would never start.",
                 _KEEP,
             )
         if variables.get("etcd_events_cluster_enabled"):
@@ -164,7 +164,7 @@ def _too_much(change: Change, was: Sequence[str]) -> Iterator[Refusal]:
     if not change.stay:
         yield (
             f"All etcd members would be replaced at once: {some(wanted)}.",
-            f"First add new members to the current ones ({', '.join(was)}), an odd number in all. After they have "
+            f"First add new members to the current ones ({', '.join(was)}), keeping the total odd. After they have "
             "joined, remove the old ones.",
         )
     elif len(change.leave) > 1 and change.join:
@@ -201,6 +201,7 @@ def _called_otherwise(cluster: Cluster, change: Change) -> Iterator[Refusal]:
         else:
             continue
         yield (
-            f"{host} would get the etcd member name {given}, which is {'not its name' if names[host] else 'taken'}.",
+            f"{host} would get the etcd member name {given}, which is "
+            f"{'not its current name' if names[host] else 'taken'}.",
             f"Set etcd_member_name: {name} for this host in the inventory.",
         )

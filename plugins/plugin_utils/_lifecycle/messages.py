@@ -16,16 +16,16 @@ from .._checks.commands import playbook
 # What is refused, with why, and what to do.
 Refusal = tuple[str, str]
 # What to do where the cluster is unwell.
-VERIFY = Fix("Verify the cluster, and fix what that finds.", [playbook("verify")])
+VERIFY = Fix("Verify the cluster, and fix the reported problems.", [playbook("verify")])
 NO_NODES: Refusal = (
-    "No API server has listed the nodes, so nothing can be planned.", VERIFY
+    "Cannot create a plan: no API server returned the node list.", VERIFY
 )  # fmt: skip
 MORE_PODS = "Scale up the affected workloads, or allow one disruption, then plan again."
 WHOLE_RUN = (
     "An etcd snapshot is taken first. Kubespray runs in full on all hosts, and the etcd members restart one at a "
     "time."
 )
-NODES_GUIDE = "docs/operations/nodes.md of Kubespray"
+NODES_GUIDE = "Kubespray's docs/operations/nodes.md"
 FIX_TASK = "Fix the error of the failed task above."
 SETTINGS_KEPT = f"Components that already have the new settings keep them. {FIX_TASK}"
 ETCD_RUNS = f"etcd keeps running with its current members. {FIX_TASK}"

@@ -215,9 +215,9 @@ def _etcd_untold(cluster: Cluster) -> Iterator[Refusal]:
     for what, hosts in untold.items():
         if hosts:
             yield (
-                f"etcd on {some(hosts)} did not report {what}, on which the upgrade depends.",
+                f"etcd on {some(hosts)} did not report {what}, which the upgrade needs to check.",
                 Fix(
-                    "It may have been busy: plan again. If this persists, check the etcd log.",
+                    "etcd may have been busy: plan again. If this persists, check the etcd log.",
                     [journal("etcd", host) for host in hosts],
                 ),
             )

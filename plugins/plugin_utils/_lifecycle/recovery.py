@@ -24,7 +24,7 @@ from .._text.words import some
 
 _PLAYBOOK = "Kubespray's recover_control_plane.yml"
 _FIRST = Fix(
-    "If it is only down, bring it back. If it is permanently lost, see RECOVERY below.",
+    "If the host is temporarily down, bring it back online. If it is permanently lost, see RECOVERY below.",
     [playbook("verify", purpose=DIAGNOSE)],
 )
 
@@ -104,9 +104,9 @@ def judge(
     if not found.lost:
         return None
     etcd = cluster.etcd_state
-    state = etcd.standing if etcd.members else "No member responds."
+    state = etcd.standing if etcd.members else "No member is responding."
     return Lost(
-        f"Lost, or down: {some(found.lost)}. etcd: {state}",
+        f"Lost or down: {some(found.lost)}. etcd: {state}",
         _FIRST,
         f"RECOVERY, only if a host or its data is permanently lost: {some(found.lost)}",
         f"{_PLAYBOOK} does not support kubeadm-managed etcd."
@@ -124,7 +124,7 @@ def _way(cluster: Cluster, found: Left, snapshot: Path | None) -> str:
         what = " and ".join([*kept, *([str(snapshot)] if snapshot else [])])
         return (
             "plan can recover a cluster only if an etcd host and a control plane host remain. "
-            f"Otherwise use k8n.cluster.restore. First, save {what or 'what can still be read of their disks'}."
+            f"Otherwise use k8n.cluster.restore. First, save {what or 'any readable data from their disks'}."
         )
     if not snapshot and len(parts) == len(cluster.etcd) and all(each.empty for each in parts):
         return (
@@ -150,7 +150,7 @@ def _verdict(cluster: Cluster, found: Left, firsts: Collection[str]) -> str:
             "then fails to restore it: etcd 3.6 has no 'etcdctl snapshot restore'."
         )
     healthy, count = len(found.members), len(cluster.etcd)
-    answer = f"{healthy} of {count} hosts in the group etcd answer"
+    answer = f"{healthy} of {count} hosts in the etcd group respond"
     if deletes_data(healthy, count - healthy):
         return (
             f"DO NOT RUN {_PLAYBOOK}. Only {answer}, including new hosts. The playbook mistakes that for lost "

@@ -40,7 +40,10 @@ def lines(name: str, hosts: Sequence[str], record: Deployed | None) -> Iterator[
             "unmanaged. To reset them too, add them to the inventory first."
         )
     if known and (new := [host for host in hosts if host not in known]):
-        yield f"Reset as well, though never verified as part of this cluster: {some(new, _MOST)}."
+        yield (
+            "These hosts are also reset, although they were never verified as part of this cluster: "
+            f"{some(new, _MOST)}."
+        )
     yield "\nPermanently deleted:"
     yield "- the etcd data, with all Kubernetes objects: workloads, Secrets and volume bindings"
     yield "- on each host, all containers, images and emptyDir data"
@@ -53,7 +56,7 @@ def lines(name: str, hosts: Sequence[str], record: Deployed | None) -> Iterator[
 def confirmed(name: str, given: object, display: Any) -> bool:
     """Whether to take a snapshot before the whole cluster is reset. Arguments and errors are those of named()."""
     named(name, given, display, "it")
-    question = "Take a snapshot of etcd first, and keep it on this machine?"
+    question = "Take a snapshot of etcd first, and store it on the control node?"
     try:
         return given is None and bool(terminal.agreed(display, question, default=True))
     except terminal.StoppedError as exc:

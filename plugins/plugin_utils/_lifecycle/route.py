@@ -81,7 +81,7 @@ def _made_by(
         mistakes.append(
             f"{folder / deployed.FILE} does not record which Kubespray release deployed this cluster. Adopt it, or "
             f"name the release with -e {MADE_BY}=TAG."
-            + Fix("", [playbook("adopt", purpose="With that Kubespray")])
+            + Fix("", [playbook("adopt", purpose="With that Kubespray release installed")])
         )
     elif kind in ("path", "branch"):
         mistakes.append(

@@ -36,7 +36,11 @@ def _seconds(data: dict[str, Any]) -> dict[str, float]:
 
 
 TIMES = StateFile(
-    DIRECTORY / "steps.json", 1, _seconds, deleting("It holds only durations. Delete it."), oldest=0
+    DIRECTORY / "steps.json",
+    1,
+    _seconds,
+    deleting("The file contains only timing data. Delete it."),
+    oldest=0,
 )
 
 
@@ -47,7 +51,7 @@ def _stopped(step: Step, arguments: Sequence[str]) -> str:
         again = shlex.join(["ansible-playbook", arguments[0], "-b", *arguments[1:]])
         return Fix(
             "The step is done, but its final check failed. Fix the errors above and repeat the check, with the "
-            "options that apply had. Only then run k8n.cluster.apply again for the remaining steps.",
+            "options that you passed to apply. Only then run k8n.cluster.apply again for the remaining steps.",
             [on_control_node(again, purpose="To repeat the check")],
         )
     return extended(

@@ -48,7 +48,7 @@ def lines(
         warnings = (
             f" See {counted(len(found.warnings), 'warning')} below." if found.warnings else ""
         )
-        yield f"PLAN: nothing to do. The cluster has the {has} of the inventory.{warnings}"
+        yield f"PLAN: nothing to do. The cluster matches the {has} in the inventory.{warnings}"
     for number, step in enumerate(plan.steps, 1):
         yield f"\n{number}. {step.title}"
         variables = f" -e '{json.dumps(step.variables)}'" if step.variables else ""
@@ -96,7 +96,7 @@ def offer(plan: Plan, repair: Step | None) -> Iterator[str]:
     """How to request a repair that the plan does not have."""
     if repair and repair.title not in (step.title for step in plan.steps):
         when = (
-            "Once nothing else is planned or refused"
+            "After all other steps and refusals are resolved"
             if plan.steps or plan.refused
             else "To request it"
         )

@@ -126,7 +126,7 @@ def full(kind: str, failure: Failure) -> list[str]:
         lines.append(f"{INDENT}at {failure.path}")
     lines += [f"{INDENT}{line}" if line else "" for line in failure.said]
     if failure.rescue:
-        lines.append(f"{INDENT}(The task's block has a rescue, which runs now.)")
+        lines.append(f"{INDENT}(The block's rescue section runs next.)")
     return lines
 
 
@@ -143,7 +143,7 @@ def means(known: Known, columns: int) -> list[str]:
 def same(kind: str, failure: Failure) -> str:
     """The line of a further host that failed in the same way."""
     item = f" (item: {failure.item})" if failure.item else ""
-    return f"{kind}  {failure.host}  the same{item}"
+    return f"{kind}  {failure.host}  same error{item}"
 
 
 def ignored(failures: list[Failure]) -> str:

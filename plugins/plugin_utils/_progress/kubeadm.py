@@ -137,7 +137,7 @@ REFUSALS = (
         r"FileContent-.*ipv4.*ip_forward",
         "IPv4 forwarding is disabled.",
         Fix(
-            "Enable it, and remove any setting that disables it again.",
+            "Enable forwarding, and remove any setting that disables it again.",
             [
                 on_host("sysctl -w net.ipv4.ip_forward=1"),
                 on_host("grep -rs ip_forward /etc/sysctl.d /etc/sysctl.conf"),
@@ -156,7 +156,7 @@ REFUSALS = (
         r"FileContent-.*bridge-nf-call.*",
         "The br_netfilter module is not loaded, or its sysctl is off.",
         Fix(
-            "Enable both.",
+            "Load the module and enable the sysctl.",
             [
                 on_host("modprobe br_netfilter"),
                 on_host("sysctl -w net.bridge.bridge-nf-call-iptables=1"),
@@ -188,7 +188,7 @@ REFUSALS = (
         r"CRI",
         "The container runtime is not responding on its socket.",
         Fix(
-            "Read its log.",
+            "Read the container runtime's log.",
             [on_host("journalctl -u containerd -u crio -u cri-dockerd -n 50 --no-pager")],
         ),
     ),
@@ -207,7 +207,7 @@ REFUSALS = (
         r"Swap",
         "Swap is on.",
         Fix(
-            "Turn it off and remove it from /etc/fstab, or set kubelet_fail_swap_on: false.",
+            "Disable swap and remove it from /etc/fstab, or set kubelet_fail_swap_on: false.",
             [on_host("swapoff -a")],
         ),
     ),

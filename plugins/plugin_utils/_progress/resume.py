@@ -113,7 +113,9 @@ def advice(
     start = start and bool(failed.task)
     reasons = []
     if hidden:
-        reasons.append(f"{HIDDEN} stands for a value that looks secret: give it again.")
+        reasons.append(
+            f"{HIDDEN} hides a value that may be a secret: replace it with the real value."
+        )
     if once:
         gone = "is" if len(once) == 1 else "are"
         reasons.append(
@@ -154,6 +156,7 @@ def _whole(failed: Failed, kubespray: bool) -> list[str]:
     ]
     if failed.hosts and failed.others:
         reasons.append(
-            f"--limit {some(list(failed.hosts))} is not safe here: a host's settings need the facts of all."
+            f"--limit {some(list(failed.hosts))} is not safe here: each host needs "
+            "the facts of all hosts."
         )
     return reasons

@@ -64,8 +64,8 @@ def _headline(state: State, count: Count, kind: str, check: bool) -> str:
             f"INTERRUPTED after {took}, at task {count.done} of {count.total}, {_changes(state)}."
         )
     return (
-        f"FAILED after {took}, the first at task {state.first_failed_at} of {count.total}: {len(state.failed)} failed, "
-        f"{len(state.unreachable)} unreachable of {counted(len(state.hosts), 'host')}; {_changes(state)}."
+        f"FAILED after {took}, first failure at task {state.first_failed_at} of {count.total}: {len(state.failed)} "
+        f"failed, {len(state.unreachable)} unreachable of {counted(len(state.hosts), 'host')}; {_changes(state)}."
     )
 
 

@@ -25,7 +25,7 @@ STATE = StateFile(
     Path(FILE),
     2,
     lambda data: {**data["runs"]},
-    deleting("It holds only durations. Delete it."),
+    deleting("The file contains only timing data. Delete it."),
     indent=None,
 )
 # Playbooks, sizes and options that are kept, the newest; one of Kubespray's needs some 30 kB.

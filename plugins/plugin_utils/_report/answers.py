@@ -81,7 +81,7 @@ def _parse(data: Mapping[str, Any]) -> Batch:
     return Batch(started, _time(data["ended"]) - started, hosts)
 
 
-STATE = StateFile(Path(FILE), 1, _parse, "Run its batch again.", max_bytes=_MOST_BYTES)
+STATE = StateFile(Path(FILE), 1, _parse, "Run the affected batch again.", max_bytes=_MOST_BYTES)
 
 
 def text(started: str, ended: datetime, hosts: Mapping[str, Said]) -> str:

@@ -207,10 +207,10 @@ def read(
             began[number] = batch.started
             longest = max(longest, batch.took)
         if left := [host for host in hosts if host in wanted and host not in found]:
-            missing.append(f"Batch {number} has no report of {some(left)}." + _run(command))
+            missing.append(f"Batch {number} has no report for {some(left)}." + _run(command))
     in_any = set().union(*(wanted for wanted, _command in batches))
     if new := [host for host in hosts if host not in in_any]:
-        missing.append(f"No batch has {some(new)}. {again}, and then the batches.")
+        missing.append(f"No batch includes {some(new)}. {again}, then run the batches.")
     if not known:
         raise MistakesError(*missing)
     return Parts(
@@ -273,12 +273,13 @@ def _usable(
             usable[name] = each
     if others:
         why.append(
-            f"Batch {number} checked {some(others)} at a different address than this inventory has. If the directory "
-            "belongs to another cluster, give another k8n_batches_dir." + _run(command, "Otherwise")
+            f"Batch {number} checked {some(others)} at an address that differs from this inventory. If the directory "
+            "belongs to another cluster, set a different k8n_batches_dir."
+            + _run(command, "Otherwise")
         )
     if stale:
         why.append(
-            f"The facts that batch {number} has gathered of {some(stale)} are not in the fact cache of this run. Use "
+            f"The facts that batch {number} gathered for {some(stale)} are not in the fact cache of this run. Use "
             "the same cache for both (fact_caching_connection), and run that batch again."
         )
     return usable, why

@@ -39,8 +39,8 @@ def _text(
 
 def _tried(ports: Mapping[str, Any]) -> str:
     if not ports["tried"]:
-        return "No port was tried, on"
-    return f"{ports['open']:,} of {ports['tried']:,} tried ports are open, on"
+        return "No ports were tested across"
+    return f"{ports['open']:,} of {ports['tried']:,} tested ports are open across"
 
 
 def _pairs(sample: Mapping[str, int]) -> str:

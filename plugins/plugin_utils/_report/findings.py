@@ -110,7 +110,7 @@ def _merge_numbers(groups: dict[_Key, list[Row]]) -> dict[_Key, list[Row]]:
             merged.update({key: groups[key] for key in keys})
             continue
         severity, name, message, fix = keys[0]
-        message += f" ({len(keys) - 1} more like this, with other numbers.)"
+        message += f" ({len(keys) - 1} more like this, with different values.)"
         merged[(severity, name, message, fix)] = [row for key in keys for row in groups[key]]
     return merged
 

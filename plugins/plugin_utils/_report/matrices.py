@@ -26,7 +26,7 @@ def matrices(between: Iterable[object], known: Mapping[str, Known]) -> tuple[Mat
         if isinstance(result, Mapping)
         for matrix in (
             *_matrix("Round trip", "ms", result.get("rtt_ms"), known),
-            *_matrix("Ports tried and not open", "", _closed(result.get("ports")), known),
+            *_matrix("Tested ports that are not open", "", _closed(result.get("ports")), known),
             *_pod_traffic(result.get("workload"), known),
         )
     )

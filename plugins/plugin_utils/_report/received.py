@@ -41,7 +41,7 @@ class Received(NamedTuple):
 def receive(stream: IO[bytes], names: Iterable[str], at: Callable[[str], None]) -> Received:
     """Read until the end, and take files of these names only; at is told each task that begins. Raises OSError."""
     files: dict[str, bytes] = {}
-    why = "its connection ended"
+    why = "the connection was closed"
     while line := stream.readline(_MOST_BYTES):
         try:
             said = json.loads(line)

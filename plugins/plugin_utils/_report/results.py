@@ -36,7 +36,7 @@ def of_controller(result: object) -> Judged:
         result,
         block(
             "controller_unknown",
-            f"The check of the control node did not run: {_said(result)}",
+            f"The control node check did not run: {_said(result)}",
             "Fix the error of the failed task above.",
         ),
     )
@@ -49,7 +49,7 @@ def of_inventory(result: object) -> Judged:
         block(
             "etcd_members",
             _said(result, "The etcd members could not be determined."),
-            "Put an odd number of hosts of the inventory into the group etcd.",
+            "Put an odd number of hosts in the etcd inventory group.",
         ),
     )
 

@@ -45,9 +45,9 @@ _RUNNER = ("ansible-runner", "worker")
 _STATUS, _SAID = "rc", "stdout"
 # The statuses of a run that would have another end elsewhere. Where a machine shuts down, ansible-runner still tells.
 _LOST = {
-    b"127": f"it finds no {PROGRAM}",
-    b"254": f"its ansible-runner was told to end {PROGRAM}",
-    b"None": f"{PROGRAM} was killed there",
+    b"127": f"{PROGRAM} was not found",
+    b"254": f"ansible-runner was asked to stop {PROGRAM}",
+    b"None": f"{PROGRAM} was killed on the runner",
 }
 _TELL_SECONDS = 30
 _MOST_SAID = 2000
@@ -85,13 +85,13 @@ def jobs(folder: Path, here: Path, shared_facts: bool = False) -> list[Job]:
     if playbook not in MERGED:
         raise MistakesError(
             f"The batches of {folder} run {playbook}, which may change hosts, and a batch runs twice if its runner "
-            f"is lost. Run them here: {folder / SCRIPT}"
+            f"is lost. Run the batches locally: {folder / SCRIPT}"
         )
     if needs_facts(playbook) and not shared_facts:
         raise MistakesError(
-            f"The batches of {folder} run {playbook}, and the facts that it gathers would stay on the other machines. "
-            "Set fact_caching and fact_caching_connection to a redis or a folder that all of them reach "
-            f"(docs/automation.md), or run them here: {folder / SCRIPT}"
+            f"The batches of {folder} run {playbook}, and the facts that it gathers would stay on the runners. "
+            "Set fact_caching and fact_caching_connection to a Redis server or a directory that all runners share "
+            f"(docs/automation.md), or run the batches locally: {folder / SCRIPT}"
         )
     found = [
         Job(number, playbook, tuple(_relative(word, here) for word in words if word != playbook))
@@ -101,7 +101,7 @@ def jobs(folder: Path, here: Path, shared_facts: bool = False) -> list[Job]:
     if outside := {path for path in paths if path.startswith("/")}:
         raise MistakesError(
             *(
-                f"{each} is not in {here}, and the other machines get that directory only. Put it there, and run "
+                f"{each} is not in {here}, the only directory that is copied to the runners. Move it there, and run "
                 "k8n.cluster.batches again."
                 for each in sorted(outside)
             )

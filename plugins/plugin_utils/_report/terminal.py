@@ -182,7 +182,7 @@ def _footer(report: Report) -> Iterator[str]:
         number = len(report.run.left_out)
         yield (
             f"Left out of this run: {compact(report.run.left_out, _PARTS_IN_A_LINE)}; "
-            f"nothing is known of {'it, nor of its' if number == 1 else 'them, nor of their'} connections."
+            f"{'this host and its' if number == 1 else 'these hosts and their'} connections were not checked."
         )
 
 

@@ -153,7 +153,7 @@ class Channel:
         stdout = self._process.stdout
         left = max(0.0, deadline - time.monotonic())
         if stdout is None or not select.select([stdout], [], [], left)[0]:
-            raise ChannelError("no answer came through the channel")
+            raise ChannelError("no response was received on the channel")
         return os.read(stdout.fileno(), 65536)
 
     def receive_all(self, most: int, seconds: float) -> bytes:
@@ -170,4 +170,4 @@ class Channel:
                 return b"".join(parts)
             parts.append(data)
             length += len(data)
-        raise ChannelError(f"more than {most} bytes came through the channel")
+        raise ChannelError(f"more than {most} bytes were received on the channel")

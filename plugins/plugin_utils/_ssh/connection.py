@@ -47,7 +47,7 @@ class ShellError(Exception):
             fix = Fix("Set a new password for the user.", [on_host(["passwd", user or "USER"])])
         return block(
             "probe_failed",
-            f"{login} is accepted, but its shell does not run commands: {said}.",
+            f"{login} can log in, but its shell does not run commands: {said}.",
             fix,
         )
 

@@ -73,7 +73,7 @@ def ping_pong(
     while TOKEN not in heard:
         heard = (heard + receive())[-65536:]
         if strict and not TOKEN.startswith(heard):
-            raise ChannelError("unexpected output came first")
+            raise ChannelError("unexpected output preceded the response")
     round_trips = []
     for number in range(samples):
         byte = bytes([ord("a") + number % 26])
@@ -136,8 +136,8 @@ def judge(
 def _slow_connect(found: float, wanted: float) -> Problem:
     return warn(
         "ssh_slow_connect",
-        f"A new SSH connection takes {found:.1f} s until its first command has run "
-        f"(wanted: at most {wanted:g} s).",
+        f"A new SSH connection takes {found:.1f} s to run its first command (expected: "
+        f"at most {wanted:g} s).",
         "Check the host's sshd_config for UseDNS yes, GSSAPIAuthentication yes and a ForceCommand, then its PAM "
         "modules and DNS servers. The ssh option -vvv shows where the connection waits.",
     )
@@ -147,7 +147,7 @@ def _high_rtt(found: float, wanted: float) -> Problem:
     return warn(
         "ssh_high_rtt",
         f"A round trip over the open SSH connection takes {found:.0f} ms "
-        f"(wanted: at most {wanted:g} ms), and each task needs several.",
+        f"(expected: at most {wanted:g} ms), and each task needs several.",
         "Run Ansible from a machine nearer to the hosts, for example from the first control "
         "plane host, and keep pipelining and ControlPersist on.",
     )
@@ -156,8 +156,8 @@ def _high_rtt(found: float, wanted: float) -> Problem:
 def _timeout_short(connect: float, timeouts: Timeouts, recommended: int) -> Problem:
     return warn(
         "ssh_timeout_short",
-        f"The connection's timeout is {timeouts.connection:g} s ({timeouts.origin}) while one "
-        f"login takes {connect:.1f} s: a little more load and hosts become unreachable.",
+        f"The connection's timeout is {timeouts.connection:g} s ({timeouts.origin}) but one "
+        f"login takes {connect:.1f} s: hosts may become unreachable under slightly higher load.",
         extended(
             origins.change_or_run_with(
                 str(timeouts.origin), _TIMEOUT, "--timeout", str(recommended)

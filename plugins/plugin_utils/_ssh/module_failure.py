@@ -49,7 +49,7 @@ def module_failure(result: Mapping[str, Any], host: str = "all") -> Problem:
     streams = [str(result.get(key) or "") for key in keys]
     lines = [line for stream in streams for line in lines_said(stream)]
     if missing := next(filter(_NO_PYTHON.search, lines), None):
-        return _python(f"Ansible finds no Python on this host: {missing.rstrip('.')}.")
+        return _python(f"Ansible cannot find Python on this host: {missing.rstrip('.')}.")
     if old := next(filter(_OLD_PYTHON.search, reversed(lines)), None):
         return _python(f"This host's Python is too old for this Ansible: {old.rstrip('.')}.")
     said = next((line for line in map(one_line, streams) if line), "they produce no output")
@@ -75,7 +75,7 @@ def _python(message: str) -> Problem:
         "python_missing",
         message,
         "Run the playbook k8n.cluster.prepare, which installs Python, or set "
-        "ansible_python_interpreter for this host if it has one elsewhere.",
+        "ansible_python_interpreter for this host if Python is installed at another path.",
         [prepare()],
     )
 
@@ -102,7 +102,7 @@ def no_tmpdir(text: str) -> Problem | None:
     said = one_line(result[0]) if result else one_line(text)
     return block(
         "probe_failed",
-        f"Ansible cannot make its temporary directory on this host: mkdir {said}.",
+        f"Ansible cannot create its temporary directory on this host: mkdir {said}.",
         "Check the free space, mount options and permissions of the SSH user's home directory, or set "
         "ansible_remote_tmp to a writable directory.",
         [on_host("df -h ~; ls -ld ~ ~/.ansible", user="the SSH user", purpose=DIAGNOSE)],

@@ -77,7 +77,7 @@ def _wait_for_python(channel: Channel) -> str:
         heard = (heard + channel.receive())[-65536:]
         line = _MARK_LINE.search(heard)
     if line.end() != len(heard):
-        raise ChannelError("unexpected output came first")
+        raise ChannelError("unexpected output preceded the response")
     return line[1].decode(errors="replace")
 
 

@@ -27,8 +27,8 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
 
 from .._text.outside import printable
 
-_FILE = "With the path from the message as FILE"
-_KEY = "With your private key as FILE"
+_FILE = "With FILE replaced by the path in the message"
+_KEY = "With FILE replaced by your private key"
 # Commands name {address}, {login} and {user}, which come from the inventory. A path that ssh prints is never put into
 # a command: the host can print such a line too.
 ADD_KEY = (
@@ -89,14 +89,15 @@ _CAUSES = (
             "find out which machine has this address.",
             REPLACE_KEY,
         ),
-        "The jump host's key differs from known_hosts: find out which machine has its address, then log in to it "
-        "once by hand and compare the key with the jump host's.",
+        "The jump host's key differs from known_hosts: find out which machine has its address, then log in manually "
+        "and verify the fingerprint.",
     ),
     _cause(
         "host key verification failed|no .* host key is known for",
         Fix("Add the host key to known_hosts, and verify its fingerprint.", ADD_KEY),
-        "Its key is in no known_hosts that ssh reads: a jump host's ssh takes its options from ~/.ssh/config or from "
-        "the ProxyCommand itself. Log in to it once by hand and compare the key with the jump host's.",
+        "The jump host's key is not in known_hosts. The connection to a jump host takes its options from "
+        "~/.ssh/config or from the ProxyCommand itself. Log in to the jump host manually once and "
+        "verify its fingerprint.",
     ),
     _cause(
         "bad owner or permissions on",
@@ -108,22 +109,22 @@ _CAUSES = (
     _cause(
         r"bad configuration option|terminating, \d+ bad configuration|unsupported option|missing argument"
         r"|keyword \S+ extra arguments|command-line line \d+",
-        "Correct the option at the place that ssh names; on the command line it comes from ansible_ssh_common_args, "
+        "Correct the option named in the ssh error. Command-line options come from ansible_ssh_common_args, "
         "ansible_ssh_extra_args, or ssh_args in ansible.cfg.",
     ),
     _cause(
         "too long for unix domain socket|controlpath.* too long",
-        "Set control_path_dir in the section [ssh_connection] of ansible.cfg to a short folder that only you may write "
-        "to, such as ~/.cp; a socket's path may have 108 characters.",
+        "Set control_path_dir in the section [ssh_connection] of ansible.cfg to a short path that only you can write "
+        "to, such as ~/.cp; socket paths are limited to 108 characters.",
     ),
     _cause(
         "administratively prohibited",
-        "The jump host forwards nothing: set AllowTcpForwarding yes (and PermitOpen any) in its sshd_config.",
+        "The jump host does not allow forwarding: set AllowTcpForwarding yes (and PermitOpen any) in its sshd_config.",
     ),
     _cause(
         "(open failed: connect failed|stdio forwarding failed)",
-        "The jump host accepts the connection but does not reach {address}: check that the host is up, its address "
-        "as seen from the jump host, and the firewalls between the two.",
+        "The jump host accepts the connection but cannot reach {address}: check that the host is up, that its address "
+        "is valid from the jump host, and that no firewall is in the way.",
     ),
     _cause(
         "too many authentication failures",
@@ -151,8 +152,8 @@ _CAUSES = (
     ),
     _cause(
         'load key ".*": permission denied',
-        "The private key file belongs to another user of this machine: run Ansible as that user, or take a key of "
-        "your own.",
+        "The private key file belongs to another user of this machine: run Ansible as that user, or use "
+        "your own key.",
     ),
     _cause(
         'load key ".*"',
@@ -164,7 +165,7 @@ _CAUSES = (
     ),
     _cause(
         "identity file .* not accessible|no such identity",
-        "Name an existing private key file in ansible_ssh_private_key_file (or -i in ssh's own arguments).",
+        "Specify an existing private key file in ansible_ssh_private_key_file (or -i in ssh's own arguments).",
     ),
     _cause(
         "agent refused operation",
@@ -184,9 +185,9 @@ _CAUSES = (
     ),
     _cause(
         "unable to negotiate with",
-        "The SSH client and server have no algorithm in common: update the older of the two, or add to "
-        "ansible_ssh_common_args -o HostKeyAlgorithms=+ALGORITHM (or KexAlgorithms, Ciphers, MACs) with one that it "
-        "offers.",
+        "The SSH client and server have no algorithm in common: update the older of the two, or enable one "
+        "that the server offers by adding -o HostKeyAlgorithms=+ALGORITHM (or KexAlgorithms, Ciphers, MACs) to "
+        "ansible_ssh_common_args.",
     ),
     _cause(
         "password has expired|password change required",
@@ -228,7 +229,7 @@ _CAUSES = (
             [on_control_node("ssh-copy-id {login}", purpose="To install your public key")],
         ),
         "Check the jump host's user and key in the ProxyJump or ProxyCommand, or in ~/.ssh/config: ansible_user and "
-        "ansible_ssh_private_key_file are for the host behind it.",
+        "ansible_ssh_private_key_file apply only to the target host.",
     ),
     _cause(
         "sshpass",
@@ -243,8 +244,9 @@ _CAUSES = (
     ),
     _cause(
         "could not resolve hostname",
-        "Set ansible_host for this host to its address, or make its name resolve here.",
-        "Write its address into the ProxyJump or ProxyCommand, or make its name resolve here.",
+        "Set ansible_host for this host to its address, or make its name resolvable on the control node.",
+        "Use the jump host's IP address in the ProxyJump or ProxyCommand, or make its name "
+        "resolvable on the control node.",
     ),
     _cause(
         "connection refused",
@@ -256,42 +258,42 @@ _CAUSES = (
     ),
     _cause(
         "no route to host",
-        "Check that the host is up and its address is correct, then the routes and firewalls on the way to it.",
-        "Check that the jump host is up and its address is correct, then the routes and firewalls on the way to it.",
+        "Check that the host is up and its address is correct, then the routes and firewalls in between.",
+        "Check that the jump host is up and its address is correct, then the routes and firewalls in between.",
     ),
     _cause(
         "network is unreachable",
-        "Give this machine a route to the host's network, and check the address.",
-        "Give this machine a route to its network, and check its address.",
+        "Add a route from the control node to the host's network, and check the address.",
+        "Add a route from the control node to the jump host's network, and check its address.",
     ),
     _cause(
         "not allowed at this time|exceeded maxstartups",
         "sshd is blocking the control node after failed logins, or has too many connections: wait a few minutes, "
-        "correct the credentials, and use fewer forks (-f). PerSourcePenalties and MaxStartups in its sshd_config "
-        "are the limits.",
+        "correct the credentials, and use fewer forks (-f). PerSourcePenalties and MaxStartups in sshd_config "
+        "set these limits.",
     ),
     _cause(
         "timed out during banner exchange",
-        "The port is open, but no SSH banner arrives: check the load of the host and the limits of its sshd, and "
-        "whether the port is sshd's; if it is only slow, raise timeout in ansible.cfg.",
+        "The port is open, but no SSH banner arrives: check the host's load, sshd's connection limits, and that "
+        "sshd listens on this port; if the host is just slow, raise timeout in ansible.cfg.",
     ),
     _cause(
         "command not found|nc: |ncat: |proxycommand",
-        "Correct the ProxyCommand, and install what it runs on this machine.",
+        "Correct the ProxyCommand, and install the command that it runs on the control node.",
     ),
     _cause(r"connection (reset|closed) by (?!unknown)\S+ port", _DROPPED),
     _cause(
         r"(timed out|not responding)",
         "Check that the host is up, its address is correct and no firewall drops the SSH port; if it is only slow, "
         "raise timeout in ansible.cfg.",
-        "Check that the jump host is up, its address is correct and no firewall between this machine and it drops "
-        "that port.",
+        "Check that the jump host is up, its address is correct and no firewall drops "
+        "its SSH port.",
     ),
     _cause(
         r"connection (reset|closed) by (unknown|remote host|peer)|broken pipe",
         _DROPPED,
-        "The ProxyJump or ProxyCommand ended before it was connected, without a message: run it manually with the "
-        "option -v.",
+        "The ProxyJump or ProxyCommand exited before connecting and gave no error: run it manually with "
+        "-v.",
     ),
 )
 _ELSE = Cause(

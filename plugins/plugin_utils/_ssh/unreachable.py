@@ -60,7 +60,9 @@ def unreachable(
     if CHANGED in why:
         why = f"the host key is not the one in known_hosts ({lines[-1]})"
     if missing_key and "ermission denied" in why:
-        why += f", and there is no file {missing_key} here (ansible_ssh_private_key_file)"
+        why += (
+            f", and {missing_key} does not exist on the control node (ansible_ssh_private_key_file)"
+        )
     login = f"{user}@{address}" if user else address
     whose = " through its jump host" if found.of_jump_host else ""
     fix = filled(found.fix, address, user)

@@ -62,7 +62,7 @@ def change(origin: str, key: Key, text: str) -> str:
             [on_control_node(f"export {name}={shlex.quote(text)}")],
         )
     if kind == _VARIABLE:
-        return f"Set the variable {name} to {text} where it is given, in the inventory or with -e"
+        return f"Set the variable {name} to {text} where it is defined, in the inventory or with -e"
     if kind == _OPTION:
         return f"Run with --{name}={shlex.quote(text)}"
     return f"Set {_in_file(key, f' = {text}')}"
@@ -99,7 +99,7 @@ def _parts(origin: str) -> tuple[str, str]:
     if origin.startswith("--"):
         return _OPTION, origin[2:]
     if origin == A_VARIABLE:
-        return _VARIABLE, "that has it"
+        return _VARIABLE, "for this setting"
     kind, colon, name = origin.partition(": ")
     if not colon or not name or kind not in (_VARIABLE, _ENVIRONMENT, _OPTION, _KEYWORD):
         return "", ""

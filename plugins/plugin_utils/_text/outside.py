@@ -136,7 +136,7 @@ def bounded(value: object) -> None:
 def _count(value: object, known: dict[int, int], depth: int) -> int:
     """How many values it stands for; known are the lists and mappings that were counted, and 0 for one under way."""
     if depth > MOST_DEPTH:
-        raise OutsideError(f"more than {MOST_DEPTH} levels of lists and mappings within each other")
+        raise OutsideError(f"more than {MOST_DEPTH} levels of nested lists and mappings")
     inside: Iterable[object]
     if isinstance(value, Mapping):
         inside = value.values()
@@ -156,7 +156,7 @@ def _count(value: object, known: dict[int, int], depth: int) -> int:
                 )
         known[key] = count
     elif not known[key]:
-        raise OutsideError("a list or mapping that holds itself (*NAME)")
+        raise OutsideError("a list or mapping that contains itself (*NAME)")
     return known[key]
 
 
@@ -175,4 +175,6 @@ def check_file(path: Path, most: int = MOST_BYTES) -> None:
     if not stat.S_ISREG(found.st_mode):
         raise OutsideError("it is a device or a pipe, not a regular file")
     if found.st_size > most:
-        raise OutsideError(f"it has {found.st_size >> 20} MiB, more than {most >> 20} MiB")
+        raise OutsideError(
+            f"its size is {found.st_size >> 20} MiB, over the limit of {most >> 20} MiB"
+        )

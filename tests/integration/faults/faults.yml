@@ -22,7 +22,7 @@ faults:
         message: >-
           Ansible cannot connect to server@...: connect to host ... port 22: No route to host.
         fix: >-
-          Check that the host is up and its address is correct, then the routes and firewalls on the way to it.
+          Check that the host is up and its address is correct, then the routes and firewalls in between.
         cure:
           run: |-
             ip link set eth0 up
@@ -74,7 +74,7 @@ faults:
       - id: probe_failed
         severity: block
         message: >-
-          The SSH user server is accepted, but its shell does not run commands: This account is currently not available.
+          The SSH user server can log in, but its shell does not run commands: This account is currently not available.
         fix: >-
           Give the user a shell, and make sure that its profile files neither print nor exit in non-interactive
           sessions.
@@ -102,7 +102,7 @@ faults:
       - id: ssh_slow_connect
         severity: warn
         message: >-
-          A new SSH connection takes ... s until its first command has run (wanted: at most 5 s).
+          A new SSH connection takes ... s to run its first command (expected: at most 5 s).
         fix: >-
           Check the host's sshd_config for UseDNS yes, GSSAPIAuthentication yes and a ForceCommand, then its PAM
           modules and DNS servers. The ssh option -vvv shows where the connection waits.
@@ -110,8 +110,8 @@ faults:
       - id: ssh_timeout_short
         severity: warn
         message: >-
-          The connection's timeout is 30 s (...) while one login takes ... s: a little more load and hosts become
-          unreachable.
+          The connection's timeout is 30 s (...) but one login takes ... s: hosts may become
+          unreachable under slightly higher load.
         fix: >-
           Set timeout = ... in the section [defaults] of ..., or run with --timeout=....
         cure: {take: Set (timeout = \d+) in, timeout: \1}
@@ -121,7 +121,7 @@ faults:
       - id: ssh_slow_connect
         severity: warn
         message: >-
-          A new SSH connection takes ... s until its first command has run (wanted: at most 5 s).
+          A new SSH connection takes ... s to run its first command (expected: at most 5 s).
         fix: >-
           Check the host's sshd_config for UseDNS yes, GSSAPIAuthentication yes and a ForceCommand, then its PAM
           modules and DNS servers. The ssh option -vvv shows where the connection waits.
@@ -135,7 +135,7 @@ faults:
       - id: ssh_slow_connect
         severity: warn
         message: >-
-          A new SSH connection takes ... s until its first command has run (wanted: at most 5 s).
+          A new SSH connection takes ... s to run its first command (expected: at most 5 s).
         fix: >-
           Check the host's sshd_config for UseDNS yes, GSSAPIAuthentication yes and a ForceCommand, then its PAM
           modules and DNS servers. The ssh option -vvv shows where the connection waits.
@@ -146,8 +146,8 @@ faults:
       - id: ssh_timeout_short
         severity: warn
         message: >-
-          The connection's timeout is 30 s (...) while one login takes ... s: a little more load and hosts become
-          unreachable.
+          The connection's timeout is 30 s (...) but one login takes ... s: hosts may become
+          unreachable under slightly higher load.
         fix: >-
           Set timeout = ... in the section [defaults] of ..., or run with --timeout=....
         cure: {by: ssh_slow_connect}
@@ -178,10 +178,10 @@ faults:
       - id: python_missing
         severity: block
         message: >-
-          Ansible finds no Python on this host: /bin/sh: 1: /usr/bin/python3: not found.
+          Ansible cannot find Python on this host: /bin/sh: 1: /usr/bin/python3: not found.
         fix: >-
           Run the playbook k8n.cluster.prepare, which installs Python, or set ansible_python_interpreter for this host
-          if it has one elsewhere.
+          if Python is installed at another path.
 
           Run on the control node:
             ansible-playbook k8n.cluster.prepare
@@ -523,7 +523,7 @@ faults:
       - id: port_blocked
         severity: block
         message: >-
-          ...UDP 4789 (VXLAN of calico) of this host (10.106.1.250) cannot be reached from ...: no answer, as when a
+          ...UDP 4789 (VXLAN for calico) of this host (10.106.1.250) cannot be reached from ...: no answer, as when a
           firewall drops the packets (wanted: open).
         fix: >-
           Allow ...4789/udp from ... to 10.106.1.250 in security groups, in routers and firewalls
@@ -841,7 +841,7 @@ faults:
       - id: port_taken
         severity: block
         message: >-
-          Port 2379/tcp is taken on 0.0.0.0 by python3 (pid ..., fault.service); it must be free for etcd, for its
+          Port 2379/tcp is taken on 0.0.0.0 by python3 (pid ..., fault.service); it must be free for etcd
           clients.
         fix: |-
           Disable that service, or move it to another port.
@@ -987,7 +987,7 @@ faults:
       - id: firewall_active
         severity: block
         message: >-
-          nftables on this host drops traffic that the cluster needs: 10250/tcp (kubelet), 4789/udp (VXLAN of calico),
+          nftables on this host drops traffic that the cluster needs: 10250/tcp (kubelet), 4789/udp (VXLAN for calico),
           ...pods to Services, pods to nodelocaldns. Dropped by chain input of nftables' table inet filter, whose
           policy is drop.
         fix: >-
@@ -996,7 +996,7 @@ faults:
       - id: port_blocked
         severity: block
         message: >-
-          ...UDP 4789 (VXLAN of calico) of this host (...) cannot be reached from ...: no answer, as when a firewall
+          ...UDP 4789 (VXLAN for calico) of this host (...) cannot be reached from ...: no answer, as when a firewall
           drops the packets (wanted: open).
         fix: >-
           Allow these ports in the host's firewall...nft insert rule inet filter input ip saddr ... accept
@@ -1006,7 +1006,7 @@ faults:
       - id: firewall_active
         severity: block
         message: >-
-          ufw on this host drops traffic that the cluster needs: 10250/tcp (kubelet), 4789/udp (VXLAN of calico),
+          ufw on this host drops traffic that the cluster needs: 10250/tcp (kubelet), 4789/udp (VXLAN for calico),
           ...pods to Services, pods to nodelocaldns. Dropped by chain INPUT of iptables, whose policy is drop....
         fix: >-
           Allow this traffic in the host's firewall...ufw route allow from 10.233.64.0/18
@@ -1014,7 +1014,7 @@ faults:
       - id: port_blocked
         severity: block
         message: >-
-          ...UDP 4789 (VXLAN of calico) of this host (...) cannot be reached from ...: no answer, as when a firewall
+          ...UDP 4789 (VXLAN for calico) of this host (...) cannot be reached from ...: no answer, as when a firewall
           drops the packets (wanted: open).
         fix: >-
           Allow these ports in the host's firewall...ufw allow proto udp from ... to any port 4789
@@ -1024,7 +1024,7 @@ faults:
       - id: firewall_active
         severity: block
         message: >-
-          firewalld on this host drops traffic that the cluster needs: 10250/tcp (kubelet), 4789/udp (VXLAN of
+          firewalld on this host drops traffic that the cluster needs: 10250/tcp (kubelet), 4789/udp (VXLAN for
           calico), ...pods to Services, pods to nodelocaldns. Dropped by chain filter_INPUT_POLICIES of nftables'
           table inet firewalld....
         fix: >-
@@ -1034,7 +1034,7 @@ faults:
       - id: port_blocked
         severity: block
         message: >-
-          ...UDP 4789 (VXLAN of calico) of this host (...) cannot be reached from ...: no route,
+          ...UDP 4789 (VXLAN for calico) of this host (...) cannot be reached from ...: no route,
           as reported by a firewall or router (wanted: open).
         fix: >-
           Allow these ports in the host's firewall...--add-port=4789/udp...firewall-cmd --reload

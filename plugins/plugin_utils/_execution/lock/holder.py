@@ -83,8 +83,8 @@ def claim(name: str, host: lease.Host, broken: Collection[str]) -> None:
 
     def waiting(other: lease.Lease) -> None:
         streams.say(
-            f"\n{name} has the lock {other.id} of {other.holder}. "
-            f"Waiting up to {lease.EXPIRY_SECONDS} s to see whether that run is alive."
+            f"\n{name} has lock {other.id}, held by {other.holder}. "
+            f"Waiting up to {lease.EXPIRY_SECONDS} s to see whether that run is still active."
         )
 
     try:
@@ -93,8 +93,8 @@ def claim(name: str, host: lease.Host, broken: Collection[str]) -> None:
         state.errors[name] = str(exc)
     except lease.HeldError as exc:
         state.refusal = (
-            f"The cluster is locked by {exc.lease.holder}, found on {name}. That run is alive: wait for it or stop "
-            f"it, then run this command again. To run in spite of it, add: -e {BREAK}={exc.lease.id}"
+            f"The cluster is locked by {exc.lease.holder}, found on {name}. That run is still active: wait for it "
+            f"or stop it, then run this command again. To override the lock, add: -e {BREAK}={exc.lease.id}"
         )
     else:
         state.hosts.append(name)

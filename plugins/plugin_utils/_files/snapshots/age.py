@@ -50,7 +50,7 @@ def _run(arguments: Sequence[str], source: Path, target: Path) -> str | None:
             )
         except FileNotFoundError as exc:
             raise StoreError(
-                "Encrypted snapshots need age on the control node, and it is not in PATH. Install the package age."
+                "Encrypted snapshots need age on the control node, and it is not in PATH. Install the age package."
             ) from exc
     line = done.stderr.decode(errors="replace").partition("\n")[0].removeprefix("age: error: ")
     return (line or f"age exited with status {done.returncode}") if done.returncode else None

@@ -148,8 +148,8 @@ def read(root: Path) -> Catalog:
             catalog.setters.setdefault(name, set()).add(text.place.file)
     if all(gate.fixed for gate in catalog.gates.values()):
         raise damaged(
-            f"{root}: no task of roles/*/tasks depends on {SWITCH}, so that none of its checks could be audited. "
-            f"Either this is not a whole Kubespray, or this version of k8n.cluster is too old for it."
+            f"{root}: no task of roles/*/tasks depends on {SWITCH}, so Kubespray's checks cannot be audited. "
+            f"Either this Kubespray installation is incomplete, or this version of k8n.cluster is too old for it."
         )
     return catalog
 
@@ -299,6 +299,6 @@ def _refuse_what_is_not_understood(root: Path) -> None:
                 if _MENTION.search(code) and not re.match(rf"\s*{SWITCH}\s*:", code):
                     raise KubesprayError(
                         f"{path}, line {number}: Kubespray uses {SWITCH} here in a way that this version of "
-                        f"k8n.cluster does not understand, so that its checks cannot be audited. "
-                        f"Use a Kubespray that k8n.cluster is tested with, or a newer k8n.cluster."
+                        f"k8n.cluster does not support, so its checks cannot be audited. "
+                        f"Use a Kubespray release that k8n.cluster is tested with, or a newer k8n.cluster."
                     )

@@ -30,7 +30,7 @@ from .judge import GateOnHost, UnknownError, truth
 from .steps import Flow, Guard, PlayFlow, Step, listed, registered, short_action, target_template
 from .verdict import FAILS, NO_FACTS, NOT_RUN, UNKNOWN, Findings, Verdict
 
-_DEPENDS = "it depends on what Kubespray does in"
+_DEPENDS = "it depends on the result of the Kubespray task"
 _SKIPPED = {"changed": False, "skipped": True, "skip_reason": "Conditional result was False"}
 
 

@@ -92,7 +92,7 @@ def run(*command: str) -> str:
         )
     except OSError as exc:
         raise FetchError(
-            f"{command[0]} cannot be run on this machine ({exc.strerror}); install the package that has it"
+            f"{command[0]} cannot run on the control node ({exc.strerror}); install the package that provides it"
         ) from exc
     if done.returncode:
         last = (done.stderr.strip().splitlines() or [f"it exited with status {done.returncode}"])[

@@ -32,10 +32,10 @@ class File(NamedTuple):
         """Its size in bytes and its checksum."""
         path = folder / FOLDER / self.name
         if not path.is_file():
-            raise FetchError("it is not there")
+            raise FetchError("the file is missing")
         found = checksum(path, (self.checksum or "sha256").partition(":")[0])
         if self.checksum and found != self.checksum:
-            raise FetchError(f"its checksum is {found}, Kubespray wants {self.checksum}")
+            raise FetchError(f"its checksum is {found}, but Kubespray expects {self.checksum}")
         return {"size": path.stat().st_size, "checksum": found}
 
     def fetch(self, folder: Path) -> None:
@@ -62,7 +62,7 @@ class File(NamedTuple):
                     # It was the half of another file, or the server has only whole ones.
                     self.fetch(folder)
                     return
-                raise FetchError(f"its checksum is {found}, Kubespray wants {self.checksum}")
+                raise FetchError(f"its checksum is {found}, but Kubespray expects {self.checksum}")
         part.rename(path)
 
 
@@ -81,7 +81,7 @@ def checksum(path: Path, algorithm: str) -> str:
         digest = hashlib.new(algorithm)
     except ValueError as exc:
         raise FetchError(
-            f"Kubespray's checksum of it begins with {algorithm[:20]}, and must be like sha256:DIGEST"
+            f"Kubespray's checksum for this file begins with {algorithm[:20]}; expected the format sha256:DIGEST"
         ) from exc
     with path.open("rb") as file:
         while block := file.read(_BLOCK):

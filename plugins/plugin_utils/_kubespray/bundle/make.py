@@ -74,5 +74,5 @@ def _fetched(
 ) -> dict[str, dict[str, Any]]:
     listed = list(items)
     there, missing = fetch.missing(listed, folder)
-    say(f"{len(there)} of {len(listed)} {what} are there already.")
+    say(f"{len(there)} of {len(listed)} {what} are already in the bundle.")
     return dict(sorted({**there, **fetch.fetch(missing, folder, say)}.items()))

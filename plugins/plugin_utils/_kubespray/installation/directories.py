@@ -22,18 +22,18 @@ from ..._text.outside import show
 def mistakes(directory: str) -> list[str]:
     """Why this cannot be the cluster directory, as the user has written it."""
     if not directory:
-        return ["The cluster directory is not given. Add: -e k8n_dir=NAME"]
+        return ["No cluster directory was specified. Add: -e k8n_dir=NAME"]
     path = Path(os.path.abspath(os.path.expanduser(directory)))
     if safe_directory.is_root_directory(str(path)):
         return [safe_directory.root_mistake("k8n_dir", directory)]
     if re.search(r"[:\x00-\x1f\ud800-\udfff]", str(path)):
         # Ansible's list of collection paths has colons between them.
         return [
-            f"k8n_dir is {show(str(path))}; a path with a colon or a character that cannot be printed cannot be used."
+            f"k8n_dir is {show(str(path))}; the path must not contain colons or non-printable characters."
         ]
     nearest = next(parent for parent in (path, *path.parents) if parent.exists())
     if not nearest.is_dir():
-        return [f"k8n_dir is {path}, but {nearest} is not a folder."]
+        return [f"k8n_dir is {path}, but {nearest} is not a directory."]
     if not os.access(nearest, os.W_OK | os.X_OK):
         return [f"k8n_dir is {path}, and you cannot write to {nearest}."]
     return safe_directory.mistakes(path, "k8n_dir")
@@ -50,6 +50,6 @@ def inside_mistakes(directory: Path, own: Path) -> list[str]:
     if directory != own and directory.relative_to(own).parts[0] in ignored:
         return []
     return [
-        f"k8n_dir is {directory}, inside the collection {own} that is going to be copied into it. "
-        f"Choose a folder outside."
+        f"k8n_dir is {directory}, inside the collection {own} that would be copied into it. "
+        f"Choose a directory outside that path."
     ]

@@ -69,14 +69,14 @@ def is_folder(version: str) -> bool:
 def of_folder(folder: Path, kind: str = "path") -> Origin:
     """The Kubespray in a folder."""
     if not folder.is_dir():
-        raise OriginError(f"kubespray_version: {folder} is not a folder.")
+        raise OriginError(f"kubespray_version: {folder} is not a directory.")
     try:
         version = collection.read(folder).version
         identity = tree.digest(folder)
     except collection.KubesprayError as exc:
         raise OriginError(
-            f"kubespray_version: {folder} holds no Kubespray that can be installed: {exc.why} Name the folder of a "
-            f"checkout, the one with galaxy.yml in it, or a release, such as {collection.TESTED_VERSION}."
+            f"kubespray_version: {folder} is not a valid Kubespray checkout: {exc.why} Specify the directory that "
+            f"contains galaxy.yml, or a release, such as {collection.TESTED_VERSION}."
         ) from exc
     except OSError as exc:
         raise OriginError(f"kubespray_version: {folder} cannot be read: {exc}") from exc
@@ -88,8 +88,8 @@ def installed() -> Origin:
     folder = collection.find()
     if folder is None:
         raise OriginError(
-            f"kubespray_version is '{INSTALLED}', but the collection {collection.COLLECTION} is in none of "
-            f"Ansible's collection paths. Name a release instead, such as {collection.TESTED_VERSION}."
+            f"kubespray_version is '{INSTALLED}', but the collection {collection.COLLECTION} was not found in "
+            f"Ansible's collection paths. Specify a release instead, such as {collection.TESTED_VERSION}."
         )
     # A checkout in its place is fetched as one.
     checkout = not (folder / "MANIFEST.json").is_file()
@@ -146,7 +146,7 @@ def _git(command: list[str], source: str, proxy: str, seconds: int) -> str:
     if not git:
         raise OriginError(
             Fix(
-                "git is not installed, and Kubespray comes from git.",
+                "git is not installed, but is required to download Kubespray.",
                 [
                     on_control_node(
                         "apt-get install git", user="root", purpose="For Debian or Ubuntu"
@@ -189,8 +189,8 @@ def _git(command: list[str], source: str, proxy: str, seconds: int) -> str:
                     [on_control_node(trust, purpose="If you trust its owner")],
                 )
                 if trust
-                else f"  Behind a proxy, give controller_proxy={_proxy.WANTED}; without internet access, give a "
-                "copy of the repository, or kubespray_version=/path/to/kubespray."
+                else f"  Behind a proxy, set controller_proxy={_proxy.WANTED}; without internet access, use a "
+                "mirror of the repository, or kubespray_version=/path/to/kubespray."
             )
         )
     return done.stdout
@@ -200,8 +200,8 @@ def compared(found: Origin, commit: str) -> Origin:
     """The tag or branch, if it is that commit or none is wanted."""
     if commit and found.identity != commit:
         raise OriginError(
-            f"kubespray_version: the {found.kind} {found.version} of {found.place} is the commit {found.identity}, "
-            f"and not {commit}. The tag or branch was moved, or this is the wrong repository. Review the difference "
+            f"kubespray_version: the {found.kind} {found.version} of {found.place} points to commit {found.identity}, "
+            f"not {commit}. The tag or branch was moved, or this is the wrong repository. Review the difference "
             f"before you accept it: kubespray_version={found.version}@{found.identity}."
         )
     return found
@@ -223,7 +223,7 @@ def of_refs(refs: Mapping[str, str], version: str, source: str) -> Origin:
             " To use a commit, name the tag or branch that points to it (master@COMMIT, all 40 digits), or a "
             "directory in which it is checked out (/path/to/kubespray)."
         )
-    folder = f" For a folder of that name write ./{version}." if Path(version).is_dir() else ""
+    folder = f" For a directory of that name, write ./{version}." if Path(version).is_dir() else ""
     raise OriginError(
         f"kubespray_version is '{version}', which is neither a tag nor a branch of {source}.{hint}{folder}"
     )

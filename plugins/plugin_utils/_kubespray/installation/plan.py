@@ -163,7 +163,7 @@ def _make(wanted: Wanted, running: Path) -> Plan:
     if lock_file and not os.path.isfile(lock_file):
         mistakes.append(f"controller_lock_file: {lock_file} is not a file.")
     if wheelhouse and not os.path.isdir(wheelhouse):
-        mistakes.append(f"controller_wheelhouse: {wheelhouse} is not a folder.")
+        mistakes.append(f"controller_wheelhouse: {wheelhouse} is not a directory.")
     python = shutil.which(os.path.expanduser(wanted.python)) if wanted.python else None
     if wanted.python and not (python and pythons.probe(python)):
         mistakes.append(f"controller_python: {wanted.python} is not a working Python 3.")
@@ -183,8 +183,8 @@ def _make(wanted: Wanted, running: Path) -> Plan:
         and directory.resolve().is_relative_to(Path(found.place).resolve())
     ):
         mistakes.append(
-            f"k8n_dir is {directory}, inside the checkout {found.place} that is going to be copied "
-            f"into it. Choose a folder outside."
+            f"k8n_dir is {directory}, inside the checkout {found.place} that would be copied "
+            f"into it. Choose a directory outside that path."
         )
     if mistakes or found is None:
         raise PlanError(*mistakes)

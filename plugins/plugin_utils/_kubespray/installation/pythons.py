@@ -133,7 +133,7 @@ def wanted(kubespray: Kubespray, asked_for: str, search_path: str) -> Python:
     window = kubespray.ansible_core
     if is_too_old(window):
         raise PythonError(
-            f"Kubespray {kubespray.version} wants ansible-core {kubespray.window}; this collection runs on "
+            f"Kubespray {kubespray.version} requires ansible-core {kubespray.window}; this collection runs on "
             f"{next(iter(CORE_PYTHONS))} and later. Choose a newer Kubespray, such as {TESTED_VERSION}."
         )
     candidates = filter(None, [probe(asked_for)]) if asked_for else on_this_machine(search_path)
@@ -143,7 +143,7 @@ def wanted(kubespray: Kubespray, asked_for: str, search_path: str) -> Python:
         fix = none_fits(pythons, window, _apt_packages())
         raise PythonError(
             Fix(
-                f"Kubespray {kubespray.version} wants ansible-core {kubespray.window}, which {fix.text}",
+                f"Kubespray {kubespray.version} requires ansible-core {kubespray.window}, which {fix.text}",
                 fix.commands,
             )
         )

@@ -71,7 +71,7 @@ STATE = StateFile(
     Path(RECORD),
     1,
     _parse,
-    deleting("Delete it, and k8n.cluster.controller installs that release again."),
+    deleting("Delete it, then run k8n.cluster.controller to reinstall that release."),
     oldest=0,
 )
 
@@ -116,7 +116,7 @@ def check(release: Path, ara: bool) -> Sound:
     core = packages.get("ansible-core")
     mistakes += _mistakes(core, Requirement(f"ansible-core{kubespray.ansible_core}"))
     if not (collection(release, OWN_COLLECTION) / "MANIFEST.json").is_file():
-        mistakes.append(f"the collection {OWN_COLLECTION} is not there")
+        mistakes.append(f"the collection {OWN_COLLECTION} is missing")
     for name, (text, versions) in dependencies.items():
         mistakes += _dependency_mistakes(release, libraries, name, text, versions)
     if mistakes:

@@ -96,7 +96,7 @@ def misshapen(values: Values) -> str:
         if not isinstance(mirrors, list) or not all(
             isinstance(each, Mapping) and each.get("host") for each in mirrors
         ):
-            return f"{place} has no list of mirrors, each with a host"
+            return f"{place} needs a list of mirrors, each with a host key"
         if not all(each.get("capabilities") for each in mirrors):
             return f"{place} has a mirror without capabilities"
     return ""

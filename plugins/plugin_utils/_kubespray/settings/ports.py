@@ -119,14 +119,14 @@ def _control_plane(values: Values) -> Iterator[dict[str, Any]]:
         address="kube_apiserver_bind_address",
     )
     for name in ("kube-controller-manager", "kube-scheduler"):
-        yield _port(UPSTREAM[name], CONTROL_PLANE, None, f"health of {name}", name)
+        yield _port(UPSTREAM[name], CONTROL_PLANE, None, f"{name} health check", name)
 
 
 def _local_proxy(root: Path, values: Values) -> Iterator[dict[str, Any]]:
     apiserver = values.number("kube_apiserver_port")
     local = values.number("loadbalancer_apiserver_port") or apiserver
     health = values.number("loadbalancer_apiserver_healthcheck_port")
-    why = "the local proxy of the Kubernetes API"
+    why = "local Kubernetes API proxy"
     for task in files.tasks(root / "roles/kubernetes/node/tasks/main.yml"):
         proxy = _PROXIES.get(str(task.get("import_tasks") or task.get("include_tasks")))
         when = task.get("when")
@@ -144,7 +144,7 @@ def _local_proxy(root: Path, values: Values) -> Iterator[dict[str, Any]]:
                 not_on=not_on,
                 address="127.0.0.1",
             )
-            yield _port(health, CLUSTER, None, f"health of {why}", proxy, not_on=not_on)
+            yield _port(health, CLUSTER, None, f"{why} health check", proxy, not_on=not_on)
 
 
 def _etcd(values: Values, etcd: Values) -> Iterator[dict[str, Any]]:
@@ -153,16 +153,16 @@ def _etcd(values: Values, etcd: Values) -> Iterator[dict[str, Any]]:
     stores = values.text("calico_datastore"), values.text("cilium_identity_allocation_mode")
     used_by_network = stores in (("etcd", stores[1]), (stores[0], "kvstore"))
     client = CLUSTER if used_by_network else CONTROL_PLANE
-    yield _port(_in_url(etcd, "etcd_client_url"), on, client, "etcd, for its clients", "etcd")
-    yield _port(_in_url(etcd, "etcd_peer_url"), on, on, "etcd, among its members", "etcd")
-    yield _port(etcd.number("etcd_metrics_port"), on, None, "etcd, its metrics", "etcd")
+    yield _port(_in_url(etcd, "etcd_client_url"), on, client, "etcd clients", "etcd")
+    yield _port(_in_url(etcd, "etcd_peer_url"), on, on, "etcd peers", "etcd")
+    yield _port(etcd.number("etcd_metrics_port"), on, None, "etcd metrics", "etcd")
     if etcd.flag("etcd_events_cluster_enabled"):
         urls = (
             ("etcd_events_client_url", client, "clients"),
             ("etcd_events_peer_url", on, "members"),
         )
         for name, source, whom in urls:
-            yield _port(_in_url(etcd, name), on, source, f"etcd for events, for its {whom}", "etcd")
+            yield _port(_in_url(etcd, name), on, source, f"etcd-events {whom}", "etcd")
 
 
 def _in_url(values: Values, name: str) -> int | None:
@@ -180,16 +180,16 @@ def _bound(values: Values, name: str) -> int | None:
 def _nodes(values: Values) -> Iterator[dict[str, Any]]:
     yield _port(UPSTREAM["kubelet"], CLUSTER, CONTROL_PLANE, "kubelet", "kubelet")
     yield _port(
-        values.number("kubelet_healthz_port"), CLUSTER, None, "health of kubelet", "kubelet"
+        values.number("kubelet_healthz_port"), CLUSTER, None, "kubelet health check", "kubelet"
     )
     yield _port(
-        values.number("kube_read_only_port"), CLUSTER, None, "kubelet, read only", "kubelet"
+        values.number("kube_read_only_port"), CLUSTER, None, "kubelet read-only API", "kubelet"
     )
     if values.flag("kube_proxy_deployed"):
         health = _bound(values, "kube_proxy_healthz_bind_address")
         metrics = _bound(values, "kube_proxy_metrics_bind_address")
-        yield _port(health, CLUSTER, None, "health of kube-proxy", "kube-proxy")
-        yield _port(metrics, CLUSTER, None, "metrics of kube-proxy", "kube-proxy")
+        yield _port(health, CLUSTER, None, "kube-proxy health check", "kube-proxy")
+        yield _port(metrics, CLUSTER, None, "kube-proxy metrics", "kube-proxy")
 
 
 def _dns(values: Values) -> Iterator[dict[str, Any]]:
@@ -210,12 +210,12 @@ def _dns(values: Values) -> Iterator[dict[str, Any]]:
     if values.flag("enable_nodelocaldns_secondary"):
         names += ["nodelocaldns_second_health_port", "nodelocaldns_secondary_prometheus_port"]
     for name in names:
-        yield _port(values.number(name), CLUSTER, None, "the name server of a node", "node-cache")
+        yield _port(values.number(name), CLUSTER, None, "node-local DNS", "node-cache")
 
 
 def _metallb(values: Values) -> Iterator[dict[str, Any]]:
     if values.flag("metallb_speaker_enabled"):
-        yield _port(values.number("metallb_port"), CLUSTER, None, "metrics of MetalLB", "speaker")
+        yield _port(values.number("metallb_port"), CLUSTER, None, "MetalLB metrics", "speaker")
         port = values.number("metallb_memberlist_port")
         for protocol in ("tcp", "udp"):
             yield _port(port, CLUSTER, CLUSTER, "MetalLB", "speaker", protocol=protocol)
@@ -225,12 +225,12 @@ def _calico(values: Values) -> Iterator[dict[str, Any]]:
     # What the kernel itself listens with has no process.
     if network.calico_vxlan(values):
         vxlan = values.number("calico_vxlan_port")
-        yield _port(vxlan, CLUSTER, CLUSTER, "VXLAN of calico", protocol="udp")
+        yield _port(vxlan, CLUSTER, CLUSTER, "VXLAN for calico", protocol="udp")
     if values.text("calico_network_backend") == "bird":
         bgp = values.number("calico_bgp_listen_port")
-        yield _port(bgp, CLUSTER, CLUSTER, "BGP of calico", "bird", "bird6")
+        yield _port(bgp, CLUSTER, CLUSTER, "BGP for calico", "bird", "bird6")
         if values.flag("peer_with_calico_rr"):
-            yield _port(bgp, "calico_rr", CLUSTER, "BGP of calico", "bird", "bird6")
+            yield _port(bgp, "calico_rr", CLUSTER, "BGP for calico", "bird", "bird6")
     if values.flag("calico_wireguard_enabled"):
         for family, name in (
             ("ipv4_stack", "calico-wireguard"),
@@ -238,49 +238,51 @@ def _calico(values: Values) -> Iterator[dict[str, Any]]:
         ):
             if values.flag(family):
                 port = UPSTREAM[name]
-                yield _port(port, CLUSTER, CLUSTER, "WireGuard of calico", protocol="udp")
+                yield _port(port, CLUSTER, CLUSTER, "WireGuard for calico", protocol="udp")
     if values.flag("typha_enabled"):
-        yield _port(UPSTREAM["calico-typha"], CLUSTER, CLUSTER, "Typha of calico", "calico-typha")
-    yield _port(UPSTREAM["calico-health"], CLUSTER, None, "health of calico", "calico-node")
+        yield _port(UPSTREAM["calico-typha"], CLUSTER, CLUSTER, "Typha for calico", "calico-typha")
+    yield _port(UPSTREAM["calico-health"], CLUSTER, None, "Calico health check", "calico-node")
 
 
 def _cilium(values: Values) -> Iterator[dict[str, Any]]:
     mode = values.text("cilium_tunnel_mode")
     if mode in ("vxlan", "geneve"):
         port = UPSTREAM[f"cilium-{mode}"]
-        yield _port(port, CLUSTER, CLUSTER, f"{mode} of cilium", protocol="udp")
+        yield _port(port, CLUSTER, CLUSTER, f"{mode} for cilium", protocol="udp")
     if network.wireguard_of_cilium(values):
         port = UPSTREAM["cilium-wireguard"]
-        yield _port(port, CLUSTER, CLUSTER, "WireGuard of cilium", protocol="udp")
+        yield _port(port, CLUSTER, CLUSTER, "WireGuard for cilium", protocol="udp")
     agent = "cilium-agent"
     health = ("cilium-health-responder", agent)
     yield _port(
-        UPSTREAM["cilium-health"], CLUSTER, CLUSTER, "health between cilium's nodes", *health
+        UPSTREAM["cilium-health"], CLUSTER, CLUSTER, "Cilium node-to-node health check", *health
     )
-    yield _port(values.number("cilium_agent_health_port"), CLUSTER, None, "health of cilium", agent)
+    yield _port(
+        values.number("cilium_agent_health_port"), CLUSTER, None, "Cilium health check", agent
+    )
     if values.flag("cilium_enable_hubble"):
-        yield _port(UPSTREAM["cilium-hubble"], CLUSTER, CLUSTER, "Hubble of cilium", agent)
+        yield _port(UPSTREAM["cilium-hubble"], CLUSTER, CLUSTER, "Hubble for cilium", agent)
 
 
 def _flannel(values: Values) -> Iterator[dict[str, Any]]:
     kind = values.text("flannel_backend_type")
     if kind == "vxlan":
         port = values.number("flannel_vxlan_port")
-        yield _port(port, CLUSTER, CLUSTER, "VXLAN of flannel", protocol="udp")
+        yield _port(port, CLUSTER, CLUSTER, "VXLAN for flannel", protocol="udp")
     elif kind == "wireguard":
         for family, suffix in (("ipv4_stack", ""), ("ipv6_stack", "-v6")):
             if values.flag(family):
                 port = UPSTREAM[f"flannel-wireguard{suffix}"]
-                yield _port(port, CLUSTER, CLUSTER, "WireGuard of flannel", protocol="udp")
+                yield _port(port, CLUSTER, CLUSTER, "WireGuard for flannel", protocol="udp")
 
 
 def _kube_router(values: Values) -> Iterator[dict[str, Any]]:
     name = "kube-router"
-    yield _port(UPSTREAM["kube-router-bgp"], CLUSTER, CLUSTER, "BGP of kube-router", name)
-    yield _port(UPSTREAM["kube-router-health"], CLUSTER, None, "health of kube-router", name)
+    yield _port(UPSTREAM["kube-router-bgp"], CLUSTER, CLUSTER, "BGP for kube-router", name)
+    yield _port(UPSTREAM["kube-router-health"], CLUSTER, None, "kube-router health check", name)
     if values.flag("kube_router_enable_metrics"):
         port = values.number("kube_router_metrics_port")
-        yield _port(port, CLUSTER, None, "metrics of kube-router", name)
+        yield _port(port, CLUSTER, None, "kube-router metrics", name)
 
 
 def _kube_ovn(values: Values) -> Iterator[dict[str, Any]]:
@@ -288,9 +290,9 @@ def _kube_ovn(values: Values) -> Iterator[dict[str, Any]]:
     if kind in ("geneve", "vxlan", "stt"):
         protocol = "tcp" if kind == "stt" else "udp"
         port = UPSTREAM[f"kube-ovn-{kind}"]
-        yield _port(port, CLUSTER, CLUSTER, f"{kind} of kube-ovn", protocol=protocol)
+        yield _port(port, CLUSTER, CLUSTER, f"{kind} for kube-ovn", protocol=protocol)
     for name in ("ovn-nb", "ovn-sb", "ovn-northd"):
-        yield _port(UPSTREAM[name], CONTROL_PLANE, CLUSTER, f"{name} of kube-ovn", "ovsdb-server")
+        yield _port(UPSTREAM[name], CONTROL_PLANE, CLUSTER, f"{name} for kube-ovn", "ovsdb-server")
     yield _port(UPSTREAM["kube-ovn-cni"], CLUSTER, None, "kube-ovn-cni", "kube-ovn-daemon")
     for name in ("kube-ovn-controller", "kube-ovn-monitor"):
         yield _port(UPSTREAM[name], CONTROL_PLANE, None, name, name)

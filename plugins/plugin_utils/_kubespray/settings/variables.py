@@ -128,6 +128,6 @@ class KubesprayVariables:
         except (AnsibleError, OSError, ValueError) as exc:
             why = " ".join(str(exc).split())
             raise damaged(
-                f"{path}: the variables of this role of Kubespray cannot be read: {why}"
+                f"{path}: cannot read the variables of this Kubespray role: {why}"
             ) from exc
         return role

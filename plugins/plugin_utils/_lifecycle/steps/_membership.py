@@ -84,8 +84,8 @@ def reconfigure_effects(cluster: Cluster, change: Change, new: Collection[str]) 
         yield "etcd and the API are down for a few seconds, until the second member has started."
     if change.join and len(change.stay) == 2 and len(cluster.control_plane) > 1:
         yield (
-            "Until then the API servers use only two etcd members: the API may be down for a few seconds while these "
-            "restart."
+            "Until they are reconfigured, the API servers use only two etcd members: the API may be down for a few "
+            "seconds while those members restart."
         )
     if count % 2 == 0:
         yield (
@@ -97,6 +97,11 @@ def reconfigure_effects(cluster: Cluster, change: Change, new: Collection[str]) 
     etcd = cluster.etcd_state
     if again := [host for host in change.join if etcd.member_of.get(host) in etcd.answering]:
         yield Fix(
-            f"Already a member, but not recorded as finished: {some(again)}.",
-            [playbook("adopt", purpose="If it is finished, skip this plan. To record that")],
+            f"Already an etcd member, but the join was not recorded as complete: {some(again)}.",
+            [
+                playbook(
+                    "adopt",
+                    purpose="If the host joined successfully, skip this plan. To record the join",
+                )
+            ],
         )

@@ -84,13 +84,16 @@ class Removal(NodeStep):
     def advice(self) -> str:
         hosts = ", ".join(self.hosts)
         return Fix(
-            f"{hosts} may be cordoned and partly drained. Fix the error of the failed task above, or add it to the "
-            "inventory again to keep it.",
+            f"{hosts} may be cordoned and partly drained. Fix the error of the failed task above, or add the node "
+            "back to the inventory to keep it.",
             [
                 on_control_plane(
                     ["kubectl", "uncordon", *map(word, self.hosts)], purpose="To keep it"
                 ),
-                playbook("plan", purpose="If it is permanently lost, before apply"),
+                playbook(
+                    "plan",
+                    purpose="If the host is permanently lost, plan again before you apply. To do so",
+                ),
             ],
         )
 
@@ -142,7 +145,7 @@ def candidates(context: PlanContext) -> Iterator[Candidate | Refusal]:
             yield (
                 f"{member.name} has left the cluster, but {FILE} still lists it.",
                 Fix(
-                    "Remove it from the load balancers on the nodes, then record the cluster.",
+                    "Remove the host from the load balancers on the nodes, then record the cluster state.",
                     [on_control_node(_BALANCERS), playbook("adopt")],
                 ),
             )

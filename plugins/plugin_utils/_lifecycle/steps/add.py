@@ -39,8 +39,13 @@ class Add(NodeStep):
         there = cluster.node_of
         again = [
             Fix(
-                f"Already a node, but not recorded as finished: {host}.",
-                [playbook("adopt", purpose="If it is finished, skip this plan. To record that")],
+                f"Already in the cluster, but the join was not recorded as complete: {host}.",
+                [
+                    playbook(
+                        "adopt",
+                        purpose="If the host joined successfully, skip this plan. To record the join",
+                    )
+                ],
             )
             for host in new
             if host in there

@@ -57,7 +57,11 @@ def _handover(cluster: Cluster, record: deployed.Deployed | None) -> Iterator[Pl
     heads = tuple(each.name for each in record.control_plane if each.name in cluster.control_plane)
     bound = [host for host in cluster.kubelets if host not in heads and _asks(cluster, host, old)]
     if not heads or cluster.etcd_state.in_pods:
-        why = "its etcd member is managed by kubeadm" if heads else "it is the only one"
+        why = (
+            "its etcd member is managed by kubeadm"
+            if heads
+            else "there is no other control plane host"
+        )
         yield (
             f"{old.name} stays the first control plane host: {why}.",
             "Add it back to the inventory.",

@@ -40,7 +40,7 @@ class Rejoin(Step):
             return (
                 f"{some(empty)} cannot rejoin etcd: etcd accepts no new member while {names} is not responding.",
                 Fix(
-                    "Bring that member back.",
+                    "Bring that member back online.",
                     [
                         on_host(
                             f"etcdctl.sh member remove {word(min(silent))}",

@@ -79,11 +79,12 @@ def _taken(cluster: Cluster, steps: Iterable[Step]) -> Iterator[Refusal]:
         for name, address in step.addresses.items():
             if host := hosts.get(normal(address)):
                 yield (
-                    f"{name} is not removed: in the inventory {host} has its address, {address}, and would be reset.",
+                    f"{name} is not removed: the inventory host {host} has the same address, "
+                    f"{address}, and would be reset.",
                     Fix(
-                        f"A node keeps its name: if it is the same host, call it {name} again. If {host} is a "
-                        f"different host, restore {name} with its own address, adopt the cluster, and then remove "
-                        f"{name}.",
+                        f"A node cannot be renamed: if this is the same host, change its name back to {name}. If "
+                        f"{host} is a different host, restore {name} with its own address, adopt the cluster, and "
+                        f"then remove {name}.",
                         [playbook("adopt", purpose="To adopt it")],
                     ),
                 )

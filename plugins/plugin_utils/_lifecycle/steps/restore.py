@@ -40,8 +40,8 @@ class Restore(Step):
             return (
                 f"etcd is not restored: {some(others)} may also have etcd data, and would keep running the old etcd "
                 "cluster.",
-                "Start etcd there, with the host in the group etcd. If it is permanently lost, power it off and "
-                "remove it from the inventory.",
+                "Start etcd on that host, and list the host in the etcd group. If the host is permanently lost, "
+                "power it off and remove it from the inventory.",
             )
         effects = [f"There is no etcd data on {some(empty)}. {MOUNT}"] if empty else []
         if gone := [member.name for member in record.etcd if member.name not in hosts]:
@@ -61,7 +61,7 @@ class Restore(Step):
             effects.append(
                 f"etcd is restored from {snapshot}. ALL CHANGES SINCE THAT SNAPSHOT ARE LOST."
             )
-        then = "The other members join it one after another, then the" if hosts[1:] else "Then the"
+        then = "The other members join one at a time, then the" if hosts[1:] else "Then the"
         effects += [f"{then} control plane restarts.", DATA_KEPT]
         variables = {"sources": sources or [hosts[0]], "snapshot": "" if sources else str(snapshot)}
         heads = tuple(each.name for each in record.control_plane if each.name in cluster.probed)

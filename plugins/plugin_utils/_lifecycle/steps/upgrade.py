@@ -59,7 +59,9 @@ class Upgrade(Upgrading):
         variables: dict[str, object] = {**VARIABLES}
         if not losses(len(cluster.etcd)):
             variables |= _PAUSE
-            effects.append("Each drain waits a minute: the controller manager restarts with etcd.")
+            effects.append(
+                "Each drain is delayed by a minute, because the controller manager restarts when etcd does."
+            )
         yield cls((), "upgrade_cluster", variables, {}, tuple(effects), only_heads, loses)
 
     @property

@@ -95,7 +95,7 @@ TABLE = (
     Known(
         r"is not in the sudoers file|may not run sudo",
         "The SSH user is not allowed to use sudo.",
-        "Grant it sudo. k8n.cluster.prepare does that with prepare_passwordless_sudo=true and either"
+        "Grant the user sudo access. k8n.cluster.prepare does that with prepare_passwordless_sudo=true and either"
         " prepare_grant_via=root_login, or prepare_grant_via=su and prepare_su_password.",
     ),
     Known(

@@ -131,8 +131,8 @@ TABLE = (
     Known(
         r"field is immutable",
         "The manifest changes an immutable field of an existing object.",
-        "Restore the previous setting, or delete the object so that Kubespray recreates it. Deleting it"
-        " interrupts what it provides.",
+        "Restore the previous setting, or delete the object so that Kubespray recreates it. Deleting the"
+        " object can interrupt service.",
         path=_ROLES,
     ),
 )

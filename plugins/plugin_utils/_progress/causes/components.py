@@ -59,7 +59,7 @@ TABLE = (
         r"Job for etcd(-events)?\.service failed|Unable to (re)?start service etcd",
         "etcd did not start.",
         Fix(
-            "Read its log. A member also fails to start if it cannot reach a quorum on port 2380.",
+            "Read the etcd log. A member also fails to start if it cannot reach a quorum on port 2380.",
             [journal("'etcd*'")],
         ),
     ),
@@ -68,7 +68,7 @@ TABLE = (
         r"|crio)\.sock.*(connection refused|no such file|deadline exceeded)",
         "The container runtime is not running.",
         Fix(
-            "Read its log.",
+            "Read the container runtime's log.",
             [on_host("journalctl -u containerd -u crio -u docker -u cri-dockerd -n 50 --no-pager")],
         ),
     ),
@@ -77,7 +77,7 @@ TABLE = (
         r"|Failed to) (re)?start (service )?kubelet|Job for kubelet\.service failed",
         "The kubelet did not start or is unhealthy.",
         Fix(
-            "Read its log. Common causes are enabled swap and a wrong cgroup driver.",
+            "Read the kubelet log. Common causes are enabled swap and a wrong cgroup driver.",
             [journal("kubelet")],
         ),
     ),
@@ -185,7 +185,7 @@ TABLE = (
         "",
         "The Cilium pods did not become ready.",
         Fix(
-            "Read their events and logs.",
+            "Read the pods' events and logs.",
             [
                 on_control_plane("kubectl -n kube-system describe pods -l k8s-app=cilium"),
                 on_control_plane(
@@ -199,7 +199,7 @@ TABLE = (
         "",
         "The kube-router pods did not become ready.",
         Fix(
-            "Read their events and logs.",
+            "Read the pods' events and logs.",
             [
                 on_control_plane("kubectl -n kube-system describe pods -l k8s-app=kube-router"),
                 on_control_plane(
@@ -229,7 +229,7 @@ TABLE = (
     ),
     Known(
         r"error execution phase",
-        "kubeadm failed in the phase named above. The cause is not a known one.",
+        "kubeadm failed in the phase named above. The error does not match a known cause.",
         "Read kubeadm's error above.",
     ),
 )

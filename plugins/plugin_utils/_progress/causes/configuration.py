@@ -25,7 +25,7 @@ TABLE = (
     Known(
         r"Python netaddr is not present|requires? (that )?python'?s? ?netaddr"
         r"|Failed to import the required Python library \(netaddr\)",
-        "The Python that runs Ansible has no netaddr.",
+        "netaddr is not installed for the Python that runs Ansible.",
         Fix(
             "Install it in Ansible's virtual environment.",
             [on_control_node("python3 -m pip install netaddr")],

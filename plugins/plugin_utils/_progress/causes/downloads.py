@@ -94,7 +94,7 @@ TABLE = (
     ),
     Known(
         r"HTTP Error 5\d\d|Internal Server Error|Bad Gateway|Service Unavailable|Gateway Time-?out",
-        "The server or a proxy reported an error of its own (HTTP 5xx).",
+        "The server or a proxy reported a server error (HTTP 5xx).",
         "Retry later. If it is your mirror or proxy, read its log.",
     ),
     Known(

@@ -52,7 +52,7 @@ TABLE = (
     Known(
         r"python\S*: (No such file|not found|command not found)|interpreter.*(not found|was not found)"
         r"|No python interpreters found",
-        "The host has no Python where Ansible looks for it.",
+        "Ansible cannot find a Python interpreter on the host.",
         Fix(
             "Install Python, or correct ansible_python_interpreter.",
             [playbook("prepare", purpose="To install it")],
@@ -91,7 +91,7 @@ TABLE = (
     Known(
         r"dpkg was interrupted",
         "An earlier package installation was interrupted.",
-        Fix("Complete it.", [on_host("dpkg --configure -a")]),
+        Fix("Finish the interrupted installation.", [on_host("dpkg --configure -a")]),
     ),
     Known(
         r"Release file .* is not valid yet",

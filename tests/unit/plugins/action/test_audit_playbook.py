@@ -123,7 +123,7 @@ def test_no_fact_of_a_host_says_what_is_audited(hostile: Site) -> None:
 @pytest.mark.parametrize(
     ("playbook", "said"),
     [
-        ("plan", "No API server has listed the nodes, so nothing can be planned."),
+        ("plan", "Cannot create a plan: no API server returned the node list."),
         # Which only an apply refuses.
         ("apply", "A plan covers the whole cluster. Remove --limit."),
     ],

@@ -69,7 +69,8 @@ def test_the_report_is_that_of_one_run_though_a_machine_is_lost(folder: Path) ->
         "- Run the same command again to run the missing batches." in output
     )
     assert (
-        "- Batch 2 has no report of n1.\nRun on the control node:\n  ansible-playbook -i " in output
+        "- Batch 2 has no report for n1.\nRun on the control node:\n  ansible-playbook -i "
+        in output
     )
 
 

@@ -99,9 +99,10 @@ def test_the_merged_report_is_that_of_one_run(folder: Path) -> None:
     code, output = play(folder, "merge", k8n_checks=blocking)
     assert code == 2
     assert (
-        "- Batch 2 has no report of n1.\nRun on the control node:\n  ansible-playbook -i " in output
+        "- Batch 2 has no report for n1.\nRun on the control node:\n  ansible-playbook -i "
+        in output
     )
-    assert "Left out of this run: n1; nothing is known of it, nor of its connections." in output
+    assert "Left out of this run: n1; this host and its connections were not checked." in output
     assert (
         "Some hosts were not checked. The missing batches and their commands are listed above the report"
         in output
@@ -146,7 +147,8 @@ def test_a_merged_verify_is_that_of_one_run(folder: Path) -> None:
     code, output = play(folder, "merge")
     assert code == 2
     assert (
-        "- Batch 1 has no report of cp.\nRun on the control node:\n  ansible-playbook -i " in output
+        "- Batch 1 has no report for cp.\nRun on the control node:\n  ansible-playbook -i "
+        in output
     )
     left = json.loads((folder / "reports/verify.json").read_text())["left_out"]
     assert left == ["cp"]

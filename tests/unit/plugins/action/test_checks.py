@@ -323,7 +323,7 @@ def test_ssh_latency_without_a_shell(make, monkeypatch):
     result = make(ssh_latency, {"fail": False}).run(None, {"inventory_hostname": "n1"})
 
     assert [problem["id"] for problem in result["problems"]] == ["probe_failed"]
-    assert "The SSH user server is accepted" in result["problems"][0]["message"]
+    assert "The SSH user server can log in" in result["problems"][0]["message"]
 
 
 def test_ssh_latency_of_an_unreachable_host(make, monkeypatch):

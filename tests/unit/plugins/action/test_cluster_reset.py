@@ -73,4 +73,7 @@ def test_hosts_that_are_not_of_the_recorded_cluster_are_named_before_anything_go
         "Not reset, because no longer in the inventory: gone. These hosts keep running unmanaged. To reset them too, "
         "add them to the inventory first." in said
     )
-    assert "Reset as well, though never verified as part of this cluster: new." in said
+    assert (
+        "These hosts are also reset, although they were never verified as part of this cluster: new."
+        in said
+    )

@@ -172,7 +172,7 @@ def test_a_command_is_judged_by_what_it_did_on_the_host(gates: dict[str, dict[st
 def test_what_cannot_be_known_says_why(gates: dict[str, dict[str, Any]]) -> None:
     [unknown] = gates["stop_if_changed"]["unknown"]
     assert unknown["reason"] == (
-        "it depends on what Kubespray does in 'Change something' at roles/validate/tasks/main.yml:26: "
+        "it depends on the result of the Kubespray task 'Change something' at roles/validate/tasks/main.yml:26: "
         "it runs command on the host, which the audit cannot simulate"
     )
 

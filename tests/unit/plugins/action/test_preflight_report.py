@@ -115,7 +115,7 @@ def test_a_cluster_directory_gets_its_reports(play: Play, tmp_path: Path) -> Non
         "PREFLIGHT: 2 of 2 hosts without findings.\n"
         "Checks: 2 passed.\n"
         "1 check switched off: swap_on.\n"
-        "Left out of this run: n3; nothing is known of it, nor of its connections.\n"
+        "Left out of this run: n3; this host and its connections were not checked.\n"
         "The whole report: reports/preflight.html\n"
     ) in output
     written: dict[str, Any] = json.loads((tmp_path / "reports" / "preflight.json").read_text())

@@ -55,16 +55,18 @@ def kubespray_inside(directory: Path) -> None:
 def test_without_a_terminal_it_says_which_variable_decides(tmp_path: Path) -> None:
     done = up(tmp_path)
     assert done.returncode == 2, done.stdout
-    assert "k8n_nodes: nothing is given, and there is no cluster.k8n.yml yet" in done.stdout
+    assert "k8n_nodes: not set, and cluster.k8n.yml does not exist yet" in done.stdout
     done = up(tmp_path, "-e", "k8n_nodes=10.1.1.2", "-i", "hosts.ini", "-e", "k8n_nods=x")
-    assert "- -i hosts.ini: k8n.cluster.up makes the inventory, in k8n_dir." in done.stdout.replace(
-        f"{tmp_path}/", ""
+    assert (
+        "- -i hosts.ini: k8n.cluster.up creates its own inventory in k8n_dir."
+        in done.stdout.replace(f"{tmp_path}/", "")
     )
     assert "- k8n_nods: nothing reads this variable; did you mean k8n_nodes?" in done.stdout
     done = up(tmp_path, "-e", "k8n_nodes=10.1.1.2")
     assert (
-        "No Kubespray is installed here. Give kubespray_version=v2.31.0, or another tag, branch or path of a checkout, "
-        f"and it is installed into {tmp_path}/cluster, with its dependencies." in done.stdout
+        "Kubespray is not installed. Set kubespray_version=v2.31.0 (or another tag, branch or "
+        "checkout path) to install "
+        f"it into {tmp_path}/cluster with its dependencies." in done.stdout
     )
     assert not (tmp_path / "cluster").exists()
 
@@ -74,8 +76,8 @@ def test_hosts_without_a_key_end_it_before_anything_is_written(tmp_path: Path) -
     done = up(tmp_path, "-e", "k8n_nodes=10.1.1.2-3")
     assert done.returncode == 2
     assert (
-        "SSH knows no key of 2 hosts (node-10-1-1-2, node-10-1-1-3), so Ansible cannot connect. Give "
-        "k8n_known_hosts=FILE with their keys, or k8n_trust_host_keys=true" in done.stdout
+        "No SSH host key is known for 2 hosts (node-10-1-1-2, node-10-1-1-3), so Ansible cannot connect. Set "
+        "k8n_known_hosts=FILE to supply their keys, or k8n_trust_host_keys=true" in done.stdout
     )
     assert not (tmp_path / "cluster" / "site.yml").exists()
 
@@ -122,9 +124,7 @@ def test_a_host_that_is_not_named_any_more_ends_it(tmp_path: Path) -> None:
         up(tmp_path, "-e", "k8n_nodes=10.1.1.2-3", "-e", "k8n_known_hosts=keys").stdout
     )
     done = up(tmp_path, "-e", "k8n_nodes=10.1.1.2")
-    assert "k8n_nodes has fewer machines than cluster.k8n.yml had: without node-10-1-1-3." in (
-        done.stdout
-    )
+    assert "k8n_nodes omits hosts that are in cluster.k8n.yml: node-10-1-1-3." in (done.stdout)
     assert (
         "For another cluster, set a different k8n_dir. If this cluster was never deployed,"
         in done.stdout
@@ -143,9 +143,7 @@ def test_a_host_that_the_users_own_inventory_has_not_ends_it(tmp_path: Path) -> 
     (directory / "cluster.k8n.yml").write_text("plugin: k8n.cluster.ip_list\nnodes: 10.1.1.2\n")
     given = ("-e", "k8n_nodes=10.1.1.2-3", "-e", "k8n_known_hosts=keys")
     done = up(tmp_path, *given)
-    assert (
-        "- k8n_nodes lists machines that are not in cluster.k8n.yml: node-10-1-1-3." in done.stdout
-    )
+    assert "- k8n_nodes lists hosts that are not in cluster.k8n.yml: node-10-1-1-3." in done.stdout
     assert "with its own status" not in done.stdout
     # It may be overwritten, with wishes; and an even number of members is accepted where it is waived.
     even = ("-e", '{"k8n_waivers": ["even_etcd"], "k8n_etcd": 2}')

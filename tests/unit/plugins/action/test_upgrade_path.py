@@ -57,7 +57,7 @@ def test_the_way_from_2_29_to_2_31(tmp_path: Path) -> None:
     plain = " ".join(said.split())
     assert "Every member must first run 3.5.26 or newer; v2.30." in plain
     assert (
-        "apiserver_loadbalancer_domain_name ('lb-apiserver.kubernetes.local', then 'localhost')"
+        "apiserver_loadbalancer_domain_name (from 'lb-apiserver.kubernetes.local' to 'localhost')"
         in plain
     )
     assert (

@@ -51,7 +51,7 @@ def test_an_unknown_ansible_is_left_as_it_is(
 ) -> None:
     monkeypatch.setattr(owner, name, lambda self, iterator, play_context: self._queue_task())
     warning = (
-        "The callback k8n.cluster.grouped_forks does not know ansible-core 2.99.0 and does nothing:"
+        "The callback k8n.cluster.grouped_forks does not support ansible-core 2.99.0 and is disabled:"
         f" {owner.__module__}:{owner.__name__}.{name} changed. The run is slower; its results are the same."
     )
     assert enabled(monkeypatch) == ([warning], 0)

@@ -53,7 +53,7 @@ def test_an_unknown_ansible_is_left_as_it_is(monkeypatch: pytest.MonkeyPatch) ->
     calls = Calls()
     monkeypatch.setattr(Jinja2Loader, "all", lambda self, kind=None: calls.append(kind))
     assert two_tasks(monkeypatch) == [
-        "The callback k8n.cluster.loaded_filters does not know ansible-core 2.99.0 and does nothing:"
+        "The callback k8n.cluster.loaded_filters does not support ansible-core 2.99.0 and is disabled:"
         " ansible.plugins.loader:Jinja2Loader.all changed. The run is slower; its results are the same."
     ]
     assert calls == []

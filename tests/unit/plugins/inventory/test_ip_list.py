@@ -292,7 +292,7 @@ def test_an_expression_that_fails_is_skipped(tmp_path: Path) -> None:
         ),
         (
             "nodes: 10.1.1.1-4\ngroups: {etcd: true}",
-            "groups, etcd: this group is filled by etcd alone; choose another name",
+            "groups, etcd: this group is reserved for the hosts selected by etcd; choose another name",
         ),
         (
             "nodes: [10.1.1.1, 7]\netcd: 2\nworkerz: all",
@@ -300,10 +300,10 @@ def test_an_expression_that_fails_is_skipped(tmp_path: Path) -> None:
             "  1. workerz: there is no such option; did you mean workers?\n"
             "  2. nodes, item 2: this is a number (7); expected a string such as 10.10.1.2, or a"
             " mapping\n"
-            "  3. etcd: 2 etcd members are an even number: the majority is 2, so they survive the"
-            " loss of 0; 1 with a majority of 1 survives the loss of 0 just as well. The extra member adds no safety, "
-            "and a network split into two halves of 1 stops both; write"
-            " etcd: 1, or allow_even_etcd: true (or a waiver of even_etcd in k8n_waivers) if you must",
+            "  3. etcd: 2 etcd members are an even number: quorum is 2, so they survive the"
+            " loss of 0; 1 with a quorum of 1 survives the loss of 0 just as well. The extra member adds no fault "
+            "tolerance, and a network partition into two halves of 1 stops etcd; write"
+            " etcd: 1, or allow_even_etcd: true (or a waiver of even_etcd in k8n_waivers) to keep an even count",
         ),
     ],
 )
@@ -344,8 +344,8 @@ BOMB = "".join(
         ("nodes: [{ip: 10.1.1.1, colour: *j}]", "nodes, item 1: 'colour' is not a supported key"),
         (
             "nodes: [{ip: 10.1.1.1, vars: {x: *j}}]",
-            "nodes, item 1, vars: more than 1000000 values, after expanding YAML aliases (*NAME); expected "
-            "valid host variable values",
+            "nodes, item 1, vars: the host variables contain more than 1000000 values, after expanding YAML "
+            "aliases (*NAME), which is not supported",
         ),
         ("etcd: *j", "etcd, item 1: this is a list ([[[[[[[["),
         ("layout: *j", "layout: [[[[[[[[["),
@@ -420,7 +420,7 @@ def test_the_user_sees_each_mistake_on_a_line_of_its_own(tmp_path: Path, ansible
         "Cannot build the inventory from test.k8n.yml: 3 errors:\n"
         "  1. workerz: there is no such option; did you mean workers?\n"
         "  2. nodes, item 2: 'x' is a name without an address; write for example x,10.10.1.2\n"
-        "  3. nodes, item 3: 10.1.1.1 is the address of the host at nodes, item 1 already; keep one"
+        "  3. nodes, item 3: 10.1.1.1 is already the address of the host at nodes, item 1; keep one"
         " of the two\n"
     ) in result.stderr
     assert "Traceback" not in result.stderr

@@ -256,7 +256,7 @@ def test_an_unknown_ansible_is_left_as_it_is(monkeypatch: pytest.MonkeyPatch) ->
     Variables()
     assert manager.clean_facts is before
     assert warnings == [
-        "The callback k8n.cluster.cleaned_facts does not know ansible-core 2.99.0 and does nothing:"
+        "The callback k8n.cluster.cleaned_facts does not support ansible-core 2.99.0 and is disabled:"
         " ansible.vars.manager:clean_facts changed. The run is slower; its results are the same."
     ]
 

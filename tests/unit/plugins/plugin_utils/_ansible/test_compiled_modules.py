@@ -41,7 +41,7 @@ def test_an_unknown_wrapper_is_left_as_it_is(
     compiled_modules.enable()
     assert getattr(module_common, WRAPPER) == wrapper
     assert warnings == [
-        "The callback k8n.cluster.compiled_modules does not know ansible-core 2.99.0 and does nothing:"
+        "The callback k8n.cluster.compiled_modules does not support ansible-core 2.99.0 and is disabled:"
         " the wrapper of modules changed. The run is slower; its results are the same."
     ]
 

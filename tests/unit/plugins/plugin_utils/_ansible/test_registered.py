@@ -55,7 +55,8 @@ def test_a_name_that_no_host_has() -> None:
         of_hosts("prob", TASK)
 
     assert str(raised.value) == (
-        "is 'prob', which no host has, and must be a dictionary, or the name of a registered variable that holds one"
+        "is 'prob', but no host has that variable; it must be a dictionary, or the name of a "
+        "registered variable that holds one"
     )
 
 

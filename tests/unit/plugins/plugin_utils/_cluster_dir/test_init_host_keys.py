@@ -106,9 +106,9 @@ def test_trust_on_first_use(path):
         "\n"
         "If the SSH port or address differs, set ansible_port or ansible_host for the host in cluster.k8n.yml,\n"
         "group_vars or host_vars. For hosts behind a jump host, add this option to cluster.k8n.yml:\n"
-        "bastion: user@address. Your ssh must be able to log in there without a prompt.\n"
+        "bastion: user@address. SSH login to the jump host must work without a prompt.\n"
         "Otherwise, collect the keys manually and pass -e k8n_known_hosts=keys.\n"
-        "With your jump host as JUMPHOST, run on the control node:\n"
+        "With JUMPHOST replaced by your jump host, run on the control node:\n"
         "  ssh JUMPHOST ssh-keyscan -t ed25519 -p 22 10.1.1.3 >> keys"
     )
 
@@ -189,7 +189,7 @@ def test_a_revoked_key(path):
     with pytest.raises(InitError) as raised:
         find(path, [N1], True, None, Network(n1=[ED1]))
     assert raised.value.mistakes == (
-        f"n1 (10.1.1.1) shows a key that {path} revokes: {ED1.fingerprint}.",
+        f"n1 (10.1.1.1) presents a host key that is revoked in {path}: {ED1.fingerprint}.",
     )
 
 

@@ -129,9 +129,9 @@ def test_what_the_user_changed_is_left_alone_and_named(prod, kubespray):
         "group_vars/all/all.yml             yours: you changed it; Kubespray 2.31.0's differs (+1 -1 lines)\n"
         "group_vars/k8s_cluster/addons.yml  yours: you deleted it\n"
         "\n"
-        "Your files are left alone. --check --diff shows what init would write in their place;\n"
+        "Your edited files were kept. --check --diff shows the version that init would write;\n"
         "-e init_overwrite=group_vars/all/all.yml\n"
-        "writes it and keeps yours as FILE.DATE~."
+        "writes that version and backs up yours as FILE.DATE~."
     )
     difference = [step for step in made.steps if step.news]
     assert report.difference(difference[0]) == (
@@ -176,7 +176,7 @@ def test_a_file_that_was_there_first(prod, kubespray):
 
     assert (kinds["ansible.cfg"], kinds["cluster.k8n.yml"]) == ("yours", "same")
     assert (prod / "ansible.cfg").read_text() == "forks = 1\n"
-    assert "it was there before; what init writes now differs" in report.files(
+    assert "not created by init; the generated version differs" in report.files(
         prod, made.steps, "2.31.0", check=False
     )
 
@@ -223,7 +223,7 @@ def test_nothing_is_written_behind_a_symbolic_link(prod, kubespray, tmp_path):
     with pytest.raises(InitError) as raised:
         init(prod, new, overwrite=[ALL])
     assert raised.value.mistakes == (
-        f"init_overwrite: {ALL} is or lies behind a symbolic link; replace that by hand first.",
+        f"init_overwrite: {ALL} is a symbolic link or is under one; replace the link manually first.",
     )
 
 
@@ -276,7 +276,8 @@ def test_an_error_leaves_no_half_made_directory(prod, kubespray, monkeypatch):
     with pytest.raises(InitError) as raised:
         init(prod / "deeper", kubespray())
     assert raised.value.mistakes == (
-        f"{prod}/deeper/ansible.cfg: No space left on device. Nothing was changed; fix that and run it again.",
+        f"{prod}/deeper/ansible.cfg: No space left on device. Nothing was changed; fix the error and "
+        "run the command again.",
     )
     assert not prod.exists()
 
@@ -288,7 +289,7 @@ def test_a_damaged_record(prod, kubespray):
         init(prod, kubespray())
     assert str(raised.value).startswith(f"- {prod}/.k8n/init.json cannot be read: it is truncated")
     assert str(raised.value).endswith(
-        "delete it; every file that differs from what init writes then counts as yours and is left alone."
+        "delete it; init then treats files that differ from its own output as your edits, and keeps them."
     )
 
 

@@ -59,13 +59,15 @@ def test_entries(given, entries):
     [
         (
             "db1,10.10.3.3",
-            "- k8n_nodes: 'db1' is not an address. In a string, a comma separates nodes; a host with its own name is "
-            'an item of a list, name,ip, such as -e \'{"k8n_nodes": ["db1,10.10.3.3"]}\'.',
+            "- k8n_nodes: 'db1' is not an address. In a string, a comma separates nodes; to name a "
+            "host, pass name,ip as "
+            'a list item, such as -e \'{"k8n_nodes": ["db1,10.10.3.3"]}\'.',
         ),
         (
             "db1.example.com,10.10.3.3",
-            "- k8n_nodes: 'db1.example.com' is not an address. In a string, a comma separates nodes; a host with its "
-            'own name is an item of a list, name,ip, such as -e \'{"k8n_nodes": ["db1,10.10.3.3"]}\'.',
+            "- k8n_nodes: 'db1.example.com' is not an address. In a string, a comma separates nodes; "
+            "to name a host, pass name,ip "
+            'as a list item, such as -e \'{"k8n_nodes": ["db1,10.10.3.3"]}\'.',
         ),
         (
             "10.10.1.2,192.168.1.2 10.10.1.3",
@@ -147,13 +149,13 @@ def test_a_machine_that_is_left_out_is_named() -> None:
 
     assert nodes.dropped(some(1, 2, 3), some(3, 1, 2, 4)) == ""
     assert nodes.dropped(some(1, 2, 3), some(1, 3)) == (
-        "k8n_nodes has fewer machines than cluster.k8n.yml had: without n2. Kubespray does not remove a node that is "
-        "only taken out of the inventory. If one is in the cluster, put it back and remove it first.\n"
+        "k8n_nodes omits hosts that are in cluster.k8n.yml: n2. Kubespray does not remove a node that is "
+        "only deleted from the inventory. If a host is still in the cluster, list it again and remove its node first.\n"
         "In the cluster directory, run on the control node:\n"
         "  ansible-playbook k8n.cluster.kubespray -b -e k8n_playbook=remove_node -e node=n2"
     )
     many = nodes.dropped(some(*range(1, 9)), some(1))
-    assert "without n2, n3, n4, n5, n6 and 2 more." in many
+    assert "cluster.k8n.yml: n2, n3, n4, n5, n6 and 2 more." in many
     # Another name for the same machine drops nothing.
     assert nodes.dropped([nodes.Target("old", "10.1.1.1")], some(1)) == ""
 
@@ -172,7 +174,7 @@ def test_a_machine_is_the_same_by_another_way_to_it() -> None:
         nodes.target(f"n{number}", {"ip": f"10.1.1.{number}", "ansible_host": "192.0.2.1"})
         for number in (1, 2)
     ]
-    assert "without n2." in nodes.dropped(both, both[:1])
+    assert "cluster.k8n.yml: n2." in nodes.dropped(both, both[:1])
 
 
 def test_a_name_that_another_inventory_of_the_directory_has() -> None:
@@ -187,8 +189,8 @@ def test_a_name_that_another_inventory_of_the_directory_has() -> None:
 
     assert nodes.renamed(new(n1=1, n3=3, other=4), there, "hosts.yaml") == ""
     assert nodes.renamed(new(n1=1, b=2, c=3), there, "hosts.yaml") == (
-        "k8n_nodes: hosts.yaml, which is in the directory, calls 10.1.1.2 n2, and cluster.k8n.yml would call it b (1 "
-        "more like this). A node of a running cluster cannot be renamed. Give the names, as items of a list, -e "
+        "k8n_nodes: hosts.yaml in this directory gives 10.1.1.2 the name n2, but cluster.k8n.yml would name it b (1 "
+        "more like this). A node of a running cluster cannot be renamed. Pass the existing names as list items, -e "
         '\'{"k8n_nodes": ["n2,10.1.1.2"]}\', or continue with -i hosts.yaml and without init; if that cluster is '
         "gone, delete hosts.yaml."
     )
@@ -199,6 +201,6 @@ def test_what_an_inventory_of_the_user_has_not() -> None:
     given = [nodes.target(f"n{number}", {"ip": f"10.1.1.{number}"}) for number in (1, 2)]
     assert nodes.ignored(given[:1], there) == nodes.ignored([], there) == ""
     assert nodes.ignored(given, there) == (
-        "k8n_nodes lists machines that are not in cluster.k8n.yml: n2. init does not overwrite your edits: add them "
+        "k8n_nodes lists hosts that are not in cluster.k8n.yml: n2. init does not overwrite your edits: add them "
         "to that file, or set init_overwrite=cluster.k8n.yml, which keeps a backup of yours."
     )

@@ -21,8 +21,8 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import coll
 
 PUBLIC = collection.SOURCE
 HOW = (
-    "Give kubespray_version=TAG (such as kubespray_version=v2.31.0) or kubespray_version=PATH of a checkout of "
-    "Kubespray, or run k8n.cluster.controller first."
+    "Set kubespray_version=TAG (such as kubespray_version=v2.31.0) or kubespray_version=PATH (a "
+    "Kubespray checkout), or run k8n.cluster.controller first."
 )
 
 
@@ -66,7 +66,7 @@ def test_a_commit_that_the_version_must_be(controlled, empty, kubespray):
     with pytest.raises(InitError) as raised:
         choose(f"v2.30.0@{commit}", "", controlled, None)
     assert raised.value.mistakes == (
-        f"kubespray_version: the Kubespray in this directory is the commit of a folder, and not {commit}. Run "
+        f"kubespray_version: the Kubespray in this directory is a local copy, not {commit}. Run "
         "k8n.cluster.controller with this kubespray_version first.",
     )
     here = kubespray("2.30.0").parent
@@ -114,17 +114,19 @@ def test_urls(empty, url):
 @pytest.mark.parametrize(
     ("version", "source", "message"),
     [
-        ("", "", f"kubespray_version: no Kubespray is installed here. {HOW}"),
+        ("", "", f"kubespray_version: Kubespray is not installed. {HOW}"),
         (
             "/nonexistent/k",
             "",
-            "kubespray_version: there is no directory /nonexistent/k; an installed collection has no sample either. "
+            "kubespray_version: there is no directory /nonexistent/k; an installed collection does "
+            "not include the sample inventory. "
             + HOW,
         ),
         (
             "/",
             "",
-            "kubespray_version: / has no inventory/sample/group_vars; an installed collection has no sample either. "
+            "kubespray_version: / has no inventory/sample/group_vars; an installed collection does "
+            "not include the sample inventory. "
             + HOW,
         ),
         ("-x", "", f"kubespray_version: '-x' is not the name of a tag or branch. {HOW}"),
@@ -168,5 +170,7 @@ def test_both_mistakes_at_once(empty):
 
 
 def test_a_damaged_installation_says_what_is_wrong(empty, tmp_path):
-    with pytest.raises(InitError, match=re.escape(f"Cannot read {tmp_path}/none/meta/runtime.yml")):
+    with pytest.raises(
+        InitError, match=re.escape(f"Kubespray file {tmp_path}/none/meta/runtime.yml")
+    ):
         choose("", "", empty, Path(tmp_path / "none"))

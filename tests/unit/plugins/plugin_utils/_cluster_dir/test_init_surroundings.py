@@ -32,8 +32,8 @@ def test_home(monkeypatch, tmp_path):
     [
         (
             " ",
-            "k8n_dir: nothing is given; name the directory, such as -e k8n_dir=prod, or -e k8n_dir=. for the one that "
-            "you are in.",
+            "k8n_dir: not set; specify the cluster directory, such as -e k8n_dir=prod, or -e k8n_dir=. for the current "
+            "directory.",
         ),
         (
             "/etc/hostname/prod",
@@ -41,11 +41,11 @@ def test_home(monkeypatch, tmp_path):
         ),
         (
             "/x/{{ y }}",
-            "k8n_dir: '/x/{{ y }}' holds '{', which ansible.cfg cannot hold in a path; choose another name.",
+            "k8n_dir: '/x/{{ y }}' contains '{', which ansible.cfg does not allow in a path; choose another name.",
         ),
         (
             "/x/50%",
-            "k8n_dir: '/x/50%' holds '%', which ansible.cfg cannot hold in a path; choose another name.",
+            "k8n_dir: '/x/50%' contains '%', which ansible.cfg does not allow in a path; choose another name.",
         ),
         ("~nosuchuser/prod", "k8n_dir: ~nosuchuser/prod: there is no such user."),
         (
@@ -65,8 +65,8 @@ def test_the_root_directory_is_nobodys_wish(given):
     with pytest.raises(InitError) as raised:
         directory.resolve(given)
     assert raised.value.mistakes == (
-        f"k8n_dir is {given!r}, which is the root directory; a variable of the shell in it was probably empty. Name a "
-        "directory below it, such as /srv/prod.",
+        f"k8n_dir is {given!r}, which is the root directory; a shell variable in the path was probably empty. "
+        "Specify a subdirectory, such as /srv/prod.",
     )
 
 
@@ -77,8 +77,8 @@ def test_none_is_made_inside_another(tmp_path, monkeypatch):
     with pytest.raises(InitError) as raised:
         directory.resolve("prod")
     assert raised.value.mistakes == (
-        f"k8n_dir: {tmp_path} is a cluster directory, and {tmp_path}/prod would be nested inside it. Give -e "
-        "k8n_dir=. for the one that you are in, or a path outside of it.",
+        f"k8n_dir: {tmp_path} is a cluster directory, and {tmp_path}/prod would be nested inside it. Use -e "
+        "k8n_dir=. for the current directory, or a path outside it.",
     )
     assert directory.resolve(".") == tmp_path
 
@@ -88,7 +88,7 @@ def test_a_directory_whose_ansible_cfg_would_not_be_read(tmp_path):
     with pytest.raises(InitError) as raised:
         directory.resolve(str(tmp_path))
     assert raised.value.mistakes == (
-        f"k8n_dir: everyone may write into {tmp_path}: its mode is 0777, so the files in it can be replaced."
+        f"k8n_dir: all users may write to {tmp_path}: its mode is 0777, so the files in it can be replaced."
         f"\nRun on the control node:\n  chmod o-w {tmp_path}",
     )
 
@@ -102,7 +102,7 @@ def test_a_directory_that_another_user_has_made(closed, tmp_path, monkeypatch):
     with pytest.raises(InitError) as raised:
         directory.resolve(str(tmp_path))
     assert raised.value.mistakes == (
-        f"k8n_dir: permission denied for {folder}; another user or a run with sudo may have created it. Work as its "
+        f"k8n_dir: permission denied for {folder}; another user or a run with sudo may have created it. Run as its "
         "owner, or choose another directory.",
     )
 
@@ -116,8 +116,8 @@ def test_a_run_in_one_cluster_directory_with_the_configuration_of_another(tmp_pa
             (folder / ".k8n" / "init.json").touch()
     config = str(there / "ansible.cfg")
     said = (
-        f"This would work on the cluster of {there}, and not on that of {here}: ANSIBLE_CONFIG is {config}, set by "
-        "that directory's activate script. Run first: "
+        f"This command would act on the cluster in {there} instead of the one in {here}: ANSIBLE_CONFIG is "
+        f"{config}, set by that directory's activate script. Run first: "
     )
     export = f"export ANSIBLE_CONFIG={here}/ansible.cfg"
     assert directory.mixed_up(config, ["k8n.cluster.reset"], here) == [said + export]
@@ -153,14 +153,14 @@ def test_no_ara(tmp_path, python):
     with pytest.raises(InitError) as raised:
         ara.callback_plugins(tmp_path, python)
     assert raised.value.mistakes == (
-        f"k8n_ara: {python} has no ARA. Run k8n.cluster.controller with k8n_ara=true, or install it with pip."
-        f"\nRun on the control node:\n  {python} -m pip install 'ara[server]'",
+        f"k8n_ara: ARA is not installed for {python}. Run k8n.cluster.controller with k8n_ara=true, or install it "
+        f"with pip.\nRun on the control node:\n  {python} -m pip install 'ara[server]'",
     )
 
 
 def test_the_last_lines():
     assert report.closing(Path("/a b/prod"), 1, [], {}, ara=False) == (
-        "/a b/prod is the directory of a cluster of 1 host: look at cluster.k8n.yml and group_vars. Then:\n"
+        "/a b/prod is the cluster directory for 1 host: review cluster.k8n.yml and group_vars. Then:\n"
         "  cd '/a b/prod'\n"
         "  ansible-playbook k8n.cluster.preflight\n"
         "  ansible-playbook site.yml -b        # with -K if sudo asks for a password"

@@ -27,10 +27,10 @@ def test_the_directory_is_the_given_one_or_the_one_around_or_a_new_one(tmp_path)
 def test_what_of_the_command_line_cannot_be_meant():
     assert up.mistakes((), None) == []
     assert up.mistakes(("a.ini", "b.ini"), "node1") == [
-        "-i a.ini -i b.ini: k8n.cluster.up makes the inventory, in k8n_dir. Leave -i out, or run k8n.cluster.deploy "
-        "with the inventory that you have.",
-        "--limit node1: k8n.cluster.up covers the whole cluster. For some of its hosts run site.yml in the cluster "
-        "directory, with --limit.",
+        "-i a.ini -i b.ini: k8n.cluster.up creates its own inventory in k8n_dir. Omit -i, or run k8n.cluster.deploy "
+        "with your existing inventory.",
+        "--limit node1: k8n.cluster.up covers the whole cluster. To target specific hosts, run site.yml in the cluster "
+        "directory with --limit.",
     ]
 
 

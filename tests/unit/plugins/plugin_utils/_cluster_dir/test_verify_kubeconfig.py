@@ -129,13 +129,13 @@ def test_what_kubeadm_does_not_write_is_named_and_its_value_is_not(place: str, v
 @pytest.mark.parametrize(
     ("place", "value", "mistake"),
     [
-        ("apiVersion", "v2", "apiVersion and kind are not v1 and Config"),
-        ("kind", ["Config"], "apiVersion and kind are not v1 and Config"),
+        ("apiVersion", "v2", "expected apiVersion v1 and kind Config"),
+        ("kind", ["Config"], "expected apiVersion v1 and kind Config"),
         ("preferences", {"colors": True}, "preferences is not empty"),
-        ("users", [], "users[0] is not one mapping"),
-        ("users", [{}, {}], "users[0] is not one mapping"),
-        ("users", "x", "users[0] is not one mapping"),
-        ("users.user", None, "users[0].user is not one mapping"),
+        ("users", [], "users[0] is not a single mapping"),
+        ("users", [{}, {}], "users[0] is not a single mapping"),
+        ("users", "x", "users[0] is not a single mapping"),
+        ("users.user", None, "users[0].user is not a single mapping"),
         ("users.user", ..., "users[0].user is missing"),
         ("users.user.client-key-data", ..., "users[0].user.client-key-data is missing"),
         ("users.user.client-key-data", "S3CRET!", "users[0].user.client-key-data is not base64"),
@@ -166,14 +166,14 @@ def test_what_is_no_value_of_its_place(place: str, value: Any, mistake: str) -> 
 @pytest.mark.parametrize(
     ("text", "mistake"),
     [
-        ("", "it is not one mapping"),
-        ("[]", "it is not one mapping"),
+        ("", "it is not a single mapping"),
+        ("[]", "it is not a single mapping"),
         ("x: [", "it is not YAML"),
         ("x: !!python/object/apply:os.system [id]", "it is not YAML"),
         ("x: 2026-13-01", "it is not YAML"),
         (b"\xff\xfe", "it is not YAML"),
         ("[" * 50000, "it is not YAML"),
-        ("x" * 300000, "it has more than 256 KiB"),
+        ("x" * 300000, "it is larger than 256 KiB"),
         (
             "a: &a [x, x, x, x, x, x, x, x, x]\n"
             + "".join(

@@ -83,7 +83,7 @@ def test_one_that_everyone_may_write_into(home: Path, below: str) -> None:
     (home / "open").chmod(0o777)
 
     assert mistakes(home / "open" / below, "k8n_dir") == [
-        f"k8n_dir: everyone may write into {home}/open: its mode is 0777, so the files in it can be replaced."
+        f"k8n_dir: all users may write to {home}/open: its mode is 0777, so the files in it can be replaced."
         f"\nRun on the control node:\n  chmod o-w {home}/open"
     ]
 
@@ -100,8 +100,8 @@ def test_a_sticky_one_is_well_where_the_next_is_ones_own(
     assert len(mistakes(home / "tmp", "k8n_dir")) == 1
     owned(monkeypatch, home / "tmp" / "prod", OTHER)
     assert [text.split(": ")[1] for text in mistakes(home / "tmp" / "prod", "k8n_dir")] == [
-        "everyone may write into " + str(home / "tmp"),
-        f"{home}/tmp/prod belongs to other, who may write into it and replace what is kept there. Work as other, "
+        "all users may write to " + str(home / "tmp"),
+        f"{home}/tmp/prod belongs to other, who may write to it and replace its files. Run as other, "
         f"choose another directory, or change its owner.\nRun on the control node as root:\n  chown me {home}/tmp/prod",
     ]
 
@@ -114,7 +114,7 @@ def test_a_group(home: Path, monkeypatch: pytest.MonkeyPatch) -> None:
 
     owned(monkeypatch, home / "shared")
     assert mistakes(home / "shared" / "prod", "k8n_dir") == [
-        f"k8n_dir: other of the group staff may write into {home}/shared: its mode is 0770, so the files in it can "
+        f"k8n_dir: other in the group staff may write to {home}/shared: its mode is 0770, so the files in it can "
         "be replaced.\n"
         "Run on the control node:\n"
         f"  chmod g-w {home}/shared"

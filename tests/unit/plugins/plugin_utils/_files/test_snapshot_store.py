@@ -122,7 +122,7 @@ def test_only_the_right_key_opens_a_complete_encrypted_snapshot(tmp_path):
 
 def test_without_age_nothing_is_stored(tmp_path, monkeypatch):
     monkeypatch.setenv("PATH", str(tmp_path))
-    with pytest.raises(StoreError, match="Install the package age"):
+    with pytest.raises(StoreError, match="Install the age package"):
         stored(tmp_path, ["age1x"])
     assert not (tmp_path / "kept").exists()
 

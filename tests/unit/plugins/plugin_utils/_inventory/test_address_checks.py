@@ -55,10 +55,10 @@ def test_duplicates() -> None:
     )
     assert find_duplicates(hosts, mistakes) == {1, 3, 4, 6}
     assert found(mistakes) == (
-        "item 2: 10.1.1.1 is the address of the host at item 1 already; keep one of the two",
-        "item 4: 10.2.1.2 is the access address of the host at item 3 already; keep one of the two",
-        "item 5: 10.2.1.2 is the access address of the host at item 3 already; keep one of the two",
-        "item 7: 2001:db8::1 is the address of the host at item 6 already; keep one of the two",
+        "item 2: 10.1.1.1 is already the address of the host at item 1; keep one of the two",
+        "item 4: 10.2.1.2 is already the access address of the host at item 3; keep one of the two",
+        "item 5: 10.2.1.2 is already the access address of the host at item 3; keep one of the two",
+        "item 7: 2001:db8::1 is already the address of the host at item 6; keep one of the two",
     )
 
 
@@ -66,7 +66,7 @@ def test_overlapping_ranges_are_one_mistake() -> None:
     mistakes = Mistakes()
     assert find_duplicates(nodes("10.1.1.1-9", "10.1.1.5-20"), mistakes) == {9, 10, 11, 12, 13}
     assert found(mistakes) == (
-        "item 2: 10.1.1.5 is the address of the host at item 1 already; keep one of the two"
+        "item 2: 10.1.1.5 is already the address of the host at item 1; keep one of the two"
         " (4 more in this entry)",
     )
 
@@ -93,7 +93,7 @@ def test_hosts_in_no_zone() -> None:
     hosts = nodes("10.1.1.1", "10.2.1.1-3")
     assert locate(hosts, zones({"a": "10.1.0.0/16"}), mistakes) == ["a", "", "", ""]
     assert found(mistakes) == (
-        "item 2: 10.2.1.1 is in no network of zones; add its network to a zone"
+        "item 2: 10.2.1.1 is outside all networks listed in zones; add its network to a zone"
         " (2 more in this entry)",
     )
 

@@ -154,8 +154,8 @@ def test_dual_stack(build: Build) -> None:
 def test_a_family_in_common(build: Build) -> None:
     dual = {"ip": "10.1.1.2", "ip6": "2001:db8::2"}
     assert refusal(build, nodes=["10.1.1.1", dual, "2001:db8::1"]) == (
-        "nodes, item 3: 2001:db8::1 is the address of a host with IPv6 only, but 10.1.1.1 (nodes,"
-        " item 1) is one of a host with IPv4 only; all hosts must share an address family",
+        "nodes, item 3: 2001:db8::1 is an IPv6-only host, but 10.1.1.1 (nodes,"
+        " item 1) is an IPv4-only host; all hosts must share an address family",
     )
     assert build(nodes=["10.1.1.1", dual]).hosts
     assert build(nodes=[dual, "2001:db8::1"]).hosts
@@ -164,7 +164,7 @@ def test_a_family_in_common(build: Build) -> None:
 
 def test_a_long_name_is_a_mistake_with_its_place(build: Build) -> None:
     name = "x" * 64
-    wrong = "has 64 characters, but the name of a node has at most 63; write a shorter one"
+    wrong = "has 64 characters, but the limit for a node name is 63; shorten it"
     assert refusal(build, nodes=["10.1.1.1", f"{name},10.1.1.2"]) == (
         f"nodes, item 2: '{'x' * 59}... {wrong}",
     )
@@ -290,8 +290,8 @@ def test_one_machine_is_one_host(build: Build) -> None:
         local_connection="auto",
         is_local=lambda address: address != "10.1.1.2",
     ) == (
-        "nodes, item 2: 10.2.1.1 is an address of this machine, like 10.1.1.1 (nodes, item 1); one"
-        " machine is one host, keep one of the two or write local_connection: never",
+        "nodes, item 2: 10.2.1.1 and 10.1.1.1 (nodes, item 1) are both addresses of the control node;"
+        " keep only one of them, or set local_connection: never",
     )
 
 
@@ -324,8 +324,8 @@ def test_all_excluded(build: Build) -> None:
 
 def test_ipv6_without_octets(build: Build) -> None:
     assert refusal(build, nodes="2001:db8::1-2001:db8::3", naming="n{octet4}") == (
-        "nodes, word 1: 2001:db8::1 is IPv6, which has no octets for naming; use {ip} there or give"
-        " the host a name (2 more in this entry)",
+        "nodes, word 1: 2001:db8::1 is IPv6, so the naming pattern cannot use its octets; use {ip} in the pattern "
+        "or give the host a name (2 more in this entry)",
     )
 
 
@@ -361,19 +361,19 @@ def test_every_kind_of_mistake_at_once(build: Build, tmp_path: Path) -> None:
         " total)",
         "exclude, item 1: no host in the list has the address or name '10.1.1.77'; did you mean"
         " 10.1.1.7?",
-        "nodes.txt, line 4: 10.1.1.1 is the address of the host at nodes.txt, line 1, word 1"
-        " already; keep one of the two",
+        "nodes.txt, line 4: 10.1.1.1 is already the address of the host at"
+        " nodes.txt, line 1, word 1; keep one of the two",
         "nodes.txt, line 3: 10.1.1.255 is the broadcast address of 10.1.1.0/24, which no host can"
         " have; leave it out or, if the subnet is larger than that, write for example zones:"
         " {site: [10.1.0.0/16]}",
         "control_plane, item 1: no host in the list has the address or name '10.1.1.99'; did you"
         " mean 10.1.1.7?",
-        "etcd: 4 etcd members are an even number: the majority is 3, so they survive the loss of 1;"
-        " 3 with a majority of 2 survive the loss of 1 just as well. The extra member adds no safety, "
-        "and a network split into two halves of 2 stops both; write etcd: 3 or etcd: 5, or"
-        " allow_even_etcd: true (or a waiver of even_etcd in k8n_waivers) if you must",
+        "etcd: 4 etcd members are an even number: quorum is 3, so they survive the loss of 1;"
+        " 3 with a quorum of 2 survive the loss of 1 just as well. The extra member adds no fault tolerance, "
+        "and a network partition into two halves of 2 stops etcd; write etcd: 3 or etcd: 5, or"
+        " allow_even_etcd: true (or a waiver of even_etcd in k8n_waivers) to keep an even count",
         "nodes.txt, line 6, word 2: 10.1.1.7 gets the name 'n', which 10.1.1.6 (nodes.txt, line 6,"
-        " word 1) has too; give one a name of its own, or put {ip} or more octets into naming",
+        " word 1) already uses; name one of them explicitly, or add {ip} or more octets to the naming pattern",
     )
 
 
@@ -392,8 +392,8 @@ def test_an_even_etcd_may_be_allowed(build: Build) -> None:
 
 def test_duplicate_names_by_a_pattern(build: Build) -> None:
     assert refusal(build, nodes="10.1.1.5 10.2.1.5", naming="n{octet4}") == (
-        "nodes, word 2: 10.2.1.5 gets the name 'n5', which 10.1.1.5 (nodes, word 1) has too; give"
-        " one a name of its own, or put {ip} or more octets into naming",
+        "nodes, word 2: 10.2.1.5 gets the name 'n5', which 10.1.1.5 (nodes, word 1) already uses; name"
+        " one of them explicitly, or add {ip} or more octets to the naming pattern",
     )
 
 

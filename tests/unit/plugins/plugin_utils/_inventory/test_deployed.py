@@ -82,10 +82,10 @@ def test_another_count_does_not_say_which(build: Build, tmp_path: Path) -> None:
     record(tmp_path, build(nodes=FIRST, control_plane=1))
 
     assert refusal(build, nodes=GROWN, folder=tmp_path, control_plane=3, etcd=5) == (
-        "control_plane: it is 3, and the cluster was deployed with 1 (.k8n/deployed.json); to change that, "
-        "list the hosts; the current ones, in order, are control_plane: [10.0.1.11]",
-        "etcd: it is 5, and the cluster was deployed with 3 (.k8n/deployed.json); to change that, list "
-        "the hosts; the current ones, in order, are etcd: [10.0.1.11, 10.0.1.12, 10.0.2.11]",
+        "control_plane: set to 3, but the cluster was deployed with 1 (.k8n/deployed.json); to change the count, "
+        "list the hosts explicitly; the current ones, in order, are control_plane: [10.0.1.11]",
+        "etcd: set to 5, but the cluster was deployed with 3 (.k8n/deployed.json); to change the count, list "
+        "the hosts explicitly; the current ones, in order, are etcd: [10.0.1.11, 10.0.1.12, 10.0.2.11]",
     )
 
 
@@ -93,7 +93,7 @@ def test_a_member_that_leaves_the_list(build: Build, tmp_path: Path) -> None:
     record(tmp_path, build(nodes=FIRST))
 
     assert refusal(build, nodes=GROWN, exclude="10.0.1.12", folder=tmp_path) == (
-        "nodes: 10.0.1.12 is an etcd member of the deployed cluster (.k8n/deployed.json) and no longer in the list; "
+        "nodes: 10.0.1.12 is an etcd member of the deployed cluster (.k8n/deployed.json) but is no longer in the list; "
         "add it back. To remove it, run k8n.cluster.plan after listing the remaining members, followed by "
         "its replacement: etcd: [10.0.1.11, 10.0.2.11]; "
         "if the whole cluster is gone, delete .k8n/deployed.json",
@@ -104,7 +104,7 @@ def test_a_control_plane_host_that_leaves_the_list(build: Build, tmp_path: Path)
     record(tmp_path, build(nodes=FIRST, control_plane=["10.0.1.11", "10.0.2.11"], etcd=1))
 
     assert refusal(build, nodes=FIRST[:2], folder=tmp_path) == (
-        "nodes: 10.0.2.11 is a control plane host of the deployed cluster (.k8n/deployed.json) and no longer in the "
+        "nodes: 10.0.2.11 is a control plane host of the deployed cluster (.k8n/deployed.json) but is no longer in the "
         "list; add it back. To remove it from the cluster, run k8n.cluster.plan after listing the remaining hosts: "
         "control_plane: [10.0.1.11]; if the whole cluster is gone, delete .k8n/deployed.json",
     )
@@ -116,7 +116,7 @@ def test_a_deployed_host_keeps_its_name(build: Build, tmp_path: Path) -> None:
     mistakes = refusal(build, nodes=GROWN, folder=tmp_path)
 
     assert mistakes[0] == (
-        "nodes, item 1: 10.0.1.11 is k1-11 in the deployed cluster (.k8n/deployed.json) and would be called "
+        "nodes, item 1: 10.0.1.11 is k1-11 in the deployed cluster (.k8n/deployed.json) and would be renamed to "
         "node-10-0-1-11; write k1-11,10.0.1.11"
     )
     assert len(mistakes) == len(FIRST)
@@ -184,7 +184,7 @@ def test_a_damaged_record_moves_nothing(build: Build, tmp_path: Path, text: str,
 
     assert mistake.startswith(f".k8n/deployed.json: it cannot be read: {why}")
     assert mistake.endswith(
-        "Restore it from version control, or set control_plane and etcd as deployed and move the file away"
+        "Restore it from version control, or set control_plane and etcd to the deployed hosts and move the file away"
     )
 
 

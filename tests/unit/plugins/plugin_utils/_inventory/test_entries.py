@@ -62,8 +62,8 @@ def test_a_network_keeps_its_edges() -> None:
 
 
 FORMS = (
-    "an address, a range 10.10.1.2-10.10.1.9 or 10.10.1.2-9, a network 10.10.1.0/28, ip,access_ip,"
-    " name,ip or name,ip,access_ip"
+    "an address, a range (10.10.1.2-10.10.1.9 or 10.10.1.2-9), a network (10.10.1.0/28), 'ip,access_ip',"
+    " 'name,ip' or 'name,ip,access_ip'"
 )
 
 
@@ -137,12 +137,12 @@ FORMS = (
             "'10.1.1.0/24,10.1.2.1': a range or network cannot have a name or access_ip; write one"
             " entry for each host",
         ),
-        ("a,b", f"'a,b' is not an entry; expected {FORMS}"),
-        ("10.1.1.1,b", f"'10.1.1.1,b' is not an entry; expected {FORMS}"),
-        ("a,10.1.1.1,b", f"'a,10.1.1.1,b' is not an entry; expected {FORMS}"),
+        ("a,b", f"'a,b' is not a valid host entry; expected one of: {FORMS}"),
+        ("10.1.1.1,b", f"'10.1.1.1,b' is not a valid host entry; expected one of: {FORMS}"),
+        ("a,10.1.1.1,b", f"'a,10.1.1.1,b' is not a valid host entry; expected one of: {FORMS}"),
         (
             "a,10.1.1.1,10.1.1.2,10.1.1.3",
-            f"'a,10.1.1.1,10.1.1.2,10.1.1.3' is not an entry; expected {FORMS}",
+            f"'a,10.1.1.1,10.1.1.2,10.1.1.3' is not a valid host entry; expected one of: {FORMS}",
         ),
     ],
 )
@@ -157,7 +157,7 @@ def test_parse_entry_refuses(word: str, message: str) -> None:
     [
         (
             "-",
-            "'-' is not an entry; write a range without spaces (10.10.1.2-10.10.1.9), and do not"
+            "'-' is not a valid host entry; write a range without spaces (10.10.1.2-10.10.1.9), and do not"
             " put '-' before the entries of a string",
         ),
         (
@@ -181,7 +181,7 @@ def test_parse_entry_refuses(word: str, message: str) -> None:
             "'node1.example.com' is a name without an address; write for example"
             " node1.example.com,10.10.1.2",
         ),
-        ("10.1.1.1;", f"'10.1.1.1;' is not an entry; expected {FORMS}"),
+        ("10.1.1.1;", f"'10.1.1.1;' is not a valid host entry; expected one of: {FORMS}"),
     ],
 )
 def test_explain_bare_name(word: str, message: str) -> None:

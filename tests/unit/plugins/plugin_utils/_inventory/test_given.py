@@ -99,10 +99,10 @@ def test_every_mistake(build: Build) -> None:
     ) == (
         "vars, 10.1.9.9, word 1: no host in the list has the address or name '10.1.9.9'; did you mean 10.1.2.4?",
         "vars, rack2: 'rack2' is not a zone, and no host has this name; did you mean rack1?",
-        "vars, empty: no host in the list is in the zone 'empty'; remove it",
-        "vars, 10.1.1.2, word 1: '10.1.1.2' is removed by exclude, word 1; delete it there or here",
+        "vars, empty: zone 'empty' has no hosts; remove this entry",
+        "vars, 10.1.1.2, word 1: '10.1.1.2' is excluded by exclude, word 1; remove one of the two entries",
         "vars, 7: 7 is a number (7); expected all, a zone, or a string of addresses, ranges or names",
-        "vars, 10.1.1.3: this is a list (['a']); expected a mapping name: value",
+        "vars, 10.1.1.3: this is a list (['a']); expected a mapping of variable names to values",
         "vars, all: ip is host-specific; set it in the host's entry in nodes",
         "vars, all: 'b-c' is not a variable name; expected letters, digits and _",
         "vars, 10.1.1.300, word 1: '10.1.1.300' is not an IP address (Octet 300 (> 255) not permitted in '10.1.1.300')",
@@ -138,7 +138,7 @@ def test_a_host_that_is_called_like_it(build: Build) -> None:
     with pytest.raises(IpListError) as raised:
         build(nodes="10.1.1.2 bastion,10.1.1.3", bastion="admin@10.9.9.9")
     assert raised.value.mistakes == (
-        "bastion: nodes, word 2 has a host with this name; give it another one",
+        "bastion: nodes, word 2 has a host with this reserved name; rename that host",
     )
     assert len(build(nodes="10.1.1.2 bastion,10.1.1.3").hosts) == 2
 

@@ -100,7 +100,7 @@ def test_ansible_host(target: str) -> None:
                 " every host of the cluster can reach",
                 "item 1, name: this is a number (5); expected a string",
                 "item 1, ansible_host: 'a b' is not an IP address or a DNS name",
-                "item 1, vars: this is a list ([1]); expected a mapping name: value",
+                "item 1, vars: this is a list ([1]); expected a mapping of variable names to values",
             ],
         ),
         (
@@ -117,7 +117,7 @@ def test_ansible_host(target: str) -> None:
         (
             {"ip": "10.1.1.1", "vars": {"ip": 1, "a-b": 2, 3: 4}},
             [
-                "item 1, vars: write ip beside vars, not inside it",
+                "item 1, vars: write ip at the same level as vars, not inside it",
                 "item 1, vars: 'a-b' is not a variable name; expected letters, digits and _",
                 "item 1, vars: 3 is not a variable name; expected letters, digits and _",
             ],

@@ -43,13 +43,13 @@ def test_valid_names(name: str) -> None:
         ("_", f"'_' is not a valid host name; expected {RULE}"),
         (
             "x" * 64,
-            f"{'x' * 64!r:.60}... has 64 characters, but the name of a node has at most 63; write a"
-            " shorter one",
+            f"{'x' * 64!r:.60}... has 64 characters, but the limit for a node name is 63; shorten"
+            " it",
         ),
         (
             f"{'x' * 31}.{'y' * 32}",
-            f"'{'x' * 31}.{'y' * 27}... has 64 characters, but the name of a node has at most 63;"
-            " write a shorter one",
+            f"'{'x' * 31}.{'y' * 27}... has 64 characters, but the limit for a node name is 63;"
+            " shorten it",
         ),
         ("etcd", "'etcd' is a reserved name in the inventory; choose another"),
         ("localhost", "'localhost' is a reserved name in the inventory; choose another"),

@@ -19,7 +19,9 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory.node import
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory.nodes import read_nodes
 
 ROLE_NAMES = {"control_plane": "cp", "etcd": "etcd", "worker": "node"}
-ALLOWED = "allowed are {role}, {index}, {ip}, {octet1}, {octet2}, {octet3}, {octet4}, {zone}"
+ALLOWED = (
+    "valid placeholders are {role}, {index}, {ip}, {octet1}, {octet2}, {octet3}, {octet4}, {zone}"
+)
 
 
 def read(pattern: object, role_names: object = None) -> Naming:
@@ -84,7 +86,7 @@ def test_uses_role() -> None:
             "{",
             ROLE_NAMES,
             [
-                "naming: '{' is not a pattern (Single '{' encountered in format string);"
+                "naming: '{' is not a valid naming pattern (Single '{' encountered in format string);"
                 f" {ALLOWED}"
             ],
         ),
@@ -92,13 +94,15 @@ def test_uses_role() -> None:
             "{index:03}",
             ROLE_NAMES,
             [
-                f"naming: '{{index:03}}' is not a pattern (format specifiers are unsupported); {ALLOWED}"
+                f"naming: '{{index:03}}' is not a valid naming pattern (format specifiers are unsupported); {ALLOWED}"
             ],
         ),
         (
             "{ip!r}",
             ROLE_NAMES,
-            [f"naming: '{{ip!r}}' is not a pattern (format specifiers are unsupported); {ALLOWED}"],
+            [
+                f"naming: '{{ip!r}}' is not a valid naming pattern (format specifiers are unsupported); {ALLOWED}"
+            ],
         ),
         (
             "Node_{rol}",
@@ -154,8 +158,8 @@ def test_two_hosts_with_one_name() -> None:
     with pytest.raises(IpListError) as caught:
         mistakes.raise_if_any()
     assert str(caught.value) == (
-        "word 2: 10.2.1.1 gets the name 'n1', which 10.1.1.1 (word 1) has too; give one a name of"
-        " its own, or put {ip} or more octets into naming"
+        "word 2: 10.2.1.1 gets the name 'n1', which 10.1.1.1 (word 1) already uses; name one of"
+        " them explicitly, or add {ip} or more octets to the naming pattern"
     )
 
 

@@ -198,7 +198,7 @@ def test_the_groups_of_kubespray_take_no_conditions(
         read(defaults, groups={**dict.fromkeys(own, True), "mine": True})
     filled = ["control_plane", "workers", "etcd", "control_plane and workers", "layout"]
     assert list(caught.value.mistakes) == [
-        f"groups, {group}: this group is filled by {options} alone; choose another name"
+        f"groups, {group}: this group is reserved for the hosts selected by {options}; choose another name"
         for group, options in zip(own, filled, strict=True)
     ]
 

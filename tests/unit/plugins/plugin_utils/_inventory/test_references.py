@@ -82,11 +82,11 @@ def test_find(value: object, positions: list[int]) -> None:
         ),
         (
             ["10.1.1.1", "node2"],
-            "etcd, item 2: 'node2' is the host of etcd, item 1; list it once",
+            "etcd, item 2: 'node2' is the same host as etcd, item 1; list it once",
         ),
         (
             ["10.1.1.1", "10.1.1.0/24"],
-            "etcd, item 2: '10.1.1.0/24' is the host of etcd, item 1; list it once",
+            "etcd, item 2: '10.1.1.0/24' is the same host as etcd, item 1; list it once",
         ),
         (
             ["10.1.1.300"],
@@ -131,7 +131,7 @@ def test_a_host_that_is_left_out() -> None:
     with pytest.raises(IpListError) as caught:
         find(["10.1.1.1"], excluded={1: "exclude, item 3"})
     assert str(caught.value) == (
-        "etcd, item 1: '10.1.1.1' is removed by exclude, item 3; delete it there or here"
+        "etcd, item 1: '10.1.1.1' is excluded by exclude, item 3; remove one of the two entries"
     )
 
 
@@ -150,7 +150,7 @@ def test_a_name_that_fits_two_hosts() -> None:
     find_all(["n"], "etcd", Directory(nodes, lambda node: ["n"]), mistakes)
     with pytest.raises(IpListError) as caught:
         mistakes.raise_if_any()
-    assert str(caught.value) == "etcd, item 1: 'n' fits 2 hosts; write the address"
+    assert str(caught.value) == "etcd, item 1: 'n' matches 2 hosts; use the address instead"
 
 
 def test_only_the_first_unknown_hosts_get_a_suggestion() -> None:

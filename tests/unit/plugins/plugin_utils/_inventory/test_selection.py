@@ -147,15 +147,15 @@ def test_exclude_both_leaves_out_both() -> None:
         (
             AUTO._replace(control_plane=3),
             "aaaaa",
-            "layout: auto gives etcd (3) and the control plane (3) hosts of their own from"
-            " dedicated_etcd_from: 5 hosts on, but there are only 5; add nodes, raise"
+            "layout: auto needs separate hosts for etcd (3) and the control plane (3) because dedicated_etcd_from is 5,"
+            " but the list has only 5; add nodes, raise"
             " dedicated_etcd_from or write layout: stacked",
         ),
         (
             AUTO._replace(control_plane=[0, 1, 2]),
             "aaaaa",
-            "layout: auto gives etcd (3) and the control plane (3) hosts of their own from"
-            " dedicated_etcd_from: 5 hosts on, but there are only 5; add nodes, raise"
+            "layout: auto needs separate hosts for etcd (3) and the control plane (3) because dedicated_etcd_from is 5,"
+            " but the list has only 5; add nodes, raise"
             " dedicated_etcd_from or write layout: stacked",
         ),
     ],

@@ -131,7 +131,7 @@ def test_a_nodes_file_that_cannot_be_read(tmp_path: Path, name: str, reason: str
     assert list(read_nodes_file(name, tmp_path, mistakes)) == []
     (said,) = mistakes_of(mistakes)
     before, after = (
-        f"nodes_file: cannot read {printable(name)} (looked for in {tmp_path}): ",
+        f"nodes_file: cannot read {printable(name)} (searched in {tmp_path}): ",
         "; give the path of a",
     )
     assert re.fullmatch(

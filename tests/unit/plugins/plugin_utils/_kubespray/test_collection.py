@@ -61,7 +61,7 @@ def test_a_core_outside_the_window_names_both_and_the_commands(installed: Path, 
     with pytest.raises(collection.KubesprayError) as caught:
         needs.usable(installed, core)
     assert str(caught.value) == (
-        f"Kubespray 2.31.0 in {installed} wants ansible-core >=2.18.0,<2.19.0; "
+        f"Kubespray 2.31.0 in {installed} requires ansible-core >=2.18.0,<2.19.0; "
         f"this is ansible-core {core}.\n"
         "  Create a virtual environment for it, or install a Kubespray release whose meta/runtime.yml accepts this "
         "ansible-core.\nRun on the control node:\n  python3 -m venv kubespray-venv && "
@@ -74,7 +74,7 @@ def test_a_missing_kubespray_names_the_commands() -> None:
     with pytest.raises(collection.KubesprayError) as caught:
         needs.usable(None, "2.18.0")
     assert str(caught.value) == (
-        "Kubespray is not installed: the collection kubernetes_sigs.kubespray is in none of "
+        "Kubespray is not installed: the collection kubernetes_sigs.kubespray was not found in "
         f"Ansible's collection paths.\nRun on the control node:\n  {INSTALL}"
     )
 
@@ -152,10 +152,22 @@ def test_missing_collections_and_libraries_are_named(installed: Path) -> None:
 @pytest.mark.parametrize(
     ("name", "content", "said"),
     [
-        ("meta/runtime.yml", "requires_ansible: [", "Cannot read {path}/meta/runtime.yml"),
-        ("playbooks/ansible_version.yml", "\t", "Cannot read {path}/playbooks/ansible_version.yml"),
-        ("meta/runtime.yml", "requires_ansible: newest", "{path}: cannot read which ansible-core"),
-        ("MANIFEST.json", "{", "Cannot read {path}/MANIFEST.json"),
+        (
+            "meta/runtime.yml",
+            "requires_ansible: [",
+            "Cannot read the Kubespray file {path}/meta/runtime.yml",
+        ),
+        (
+            "playbooks/ansible_version.yml",
+            "\t",
+            "Cannot read the Kubespray file {path}/playbooks/ansible_version.yml",
+        ),
+        (
+            "meta/runtime.yml",
+            "requires_ansible: newest",
+            "{path}: cannot determine which ansible-core",
+        ),
+        ("MANIFEST.json", "{", "Cannot read the Kubespray file {path}/MANIFEST.json"),
         ("MANIFEST.json", "{}", "{path}: no version in MANIFEST.json"),
     ],
 )
@@ -174,7 +186,7 @@ def test_requirements_that_are_no_text_are_named(installed: Path) -> None:
     with pytest.raises(collection.KubesprayError) as caught:
         needs.usable(installed, "2.18.0")
     assert str(caught.value) == (
-        f"Cannot read {installed}/requirements.txt of Kubespray: 'utf-8' codec can't decode byte 0xff in "
+        f"Cannot read the Kubespray file {installed}/requirements.txt: 'utf-8' codec can't decode byte 0xff in "
         f"position 0: invalid start byte. Reinstall Kubespray.\nRun on the control node:\n  "
         f'mv {installed} "$(mktemp -d ~/kubespray.XXXX)" && {INSTALL}'
     )
@@ -192,14 +204,16 @@ def test_a_mangled_version_playbook_leaves_what_runtime_yml_says(
 
 def test_a_bare_number_is_no_window(installed: Path) -> None:
     (installed / "meta" / "runtime.yml").write_text("requires_ansible: 2.18\n")
-    with pytest.raises(collection.KubesprayError, match="cannot read which ansible-core"):
+    with pytest.raises(collection.KubesprayError, match="cannot determine which ansible-core"):
         collection.read(installed)
 
 
 def test_no_window_at_all_is_an_error_and_not_everything(installed: Path) -> None:
     (installed / "meta" / "runtime.yml").write_text("{}\n")
     (installed / "playbooks" / "ansible_version.yml").write_text("[]\n")
-    with pytest.raises(collection.KubesprayError, match="says which ansible-core Kubespray wants"):
+    with pytest.raises(
+        collection.KubesprayError, match="specifies which ansible-core version Kubespray requires"
+    ):
         collection.read(installed)
 
 
@@ -210,7 +224,7 @@ def test_an_installation_beside_that_is_not_in_use_is_the_cure(
     (tmp_path / "activate").write_text("")
     monkeypatch.chdir(tmp_path)
     assert collection.not_installed() == (
-        "Kubespray is not installed: the collection kubernetes_sigs.kubespray is in none of Ansible's collection "
+        "Kubespray is not installed: the collection kubernetes_sigs.kubespray was not found in Ansible's collection "
         f"paths.\nIn each new shell, run on the control node:\n  . {tmp_path}/activate"
     )
 

@@ -70,7 +70,7 @@ def test_what_does_not_fit_is_said_before_it_runs(next_one: Path) -> None:
     found = blocked(next_one, "2.21.6")
     assert set(found) == {"ansible_core_version", "collection_missing", "library_missing"}
     assert found["ansible_core_version"] == (
-        f"Kubespray 2.33.0 in {next_one} wants ansible-core >=2.22.0,>=2.21.0,<2.23.0; this is ansible-core 2.21.6."
+        f"Kubespray 2.33.0 in {next_one} requires ansible-core >=2.22.0,>=2.21.0,<2.23.0; this is ansible-core 2.21.6."
     )
 
 
@@ -80,7 +80,7 @@ def test_what_does_not_fit_is_said_before_it_runs(next_one: Path) -> None:
 def test_a_file_that_is_elsewhere_is_named(next_one: Path, moved: str) -> None:
     (next_one / moved).rename(next_one / "elsewhere.yml")
     assert blocked(next_one, "2.22.0")["kubespray_unreadable"].startswith(
-        f"Cannot read {next_one}/{moved} of Kubespray: [Errno 2] No such file or directory"
+        f"Cannot read the Kubespray file {next_one}/{moved}: [Errno 2] No such file or directory"
     )
 
 
@@ -88,8 +88,8 @@ def test_a_window_under_new_names_is_named(next_one: Path) -> None:
     (next_one / "meta/runtime.yml").write_text("ansible_core: '>=2.22.0'")
     (next_one / "playbooks/ansible_version.yml").write_text("[{hosts: all, vars: {lowest: 2.22}}]")
     assert blocked(next_one, "2.22.0")["kubespray_unreadable"].startswith(
-        f"{next_one}: neither meta/runtime.yml nor playbooks/ansible_version.yml says which ansible-core "
-        "Kubespray wants."
+        f"{next_one}: neither meta/runtime.yml nor playbooks/ansible_version.yml specifies which ansible-core version "
+        "Kubespray requires."
     )
 
 
@@ -100,17 +100,17 @@ def test_a_window_under_new_names_is_named(next_one: Path) -> None:
         (
             "galaxy.yml",
             "{version: 2.33.0, dependencies: [{name: no.such, version: '>=7'}]}",
-            "the dependencies in MANIFEST.json or galaxy.yml are not names of collections, each with its versions.",
+            "the dependencies in MANIFEST.json or galaxy.yml are not a mapping of collection names to versions.",
         ),
         (
             "galaxy.yml",
             "{version: 2.33.0, dependencies: {no.such: {from: 7}}}",
-            "cannot read which no.such Kubespray wants: Invalid specifier: \"{'from': 7}\".",
+            "cannot determine which no.such version Kubespray requires: Invalid specifier: \"{'from': 7}\".",
         ),
         (
             "meta/runtime.yml",
             "requires_ansible: {from: 2.22}",
-            "cannot read which ansible-core Kubespray wants: Invalid specifier: \"{'from': 2.22}\"",
+            "cannot determine which ansible-core version Kubespray requires: Invalid specifier: \"{'from': 2.22}\"",
         ),
     ],
 )

@@ -234,7 +234,7 @@ def test_only_a_deploy_changes_what_is_written_down(root: Path) -> None:
 def test_a_plan_says_where_no_settings_were_written_down(root: Path) -> None:
     unknown = changes.NOTHING._replace(compared=False)
     assert list(text.lines(planned(cluster(), changed=unknown), {}, unknown.compared)) == [
-        "PLAN: nothing to do. The cluster has the hosts of the inventory.",
+        "PLAN: nothing to do. The cluster matches the hosts in the inventory.",
         Fix(
             "\nCannot detect changed settings: there is no .k8n/settings.json yet. The next k8n.cluster.deploy "
             "writes it.",

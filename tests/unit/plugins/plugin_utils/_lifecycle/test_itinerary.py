@@ -128,8 +128,8 @@ or newer; v2.30.0 installs 3.5.26. See also etcd's upgrade requirements: https:/
    - Enabled in your inventory, but removed from Kubespray: ingress_enabled (group_vars/all.yml:2). These add-ons \
 stay installed and are no longer upgraded.
    - Set in your inventory, but no longer used by Kubespray: dashboard_port, dashboard_skin (host_vars/b.yml:1).
-   - Changed defaults that your inventory does not override: admin_password, api_name ('lb.local', then 'localhost'), \
-node_taints.
+   - Changed defaults that your inventory does not override: admin_password, api_name (from 'lb.local' to \
+'localhost'), node_taints.
    - Removed from Kubespray, and not set in your inventory: 1 variable.
 
    ansible-playbook k8n.cluster.snapshot -b
@@ -154,8 +154,8 @@ def test_what_the_inventory_sets_is_the_same_in_both(tmp_path: Path, folder: Pat
         "1.35.4. Set kube_version: 1.35.4, or remove it for the default, or use " in said
     )
     assert (
-        " Every member must first run 3.5.26 or newer; v2.30.0 installs 3.5.21. So set etcd_version: 3.5.26, and run "
-        "its upgrade_cluster again. " in said
+        " Every member must first run 3.5.26 or newer; v2.30.0 installs 3.5.21. Set etcd_version: 3.5.26, and run "
+        "that release's upgrade_cluster again. " in said
     )
     assert (
         "Changed defaults that your inventory does not override: admin_password, node_taints.\n"
@@ -198,7 +198,8 @@ def test_an_etcd_that_depends_on_a_kubernetes_it_does_not_have_is_not_passed_ove
         release(tmp_path, "v2.31.0", new, "weave", kube_version="1.33.9"),
     ]
     assert (
-        "or use a Kubespray that has 1.33.9. Then run this again: the etcd version, and whether it can be rolled "
+        "or use a Kubespray release that supports 1.33.9. Then run this again: the etcd version, and "
+        "whether it can be rolled "
         "back, depend on the Kubernetes version.\n" in text(stops, folder)
     )
 
@@ -225,7 +226,7 @@ upgrade-cluster.yml, in a venv with its requirements.txt; then continue with -e 
 cluster cannot take this step.
 
 3. v2.29.0 to v2.30.0
-   - Kubespray 2.30.0 wants ansible-core >=2.20,<2.21, which runs on Python 3.12 to 3.14 with venv; found 3.11.2 \
+   - Kubespray 2.30.0 requires ansible-core >=2.20,<2.21, which runs on Python 3.12 to 3.14 with venv; found 3.11.2 \
 (/usr/bin/python3). Install one, and run this again.
      With uv, run on the control node:
        uv python install 3.14

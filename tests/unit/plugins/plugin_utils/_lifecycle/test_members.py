@@ -178,8 +178,8 @@ def test_several_api_servers_may_be_away_too_while_a_member_is_replaced() -> Non
     second = replace(inventory.hosts[ONE], groups=inventory.hosts[HEAD].groups)
     made = plan(replace(inventory, hosts={**inventory.hosts, ONE: second}), ONE, HEAD, NEW)
     assert made.steps[1].effects[2] == (
-        "Until then the API servers use only two etcd members: the API may be down for a few seconds while these "
-        "restart."
+        "Until they are reconfigured, the API servers use only two etcd members: the API may be down for a few "
+        "seconds while those members restart."
     )
 
 
@@ -258,7 +258,7 @@ def test_api_servers_with_other_members_are_told(servers: list[str], told: bool)
         (
             [NEW],
             f"All etcd members would be replaced at once: {NEW}.",
-            f"First add new members to the current ones ({ONE}, {TWO}, {HEAD}), an odd number in all. After they "
+            f"First add new members to the current ones ({ONE}, {TWO}, {HEAD}), keeping the total odd. After they "
             "have joined, remove the old ones.",
         ),
         (
@@ -308,11 +308,11 @@ def test_kubespray_would_rename_members_of_an_inventory_that_keeps_no_names() ->
     assert made.steps == ()
     assert made.refused == (
         (
-            f"{TWO} would get the etcd member name etcd1, which is not its name.",
+            f"{TWO} would get the etcd member name etcd1, which is not its current name.",
             "Set etcd_member_name: etcd2 for this host in the inventory.",
         ),
         (
-            f"{HEAD} would get the etcd member name etcd2, which is not its name.",
+            f"{HEAD} would get the etcd member name etcd2, which is not its current name.",
             "Set etcd_member_name: etcd3 for this host in the inventory.",
         ),
         (
@@ -325,7 +325,7 @@ def test_kubespray_would_rename_members_of_an_inventory_that_keeps_no_names() ->
 @pytest.mark.parametrize(
     ("variables", "why"),
     [
-        ({"access_ip": "203.0.113.9"}, "has an access_ip that is not its ip"),
+        ({"access_ip": "203.0.113.9"}, "has an access_ip that differs from its ip"),
         ({"etcd_events_cluster_enabled": True}, "separate etcd cluster for events"),
     ],
 )
@@ -398,5 +398,5 @@ def test_a_first_installation_that_was_interrupted_is_no_change() -> None:
     )
     assert made.steps == ()
     what, fix = made.refused[0]
-    assert what.endswith("and no .k8n/deployed.json says what was deployed.")
+    assert what.endswith("and there is no .k8n/deployed.json that records the deployed members.")
     assert "interrupted, run on the control node:\n  ansible-playbook k8n.cluster.deploy -b" in fix

@@ -54,7 +54,7 @@ def test_nothing_to_do() -> None:
     made = planned(cluster())
     assert (made.steps, made.refused) == ((), ())
     assert list(text.lines(made, {})) == [
-        "PLAN: nothing to do. The cluster has the hosts and the settings of the inventory."
+        "PLAN: nothing to do. The cluster matches the hosts and the settings in the inventory."
     ]
 
 
@@ -93,8 +93,13 @@ def test_two_workers_of_which_one_has_joined_are_what_is_left_of_their_plan() ->
     assert now.left_of(saved) == now
     assert now.steps[0].effects[1:] == (
         Fix(
-            f"Already a node, but not recorded as finished: {NEW}.",
-            [playbook("adopt", purpose="If it is finished, skip this plan. To record that")],
+            f"Already in the cluster, but the join was not recorded as complete: {NEW}.",
+            [
+                playbook(
+                    "adopt",
+                    purpose="If the host joined successfully, skip this plan. To record the join",
+                )
+            ],
         ),
     )
 
@@ -162,7 +167,7 @@ def test_a_control_plane_host_leaves(tmp_path: Path) -> None:
         (
             f"{NEW} has left the cluster, but .k8n/deployed.json still lists it.",
             Fix(
-                "Remove it from the load balancers on the nodes, then record the cluster.",
+                "Remove the host from the load balancers on the nodes, then record the cluster state.",
                 [
                     on_control_node(
                         "ansible-playbook k8n.cluster.kubespray -b --tags haproxy,nginx"
@@ -287,9 +292,9 @@ def test_a_host_that_is_called_otherwise_is_not_reset_under_its_old_name() -> No
     assert made.steps == ()
     assert made.refused == (
         (
-            f"{NEW} is not removed: in the inventory {new} has its address, {public}, and would be reset.",
-            f"A node keeps its name: if it is the same host, call it {NEW} again. If {new} is a different host, "
-            f"restore {NEW} with its own address, adopt the cluster, and then remove {NEW}."
+            f"{NEW} is not removed: the inventory host {new} has the same address, {public}, and would be reset.",
+            f"A node cannot be renamed: if this is the same host, change its name back to {NEW}. If {new} is a "
+            f"different host, restore {NEW} with its own address, adopt the cluster, and then remove {NEW}."
             "\nTo adopt it, run on the control node:\n  ansible-playbook k8n.cluster.adopt -b",
         ),
     )
@@ -308,7 +313,7 @@ def test_nothing_is_planned_over_a_difference_or_without_an_api_server() -> None
     assert (made.steps, made.refused) == ((), (("kube_pods_subnet is another.", "Set it."),))
     silent = planned(cluster([*HOSTS, NEW], dict.fromkeys(HOSTS)))
     assert silent.steps == ()
-    assert silent.refused[0][0].startswith("No API server has listed the nodes")
+    assert silent.refused[0][0].startswith("Cannot create a plan: no API server")
 
 
 def both() -> model.Plan:
@@ -428,8 +433,8 @@ def test_a_check_that_fails_at_the_end_is_made_again_alone(tmp_path: Path) -> No
     assert run.run(both(), ["a.yml"], tmp_path, call, said.append) == 2
     assert said[-1].endswith(
         "at k8n.cluster.verify. The step is done, but its final check failed. Fix the errors above and repeat the "
-        "check, with the options that apply had. Only then run k8n.cluster.apply again for the remaining steps."
-        "\nTo repeat the check, run on the control node:\n  ansible-playbook k8n.cluster.verify -b -e "
+        "check, with the options that you passed to apply. Only then run k8n.cluster.apply again for the remaining "
+        "steps.\nTo repeat the check, run on the control node:\n  ansible-playbook k8n.cluster.verify -b -e "
         """'{"k8n_verify_after_step": true}'"""
     )
 

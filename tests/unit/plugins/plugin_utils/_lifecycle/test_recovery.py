@@ -72,7 +72,7 @@ def test_nothing_is_lost() -> None:
 def test_the_first_control_plane_host_is_lost() -> None:
     assert told(without(HEAD)) == [
         f"RECOVERY, only if a host or its data is permanently lost: {HEAD}",
-        f"{PLAYBOOK} would delete no data, since 2 of 3 hosts in the group etcd answer, but it would not help: it "
+        f"{PLAYBOOK} would delete no data, since 2 of 3 hosts in the etcd group respond, but it would not help: it "
         f"runs on the first host of each group, and {HEAD} is lost.",
         f"{SAVE}etcd's data on {', '.join(host for host in ETCD if host != HEAD)} and {ARCHIVE}.",
     ]
@@ -84,7 +84,7 @@ def test_one_of_three_members_is_lost(up: bool) -> None:
     assert told(without(lost, up=up))[:2] == [
         f"RECOVERY, only if a host or its data is permanently lost: {lost}",
         f"{PLAYBOOK} would help (broken_etcd: {lost}; broken_kube_control_plane: none), and delete no data on the "
-        "remaining hosts, since 2 of 3 hosts in the group etcd answer.",
+        "remaining hosts, since 2 of 3 hosts in the etcd group respond.",
     ]
 
 
@@ -103,7 +103,7 @@ def test_two_of_three_members_are_lost(up: bool) -> None:
     found = recovery.judge(inventory, record(), FIRSTS, None)
     assert found is not None
     assert found.lost == (
-        f"Lost, or down: {', '.join(OTHERS)}. etcd: 1 of 3 members respond, quorum is 2: etcd has lost quorum."
+        f"Lost or down: {', '.join(OTHERS)}. etcd: 1 of 3 members respond, quorum is 2: etcd has lost quorum."
     )
     assert (found.verdict, found.way) == (DESTROYS, SAFE)
 
@@ -139,7 +139,7 @@ def test_new_hosts_in_the_group_make_the_playbook_delete_the_data_of_a_healthy_e
     }
     said = told(without(ETCD[1], inventory=replace(inventory, hosts=hosts)))
     assert said[1] == (
-        f"DO NOT RUN {PLAYBOOK}. Only 2 of 5 hosts in the group etcd answer, including new hosts. The playbook "
+        f"DO NOT RUN {PLAYBOOK}. Only 2 of 5 hosts in the etcd group respond, including new hosts. The playbook "
         "mistakes that for lost quorum, and deletes the data of the first etcd host."
     )
 

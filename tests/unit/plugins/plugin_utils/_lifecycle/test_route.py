@@ -121,7 +121,7 @@ def test_all_mistakes_at_once(folder: Path) -> None:
     assert mistakes(folder, version="master") == [
         f"{folder}/.k8n/deployed.json does not record which Kubespray release deployed this cluster. Adopt it, or "
         "name the release with -e k8n_upgrade_from=TAG.\n"
-        "With that Kubespray, run on the control node:\n"
+        "With that Kubespray release installed, run on the control node:\n"
         "  ansible-playbook k8n.cluster.adopt -b",
         f"kubespray_version is 'master', which is not a release in {SOURCE}; the newest is v3.0.0.",
     ]
@@ -141,7 +141,7 @@ def test_no_way_from_what_is_no_release_and_none_back(folder: Path) -> None:
         "a later release, or omit the variable for the newest."
     ]
     (moved,) = mistakes(folder, version=f"v2.11.0@{'f' * 40}")
-    assert moved.startswith(f"kubespray_version: the tag v2.11.0 of {SOURCE} is the commit 3333")
+    assert moved.startswith(f"kubespray_version: the tag v2.11.0 of {SOURCE} points to commit 3333")
 
 
 def test_a_repository_that_does_not_answer_or_has_no_release(

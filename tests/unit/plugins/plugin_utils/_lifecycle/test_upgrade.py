@@ -123,7 +123,7 @@ def test_an_upgrade_says_what_it_interrupts(tmp_path: Path) -> None:
         "   The API is down while kubeadm replaces the only API server: for up to a minute, or 20 seconds if it runs "
         "with shutdown-send-retry-after (docs/upgrade.md). Pods keep running.",
         "   Each node is drained, upgraded and uncordoned: the control plane one by one, then 2 workers, by default "
-        "1 at a time. Pods to evict at present: 9.",
+        "1 at a time. Pods to evict: 9.",
         f"   {LAST}: permanently deleted (no controller recreates them): default/bare; their emptyDir data is lost: "
         "default/cache-0; unavailable until the node returns (local volumes): default/db-0.",
         "   weave_x is set, and nothing reads it.",
@@ -176,7 +176,7 @@ def test_without_workers_kube_proxy_is_taken_off_the_first_host(tmp_path: Path) 
     ]
 
 
-@pytest.mark.parametrize(("etcd", "end"), [("3.6.12", "."), ("3.7.1", ", which it does twice.")])
+@pytest.mark.parametrize(("etcd", "end"), [("3.6.12", "."), ("3.7.1", " (this happens twice).")])
 def test_the_only_member_of_etcd_takes_the_api_with_it(etcd: str, end: str) -> None:
     found = json.loads(json.dumps(RECORDED["whole"]))
     its = found[HEAD]["etcd"]
@@ -326,9 +326,9 @@ def test_no_upgrade_is_planned_without_what_a_busy_member_has_not_said(
     assert made.steps == ()
     assert made.refused == (
         (
-            f"etcd on {LAST} did not report {what}, on which the upgrade depends.",
+            f"etcd on {LAST} did not report {what}, which the upgrade needs to check.",
             Fix(
-                "It may have been busy: plan again. If this persists, check the etcd log.",
+                "etcd may have been busy: plan again. If this persists, check the etcd log.",
                 [
                     on_host(
                         "journalctl -u etcd -n 50 --no-pager",
@@ -349,8 +349,8 @@ def test_no_upgrade_begins_where_a_drain_would_fail_or_is_not_known() -> None:
         (
             f"{second} cannot be drained: PodDisruptionBudgets block the eviction of its pods: default/web. The "
             "drain would time out.",
-            "Scale up the affected workloads, or allow one disruption, then plan again. If an operator releases them "
-            "during a drain, accept them: -e k8n_accept_budgets=default/web",
+            "Scale up the affected workloads, or allow one disruption, then plan again. If a controller relaxes "
+            "these budgets during a drain, accept them: -e k8n_accept_budgets=default/web",
         ),
         (f"Cannot predict the effects of draining {last}.", messages.VERIFY),
     )

@@ -84,7 +84,7 @@ def test_nobody_joins_while_another_member_is_silent() -> None:
     assert way_back.planned(inventory, record(), ARCHIVE) == (
         f"{ONE} cannot rejoin etcd: etcd accepts no new member while etcd4 is not responding.",
         Fix(
-            "Bring that member back.",
+            "Bring that member back online.",
             [on_host("etcdctl.sh member remove abc", TWO, purpose="If it is permanently lost")],
         ),
     )

@@ -133,7 +133,7 @@ REAL = (
     (
         "Python netaddr is not present\nassertion: '127.0.0.1' | ansible.utils.ipaddr == '127.0.0.1'",
         *NETADDR,
-        "The Python that runs Ansible has no netaddr",
+        "netaddr is not installed for the Python that runs Ansible",
     ),
     (
         "Unrecognized type <<class 'ansible.template.AnsibleUndefined'>> for ipwrap filter <value>",
@@ -253,7 +253,7 @@ REAL = (
     ),
     ("inotify_add_watch: No space left on device", *ANY, "The host has reached an inotify limit"),
     ("write error: No space left on device", *ANY, "A file system on the host is full."),
-    ("/bin/sh: 1: /usr/bin/python3: not found", *ANY, "The host has no Python"),
+    ("/bin/sh: 1: /usr/bin/python3: not found", *ANY, "Ansible cannot find a Python"),
     (
         "the output has been hidden due to the fact that 'no_log: true' was specified for this result",
         *DOWNLOAD,

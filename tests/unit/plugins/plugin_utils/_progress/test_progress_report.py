@@ -78,7 +78,7 @@ def test_a_further_host_that_fails_in_the_same_way_takes_a_line(report: Report, 
     report.failed(result("node3", {"msg": "other"}), "node3", False)
     assert [text.splitlines()[0] for _color, text in out] == [
         "FAILED  node1  Run it",
-        "FAILED  node2  the same",
+        "FAILED  node2  same error",
         "FAILED  node3  Run it",
     ]
 
@@ -140,7 +140,7 @@ def test_the_items_of_a_loop_are_said_one_by_one(report: Report, out: Said) -> N
     report.failed(result("node1", {"msg": "One or more items failed"}), "node1", False)
     assert [text for _color, text in out] == [
         "FAILED  node1  Run it\n        item: a\n        at /p/site.yml:7\n        no",
-        "FAILED  node1  the same (item: b)",
+        "FAILED  node1  same error (item: b)",
     ]
 
 
@@ -158,7 +158,7 @@ def test_a_rescue_is_announced_but_not_to_its_own_tasks(report: Report, out: Sai
     report.failed(result("node1", {"msg": "no"}, "Run it", parent=block), "node1", False)
     report.failed(result("node1", {"msg": "no"}, "Fix", parent=block), "node1", False)
     assert [text.splitlines()[-1].strip() for _color, text in out] == [
-        "(The task's block has a rescue, which runs now.)",
+        "(The block's rescue section runs next.)",
         "no",
     ]
 

@@ -82,7 +82,7 @@ def test_the_same_command_of_kubespray() -> None:
         "  still needs changing.",
         "  --start-at-task is not safe here: Kubespray's tasks depend on the results of",
         "  earlier ones.",
-        "  --limit node2 is not safe here: a host's settings need the facts of all.",
+        "  --limit node2 is not safe here: each host needs the facts of all hosts.",
     ]
 
 
@@ -90,7 +90,7 @@ def test_the_same_command_of_another_playbook() -> None:
     assert resume.advice("ansible-playbook x.yml", True, ONE_OF_TWO, kubespray=False) == [
         "TO GO ON, fix the error above, then run:",
         "  ansible-playbook x.yml",
-        "  HIDDEN stands for a value that looks secret: give it again.",
+        "  HIDDEN hides a value that may be a secret: replace it with the real value.",
         "  It is the same command: it starts from the beginning, and completed work is",
         "  kept if the playbook is idempotent. --start-at-task and --limit are left out:",
         "  they are safe only if no task depends on another host or on an earlier task's",

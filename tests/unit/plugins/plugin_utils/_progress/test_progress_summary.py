@@ -65,7 +65,7 @@ def test_a_bad_end_names_only_the_hosts_where_something_is_wrong() -> None:
     (head, kind), (rest, _kind) = closing(state, count, LOG, ["TO GO ON, run:", "  x"])
     assert kind == "bad"
     assert head == (
-        "\nFAILED after 1:07, the first at task 2 of 3: 1 failed, 1 unreachable of 3\nhosts; 3 changes on 2 hosts."
+        "\nFAILED after 1:07, first failure at task 2 of 3: 1 failed, 1 unreachable of 3\nhosts; 3 changes on 2 hosts."
     )
     assert rest.startswith(
         "\nWHERE IT FAILED\n  node10  unreachable at Task c\n  node2   failed at Task b, 1 change\n\nSLOWEST"

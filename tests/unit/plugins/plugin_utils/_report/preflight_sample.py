@@ -106,7 +106,7 @@ def cluster() -> model.Report:
         },
         matrices=(
             model.Matrix("Round trip", "ms", names, names, round_trips),
-            model.Matrix("Ports tried and not open", "", names, names, closed),
+            model.Matrix("Tested ports that are not open", "", names, names, closed),
         ),
         between=measured([between]),
     )  # fmt: skip

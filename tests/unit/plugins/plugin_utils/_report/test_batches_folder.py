@@ -135,9 +135,9 @@ def test_a_batch_that_is_missing_or_old_is_said(folder: Path) -> None:
     run = "\nRun on the control node:\n  ansible-playbook -i /i k8n.cluster.preflight --limit"
     assert list(found.results["probes"]) == ["a", "c", "d"]
     missing, new = found.missing
-    assert missing.startswith(f"Batch 1 has no report of b.{run} @{folder}/1/hosts -e ")
+    assert missing.startswith(f"Batch 1 has no report for b.{run} @{folder}/1/hosts -e ")
     assert new == (
-        f"No batch has new. Run k8n.cluster.batches with -e k8n_batches_dir={folder}, and then the batches."
+        f"No batch includes new. Run k8n.cluster.batches with -e k8n_batches_dir={folder}, then run the batches."
     )
     [old] = found.old
     assert old.startswith(f"Batch 1 ran 7 h ago, and its hosts may have changed since.{run} @")
@@ -150,8 +150,8 @@ def test_hosts_of_the_same_name_in_another_inventory_are_others(folder: Path) ->
     assert list(found.results["probes"]) == ["a", "b", "c"]
     [other] = found.missing
     assert other.startswith(
-        "Batch 2 checked d at a different address than this inventory has. If the directory belongs to another "
-        "cluster, give another k8n_batches_dir.\n"
+        "Batch 2 checked d at an address that differs from this inventory. If the directory belongs to another "
+        "cluster, set a different k8n_batches_dir.\n"
         "Otherwise run on the control node:\n"
         "  ansible-playbook -i /i k8n.cluster.preflight --limit @"
     )
@@ -254,7 +254,7 @@ def test_no_report(folder: Path, text: str) -> None:
     with pytest.raises(MistakesError) as raised:
         batches.read(folder, HOSTS, NOW)
     assert [text.partition(".\nRun on the control node:\n  ")[0] for text in raised.value.mistakes] == [
-        "Batch 1 has no report of a, b", "Batch 2 has no report of c, d",
+        "Batch 1 has no report for a, b", "Batch 2 has no report for c, d",
     ]  # fmt: skip
 
 
@@ -348,11 +348,11 @@ def test_what_is_no_answer_is_missing(verified: Path, text: str) -> None:
     assert found.left_out == ["c", "new"]
     missing, new = found.missing
     assert missing.startswith(
-        "Batch 2 has no report of c.\nRun on the control node:\n  ansible-playbook -i /i k8n.cluster.verify --limit @"
+        "Batch 2 has no report for c.\nRun on the control node:\n  ansible-playbook -i /i k8n.cluster.verify --limit @"
     )
     assert new == (
-        f"No batch has new. Run k8n.cluster.batches with -e k8n_batches_dir={verified} -e "
-        "k8n_batch_playbook=k8n.cluster.verify, and then the batches."
+        f"No batch includes new. Run k8n.cluster.batches with -e k8n_batches_dir={verified} -e "
+        "k8n_batch_playbook=k8n.cluster.verify, then run the batches."
     )
 
 

@@ -113,12 +113,12 @@ def test_levels_of_some_hosts_and_how_much_was_measured_between_them_are_in_the_
     assert data["between"] == {
         **{key: peers(2)[key] for key in ("sample", "ports", "clock")},
         "text": {
-            "ports": "4 of 4 tried ports are open, on all 2 pairs of hosts.",
+            "ports": "4 of 4 tested ports are open across all 2 pairs of hosts.",
             "clock": "The clocks are at most 1.0 ms apart.",
         },
     }
     text = " ".join(page(data).split())
-    assert "4 of 4 tried ports are open, on all 2 pairs of hosts. The clocks are" in text
+    assert "4 of 4 tested ports are open across all 2 pairs of hosts. The clocks are" in text
     assert "Check levels specific to a" in text
 
 

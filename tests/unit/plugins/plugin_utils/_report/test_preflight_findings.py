@@ -62,7 +62,7 @@ def test_many_that_differ_in_numbers_are_one_and_few_are_not() -> None:
     probes = {f"n{number}": probed(warn("x", f"{number}.5 s", "Wait.")) for number in range(5)}
     found, _fixes = findings(model.build(probes, {}))
     assert [(each.problem["message"], len(each.hosts)) for each in found] == [
-        ("0.5 s (4 more like this, with other numbers.)", 5)
+        ("0.5 s (4 more like this, with different values.)", 5)
     ]
     del probes["n3"], probes["n4"]
     assert len(findings(model.build(probes, {}))[0]) == 3

@@ -27,7 +27,9 @@ def test_ports_that_are_not_open_are_counted_from_host_to_host() -> None:
     known = {name: Known(("kube_node",)) for name in ("a", "b")}
     pairs = {"a": {"b": {"tried": 7, "open": 5}}, "b": {"a": {"tried": 7, "open": 7}}}
     assert matrices([{"ports": {"pairs": pairs, "tried": 14, "open": 12}}], known) == (
-        Matrix("Ports tried and not open", "", ("a", "b"), ("a", "b"), ((None, 2), (0, None))),
+        Matrix(
+            "Tested ports that are not open", "", ("a", "b"), ("a", "b"), ((None, 2), (0, None))
+        ),
     )
 
 

@@ -141,13 +141,13 @@ def test_a_check_of_the_controller_or_the_inventory_that_did_not_run() -> None:
     assert [row.problem for row in report.rows] == [
         block(
             "controller_unknown",
-            "The check of the control node did not run: it returned nothing",
+            "The control node check did not run: it returned nothing",
             "Fix the error of the failed task above.",
         ),
         block(
             "etcd_members",
             "The etcd members are none.",
-            "Put an odd number of hosts of the inventory into the group etcd.",
+            "Put an odd number of hosts in the etcd inventory group.",
         ),
     ]
 

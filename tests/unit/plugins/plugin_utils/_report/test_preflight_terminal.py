@@ -65,7 +65,7 @@ def test_what_did_not_pass_and_is_no_problem_is_said() -> None:
         "Unknown on a, b: w, x, y and 1 more. sudo does not work.\n"
         "1 check switched off: swap_on.\n"
         "1 check with a custom level: zone_loss block.\n"
-        "Left out of this run: n[7-8]; nothing is known of them, nor of their connections."
+        "Left out of this run: n[7-8]; these hosts and their connections were not checked."
     )
 
 
@@ -83,20 +83,20 @@ def test_levels_that_only_some_hosts_have_are_said_with_them() -> None:
 @pytest.mark.parametrize(
     ("result", "said"),
     [
-        (peers(4), "24 of 24 tried ports are open, on all 12 pairs of hosts."),
+        (peers(4), "24 of 24 tested ports are open across all 12 pairs of hosts."),
         (
             peers(3, 497),
-            "8,958 of 8,958 tried ports are open, on 4,479 of 249,500 pairs of hosts: all control plane and etcd "
+            "8,958 of 8,958 tested ports are open across 4,479 of 249,500 pairs of hosts: all control plane and etcd "
             "hosts with each other, and each of 497 workers with 3 of those and 3 workers.",
         ),
         # Nothing of which could be a sample: the missing pairs are those of hosts that are unknown themselves.
         (
             {**peers(3), "sample": {**peers(3)["sample"], "pairs": 2}},
-            "12 of 12 tried ports are open, on 2 of 6 pairs of hosts.",
+            "12 of 12 tested ports are open across 2 of 6 pairs of hosts.",
         ),
         (
             {**peers(2), "ports": {"pairs": {}, "tried": 0, "open": 0, "blocked": []}},
-            "No port was tried, on all 2 pairs of hosts.",
+            "No ports were tested across all 2 pairs of hosts.",
         ),
         (peers(1), ""),
         ({"skipped": True}, ""),

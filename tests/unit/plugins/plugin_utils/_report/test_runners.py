@@ -69,7 +69,7 @@ def test_what_the_other_machines_would_not_have(here: Path) -> None:
     with pytest.raises(MistakesError) as raised:
         runners.jobs(here / "batches", here)
     assert raised.value.mistakes == (
-        f"/etc/hosts.yml is not in {here}, and the other machines get that directory only. Put it there, and run "
+        f"/etc/hosts.yml is not in {here}, the only directory that is copied to the runners. Move it there, and run "
         "k8n.cluster.batches again.",
     )
 
@@ -101,8 +101,9 @@ def test_which_fact_cache_others_may_reach(plugin: str, connection: str, shared:
         (
             batches.AUDIT,
             False,
-            "and the facts that it gathers would stay on the other machines. Set fact_caching and "
-            "fact_caching_connection to a redis or a folder that all of them reach (docs/automation.md), or run",
+            "and the facts that it gathers would stay on the runners. Set fact_caching and "
+            "fact_caching_connection to a Redis server or a directory that all runners share "
+            "(docs/automation.md), or run",
         ),
     ],
 )
@@ -114,7 +115,7 @@ def test_what_may_change_hosts_or_needs_facts_stays_here(
     with pytest.raises(MistakesError) as raised:
         runners.jobs(folder, here, shared)
     assert raised.value.mistakes == (
-        f"The batches of {folder} run {playbook}, {why} them here: {folder}/run.sh",
+        f"The batches of {folder} run {playbook}, {why} the batches locally: {folder}/run.sh",
     )
 
 
@@ -245,7 +246,7 @@ def test_why_a_machine_is_lost(here: Path, tmp_path: Path) -> None:
         sender.run("sh -c 'echo r1: Connection refused >&2; exit 255'", job)
         == "r1: Connection refused"
     )
-    assert sender.run("sh -c 'cat > /dev/null'", job) == "its connection ended"
+    assert sender.run("sh -c 'cat > /dev/null'", job) == "the connection was closed"
     assert sender.run("sh -c 'cat > /dev/null; echo Welcome to r1'", job) == (
         "its output is truncated or not from ansible-runner, at 'Welcome to r1'"
     )
@@ -255,11 +256,11 @@ def test_why_a_machine_is_lost(here: Path, tmp_path: Path) -> None:
 @pytest.mark.parametrize(
     ("does", "why"),
     [
-        ("kill -KILL $PPID", "its connection ended"),
+        ("kill -KILL $PPID", "the connection was closed"),
         # As where it shuts down.
-        ("kill $PPID; exec sleep 60", "its ansible-runner was told to end ansible-playbook"),
-        ("kill $$", "ansible-playbook was killed there"),
-        ("exit 127", "it finds no ansible-playbook"),
+        ("kill $PPID; exec sleep 60", "ansible-runner was asked to stop ansible-playbook"),
+        ("kill $$", "ansible-playbook was killed on the runner"),
+        ("exit 127", "ansible-playbook was not found"),
         ("exit 2", ""),
     ],
 )

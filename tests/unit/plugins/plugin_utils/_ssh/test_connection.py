@@ -150,7 +150,7 @@ def test_a_shell_that_runs_nothing(monkeypatch, transport):
     assert caught.value.as_problem("server") == problem_of(
         "probe_failed",
         "block",
-        "The SSH user server is accepted, but its shell does not run commands: This account is currently not "
+        "The SSH user server can log in, but its shell does not run commands: This account is currently not "
         "available.",
         Fix(
             "Give the user a shell, and make sure that its profile files neither print nor exit in non-interactive "
@@ -177,7 +177,7 @@ def test_an_expired_password():
 def test_an_unknown_login():
     message = ShellError("no").as_problem(None)["message"]
 
-    assert message == "The SSH user is accepted, but its shell does not run commands: no."
+    assert message == "The SSH user can log in, but its shell does not run commands: no."
 
 
 @pytest.mark.parametrize(

@@ -69,7 +69,7 @@ def test_ping_pong_where_nobody_may_greet_first():
     assert ping_pong(lambda data: None, lambda: parts.pop(0), 0, lambda: 0.0) == []
 
     parts = [b"Welcome\n", b"k8n-cluster-echo\n"]
-    with pytest.raises(ChannelError, match=r"^unexpected output came first$"):
+    with pytest.raises(ChannelError, match=r"^unexpected output preceded the response$"):
         ping_pong(lambda data: None, lambda: parts.pop(0), 0, lambda: 0.0, strict=True)
 
 
@@ -137,8 +137,8 @@ def test_slow_connect():
         {
             "id": "ssh_slow_connect",
             "severity": "warn",
-            "message": "A new SSH connection takes 16.2 s until its first command has run "
-            "(wanted: at most 5 s).",
+            "message": "A new SSH connection takes 16.2 s to run its first command (expected: "
+            "at most 5 s).",
             "fix": "Check the host's sshd_config for UseDNS yes, GSSAPIAuthentication yes and a ForceCommand, then "
             "its PAM modules and DNS servers. The ssh option -vvv shows where the connection waits.",
         }
@@ -151,7 +151,7 @@ def test_high_rtt():
             "id": "ssh_high_rtt",
             "severity": "warn",
             "message": "A round trip over the open SSH connection takes 302 ms "
-            "(wanted: at most 300 ms), and each task needs several.",
+            "(expected: at most 300 ms), and each task needs several.",
             "fix": "Run Ansible from a machine nearer to the hosts, for example from the first "
             "control plane host, and keep pipelining and ControlPersist on.",
         }
@@ -195,8 +195,8 @@ def test_the_text_of_timeout_short():
     assert problems_of(ssh(connect=4.25))[0] == {
         "id": "ssh_timeout_short",
         "severity": "warn",
-        "message": "The connection's timeout is 10 s (default) while one login takes 4.2 s: "
-        "a little more load and hosts become unreachable.",
+        "message": "The connection's timeout is 10 s (default) but one login takes 4.2 s: "
+        "hosts may become unreachable under slightly higher load.",
         "fix": "Set timeout = 50 in the section [defaults] of ansible.cfg, "
         "or run with --timeout=50.",
     }

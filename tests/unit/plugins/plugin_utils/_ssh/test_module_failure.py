@@ -21,7 +21,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._ssh.module_failure im
 
 INSTALL = Fix(
     "Run the playbook k8n.cluster.prepare, which installs Python, or set ansible_python_interpreter for this host if "
-    "it has one elsewhere.",
+    "Python is installed at another path.",
     [on_control_node("ansible-playbook k8n.cluster.prepare")],
 )
 PING = Fix(
@@ -62,7 +62,7 @@ ZIP = "    zip_data='" + "UEsDBBQAAAAIAAEOd11zbilzYwAAAHkAAAATAAAAYW5z" * 5000 +
 )
 def test_no_python(result, message):
     assert module_failure(result) == problem_of(
-        "python_missing", "block", f"Ansible finds no Python on this host: {message}.", INSTALL
+        "python_missing", "block", f"Ansible cannot find Python on this host: {message}.", INSTALL
     )
 
 
@@ -191,7 +191,7 @@ def test_no_place_for_ansibles_files(tail, said):
     assert no_tmpdir(text) == problem_of(
         "probe_failed",
         "block",
-        f"Ansible cannot make its temporary directory on this host: mkdir {said}.",
+        f"Ansible cannot create its temporary directory on this host: mkdir {said}.",
         Fix(
             "Check the free space, mount options and permissions of the SSH user's home directory, or set "
             "ansible_remote_tmp to a writable directory.",

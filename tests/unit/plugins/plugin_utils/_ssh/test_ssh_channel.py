@@ -124,7 +124,7 @@ def test_bytes_go_to_and_fro():
     [
         ([b"true"], 30, "the channel was closed|Broken pipe"),
         ([b"/nowhere/ssh"], 30, "No such file or directory"),
-        ([b"sleep", b"60"], 0.3, "no answer came through the channel"),
+        ([b"sleep", b"60"], 0.3, "no response was received on the channel"),
     ],
 )
 def test_a_channel_that_carries_nothing(monkeypatch, command, seconds, text):

@@ -50,12 +50,12 @@ VERBOSE = (
         (
             VIA + "ssh: connect to host 10.94.1.99 port 22: No route to host",
             "connect to host 10.94.1.99 port 22: No route to host",
-            "Check that the host is up and its address is correct, then the routes and firewalls on the way to it.",
+            "Check that the host is up and its address is correct, then the routes and firewalls in between.",
         ),
         (
             VERBOSE,
             "connect to host 10.94.1.99 port 22: No route to host",
-            "Check that the host is up and its address is correct, then the routes and firewalls on the way to it.",
+            "Check that the host is up and its address is correct, then the routes and firewalls in between.",
         ),
         (
             VIA + "ssh: connect to host n1 port 2222: Connection refused",
@@ -69,8 +69,8 @@ VERBOSE = (
             VIA + "Connection timed out during banner exchange\r\n"
             "Connection to 10.94.1.21 port 22 timed out",
             "Connection timed out during banner exchange",
-            "The port is open, but no SSH banner arrives: check the load of the host and the limits of its sshd, and "
-            "whether the port is sshd's; if it is only slow, raise timeout in ansible.cfg.",
+            "The port is open, but no SSH banner arrives: check the host's load, sshd's connection limits, and "
+            "that sshd listens on this port; if the host is just slow, raise timeout in ansible.cfg.",
         ),
         (
             VIA + "ssh: connect to host n1 port 2222: Connection timed out",
@@ -114,7 +114,7 @@ VERBOSE = (
                 "ssh ignores a private key that others can read. Restrict its permissions.",
                 [
                     on_control_node(
-                        "chmod 600 FILE", purpose="With the path from the message as FILE"
+                        "chmod 600 FILE", purpose="With FILE replaced by the path in the message"
                     )
                 ],
             ),
@@ -127,7 +127,7 @@ VERBOSE = (
         (
             VIA + "ssh: Could not resolve hostname nope.invalid: Name or service not known",
             "Could not resolve hostname nope.invalid: Name or service not known",
-            "Set ansible_host for this host to its address, or make its name resolve here.",
+            "Set ansible_host for this host to its address, or make its name resolvable on the control node.",
         ),
         (
             VIA + "kex_exchange_identification: read: Connection reset by peer\r\n"
@@ -189,8 +189,8 @@ def test_a_private_key_file_that_is_not_there():
     text = VIA + "server@n1: Permission denied (publickey)."
 
     assert unreachable(text, "n1", "server", missing_key="~/nope")["message"] == (
-        "Ansible cannot connect to server@n1: Permission denied (publickey), and there is no file "
-        "~/nope here (ansible_ssh_private_key_file)."
+        "Ansible cannot connect to server@n1: Permission denied (publickey), and "
+        "~/nope does not exist on the control node (ansible_ssh_private_key_file)."
     )
     assert "nope" not in unreachable("Boom", "n1", missing_key="~/nope")["message"]
 
@@ -262,7 +262,7 @@ SEVERAL = [
         "/root/.ssh/config: line 3: Bad configuration option: proxyjumb\r\n"
         "/root/.ssh/config: terminating, 1 bad configuration options",
         "/root/.ssh/config: line 3: Bad configuration option: proxyjumb",
-        "Correct the option at the place that ssh names",
+        "Correct the option named in the ssh error",
     ),
     (
         'unix_listener: path "/home/a/.ansible/cp/0123456789.aBcDeFgHiJ" too long for Unix domain socket',
@@ -323,7 +323,7 @@ ENDED = "kex_exchange_identification: Connection closed by remote host\r\nConnec
         (
             "Host key verification failed.",
             "Host key verification failed",
-            "Log in to it once by hand",
+            "Log in to the jump host manually",
         ),
         (
             "ssh: connect to host 10.0.0.11 port 22: Connection refused",
@@ -333,17 +333,17 @@ ENDED = "kex_exchange_identification: Connection closed by remote host\r\nConnec
         (
             "ssh: connect to host 10.0.0.11 port 22: Connection timed out",
             "connect to host 10.0.0.11 port 22: Connection timed out",
-            "no firewall between this machine and it",
+            "no firewall drops its SSH port",
         ),
         (
             "ssh: Could not resolve hostname jump: Name or service not known",
             "Could not resolve hostname jump: Name or service not known",
-            "Write its address into the ProxyJump",
+            "Use the jump host's IP address in the ProxyJump",
         ),
         (
             "channel 0: open failed: connect failed: No route to host\r\nstdio forwarding failed",
             "channel 0: open failed: connect failed: No route to host",
-            "does not reach n1",
+            "cannot reach n1",
         ),
         (
             "channel 0: open failed: administratively prohibited: open failed\r\nstdio forwarding failed",
@@ -354,7 +354,7 @@ ENDED = "kex_exchange_identification: Connection closed by remote host\r\nConnec
         (
             "",
             "kex_exchange_identification: Connection closed by remote host",
-            "run it manually with the option -v",
+            "run it manually with -v",
         ),
     ],
 )

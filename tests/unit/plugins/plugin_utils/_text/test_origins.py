@@ -32,7 +32,7 @@ SET_IN_FILE = "Set ssh_args = -o A in the section [ssh_connection] of /my dir/k.
             "var: ansible_ssh_args",
             "variable ansible_ssh_args",
             "the variable ansible_ssh_args",
-            "Set the variable ansible_ssh_args to -o A where it is given, in the inventory or with -e",
+            "Set the variable ansible_ssh_args to -o A where it is defined, in the inventory or with -e",
         ),
         ("cli: ssh_args", "--ssh-args", "--ssh-args", "Run with --ssh-args='-o A'"),
         ("keyword: ssh_args", "--ssh-args", "--ssh-args", "Run with --ssh-args='-o A'"),
@@ -40,8 +40,8 @@ SET_IN_FILE = "Set ssh_args = -o A in the section [ssh_connection] of /my dir/k.
         (
             "a variable of the host",
             "a variable of the host",
-            "the variable that has it",
-            "Set the variable that has it to -o A where it is given, in the inventory or with -e",
+            "the variable for this setting",
+            "Set the variable for this setting to -o A where it is defined, in the inventory or with -e",
         ),
         # Nobody knows where: the file is the place that is left.
         ("env: ", "env: ", IN_FILE, SET_IN_FILE),
@@ -68,7 +68,7 @@ def test_a_setting_is_changed_where_it_was_set(
             ),
         ),
         ("cli: x", "Run with --x=-o A"),
-        ("var: x", "Set the variable x to -o A where it is given, in the inventory or with -e"),
+        ("var: x", "Set the variable x to -o A where it is defined, in the inventory or with -e"),
     ],
 )
 def test_an_option_is_offered_where_it_counts(origin: str, said: str) -> None:

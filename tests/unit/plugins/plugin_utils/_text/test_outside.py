@@ -128,9 +128,9 @@ def deep(levels: int) -> Any:
             bomb("mapping"),
             "more than 1000000 values, after expanding YAML aliases (*NAME)",
         ),
-        (endless(), "a list or mapping that holds itself (*NAME)"),
-        (deep(MOST_DEPTH + 1), "more than 100 levels of lists and mappings within each other"),
-        (deep(100000), "more than 100 levels of lists and mappings within each other"),
+        (endless(), "a list or mapping that contains itself (*NAME)"),
+        (deep(MOST_DEPTH + 1), "more than 100 levels of nested lists and mappings"),
+        (deep(100000), "more than 100 levels of nested lists and mappings"),
     ],
 )
 def test_what_is_not(value: object, text: str) -> None:
@@ -154,7 +154,7 @@ def test_files_that_may_have_no_end(tmp_path: Path) -> None:
             read_bytes(tmp_path / name)
     with (tmp_path / "large").open("wb") as file:
         file.truncate(1 << 40)
-    with pytest.raises(OutsideError, match=r"^it has 1048576 MiB, more than 10 MiB$"):
+    with pytest.raises(OutsideError, match=r"^its size is 1048576 MiB, over the limit of 10 MiB$"):
         read_bytes(tmp_path / "large")
     with pytest.raises(IsADirectoryError, match="Is a directory"):
         check_file(tmp_path)

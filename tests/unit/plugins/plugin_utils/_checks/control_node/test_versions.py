@@ -86,7 +86,7 @@ def test_preflight_may_run_without_kubespray() -> None:
     assert findings == [
         warn(
             "kubespray_missing",
-            "Kubespray is not installed: the collection kubernetes_sigs.kubespray is in none of "
+            "Kubespray is not installed: the collection kubernetes_sigs.kubespray was not found in "
             "Ansible's collection paths.",
             "Install Kubespray.",
             [on_control_node(INSTALL)],
@@ -117,7 +117,7 @@ def test_another_core(installed: Path) -> None:
     assert versions.check(installed, "2.21.5")[1] == [
         block(
             "ansible_core_version",
-            f"Kubespray 2.31.0 in {installed} wants ansible-core >=2.18.0,<2.19.0; this is ansible-core 2.21.5.",
+            f"Kubespray 2.31.0 in {installed} requires ansible-core >=2.18.0,<2.19.0; this is ansible-core 2.21.5.",
             "Create a virtual environment with a matching ansible-core.",
             [
                 on_control_node(
@@ -200,7 +200,9 @@ def test_a_range_that_nobody_can_read(installed: Path) -> None:
     manifest(installed, {"c.old": "newest"})
     [problem] = [each for each in versions.check(installed, "2.18.0")[1] if isinstance(each, dict)]
     assert problem["id"] == "kubespray_unreadable"
-    assert problem["message"].startswith(f"{installed}: cannot read which c.old Kubespray wants: ")
+    assert problem["message"].startswith(
+        f"{installed}: cannot determine which c.old version Kubespray requires: "
+    )
 
 
 def test_a_collection_without_a_version_is_there(installed: Path) -> None:

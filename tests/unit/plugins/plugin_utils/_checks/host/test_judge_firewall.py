@@ -78,8 +78,8 @@ def node(groups=("k8s_cluster", "kube_control_plane"), variables=None, **network
         "ports": [
             port(6443, "k8s_cluster", "Kubernetes API", process="kube-apiserver", on="kube_control_plane"),
             port(10250, "kube_control_plane", "kubelet"),
-            port(9254, None, "the name server of a node", process="node-cache"),
-            port(4789, "k8s_cluster", "VXLAN of calico", "udp"),
+            port(9254, None, "node-local DNS", process="node-cache"),
+            port(4789, "k8s_cluster", "VXLAN for calico", "udp"),
             port(2380, "etcd", "etcd", on="etcd"),
         ],
         "network": {
@@ -136,7 +136,7 @@ def test_ufw():
     assert problem["severity"] == "block"
     assert problem["message"] == (
         "ufw on this host drops traffic that the cluster needs: 6443/tcp (Kubernetes API), 10250/tcp (kubelet), "
-        "4789/udp (VXLAN of calico), pods to pods, pods to Services, pods to nodelocaldns. Dropped by chain INPUT of "
+        "4789/udp (VXLAN for calico), pods to pods, pods to Services, pods to nodelocaldns. Dropped by chain INPUT of "
         "iptables, whose policy is drop; chain FORWARD of iptables, whose policy is drop."
     )
     assert lines(problem) == [

@@ -24,7 +24,7 @@ SETTINGS = {
         port(6443, "kube_control_plane", "k8s_cluster", "Kubernetes API", "kube-apiserver"),
         port(10257, "kube_control_plane", None, "health of the manager", "kube-controller-manager"),
         port(6443, "kube_node", None, "the local proxy", "nginx"),
-        port(4789, "k8s_cluster", "k8s_cluster", "VXLAN of calico", protocol="udp"),
+        port(4789, "k8s_cluster", "k8s_cluster", "VXLAN for calico", protocol="udp"),
         port(2379, "etcd", "kube_control_plane", "etcd", "etcd"),
     ]
 }

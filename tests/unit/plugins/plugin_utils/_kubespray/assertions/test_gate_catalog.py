@@ -132,7 +132,7 @@ def test_a_file_that_is_no_text_is_named(
         return
     with pytest.raises(KubesprayError) as caught:
         catalog.read(root)
-    assert str(caught.value).startswith(f"{path}: this file of Kubespray cannot be read: ")
+    assert str(caught.value).startswith(f"{path}: cannot read this Kubespray file: ")
 
 
 def test_a_use_of_the_switch_that_is_not_understood_is_an_error(tmp_path: Path) -> None:
@@ -146,7 +146,7 @@ def test_a_use_of_the_switch_that_is_not_understood_is_an_error(tmp_path: Path) 
         catalog.read(root)
     assert str(caught.value).startswith(
         f"{defaults}, line 2: Kubespray uses ignore_assert_errors here in a way that this version of k8n.cluster does "
-        "not understand"
+        "not support"
     )
 
 

@@ -277,7 +277,7 @@ def test_a_command_that_may_change_something_is_not_asked_for(tree: Tree) -> Non
     assert result["requests"] == {}
     assert result["verdicts"]["look"]["h1"] == verdict(
         "unknown",
-        reason="it depends on what Kubespray does in 'Looking' at roles/check/tasks/main.yml:1: "
+        reason="it depends on the result of the Kubespray task 'Looking' at roles/check/tasks/main.yml:1: "
         "it runs command on the host, which the audit cannot simulate",
     )
 
@@ -487,5 +487,5 @@ def test_of_a_kubernetes_that_is_not_there_the_cure_names_those_that_are(tree: T
     assert gate["alias"] == "kube_version_unknown"
     assert gate["fix"] == (
         "kube_version is 'v1.33.1', and Kubespray 1.0.0 does not support that version; it supports 1.33.0 to "
-        "1.33.1. Write kube_version: 1.33.1, without anything before or after the numbers."
+        "1.33.1. Write kube_version: 1.33.1, without a prefix or suffix."
     )

@@ -101,7 +101,7 @@ def test_every_failure_is_said_and_the_others_are_kept(web: str, tmp_path: Path)
         fetch.fetch(files, tmp_path, lambda _text: None)
     assert sorted(str(caught.value).splitlines()) == [
         f"{web}/none: curl: (22) The requested URL returned error: 404",
-        f"{web}/wrong: its checksum is {sha(BODY)}, Kubespray wants {wrong}",
+        f"{web}/wrong: its checksum is {sha(BODY)}, but Kubespray expects {wrong}",
     ]
     assert [path.name for path in (tmp_path / "files").rglob("*") if path.is_file()] == ["kubelet"]
 
@@ -116,7 +116,8 @@ def test_a_program_that_is_not_there() -> None:
     with pytest.raises(fetch.FetchError) as caught:
         fetch.run("no-such-program")
     assert str(caught.value) == (
-        "no-such-program cannot be run on this machine (No such file or directory); install the package that has it"
+        "no-such-program cannot run on the control node (No such file or directory); install the "
+        "package that provides it"
     )
 
 
@@ -238,5 +239,6 @@ def test_a_checksum_without_its_algorithm(web: str, tmp_path: Path) -> None:
     with pytest.raises(fetch.FetchError) as caught:
         fetch.fetch([file(web, checksum=sha(BODY)[7:])], tmp_path, lambda _text: None)
     assert str(caught.value) == (
-        f"{web}/a/kubelet: Kubespray's checksum of it begins with {sha(BODY)[7:27]}, and must be like sha256:DIGEST"
+        f"{web}/a/kubelet: Kubespray's checksum for this file begins with {sha(BODY)[7:27]}; expected "
+        "the format sha256:DIGEST"
     )

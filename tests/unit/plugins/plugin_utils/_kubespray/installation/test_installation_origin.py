@@ -65,7 +65,7 @@ def test_a_folder_written_like_a_branch(tmp_path: Path, monkeypatch: pytest.Monk
     (tmp_path / "kubespray").mkdir()
     monkeypatch.chdir(tmp_path)
     with pytest.raises(
-        origin.OriginError, match=r" For a folder of that name write \./kubespray\.$"
+        origin.OriginError, match=r" For a directory of that name, write \./kubespray\.$"
     ):
         origin.of_refs(REFS, "kubespray", SOURCE)
 
@@ -201,7 +201,7 @@ def test_no_git(monkeypatch: pytest.MonkeyPatch) -> None:
     with pytest.raises(origin.OriginError) as caught:
         origin.remote_refs(SOURCE, "")
     assert str(caught.value) == (
-        "git is not installed, and Kubespray comes from git.\n"
+        "git is not installed, but is required to download Kubespray.\n"
         "For Debian or Ubuntu, run on the control node as root:\n  apt-get install git"
     )
 
@@ -216,15 +216,15 @@ def test_a_folder_is_known_by_its_content(checkout: Path) -> None:
 def test_a_folder_that_is_not_there_or_holds_something_else(tmp_path: Path) -> None:
     with pytest.raises(origin.OriginError) as caught:
         origin.of_folder(tmp_path / "none")
-    assert str(caught.value) == f"kubespray_version: {tmp_path}/none is not a folder."
+    assert str(caught.value) == f"kubespray_version: {tmp_path}/none is not a directory."
     with pytest.raises(origin.OriginError) as caught:
         origin.of_folder(tmp_path)
     # It may be anybody's folder: nothing is said of removing it.
     assert str(caught.value) == (
-        f"kubespray_version: {tmp_path} holds no Kubespray that can be installed: Cannot read "
-        f"{tmp_path}/meta/runtime.yml of Kubespray: [Errno 2] No such file or directory: "
-        f"'{tmp_path}/meta/runtime.yml'. Name the "
-        "folder of a checkout, the one with galaxy.yml in it, or a release, such as v2.31.0."
+        f"kubespray_version: {tmp_path} is not a valid Kubespray checkout: Cannot read the Kubespray file "
+        f"{tmp_path}/meta/runtime.yml: [Errno 2] No such file or directory: "
+        f"'{tmp_path}/meta/runtime.yml'. Specify the "
+        "directory that contains galaxy.yml, or a release, such as v2.31.0."
     )
 
 
@@ -233,8 +233,8 @@ def test_no_collection_is_installed(monkeypatch: pytest.MonkeyPatch) -> None:
     with pytest.raises(origin.OriginError) as caught:
         origin.installed()
     assert str(caught.value) == (
-        "kubespray_version is 'installed', but the collection kubernetes_sigs.kubespray is in none of Ansible's "
-        f"collection paths. Name a release instead, such as {collection.TESTED_VERSION}."
+        "kubespray_version is 'installed', but the collection kubernetes_sigs.kubespray was not found in Ansible's "
+        f"collection paths. Specify a release instead, such as {collection.TESTED_VERSION}."
     )
 
 

@@ -162,7 +162,7 @@ def test_a_tag_that_is_another_commit(tmp_path: Path, is_here: bool) -> None:
     with pytest.raises(plan.PlanError) as caught:
         make(tmp_path, f"v3@{'4' * 40}")
     assert list(caught.value.mistakes) == [
-        f"kubespray_version: the tag v3 of {collection.SOURCE} is the commit {'3' * 40}, and not {'4' * 40}. The tag "
+        f"kubespray_version: the tag v3 of {collection.SOURCE} points to commit {'3' * 40}, not {'4' * 40}. The tag "
         "or branch was moved, or this is the wrong repository. Review the difference before you accept it: "
         f"kubespray_version=v3@{'3' * 40}."
     ]
@@ -279,18 +279,18 @@ def test_all_mistakes_at_once_and_no_password_among_them(tmp_path: Path, own: Pa
         "k8n_kubespray_source",
     ]
     assert f"controller_lock_file: {tmp_path}/lock.txt is not a file." in said
-    assert f"controller_wheelhouse: {tmp_path}/wheels is not a folder." in said
+    assert f"controller_wheelhouse: {tmp_path}/wheels is not a directory." in said
     assert "controller_python: /no/python is not a working Python 3." in said
     assert (
-        f"k8n_dir is {own}/prod, inside the collection {own} that is going to be copied into it. "
-        "Choose a folder outside."
+        f"k8n_dir is {own}/prod, inside the collection {own} that would be copied into it. "
+        "Choose a directory outside that path."
     ) in said
     assert "secret" not in "".join(said)
 
 
 def test_no_directory() -> None:
     assert mistakes(Wanted("", "v1")) == [
-        "The cluster directory is not given. Add: -e k8n_dir=NAME"
+        "No cluster directory was specified. Add: -e k8n_dir=NAME"
     ]
 
 
@@ -303,11 +303,11 @@ def test_a_bad_proxy_asks_no_repository(tmp_path: Path) -> None:
 def test_a_directory_that_is_a_file_or_has_a_colon(tmp_path: Path) -> None:
     (tmp_path / "file").write_text("")
     assert mistakes(Wanted(str(tmp_path / "file" / "prod"), "v1")) == [
-        f"k8n_dir is {tmp_path}/file/prod, but {tmp_path}/file is not a folder."
+        f"k8n_dir is {tmp_path}/file/prod, but {tmp_path}/file is not a directory."
     ]
     # Not in tmp_path, which may be so long that it is cut.
     assert mistakes(Wanted("/srv/a:b", "v1")) == [
-        "k8n_dir is '/srv/a:b'; a path with a colon or a character that cannot be printed cannot be used."
+        "k8n_dir is '/srv/a:b'; the path must not contain colons or non-printable characters."
     ]
 
 
@@ -338,8 +338,8 @@ def test_a_directory_inside_the_kubespray_that_is_copied(tmp_path: Path) -> None
     (tmp_path / "link").symlink_to(checkout)
     assert len(mistakes(Wanted(str(tmp_path / "link" / "prod"), str(checkout)))) == 1
     assert mistakes(Wanted(str(checkout / "prod"), str(checkout))) == [
-        f"k8n_dir is {checkout}/prod, inside the checkout {checkout} that is going to be copied into it. "
-        "Choose a folder outside."
+        f"k8n_dir is {checkout}/prod, inside the checkout {checkout} that would be copied into it. "
+        "Choose a directory outside that path."
     ]
 
 
@@ -371,8 +371,8 @@ def test_the_root_directory_is_refused_before_anybody_is_asked(
     monkeypatch.setattr(origin, "remote_refs", asked)
 
     assert mistakes(Wanted(given, "v1")) == [
-        f"k8n_dir is {given!r}, which is the root directory; a variable of the shell in it was probably empty. Name a "
-        "directory below it, such as /srv/prod."
+        f"k8n_dir is {given!r}, which is the root directory; a shell variable in the path was probably empty. "
+        "Specify a subdirectory, such as /srv/prod."
     ]
 
 
@@ -381,6 +381,6 @@ def test_a_directory_that_everyone_may_write_into(tmp_path: Path) -> None:
     (tmp_path / "open").chmod(0o777)
 
     assert mistakes(Wanted(str(tmp_path / "open" / "prod"), "v1")) == [
-        f"k8n_dir: everyone may write into {tmp_path}/open: its mode is 0777, so the files in it can be replaced."
+        f"k8n_dir: all users may write to {tmp_path}/open: its mode is 0777, so the files in it can be replaced."
         f"\nRun on the control node:\n  chmod o-w {tmp_path}/open"
     ]

@@ -165,7 +165,7 @@ def test_a_python_that_was_asked_for_has_to_fit(monkeypatch: pytest.MonkeyPatch)
     with pytest.raises(pythons.PythonError) as caught:
         pythons.wanted(kubespray(">=2.18,<2.19"), "/opt/python3", "")
     assert str(caught.value) == (
-        "Kubespray 9.9.9 wants ansible-core >=2.18,<2.19, which runs on Python 3.11 to 3.13 with venv; "
+        "Kubespray 9.9.9 requires ansible-core >=2.18,<2.19, which runs on Python 3.11 to 3.13 with venv; "
         "found 3.9.2 (/opt/python3). "
         "Install one, and run this again.\nWith uv, run on the control node:\n  uv python install 3.13\n"
         "Or with pyenv, run on the control node:\n  pyenv install 3.13"
@@ -181,7 +181,7 @@ def test_a_kubespray_that_is_too_old_for_this_collection() -> None:
     with pytest.raises(pythons.PythonError) as caught:
         pythons.wanted(kubespray(">=2.16.4,<2.17.0"), "", "")
     assert str(caught.value) == (
-        "Kubespray 9.9.9 wants ansible-core >=2.16.4,<2.17.0; this collection runs on 2.17 and later. "
+        "Kubespray 9.9.9 requires ansible-core >=2.16.4,<2.17.0; this collection runs on 2.17 and later. "
         "Choose a newer Kubespray, such as v2.31.0."
     )
 

@@ -46,7 +46,7 @@ def test_everything_missing_or_wrong_is_named_at_once(sound: Path) -> None:
         "  - distlib: not installed",
         "  - ara[server]: not installed",
         "  - ansible-core<2.19.0,>=2.18.0: 2.19.0 is installed",
-        "  - the collection k8n.cluster is not there",
+        "  - the collection k8n.cluster is missing",
         "  - the collection ansible.utils >=2.5.0: 2.4.9 is installed",
     ]
 

@@ -567,16 +567,16 @@ GOOD = versions.Kubernetes("2.31.0", "1.35.4", KNOWN)
 @pytest.mark.parametrize(
     ("wanted", "fix"),
     [
-        ("v1.33.1", "Write kube_version: 1.33.1, without anything before or after the numbers."),
-        ("1.34.9", "Set kube_version: 1.34.10, or use a Kubespray that has 1.34.9."),
+        ("v1.33.1", "Write kube_version: 1.33.1, without a prefix or suffix."),
+        ("1.34.9", "Set kube_version: 1.34.10, or use a Kubespray release that supports 1.34.9."),
         (
             "1.36.9",
-            "Set kube_version: 1.35.4, or remove it for the default, or use a Kubespray that has "
+            "Set kube_version: 1.35.4, or remove it for the default, or use a Kubespray release that supports "
             "1.36.9.",
         ),
         (
             "latest",
-            "Set kube_version: 1.35.4, or remove it for the default, or use a Kubespray that has "
+            "Set kube_version: 1.35.4, or remove it for the default, or use a Kubespray release that supports "
             "latest.",
         ),
     ],
@@ -657,11 +657,11 @@ GOOD_MIRROR = {
         ([GOOD_MIRROR, {"mirrors": []}], "containerd_registries_mirrors[1] has no prefix"),
         (
             [{"prefix": "docker.io", "mirrors": ["http://10.0.0.1"]}],
-            "containerd_registries_mirrors[0] has no list of mirrors, each with a host",
+            "containerd_registries_mirrors[0] needs a list of mirrors, each with a host key",
         ),
         (
             [{"prefix": "docker.io"}],
-            "containerd_registries_mirrors[0] has no list of mirrors, each with a host",
+            "containerd_registries_mirrors[0] needs a list of mirrors, each with a host key",
         ),
     ],
 )

@@ -89,11 +89,11 @@ def test_a_file_that_is_no_yaml_is_named(
         values()
     said = str(caught.value)
     assert said.startswith(
-        f"{root}/roles/kubespray_defaults: the variables of this role of Kubespray cannot be read: "
+        f"{root}/roles/kubespray_defaults: cannot read the variables of this Kubespray role: "
     )
     assert "-m pip install distlib && ansible-galaxy collection" in said
     with pytest.raises(
-        KubesprayError, match=r"main\.yml: this file of Kubespray cannot be read: while parsing"
+        KubesprayError, match=r"main\.yml: cannot read this Kubespray file: while parsing"
     ):
         files.tasks(root / "roles/network_facts/tasks/main.yml")
 
