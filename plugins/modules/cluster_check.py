@@ -116,7 +116,8 @@ hosts:
       problems:
         - id: etcd_member_unhealthy
           severity: block
-          message: "Its etcd member does not answer (etcd.service is inactive): Failed to get the status of endpoint
+          message: "This host's etcd member is not responding (etcd.service is inactive):
+            Failed to get the status of endpoint
             https://127.0.0.1:2379 (context deadline exceeded). 2 of 3 members answer, 2 must: no other may fail."
           fix: |-
             Start etcd.

@@ -147,8 +147,8 @@ hosts:
         - id: port_blocked
           severity: block
           message: >-
-            TCP 2380 (etcd among its members) of this host (10.10.1.2) cannot be reached from node-10-10-2-2: no answer,
-            as when a firewall drops the packets (wanted: open).
+            TCP 2380 (etcd among its members) on this host (10.10.1.2) cannot be reached from node-10-10-2-2:
+            no response, possibly because a firewall drops the packets.
           fix: |-
             Allow these ports in the host's firewall, and in any security group or router between the hosts.
             Run on this host as root:

@@ -139,7 +139,7 @@ def test_a_host_that_reboots_is_ready_again_and_verify_says_nothing_false(
 
 
 def test_etcd_survives_what_the_report_said_and_no_more(cluster: LabCluster, first: Ran) -> None:
-    said = "survives the loss of 1. The loss of the zone 10.107.1.0/24 stops it."
+    said = "survives the loss of 1. The loss of the zone 10.107.1.0/24 stops etcd."
     assert f"etcd: 3 members, majority 2, {said}" in first.output
     zone, last = ["node-10-107-1-11", "node-10-107-1-12"], "node-10-107-2-11"
     assert writes(cluster, last)

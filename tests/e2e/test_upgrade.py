@@ -64,7 +64,8 @@ def test_a_stale_variable_and_a_key_of_the_v2_store_block_until_they_are_gone(
     cluster.said(FIRST, f"sudo sh -c '. /etc/etcd.env; {put}'")
     refused = cluster.run(*PLAN, "-e", "ingress_nginx_enabled=true").output
     assert (
-        "\nREFUSED: ingress_nginx_enabled is set, and nothing in this Kubespray reads it" in refused
+        "\nREFUSED: ingress_nginx_enabled is set, but this Kubespray release does not use it"
+        in refused
     )
     assert "does not start with keys in the v2 store: coreos.com." in refused
     (cure,) = (each.line for each in printed(refused) if each.where == FIRST)
@@ -92,7 +93,7 @@ def test_half_way_the_older_kubespray_is_refused(
 ) -> None:
     """The record and the API server are still its own, and it would give etcd 3.5 the data of 3.6."""
     new = place.versions()
-    left = f"An upgrade has put etcd {new['etcd']} and kubelet {new['kubernetes']} on this host"
+    left = f"An upgrade installed etcd {new['etcd']} and kubelet {new['kubernetes']} on this host"
     cluster.install(OLD)
     swap_settings(cluster)
     for command in (PLAN, DEPLOY, VERIFY):

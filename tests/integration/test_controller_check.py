@@ -137,34 +137,33 @@ def test_each_mistake_is_a_row_with_its_cure(cluster: Path) -> None:
     head, rows = rows_of(report(ran.output))
     assert head.startswith("PREFLIGHT: 1 of 1 host without findings. Found: 9 warnings.")
     assert [re.sub(r"(needs) .* (now;)", r"\1 ... \2", row) for row in rows] == [
-        f"config_key_unknown: {config}, line 8: [defaults] fact_caching_timout is not a key that this Ansible knows: "
-        "it has no effect. fix: Write [defaults] fact_caching_timeout.",
-        f"config_key_unknown: {config}, line 11: [ssh_connection] ansible_ssh_args is not a key that this Ansible "
-        "knows: it has no effect. fix: Remove the line: line 12 sets [ssh_connection] ssh_args; ansible_ssh_args is "
-        "the name of the host variable.",
-        f"config_section_unknown: {config}: no installed plugin knows the section [privilege_escalaton]: "
-        "its keys have no effect (become). fix: Name the section [privilege_escalation].",
+        f"config_key_unknown: {config}, line 8: [defaults] fact_caching_timout is not recognized by this Ansible "
+        "version and has no effect. fix: Use [defaults] fact_caching_timeout.",
+        f"config_key_unknown: {config}, line 11: [ssh_connection] ansible_ssh_args is not recognized by this Ansible "
+        "version and has no effect. fix: Remove the line: line 12 already sets [ssh_connection] ssh_args; "
+        "ansible_ssh_args is the name of the host variable.",
+        f"config_section_unknown: {config}: no installed plugin uses the section [privilege_escalaton], so its keys "
+        "have no effect (become). fix: Rename the section to [privilege_escalation].",
         f"config_overridden: Environment variables override settings in {config}: [defaults] timeout by "
         "ANSIBLE_TIMEOUT. fix: Unset these variables, or remove the keys from the file, so that each setting has one "
         "source.",
-        "timeout_short: The connection's timeout is 9 s (environment variable ANSIBLE_TIMEOUT), and 11 s for sudo. "
-        "The slowest of these hosts needs ... now; a sudo that waits for an unresponsive DNS server takes 20 s, and "
-        "the host then fails with 'Timeout waiting for privilege escalation prompt'. fix: Set the environment "
-        "variable ANSIBLE_TIMEOUT to 60, or run with --timeout=60. Run on the control node: export ANSIBLE_TIMEOUT=60",
-        f"control_persist_off: ssh_args ({config}) keeps no connection open (ControlMaster and ControlPersist): "
-        "every task logs in to every host again. "
-        "fix: Put -o ControlMaster=auto -o ControlPersist=30m before all else in ssh_args in the section "
-        f"[ssh_connection] of {config}.",
-        f"host_key_checking_off: The hosts' keys are not verified: host_key_checking is off ({config}). A machine "
-        "that impersonates a host would receive the become password. fix: Fill a known_hosts once and check the "
-        "fingerprints, as the playbook k8n.cluster.init does, and take the setting out.",
+        "timeout_short: The connection timeout is 9 s (environment variable ANSIBLE_TIMEOUT), and 11 s for sudo. The "
+        "slowest of these hosts needs ... now; a sudo that waits for an unresponsive DNS server takes 20 s, and the "
+        "host then fails with 'Timeout waiting for privilege escalation prompt'. fix: Set the environment variable "
+        "ANSIBLE_TIMEOUT to 60, or run with --timeout=60. Run on the control node: export ANSIBLE_TIMEOUT=60",
+        f"control_persist_off: ssh_args ({config}) does not enable connection reuse (ControlMaster and "
+        "ControlPersist): every task logs in to every host again. fix: Put -o ControlMaster=auto -o "
+        f"ControlPersist=30m at the start of ssh_args in the section [ssh_connection] of {config}.",
+        f"host_key_checking_off: SSH host keys are not verified: host_key_checking is off ({config}). A machine that "
+        "impersonates a host would receive the become password. fix: Create a known_hosts file and verify the "
+        "fingerprints, as the playbook k8n.cluster.init does, then remove the setting.",
         f"fact_cache_public: The facts of all hosts are kept in {facts}, which is world-writable: any local user can "
         f"forge the facts of a host. fix: Set fact_caching_connection in the section [defaults] of {config} to a "
         "directory that you own, such as .k8n/facts in the cluster's directory.",
-        f"callback_missing: callbacks_enabled ({config}) names ara_default, which is not installed: Ansible continues "
-        f"without it. fix: Install ara and set callback_plugins in the section [defaults] of {config} to its plugin "
-        f"path, or remove it from callbacks_enabled. Run on the control node: {PYTHON} -m pip install ara To print "
-        f"the path, run on the control node: {PYTHON} -m ara.setup.callback_plugins",
+        f"callback_missing: callbacks_enabled ({config}) includes ara_default, which is not installed: Ansible "
+        f"continues without it. fix: Install ara and set callback_plugins in the section [defaults] of {config} to "
+        f"its plugin path, or remove it from callbacks_enabled. Run on the control node: {PYTHON} -m pip install ara "
+        f"To print the path, run on the control node: {PYTHON} -m ara.setup.callback_plugins",
     ]
 
 

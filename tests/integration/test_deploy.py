@@ -92,7 +92,7 @@ AUDIT = [
         (
             '{"ignore_assert_errors": true}',
             "-e ignore_assert_errors=True would switch off every one of Kubespray's checks, not only those that fail "
-            "here. Leave it out; nothing fails on this cluster.",
+            "here. Remove this option; nothing fails on this cluster.",
         ),
     ],
 )
@@ -153,7 +153,7 @@ def test_an_even_etcd_is_refused_and_accepted_by_a_waiver_for_this_run(playbook:
     assert refused.tasks()[-1] == AUDIT[-1]
     assert "FAILS    even_etcd: Stop if even number of etcd hosts" in refused.output
     argument = '-e \'{"k8n_waivers": ["even_etcd"]}\''
-    assert f"To accept exactly this, for this run only:  {argument}" in refused.output
+    assert f"To waive these checks for this run only:  {argument}" in refused.output
 
     waiver = '{"k8n_waivers": [{"check": "even_etcd", "reason": "node 2 is being replaced", "until": "2999-12-31"}]}'
     accepted = even(*playbook, "-e", waiver)

@@ -116,7 +116,7 @@ all:
     )  # fmt: skip
 
     assert (
-        "etcd: 2 members, majority 2, survives no loss. The loss of the zone 192.0.2.0/24 stops it.\n"
+        "etcd: 2 members, majority 2, survives no loss. The loss of the zone 192.0.2.0/24 stops etcd.\n"
         "kubeadm runs an etcd member on each host of kube_control_plane (etcd_deployment_type: kubeadm). The etcd "
         "group (node1, node2, node3) is ignored; list the same hosts in it, or leave it empty.\n"
     ) in ran.output
@@ -124,7 +124,7 @@ all:
     even = [each for each in document["findings"] if each.get("check") == "even_etcd"]
     assert [each["severity"] for each in even] == ["block"]
     # The cure is an option that moves the members.
-    made = "Put exactly node1, node2 and node3 into the group kube_control_plane of the inventory"
+    made = "List only node1, node2 and node3 in the inventory group kube_control_plane"
     assert any(made in str(each) for each in document["fixes"])
 
 

@@ -187,8 +187,8 @@ def test_faults_are_found_where_they_are(work: Path) -> None:
     # The silent host costs its own thirty seconds, the dropped packets two and a half; the rest is for a busy machine.
     assert time.monotonic() - started < 150
     assert messages(found, "m2") == [
-        "TCP 2380 (etcd peers) of this host (10.104.1.12) cannot be reached from m3: no answer, as when a firewall "
-        "drops the packets (wanted: open)."
+        "TCP 2380 (etcd peers) on this host (10.104.1.12) cannot be reached from m3: no response, possibly because a "
+        "firewall drops the packets."
     ]
     # Nobody has told peer_probe of the rules.
     assert found["hosts"]["m2"]["problems"][0]["fix"] == (
@@ -196,21 +196,21 @@ def test_faults_are_found_where_they_are(work: Path) -> None:
         "and in the firewall of m2."
     )
     assert messages(found, "m1") == [
-        "TCP 6443 (Kubernetes API) of this host (10.104.1.11) cannot be reached from m2, w1: refused, as when a "
-        "firewall rejects it (wanted: open)."
+        "TCP 6443 (Kubernetes API) on this host (10.104.1.11) cannot be reached from m2, w1: connection refused, "
+        "possibly by a firewall."
     ]
     assert messages(found, "w1") == [
-        "Packets of 1500 bytes do not arrive at this host from m1, m2, m3, those of 1420 do (wanted: 1500 bytes, the "
-        "MTU of the interface)."
+        "Packets of 1500 bytes do not reach this host from m1, m2, m3, but packets of 1420 bytes do (expected: 1500 "
+        "bytes, the MTU of the interface)."
     ]
     assert found["hosts"]["m3"]["passed"] == CHECKS
     for host, reason in (
-        ("w2", "its agent did not start within 30 s"),
-        ("w3", "its agent did not start: garbage"),
+        ("w2", "the network test agent did not start within 30 s"),
+        ("w3", "the network test agent did not start: garbage"),
     ):
         assert found["hosts"][host]["problems"] == found["hosts"][host]["passed"] == []
         assert {each["reason"] for each in found["hosts"][host]["unknown"]} == {
-            f"Nothing was measured between this host and the others: {reason}."
+            f"The network between this host and the others was not tested: {reason}."
         }
 
 

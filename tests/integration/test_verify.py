@@ -261,9 +261,9 @@ def test_a_member_that_never_started_passes_kubesprays_own_test_and_is_named(
     assert said(cluster, "unknown")["ver3"] == {
         **NO_KUBELET,
         **NO_KUBESPRAY,
-        "etcd_member_unhealthy": "the host has no etcd member to ask.",
-        "etcd_alarm": "its etcd member does not answer.",
-        "etcd_database_large": "its etcd member does not answer.",
+        "etcd_member_unhealthy": "the host has no etcd member to query.",
+        "etcd_alarm": "this host's etcd member is not responding.",
+        "etcd_database_large": "this host's etcd member is not responding.",
     }
 
 
@@ -333,7 +333,7 @@ def test_two_members_lost_and_a_kernel_setting_that_was_only_written(
         "ver1 reports no etcd leader: 1 of 3 members respond, and quorum is 2. etcd accepts no writes."
     )
     assert found["ver2"]["etcd_member_unhealthy"].startswith(
-        "Its etcd member does not answer (etcd.service is inactive): "
+        "This host's etcd member is not responding (etcd.service is inactive): "
     )
     assert found["ver1"]["sysctl_not_loaded"] == (
         "Kernel settings in /etc/sysctl.d/99-sysctl.conf are not applied: net.ipv4.ip_forward is 0 instead of 1."
@@ -348,7 +348,7 @@ def test_members_that_the_inventory_does_not_know(cluster: Path) -> None:
 
     assert ran.code == 2
     assert said(cluster, "block")["(cluster)"]["etcd_member_foreign"].startswith(
-        "etcd has members that are not etcd hosts of the inventory: etcd3 (10.108.2.13)."
+        "etcd has members that are not in the inventory's etcd group: etcd3 (10.108.2.13)."
     )
 
 
@@ -441,12 +441,15 @@ def test_preflight_leaves_a_running_etcd_alone_and_takes_it_for_no_fault(
         assert each["port_taken"]["status"] == "skipped"
         # In the order in which the kernel lists them.
         assert re.fullmatch(
-            r"A cluster runs here already and has its ports: etcd \((2379|2380)/tcp\), etcd \((?!\1)23[78][09]/tcp\)\.",
+            r"The existing cluster on this host uses these ports: "
+            r"etcd \((2379|2380)/tcp\), etcd \((?!\1)23[78][09]/tcp\)\.",
             each["port_taken"]["reason"],
         )
         assert each["remains_of_cluster"] == {
             "status": "skipped",
-            "reason": "A cluster that Kubespray made runs here already (kubelet.service, etcd.service).",
+            "reason": (
+                "A cluster deployed by Kubespray is already running on this host (kubelet.service, etcd.service)."
+            ),
         }
         assert each["port_blocked"]["status"] == "passed", each["port_blocked"]
 
@@ -462,7 +465,7 @@ def test_deploy_refuses_localhost_among_the_hosts_before_any_host(cluster: Path)
     assert ran.code == 2
     assert ran.tasks() == ["Check that Kubespray can run and the waivers are valid"]
     assert (
-        "- localhost is a host of the inventory, though in no group of Kubespray: Kubespray's run_once checks may "
+        "- localhost is listed in the inventory, although not in a Kubespray group: Kubespray's run_once checks may "
         "use its variables instead of the cluster's, and miss errors. Remove localhost from the inventory; Ansible "
         "provides it implicitly."
     ) in ran.output

@@ -56,7 +56,7 @@ def read(checks: object, thresholds: object) -> Wishes:
             continue
         if levels.get(check, level) != level:
             mistakes.append(
-                f"k8n_checks: {names[check]} and {name} are one check and have two levels; keep {check}."
+                f"k8n_checks: {names[check]} and {name} are the same check but have different levels; keep {check}."
             )
         levels[check], names[check] = level, name
     # One request serves both checks, and whoever turns the first off expects no request.
@@ -121,7 +121,7 @@ def _entries(
 def _level(name: str, check: str, value: object, mistakes: list[str]) -> str | None:
     """The level of a check that was given by this name; None, and a mistake more, if it is none."""
     if check not in REGISTRY:
-        hint = did_you_mean(name, REGISTRY) or "; docs/reference.md lists them."
+        hint = did_you_mean(name, REGISTRY) or "; docs/reference.md lists all checks."
         mistakes.append(f"k8n_checks: there is no check {show(name)}{hint}")
         return None
     # YAML 1.1 reads an off without quotes as false.
@@ -131,8 +131,8 @@ def _level(name: str, check: str, value: object, mistakes: list[str]) -> str | N
         return None
     if level == OFF and check in _ALWAYS_ON:
         mistakes.append(
-            f"k8n_checks: {name} cannot be off, because the other checks of a host depend on it; leave such a host "
-            "out with --limit."
+            f"k8n_checks: {name} cannot be off, because the other checks of a host depend on it; exclude the host "
+            "with --limit."
         )
         return None
     return str(level)
@@ -141,7 +141,7 @@ def _level(name: str, check: str, value: object, mistakes: list[str]) -> str | N
 def _number(name: str, value: object, mistakes: list[str]) -> float | None:
     """The threshold; None, and a mistake more, if it is none."""
     if name not in THRESHOLDS:
-        hint = did_you_mean(name, THRESHOLDS) or "; docs/reference.md lists them."
+        hint = did_you_mean(name, THRESHOLDS) or "; docs/reference.md lists all thresholds."
         mistakes.append(f"k8n_thresholds: there is no threshold {show(name)}{hint}")
         return None
     number = None

@@ -78,7 +78,7 @@ def _left_over(extra: Mapping[str, Any]) -> Iterator[str]:
         words = [word.strip(",") for word in (*str(extra[lists[0]]).split(), *rest)]
         better = f"with commas instead of spaces, -e {lists[0]}={','.join(words)}"
     yield (
-        f"-e: Ansible ends a value at a space, so {' '.join(rest)!r} is ignored. Write it {better}."
+        f"-e: Ansible splits key=value arguments at spaces, so {' '.join(rest)!r} is ignored. Pass the value {better}."
     )
 
 
@@ -97,5 +97,5 @@ def _cure(name: str) -> str:
     return (
         f"nothing reads this variable{hint}"
         if hint
-        else f"nothing reads this variable; take it out, or give it a name that does not begin with {PREFIX}."
+        else f"nothing reads this variable; remove it, or give it a name that does not begin with {PREFIX}."
     )

@@ -194,12 +194,12 @@ def line(cluster: Cluster, found: Found) -> None:
 
 def section(cluster: Cluster, found: Found) -> None:
     """Name the section [right], and what else of its keys is to move or to go."""
-    (wrong,) = parts(re.compile(r"knows the section \[(\w+)\]"), found.message)
+    (wrong,) = parts(re.compile(r"uses the section \[(\w+)\]"), found.message)
     for name, there, new in re.findall(r"(\w+) as \[(\w+)\] (\w+)", found.fix):
         cluster.set(there, new, cluster.drop(wrong, name))
     for name in _listed(r"remove ([\w, ]+)\.$", found.fix):
         cluster.drop(wrong, name)
-    for right in re.findall(r"ame the section \[(\w+)\]", found.fix):
+    for right in re.findall(r"ame the section to \[(\w+)\]", found.fix):
         cluster.write(cluster.file.read_text().replace(f"[{wrong}]", f"[{right}]"))
 
 

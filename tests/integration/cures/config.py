@@ -74,9 +74,7 @@ def facts_elsewhere(cluster: Cluster, found: Found) -> None:
     cluster.set("defaults", "fact_caching_connection", ".k8n/facts", Path(file[1]))
 
 
-PUT = re.compile(
-    r"Put (.+) before all else in (?:ssh_args in the section \[(\w+)\] of (.+)|(.+))\."
-)
+PUT = re.compile(r"Put (.+) at the start of (?:ssh_args in the section \[(\w+)\] of (.+)|(.+))\.")
 
 
 def put_first(cluster: Cluster, found: Found) -> None:
@@ -90,7 +88,7 @@ def put_first(cluster: Cluster, found: Found) -> None:
         cluster.shell.append(f'export ANSIBLE_SSH_ARGS="{words} $ANSIBLE_SSH_ARGS"')
 
 
-@to_the_letter("Fill a known_hosts once", "and take the settings out.")
+@to_the_letter("Create a known_hosts file", "then remove the settings.")
 def check_host_keys(cluster: Cluster, found: Found) -> None:
     assert (
         "StrictHostKeyChecking=no in ssh_common_args in the section [ssh_connection]"
@@ -104,7 +102,7 @@ def check_host_keys(cluster: Cluster, found: Found) -> None:
     cluster.drop("defaults", "host_key_checking")
 
 
-@to_the_letter("Set it to a known_hosts file for this cluster")
+@to_the_letter("Set UserKnownHostsFile to a known_hosts file for this cluster")
 def keep_host_keys(cluster: Cluster, found: Found) -> None:
     assert "in ssh_common_args in the section [ssh_connection]" in found.message
     given = cluster.drop("ssh_connection", "ssh_common_args")
@@ -163,7 +161,7 @@ def facts_of_the_variable(cluster: Cluster, found: Found) -> None:
     cluster.shell.append("export ANSIBLE_CACHE_PLUGIN_CONNECTION=.k8n/facts")
 
 
-@to_the_letter("and take the settings out.")
+@to_the_letter("then remove the settings.")
 def check_host_keys_of_the_environment(cluster: Cluster, found: Found) -> None:
     assert (
         "StrictHostKeyChecking=no in the environment variable ANSIBLE_SSH_COMMON_ARGS"
@@ -178,9 +176,9 @@ def check_host_keys_of_the_environment(cluster: Cluster, found: Found) -> None:
     ]
 
 
-@to_the_letter("Set it to a known_hosts file for this cluster")
+@to_the_letter("Set UserKnownHostsFile to a known_hosts file for this cluster")
 def keep_host_keys_of_the_environment(cluster: Cluster, found: Found) -> None:
-    assert "in the environment variable ANSIBLE_SSH_COMMON_ARGS forgets" in found.message
+    assert "in the environment variable ANSIBLE_SSH_COMMON_ARGS prevents" in found.message
     cluster.shell.append("export ANSIBLE_SSH_COMMON_ARGS='-o UserKnownHostsFile=known_hosts'")
 
 
@@ -213,7 +211,7 @@ def of_everybody(folder: Path) -> Cluster:
     return cluster
 
 
-@to_the_letter("Move it to a directory that you own, and run from there.")
+@to_the_letter("Move the file to a directory that you own, and run Ansible from there.")
 def moved(cluster: Cluster, found: Found) -> None:
     cluster.cwd = cluster.folder / "own"
     cluster.cwd.mkdir(mode=0o700)

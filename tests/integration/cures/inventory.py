@@ -45,18 +45,18 @@ def named(cluster: Cluster, found: Found) -> None:
     nodes["node9"] = nodes.pop("localhost")
 
 
-@to_the_letter("Put it into kube_node, kube_control_plane or etcd")
+@to_the_letter("Add it to kube_node, kube_control_plane or etcd")
 def in_a_group(cluster: Cluster, found: Found) -> None:
     cluster.hosts["all"]["children"]["kube_node"]["hosts"]["spare"] = None
 
 
-@to_the_letter("or into a group of your own if the cluster is not to have it.")
+@to_the_letter("Put hosts that are not part of the cluster in a separate group.")
 def in_a_group_of_its_own(cluster: Cluster, found: Found) -> None:
     cluster.hosts["all"]["children"]["others"] = {"hosts": {"spare": None}}
 
 
 def members(cluster: Cluster, found: Found) -> None:
-    made = re.match(r"Put exactly (.+) into the group (\w+) of the inventory", found.fix)
+    made = re.match(r"List only (.+) in the inventory group (\w+)", found.fix)
     assert made, found.fix
     names = re.split(r", | and ", made[1])
     cluster.hosts["all"]["children"][made[2]]["hosts"] = dict.fromkeys(names)
@@ -84,7 +84,7 @@ def even_members(folder: Path) -> Cluster:
     return cluster
 
 
-@to_the_letter("accept it: even_etcd in the list k8n_waivers.")
+@to_the_letter("accept it with even_etcd in the list k8n_waivers.")
 def waived(cluster: Cluster, found: Found) -> None:
     cluster.variables["k8n_waivers"] = ["even_etcd"]
 
@@ -121,7 +121,7 @@ def set_options(cluster: Cluster, found: Found) -> None:
         cluster.hosts |= yaml.safe_load(each)
 
 
-@to_the_letter("accept it: allow_even_etcd: true in the inventory")
+@to_the_letter("accept it with allow_even_etcd: true in the inventory")
 def allowed(cluster: Cluster, found: Found) -> None:
     cluster.hosts["allow_even_etcd"] = True
 
@@ -151,7 +151,7 @@ def another_than_runs(folder: Path) -> Cluster:
 
 
 def as_it_was(cluster: Cluster, found: Found) -> None:
-    made = re.match(r"Make the group (\w+) of the inventory (.+) again, in this order\.", found.fix)
+    made = re.match(r"Change the inventory group (\w+) back to (.+), in this order\.", found.fix)
     assert made, found.fix
     cluster.hosts["all"]["children"][made[1]]["hosts"] = dict.fromkeys(made[2].split(", "))
 

@@ -115,7 +115,7 @@ def long_path(folder: Path) -> Cluster:
 
 
 @to_the_letter(
-    " to a directory that you own with a path of at most 79 characters, such as ~/.cp, and take out control_path "
+    " to a directory that you own with a path of at most 79 characters, such as ~/.cp, and remove control_path "
 )
 def short_path(cluster: Cluster, found: Found) -> None:
     cluster.set("ssh_connection", "control_path_dir", "~/.cp")
@@ -129,7 +129,7 @@ def long_path_of_an_argument(folder: Path) -> Cluster:
     return cluster
 
 
-@to_the_letter("Take out ControlPath in --ssh-extra-args")
+@to_the_letter("Remove ControlPath in --ssh-extra-args")
 def no_path(cluster: Cluster, found: Found) -> None:
     cluster.options.pop()
 

@@ -58,7 +58,7 @@ def registry(cluster: Cluster, found: Found) -> None:
 
 def address(cluster: Cluster, found: Found) -> None:
     begins = re.fullmatch(
-        r"Begin it with http:// or https://, also in files_repo if (\w+) is derived from it\.",
+        r"Start the URL with http:// or https://\. If (\w+) is derived from files_repo, correct files_repo\.",
         found.fix,
     )
     assert begins
@@ -84,14 +84,16 @@ def valid_tag(cluster: Cluster, found: Found) -> None:
 def meant(cluster: Cluster, found: Found) -> None:
     name = found.message.split()[0]
     value = cluster.variables.pop(name)
-    if right := re.match(r"Write (\w+), if that is what is meant; else remove it\.", found.fix):
+    if right := re.match(
+        r"If you meant (\w+), rename the variable; otherwise remove it\.", found.fix
+    ):
         cluster.variables[right[1]] = value
     else:
-        assert found.fix.startswith("Remove it, or look for its new name")
+        assert found.fix.startswith("Remove the variable, or look for its new name")
 
 
 def boolean(cluster: Cluster, found: Found) -> None:
-    (line,) = parts(re.compile(r"Give a boolean: (\w+: \w+) in group_vars"), found.fix)
+    (line,) = parts(re.compile(r"Use a boolean: (\w+: \w+) in group_vars"), found.fix)
     cluster.variables |= yaml.safe_load(line)
 
 

@@ -89,8 +89,8 @@ faults:
         at: (controller)
         severity: warn
         message: >-
-          sshd allows 1 sessions per connection (MaxSessions) on few-sessions, to which Kubespray delegates tasks of
-          all hosts, and 8 workers may do so at a time: each further session is refused and needs a new connection.
+          sshd allows 1 sessions per connection (MaxSessions) on few-sessions. Kubespray delegates tasks there from
+          up to 8 Ansible workers at once. Each extra session is refused and needs a new connection.
         fix: |-
           Raise MaxSessions.
           Run on the control node:
@@ -154,10 +154,10 @@ faults:
       - id: name_server_silent
         severity: warn
         message: >-
-          1 of 1 name servers did not answer: 10.106.1.1 (no answer after 2 s). Every lookup fails, after it has
-          waited for them.
+          1 of 1 name servers did not answer: 10.106.1.1 (no answer after 2 s). Every DNS lookup waits for these
+          servers and then fails.
         fix: >-
-          Start or replace these name servers: set ones that answer in the host's network configuration or
+          Start these name servers, or configure working ones in the host's network configuration or
           /etc/systemd/resolved.conf.
         cure: {run: echo nameserver 10.106.1.10 > /etc/resolv.conf}
   - fault: logins_dropped
@@ -359,10 +359,10 @@ faults:
       - id: name_server_silent
         severity: warn
         message: >-
-          1 of 1 name servers did not answer: 10.106.1.1 (no answer after 2 s). Every lookup fails, after it has
-          waited for them.
+          1 of 1 name servers did not answer: 10.106.1.1 (no answer after 2 s). Every DNS lookup waits for these
+          servers and then fails.
         fix: >-
-          Start or replace these name servers: set ones that answer in the host's network configuration or
+          Start these name servers, or configure working ones in the host's network configuration or
           /etc/systemd/resolved.conf.
         cure: {none: "name-server-silent's is, and with it sudo would be quick without a line in /etc/hosts."}
       - id: sudo_slow
@@ -435,8 +435,8 @@ faults:
       - id: hostname_duplicate
         severity: warn
         message: >-
-          2 hosts have the hostname clone: hostname-twice-1, hostname-twice-2. Each should have its own: logs and the
-          hosts' own reports cannot be told apart.
+          2 hosts have the hostname clone: hostname-twice-1, hostname-twice-2. Each should have its own: their logs
+          and reports cannot be told apart.
         fix: |-
           Set each hostname to the inventory name.
           Run on the control node:
@@ -461,8 +461,8 @@ faults:
         severity: block
         message: >-
           2 hosts have the machine-id 5d4f5a1b2c3d4e5f60718293a4b5c6d7: same-machine-id-1, same-machine-id-2. Each
-          should have its own: systemd makes the MAC addresses of tunnels (flannel.1, vxlan.calico) from it and DHCP
-          may lease all of them one address, so that pods on different hosts do not reach each other.
+          should have its own: systemd derives tunnel MAC addresses (flannel.1, vxlan.calico) from the machine-id,
+          and DHCP may lease the same address to these hosts, so pods on different hosts cannot reach each other.
         fix: |-
           Generate a new machine-id and reboot.
           Run on all of these hosts but one as root:
@@ -481,9 +481,9 @@ faults:
         severity: warn
         message: >-
           2 hosts have the SSH host key SHA256:2a9atgdYURdQMI4LINtSzQ6GhhbRPgKtH6h7x28MOoA: same-host-key-1,
-          same-host-key-2. Each should have its own: whoever controls one of them can pose as the others.
+          same-host-key-2. Each should have its own: anyone who controls one of these hosts can impersonate the others.
         fix: |-
-          Generate new SSH host keys. Then replace them in known_hosts, with each host's address as ADDRESS.
+          Generate new SSH host keys. Then replace them in known_hosts, substituting each host's address for ADDRESS.
           Run on all of these hosts but one as root:
             rm /etc/ssh/ssh_host_*_key*; ssh-keygen -A
             systemctl restart ssh || systemctl restart sshd
@@ -504,10 +504,10 @@ faults:
       - id: mac_duplicate
         severity: warn
         message: >-
-          2 hosts have the MAC address 02:00:00:0c:10:0e: same-mac-1, same-mac-2. Each should have its own: in one
-          network, packets for one of them reach the other.
+          2 hosts have the MAC address 02:00:00:0c:10:0e: same-mac-1, same-mac-2. Each should have its own: on a
+          shared network, packets can reach the wrong host.
         fix: >-
-          Give each of these virtual machines MAC addresses of its own in its hypervisor; duplicates in separate
+          Give each of these virtual machines unique MAC addresses in the hypervisor; duplicates in separate
           networks are harmless.
         cure: {but_one: true, run: 'ip link set eth1 address 02:00:00:0c:10:10'}
   - fault: wrong_ip
@@ -516,15 +516,16 @@ faults:
     finds:
       - id: ip_not_on_interface
         severity: block
-        message: ip is 10.106.1.250, which is on no interface of this host; it has ....
+        message: ip is 10.106.1.250, which is not assigned to any interface; this host has ....
         fix: >-
-          Correct ip of this host in the inventory, or give the host that address.
+          Correct ip for this host in the inventory, or give the host that address.
         cure: {variables: {ip: '{{ ansible_host }}'}}
       - id: port_blocked
         severity: block
         message: >-
-          ...UDP 4789 (VXLAN for calico) of this host (10.106.1.250) cannot be reached from ...: no answer, as when a
-          firewall drops the packets (wanted: open).
+          ...UDP 4789 (VXLAN for calico) on this host (10.106.1.250) cannot be reached from ...: no response, possibly
+          because a
+          firewall drops the packets.
         fix: >-
           Allow ...4789/udp from ... to 10.106.1.250 in security groups, in routers and firewalls
           on the path, and in the firewall of wrong-ip.
@@ -534,10 +535,11 @@ faults:
       - id: default_route_missing
         severity: block
         message: >-
-          The host has no default route, and Kubespray takes a host's address from it where the inventory sets no ip.
+          The host has no default route, which Kubespray needs to detect the node address if ip is not set in the
+          inventory.
         fix: |-
-          Give the host a default route in its network configuration, or set ip of this host in the inventory.
-          For a temporary route, with your router as GATEWAY, run on this host as root:
+          Give the host a default route in its network configuration, or set ip for this host in the inventory.
+          To add a temporary route (replace GATEWAY with your router), run on this host as root:
             ip route add default via GATEWAY
         cure:
           take: '\n  (ip route .+) GATEWAY'
@@ -549,8 +551,8 @@ faults:
       - id: name_server_missing
         severity: warn
         message: >-
-          /etc/resolv.conf names no name server: nothing can be looked up or downloaded by name, and CoreDNS has
-          no server to ask.
+          /etc/resolv.conf lists no name server: DNS lookups and downloads by hostname fail, and CoreDNS has no
+          upstream server.
         fix: >-
           Set a name server in the host's network configuration or /etc/systemd/resolved.conf.
         cure: {run: echo nameserver 10.106.1.10 > /etc/resolv.conf}
@@ -559,10 +561,10 @@ faults:
       - id: name_server_silent
         severity: warn
         message: >-
-          1 of 1 name servers did not answer: 10.106.1.1 (no answer after 2 s). Every lookup fails, after it has
-          waited for them.
+          1 of 1 name servers did not answer: 10.106.1.1 (no answer after 2 s). Every DNS lookup waits for these
+          servers and then fails.
         fix: >-
-          Start or replace these name servers: set ones that answer in the host's network configuration or
+          Start these name servers, or configure working ones in the host's network configuration or
           /etc/systemd/resolved.conf.
         cure: {run: echo nameserver 10.106.1.10 > /etc/resolv.conf}
   - fault: name_server_refuses
@@ -570,10 +572,10 @@ faults:
       - id: name_server_silent
         severity: warn
         message: >-
-          1 of 1 name servers did not answer: 127.0.0.9 (Connection refused). Every lookup fails, after it has waited
-          for them.
+          1 of 1 name servers did not answer: 127.0.0.9 (Connection refused). Every DNS lookup waits for these
+          servers and then fails.
         fix: >-
-          Start or replace these name servers: set ones that answer in the host's network configuration or
+          Start these name servers, or configure working ones in the host's network configuration or
           /etc/systemd/resolved.conf.
         cure: {run: echo nameserver 10.106.1.10 > /etc/resolv.conf}
       - id: dns_forwarding_broken
@@ -588,10 +590,10 @@ faults:
       - id: name_server_slow
         severity: warn
         message: >-
-          A name server took longer than 300 ms for one answer: 127.0.0.9 (... ms).
+          A name server took longer than 300 ms to respond: 127.0.0.9 (... ms).
         fix: >-
-          Set nearer name servers in the host's network configuration or /etc/systemd/resolved.conf, or raise
-          name_server_ms in k8n_thresholds.
+          Configure faster name servers in the host's network configuration or /etc/systemd/resolved.conf, or
+          raise name_server_ms in k8n_thresholds.
         cure: {variables: {k8n_thresholds: {name_server_ms: 2000}}}
       - id: dns_forwarding_broken
         severity: block
@@ -603,28 +605,28 @@ faults:
       - id: os_unsupported
         severity: block
         message: >-
-          This host runs Alpine Linux 3.22, which this Kubespray does not know (it knows RedHat, CentOS, Fedora,
+          This host runs Alpine Linux 3.22, which this Kubespray does not support (supported: RedHat, CentOS, Fedora,
           Ubuntu, Debian, Flatcar, Flatcar Container Linux by Kinvolk, Suse, openSUSE Leap, openSUSE Tumbleweed,
           ClearLinux, OracleLinux, AlmaLinux, Rocky, Amazon, Kylin Linux Advanced Server, UnionTech, UniontechOS,
           openEuler).
         fix: >-
-          Install one of these systems on the host, or set allow_unsupported_distribution_setup: true.
+          Install one of these distributions on the host, or set allow_unsupported_distribution_setup: true.
         cure: {settings: {allow_unsupported_distribution_setup: true}}
   - fault: other_architecture
     finds:
       - id: architecture_unsupported
         severity: block
         message: >-
-          This host's CPU architecture is i686, and this Kubespray has no Kubernetes ... for it (only for ...).
+          This host's CPU architecture is i686, but this Kubespray has no Kubernetes ... for it (only for ...).
         fix: >-
-          Take the host out of the inventory, or choose a kube_version that exists for it.
+          Remove the host from the inventory, or choose a kube_version that is available for its architecture.
         cure: {leave_out: true}
   - fault: no_systemd
     finds:
       - id: systemd_missing
         severity: block
         message: >-
-          Process 1 of this host is runit, not systemd, under which Kubespray runs etcd, containerd and kubelet.
+          PID 1 on this host is runit, not systemd. Kubespray needs systemd to run etcd, containerd and kubelet.
         fix: >-
           Install an operating system with systemd on the host.
         # Lazily: a login that is just ending may still have it open.
@@ -635,7 +637,7 @@ faults:
       - id: host_not_ready
         severity: warn
         message: >-
-          There is a file /run/nologin ('System is going down. ...'), so the host is still starting or about to shut
+          /run/nologin exists ('System is going down. ...'), so the host is still starting or about to shut
           down.
         fix: |-
           Wait until the host has booted.
@@ -647,9 +649,9 @@ faults:
       - id: memory_low
         severity: block
         message: >-
-          The host has 512 MiB of memory (wanted: at least 1024 MiB, minimal_node_memory_mb).
+          The host has 512 MiB of memory (minimal_node_memory_mb requires at least 1024 MiB).
         fix: >-
-          Give the host more memory, or set minimal_node_memory_mb lower at your own risk.
+          Give the host more memory, or set a lower minimal_node_memory_mb at your own risk.
         cure: {settings: {minimal_node_memory_mb: 400}}
   - fault: one_cpu
     groups: [kube_control_plane]
@@ -657,7 +659,7 @@ faults:
       - id: cpu_low
         severity: block
         message: >-
-          The host has 1 CPU (wanted: at least 2 for a control plane host).
+          The host has 1 CPU (expected: at least 2 for a control plane host).
         fix: >-
           Give the host more CPUs, or set kubeadm_ignore_preflight_errors: [NumCPU].
         cure:
@@ -697,9 +699,10 @@ faults:
       - id: disk_space_low
         severity: block
         message: >-
-          Only 0.0 GiB of /tmp are free, where /tmp/releases will lie (wanted: at least 0.75 GiB).
+          Only 0.0 GiB is free on /tmp for /tmp/releases (expected: at least 0.75 GiB).
         fix: >-
-          Free disk space in /tmp or add a larger disk, or set k8n_thresholds to what this cluster needs.
+          Free disk space in /tmp or add a larger disk, or lower the threshold in k8n_thresholds if this cluster needs
+          less.
         cure:
           run: |-
             rm /tmp/filled
@@ -709,10 +712,10 @@ faults:
       - id: login_tmp_not_writable
         severity: block
         message: >-
-          The SSH user server may not write into /home/server, where Ansible puts its files (/home/server/.ansible/tmp):
-          each task that copies a file fails.
+          The SSH user server cannot write to /home/server, where Ansible stores temporary files
+          (/home/server/.ansible/tmp): each task that copies a file fails.
         fix: |-
-          Make the user its owner, or set ansible_remote_tmp to a writable directory.
+          Make the user the owner of that directory, or set ansible_remote_tmp to a writable directory.
           Run on this host as root:
             chown server /home/server
         cure: {take: 'root:\n  (.+)', run: \1}
@@ -721,7 +724,7 @@ faults:
       - id: mount_noexec
         severity: block
         message: >-
-          /usr/local/bin is mounted noexec, where programs of the cluster are executed.
+          /usr/local/bin is mounted noexec, so the cluster's binaries cannot run.
         fix: |-
           Remove noexec from the entry in /etc/fstab.
           Then run on this host as root:
@@ -732,7 +735,7 @@ faults:
       - id: mount_read_only
         severity: block
         message: >-
-          /etc (with /etc/kubernetes) is mounted read-only, where Kubespray has to write.
+          /etc (with /etc/kubernetes) is mounted read-only, but Kubespray needs write access.
         fix: |-
           Check the kernel log for disk errors, then remount read-write.
           To find the cause, run on this host as root:
@@ -746,7 +749,7 @@ faults:
         severity: block
         message: >-
           / (with /etc, /var, /var/lib/containerd, /var/lib/kubelet, /usr/local/bin, /etc/kubernetes, /opt/cni/bin,
-          /home/server/.ansible/tmp) is mounted read-only, where Kubespray has to write.
+          /home/server/.ansible/tmp) is mounted read-only, but Kubespray needs write access.
         fix: |-
           Check the kernel log for disk errors, then remount read-write.
           To find the cause, run on this host as root:
@@ -761,9 +764,10 @@ faults:
       - id: disk_space_low
         severity: block
         message: >-
-          Only 0.0 GiB of /var/lib/etcd are free, where /var/lib/etcd lies (wanted: at least 4 GiB).
+          Only 0.0 GiB is free on /var/lib/etcd for /var/lib/etcd (expected: at least 4 GiB).
         fix: >-
-          Free disk space in /var/lib/etcd or add a larger disk, or set k8n_thresholds to what this cluster needs.
+          Free disk space in /var/lib/etcd or add a larger disk, or lower the threshold in k8n_thresholds if this
+          cluster needs less.
         cure: {run: 'mount -o remount,size=8g /var/lib/etcd'}
   - fault: etcd_disk_slow
     text: The disk under etcd's data takes longer than is wanted, which on this host is 0.001 ms.
@@ -773,8 +777,8 @@ faults:
       - id: etcd_disk_slow
         severity: block
         message: >-
-          The disk of /var/lib takes ... ms (99th percentile; median ... ms) for one fsync in the best of ... rounds
-          with ... writes; etcd needs at most 0.001 ms, and would keep losing its leader.
+          The fsync latency of /var/lib is ... ms (99th percentile; median ... ms) in the best of ... rounds with
+          ... writes; etcd requires at most 0.001 ms, and would keep losing its leader.
         fix: >-
           Set etcd_data_dir to a faster disk, ideally a dedicated SSD.
         cure: {none: the hosts of the lab share one disk.}
@@ -783,8 +787,8 @@ faults:
       - id: inodes_low
         severity: warn
         message: >-
-          Only 0.0 % of the inodes of /var/lib/containerd are free (wanted: at least 6 %). Without free inodes no file
-          can be created.
+          Only 0.0 % of the inodes of /var/lib/containerd are free (expected: at least 6 %). Without free inodes no
+          file can be created.
         fix: |-
           Find the directories with the most files, and delete what is not needed.
           To find the cause, run on this host as root:
@@ -799,9 +803,10 @@ faults:
       - id: disk_space_low
         severity: block
         message: >-
-          Only 0.0 GiB of /home are free, where /home/server/.ansible/tmp will lie (wanted: at least 0.1 GiB).
+          Only 0.0 GiB is free on /home for /home/server/.ansible/tmp (expected: at least 0.1 GiB).
         fix: >-
-          Free disk space in /home or add a larger disk, or set k8n_thresholds to what this cluster needs.
+          Free disk space in /home or add a larger disk, or lower the threshold in k8n_thresholds if this cluster
+          needs less.
         cure:
           run: |-
             rm /home/filled
@@ -829,7 +834,7 @@ faults:
       - id: port_taken
         severity: block
         message: >-
-          Port 6443/tcp is taken on 0.0.0.0 by python3 (pid ..., fault.service); it must be free for Kubernetes API.
+          Port 6443/tcp is in use on 0.0.0.0 by python3 (pid ..., fault.service); it must be free for Kubernetes API.
         fix: |-
           Disable that service, or move it to another port.
           Run on this host as root:
@@ -841,7 +846,7 @@ faults:
       - id: port_taken
         severity: block
         message: >-
-          Port 2379/tcp is taken on 0.0.0.0 by python3 (pid ..., fault.service); it must be free for etcd
+          Port 2379/tcp is in use on 0.0.0.0 by python3 (pid ..., fault.service); it must be free for etcd
           clients.
         fix: |-
           Disable that service, or move it to another port.
@@ -853,7 +858,7 @@ faults:
       - id: port_taken
         severity: block
         message: >-
-          Port 10250/tcp is taken on 0.0.0.0 by python3 (pid ..., fault.service); it must be free for kubelet.
+          Port 10250/tcp is in use on 0.0.0.0 by python3 (pid ..., fault.service); it must be free for kubelet.
         fix: |-
           Disable that service, or move it to another port.
           Run on this host as root:
@@ -864,13 +869,14 @@ faults:
       - id: remains_of_cluster
         severity: warn
         message: >-
-          Neither kubelet nor etcd runs here, but a cluster was here and left /etc/kubernetes/kubelet.conf,
-          /var/lib/etcd/member, /etc/cni/net.d/10-other.conflist: its certificates and data do not fit a new cluster.
+          Neither kubelet nor etcd runs here, but a previous cluster left /etc/kubernetes/kubelet.conf,
+          /var/lib/etcd/member, /etc/cni/net.d/10-other.conflist: its certificates and data would conflict with a new
+          cluster.
         fix: |-
           If that cluster is no longer needed, delete its files.
           Run on this host as root:
             rm -rf --one-file-system /etc/kubernetes /etc/cni/net.d /var/lib/kubelet /var/lib/etcd/member
-          To remove it from all hosts of the inventory instead, run on the control node:
+          To remove the old cluster from all hosts in the inventory instead, run on the control node:
             ansible-playbook k8n.cluster.reset -b
         cure: {take: 'root:\n  (.+)', run: \1}
   - fault: network_unfinished
@@ -879,7 +885,7 @@ faults:
       - id: network_plugin_unfinished
         severity: warn
         message: >-
-          An earlier run stopped after kubeadm and before the network plugin: there is nothing in /etc/cni/net.d yet.
+          An earlier run stopped after kubeadm and before the network plugin was installed: /etc/cni/net.d is empty.
           Kubespray by itself would first wait for Ready nodes, and nodes are not Ready without the plugin.
         fix: >-
           Nothing to do: k8n.cluster.deploy and k8n.cluster.kubespray skip that wait.
@@ -890,7 +896,7 @@ faults:
         severity: block
         message: >-
           An earlier run stopped during kubeadm join and left /etc/kubernetes/bootstrap-kubelet.conf: kubeadm would
-          refuse to join the host once more (FileAvailable).
+          refuse to join the host again (FileAvailable).
         fix: >-
           Check again in a minute: a running kubelet may still join. If it does not, reset the host with kubeadm and
           run the playbook again.
@@ -904,12 +910,12 @@ faults:
       - id: kubernetes_version_differs
         severity: block
         message: >-
-          The control plane on this host is Kubernetes 1.30.0, and this Kubespray installs .... Its playbook
-          cluster.yml, which deploy runs, does not upgrade: it would install kubelets that do not match the
-          control plane.
+          The control plane on this host runs Kubernetes 1.30.0, but this Kubespray installs .... deploy
+          runs Kubespray's cluster.yml, which does not upgrade a cluster: it would install kubelets that do not
+          match the control plane.
         fix: |-
           To keep the cluster at 1.30.0, set kube_version: 1.30.0, or use the Kubespray that installed it.
-          To upgrade it, one minor release at a time, run on the control node:
+          To upgrade the cluster, one minor release at a time, run on the control node:
             ansible-playbook k8n.cluster.kubespray -b -e k8n_playbook=upgrade_cluster
         cure: {none: "the version is one of the whole cluster, and an upgrade needs a cluster."}
   - fault: newer_etcd
@@ -917,11 +923,11 @@ faults:
       - id: upgrade_unfinished
         severity: block
         message: >-
-          An upgrade has put etcd 3.99.0 on this host, and this Kubespray installs etcd .... An older etcd does not
-          start with its data.
+          An upgrade installed etcd 3.99.0 on this host, but this Kubespray installs etcd .... An older etcd cannot
+          start with data from a newer version.
         fix: >-
           Finish the upgrade: reinstall the newer Kubespray, and remove any older kube_version or etcd_version. If
-          there was none, set etcd_version: 3.99.0.
+          you did not start an upgrade, set etcd_version: 3.99.0.
 
           To print the install commands, run on the control node:
             ansible-playbook k8n.cluster.upgrade_path
@@ -933,7 +939,7 @@ faults:
       - id: kubeadm_program_missing
         severity: block
         message: >-
-          The host has no losetup, without which kubeadm refuses it (FileExisting).
+          The host has no losetup, so kubeadm rejects the host (FileExisting).
         fix: >-
           Reinstall the base packages...
         cure: {take: '(apt-get install .+)', run: \1}
@@ -945,7 +951,7 @@ faults:
           k3s runs on this host (k3s.service); two Kubernetes installations on one host conflict over ports and
           networking.
         fix: |-
-          Uninstall it, which deletes its workloads, or use another host.
+          Uninstall k3s, which deletes its workloads, or use another host.
           Run on this host as root:
             k3s-uninstall.sh || k3s-agent-uninstall.sh
         cure: {take: 'root:\n  (.+)', run: \1}
@@ -954,8 +960,8 @@ faults:
       - id: container_engine_replaced
         severity: warn
         message: >-
-          docker runs on this host, and container_manager is containerd: Kubespray uninstalls docker with the
-          containers that it runs.
+          docker runs on this host, but container_manager is containerd: Kubespray uninstalls docker and
+          removes its containers.
         fix: >-
           Move these containers elsewhere, or set container_manager: docker.
         cure: {run: systemctl stop docker.service}
@@ -965,16 +971,16 @@ faults:
         severity: warn
         message: >-
           Packages are being installed on this host: python3 (pid ..., for ...: /var/lib/dpkg/lock-frontend);
-          Ansible waits a minute for it and then fails.
+          Ansible waits one minute for the lock and then fails.
         fix: >-
-          Wait for it to finish, or stop it if it hangs.
+          Wait for the installation to finish, or stop it if it hangs.
         cure: {run: systemctl stop fault.service}
   - fault: package_broken
     finds:
       - id: packages_broken
         severity: block
         message: >-
-          Packages are only half installed: broken; apt tries them again with each installation, and fails with them.
+          Packages are only half installed: broken; apt retries them during every installation, which then fails.
         fix: |-
           Repair the packages.
           Run on this host as root:
@@ -996,8 +1002,9 @@ faults:
       - id: port_blocked
         severity: block
         message: >-
-          ...UDP 4789 (VXLAN for calico) of this host (...) cannot be reached from ...: no answer, as when a firewall
-          drops the packets (wanted: open).
+          ...UDP 4789 (VXLAN for calico) on this host (...) cannot be reached from ...: no response, possibly because
+          a firewall
+          drops the packets.
         fix: >-
           Allow these ports in the host's firewall...nft insert rule inet filter input ip saddr ... accept
         cure: {take: '(?s)as root:\n(.+)', run: \1}
@@ -1014,8 +1021,9 @@ faults:
       - id: port_blocked
         severity: block
         message: >-
-          ...UDP 4789 (VXLAN for calico) of this host (...) cannot be reached from ...: no answer, as when a firewall
-          drops the packets (wanted: open).
+          ...UDP 4789 (VXLAN for calico) on this host (...) cannot be reached from ...: no response, possibly because
+          a firewall
+          drops the packets.
         fix: >-
           Allow these ports in the host's firewall...ufw allow proto udp from ... to any port 4789
         cure: {take: '(?s)as root:\n(.+)', run: \1}
@@ -1034,8 +1042,8 @@ faults:
       - id: port_blocked
         severity: block
         message: >-
-          ...UDP 4789 (VXLAN for calico) of this host (...) cannot be reached from ...: no route,
-          as reported by a firewall or router (wanted: open).
+          ...UDP 4789 (VXLAN for calico) on this host (...) cannot be reached from ...: no route,
+          as reported by a firewall or router.
         fix: >-
           Allow these ports in the host's firewall...--add-port=4789/udp...firewall-cmd --reload
         cure: {take: '(?s)as root:\n(.+)', run: \1}
@@ -1053,8 +1061,9 @@ faults:
       - id: port_blocked
         severity: block
         message: >-
-          TCP 6443 (Kubernetes API) of this host (...) cannot be reached from ...: no answer, as when a firewall drops
-          the packets (wanted: open).
+          TCP 6443 (Kubernetes API) on this host (...) cannot be reached from ...: no response, possibly because a
+          firewall drops
+          the packets.
         fix: >-
           Allow these ports in the host's firewall...iptables -I INPUT -s ... -p tcp -m multiport --dports 6443 -j
           ACCEPT
@@ -1064,9 +1073,9 @@ faults:
       - id: download_unreachable
         severity: block
         message: >-
-          http://10.106.1.10:8080, from where Kubespray downloads, cannot be reached: Connection refused.
+          The download server http://10.106.1.10:8080 cannot be reached: Connection refused.
         fix: >-
-          Let the host reach this mirror, or correct the variables that name http://10.106.1.10:8080: cni_download_url,
+          Allow access to this mirror, or correct the variables that refer to http://10.106.1.10:8080: cni_download_url,
           kubeadm_download_url, kubelet_download_url, crictl_download_url, runc_download_url and 3 more.
         cure: {run: nft delete table inet fault}
   - fault: registry_refused
@@ -1074,19 +1083,19 @@ faults:
       - id: registry_unreachable
         severity: block
         message: >-
-          The registry 10.106.1.10:5000 cannot be reached: Connection refused. Images from there: calico_node,
+          The registry 10.106.1.10:5000 cannot be reached: Connection refused. Affected images: calico_node,
           calico_cni, calico_policy, pod_infra, nginx, coredns, nodelocaldns, dnsautoscaler, kube-apiserver.
         fix: >-
-          Let the host reach it (route, firewall, name server), set http_proxy and https_proxy, or mirror it with
-          files_repo and registry_host as in Kubespray's offline.yml.
+          Allow access to this server (check routes, firewall and DNS), set http_proxy and https_proxy, or mirror
+          it with files_repo and registry_host as in Kubespray's offline.yml.
         cure: {run: nft delete table inet fault}
   - fault: pod_network_routed
     finds:
       - id: pod_network_overlap
         severity: block
         message: >-
-          The pod network 10.233.64.0/18 (kube_pods_subnet) overlaps with 10.233.64.0/20, to which there is a route on
-          pod-network-routed: packets for pods go there. The network must be unused.
+          The pod network 10.233.64.0/18 (kube_pods_subnet) overlaps with 10.233.64.0/20, which has a route on
+          pod-network-routed: packets for pods would follow that route. The network must be unused.
         fix: >-
           Set kube_pods_subnet to a network that is unused in your environment, before the first deployment.
         cure: {settings: {kube_pods_subnet: 10.234.0.0/18}}
@@ -1096,7 +1105,7 @@ faults:
         severity: block
         message: >-
           The service network 10.233.0.0/18 (kube_service_addresses) contains 10.233.1.7, an address in use on
-          service-network-used: no pod reaches that host. The network must not contain a host address.
+          service-network-used: pods cannot reach that host. The network must not contain a host address.
         fix: >-
           Set kube_service_addresses to a network that is unused in your environment, before the first deployment.
         cure: {settings: {kube_service_addresses: 10.235.0.0/18}}
@@ -1105,11 +1114,12 @@ faults:
       - id: mtu_path
         severity: warn
         message: >-
-          Packets of 1500 bytes do not arrive at this host from ..., those of 1400 do (wanted: 1500 bytes, the MTU of
+          Packets of 1500 bytes do not reach this host from ..., but packets of 1400 bytes do (expected: 1500 bytes,
+          the MTU of
           the interface).
         fix: >-
-          Set calico_mtu: 1350 for all hosts, or let the network between the hosts carry 1500 bytes, on all
-          interfaces, switches and tunnels.
+          Set calico_mtu: 1350 for all hosts, or raise the MTU to 1500 on all interfaces, switches and
+          tunnels between the hosts.
         cure: {take: 'Set calico_mtu: (\d+) for all hosts', settings: {calico_mtu: \1}}
   - fault: garbage_commands
     finds: []
@@ -1170,10 +1180,10 @@ faults:
       - id: name_server_silent
         severity: warn
         message: >-
-          1 of 2 name servers did not answer: </script><img (it is not an address). Lookups wait for them before they
-          ask the next one.
+          1 of 2 name servers did not answer: </script><img (it is not an address). DNS lookups are delayed until the
+          resolver falls back to a working server.
         fix: >-
-          Start or replace these name servers: set ones that answer in the host's network configuration or
+          Start these name servers, or configure working ones in the host's network configuration or
           /etc/systemd/resolved.conf.
         cure: {run: echo nameserver 10.106.1.10 > /etc/resolv.conf}
     unknown: {os_unsupported: Cannot determine Ansible's distribution name for 'AAA...'.}

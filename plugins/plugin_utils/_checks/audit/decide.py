@@ -97,7 +97,7 @@ def unknown_ids(gates: Sequence[Gate], waivers: Iterable[Waiver], version: str) 
         hint = (
             f"did you mean {near[0]}?"
             if near
-            else f"it has: {', '.join(sorted(map(name, gates)))}."
+            else f"its checks are: {', '.join(sorted(map(name, gates)))}."
         )
         mistakes.append(
             f"{waiver.source}: Kubespray {version} has no check '{waiver.name}'; {hint}"
@@ -152,7 +152,7 @@ def switch_given(given: object, decision: Decision) -> str:
         text += "would switch off every one of Kubespray's checks, not only those that fail here."
     else:
         text += "would override k8n_waivers."
-    return f"{text} Leave it out; {_instead(decision)}."
+    return f"{text} Remove this option; {_instead(decision)}."
 
 
 def _instead(decision: Decision) -> str:

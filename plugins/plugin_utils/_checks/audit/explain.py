@@ -68,7 +68,7 @@ _WORDS = {
     ),
     "ensure_minimum_containerd_version": Words(
         "containerd_version is too old for this Kubespray.",
-        "Take containerd_version out, or set it to containerd_min_version_required or later.",
+        "Remove containerd_version, or set it to containerd_min_version_required or later.",
     ),
     **{
         f"check_that_{name}_is_a_network_range": Words(
@@ -87,11 +87,11 @@ _WORDS = {
     ),
     _VERSION: Words(
         "This Kubespray no longer installs a Kubernetes as old as kube_version.",
-        "Set kube_version to kube_version_min_required or later, or take it out, or use an older Kubespray.",
+        "Set kube_version to kube_version_min_required or later, remove it, or use an older Kubespray.",
     ),
     "stop_if_known_booleans_are_set_as_strings_use_json_format_on_cli_e_key_true": Words(
         "A boolean variable was given as a string, and any non-empty string counts as true.",
-        "Give it as JSON, such as -e '{\"download_run_once\": false}', or without quotes in a variables file.",
+        "Pass the value as JSON, such as -e '{\"download_run_once\": false}', or without quotes in a variables file.",
     ),
     "stop_if_even_number_of_etcd_hosts": Words(
         "An even number of etcd members tolerates no more failures than one member fewer, and an even network split "
@@ -108,27 +108,27 @@ _WORDS = {
     ),
     "check_cloud_provider_value": Words(
         "Kubernetes has removed the in-tree cloud providers.",
-        "Set cloud_provider: external and external_cloud_provider, or take cloud_provider out.",
+        "Set cloud_provider: external and external_cloud_provider, or remove cloud_provider.",
     ),
     "check_external_cloud_provider_value": Words(
-        "Kubespray does not know this cloud provider.",
-        "Set external_cloud_provider to one that the expression above names.",
+        "Kubespray does not support this cloud provider.",
+        "Set external_cloud_provider to one of the values in the expression above.",
     ),
     _EXTERNAL_CA: Words(
         "Certificates of an external CA cannot be renewed by kubeadm.",
         "Set auto_renew_certificates: false, or kube_external_ca_mode: false.",
     ),
     "stop_if_any_host_not_in_limit_does_not_have_a_fact_cache": Words(
-        "With --limit Kubespray takes the facts of the other hosts from a fact cache, and they are not there.",
-        "Leave --limit out, or set a fact cache (fact_caching in ansible.cfg) and run kubernetes_sigs.kubespray.facts "
-        "without --limit first.",
+        "With --limit, Kubespray reads the facts of the excluded hosts from the fact cache, but they are not cached.",
+        "Remove --limit, or configure a fact cache (fact_caching in ansible.cfg) and run "
+        "kubernetes_sigs.kubespray.facts without --limit first.",
     ),
     "stop_if_non_systemd_os_type": Words(
         "Kubespray starts every service through systemd.",
-        "Use an operating system whose init is systemd.",
+        "Use an operating system that runs systemd.",
     ),
     "stop_if_the_os_does_not_support": Words(
-        "This Kubespray is not made for the host's distribution.",
+        "This Kubespray does not support the host's distribution.",
         "Use one of supported_os_distributions, or set allow_unsupported_distribution_setup: true.",
     ),
     "stop_if_memory_is_too_small_for_control_plane_nodes": Words(
@@ -140,16 +140,18 @@ _WORDS = {
         "Give the host more memory, or lower minimal_node_memory_mb at your own risk.",
     ),
     "stop_if_cgroups_are_not_enabled_on_nodes": Words(
-        "Container runtime and kubelet need control groups at /sys/fs/cgroup.",
-        "Mount the cgroup file system; in a container or a small VM that is the host's or the kernel's setting.",
+        "The container runtime and the kubelet need cgroups at /sys/fs/cgroup.",
+        "Mount the cgroup file system. For a container, configure this on the underlying host; for a minimal VM, in "
+        "the kernel.",
     ),
     "stop_if_ip_var_does_not_match_local_ips": Words(
         "The variable ip must be an address of the host itself; services listen on it.",
-        "Set ip to an address that `ip addr` shows on the host; an address by which others reach it is access_ip.",
+        "Set ip to an address that `ip addr` shows on the host. If other hosts connect through a different address, "
+        "set that one as access_ip.",
     ),
     "stop_if_access_ip_is_not_pingable": Words(
         "The host cannot ping its own access_ip.",
-        "Fix access_ip or the network; set ping_access_ip: false where ICMP is filtered on purpose.",
+        "Fix access_ip or the network; set ping_access_ip: false if ICMP is filtered on purpose.",
     ),
     "stop_if_kernel_version_is_too_low_for_cilium": Words(
         "Cilium needs a newer kernel than the host runs.",
@@ -160,15 +162,15 @@ _WORDS = {
         "Upgrade the host's kernel, or set kube_proxy_mode: ipvs or iptables.",
     ),
     "stop_if_bad_hostname": Words(
-        "A node's name is a DNS name in lower case.",
+        "A node name must be a lowercase DNS name.",
         "Rename the host in the inventory to lower-case letters, digits, '-' and '.'.",
     ),
     "stop_if_kernel_version_is_too_low_for_cilium_wireguard_encryption": Words(
-        "WireGuard is in the kernel from 5.6 on.",
+        "WireGuard requires kernel 5.6 or later.",
         "Upgrade the host's kernel, or set cilium_encryption_type: ipsec.",
     ),
     "flannel_stop_if_kernel_version_is_too_low_for_flannel_wireguard_encryption": Words(
-        "WireGuard is in the kernel from 5.6 on.",
+        "WireGuard requires kernel 5.6 or later.",
         "Upgrade the host's kernel, or choose another flannel_backend_type.",
     ),
 }
@@ -183,23 +185,23 @@ CHECKS = tuple(
         ("options", "variables with fixed choices have supported values", "stop_if_unsupported_options_selected"),
         ("download_localhost", "download_localhost is used with download_run_once",
          "stop_if_download_localhost_is_enabled_but_download_run_once_is_not"),
-        ("kata_engine", "the container engine runs Kata containers",
+        ("kata_engine", "the container runtime supports Kata containers",
          "stop_if_kata_containers_enabled_is_enabled_when_container_manager_is_docker"),
-        ("gvisor_engine", "the container engine runs gVisor",
+        ("gvisor_engine", "the container runtime supports gVisor",
          "stop_if_gvisor_enabled_is_enabled_when_container_manager_is_not_containerd"),
         ("containerd_version", "Kubespray supports the containerd version", "ensure_minimum_containerd_version"),
-        *((f"{name}_range", f"{name} is a network", f"check_that_{name}_is_a_network_range") for name in _NETWORKS),
-        ("no_control_plane", "a host is in kube_control_plane", "stop_if_kube_control_plane_group_is_empty"),
-        ("no_etcd", "a host is in etcd", "stop_if_etcd_group_is_empty_in_external_etcd_mode"),
+        *((f"{name}_range", f"{name} is a subnet", f"check_that_{name}_is_a_network_range") for name in _NETWORKS),
+        ("no_control_plane", "the kube_control_plane group is not empty", "stop_if_kube_control_plane_group_is_empty"),
+        ("no_etcd", "the etcd group is not empty", "stop_if_etcd_group_is_empty_in_external_etcd_mode"),
         ("kube_version", "Kubespray still supports the Kubernetes version", _VERSION),
         ("string_booleans", "boolean variables are not strings",
          "stop_if_known_booleans_are_set_as_strings_use_json_format_on_cli_e_key_true"),
         ("pod_addresses", "a node's pod CIDR has an address for each pod",
          "guarantee_that_enough_network_address_space_is_available_for_all_pods"),
-        ("dashboard_rbac", "RBAC is enabled if the dashboard is",
+        ("dashboard_rbac", "RBAC is enabled if the dashboard is enabled",
          "stop_if_rbac_is_not_enabled_when_dashboard_is_enabled"),
         ("cloud_provider", "no in-tree cloud provider is configured", "check_cloud_provider_value"),
-        ("external_cloud_provider", "Kubespray knows the cloud provider", "check_external_cloud_provider_value"),
+        ("external_cloud_provider", "Kubespray supports the cloud provider", "check_external_cloud_provider_value"),
         ("external_ca_renewal", "automatic certificate renewal is off with an external CA", _EXTERNAL_CA),
         ("cgroups", "control groups are mounted", "stop_if_cgroups_are_not_enabled_on_nodes"),
         ("access_ip_ping", "the host can ping its access_ip", "stop_if_access_ip_is_not_pingable"),

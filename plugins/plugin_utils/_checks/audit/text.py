@@ -49,7 +49,7 @@ def audit(
         lines += [
             "",
             *_line(
-                f"WARNING: {waiver.source} waives {waiver.name}, but nothing fails there. Remove it.",
+                f"WARNING: {waiver.source} waives {waiver.name}, but that check does not fail. Remove the waiver.",
                 width,
                 0,
             ),
@@ -78,15 +78,15 @@ def accepted(waiver: Waiver) -> str:
 def waivers_to_write(gates: Iterable[Gate]) -> str:
     """The argument that accepts exactly these failures, for one run."""
     ids = json.dumps({"k8n_waivers": list(dict.fromkeys(map(name, gates)))})
-    return f"  To accept exactly this, for this run only:  -e '{ids}'"
+    return f"  To waive these checks for this run only:  -e '{ids}'"
 
 
 def _headline(gates: Sequence[Gate], version: str) -> str:
     switched = [gate for gate in gates if not gate["fixed"]]
     fixed = [gate for gate in gates if gate["fixed"]]
     text = (
-        f"KUBESPRAY'S OWN CHECKS: Kubespray {version} has {len(switched)} that ignore_assert_errors would switch off. "
-        f"{_counted(switched)}."
+        f"KUBESPRAY'S OWN CHECKS: Kubespray {version} has {len(switched)} that ignore_assert_errors would switch "
+        f"off. {_counted(switched)}."
     )
     # Older reports, and Kubesprays, have none.
     return (
@@ -105,7 +105,7 @@ def _counted(gates: Sequence[Gate], name_unknown: bool = True) -> str:
     text = f"{count[PASSES]} pass, {count[NOT_RUN]} do not apply here, {count[FAILS]} fail"
     if not count[UNKNOWN]:
         return text
-    text += f", {count[UNKNOWN]} cannot be known before the run"
+    text += f", {count[UNKNOWN]} cannot be evaluated before the run"
     unknown = ", ".join(name(gate) for gate in gates if gate["state"] == UNKNOWN)
     return f"{text} ({unknown})" if name_unknown else text
 
@@ -115,28 +115,28 @@ def _end(decision: Decision, refused: bool) -> str:
         count = len(decision.in_the_way)
         fail = len({name(gate) for gate in decision.blocking if gate["state"] == FAILS})
         parts = [f"{fail} of its checks would stop it"] if fail else []
-        parts += [f"{count - fail} cannot be known before the run"] if count > fail else []
+        parts += [f"{count - fail} cannot be evaluated before the run"] if count > fail else []
         them = "it" if count == 1 else "them"
-        text = f"Kubespray does not start: {' and '.join(parts)}, and no waiver names {them}."
+        text = f"Kubespray does not start: {' and '.join(parts)}, and no waiver covers {them}."
         if decision.unseen:
             return f"{text} First fix fact gathering on {_hosts(decision.unseen)}; see the failed task above."
         fixed = list(
             dict.fromkeys(name(gate) for gate in decision.blocking if not gate["waivable"])
         )
         if len(fixed) == count:
-            return f"{text} Correct {them} as described above; no waiver can accept {them}."
+            return f"{text} Correct {them} as described above; you cannot waive {them}."
         if fixed:
             return (
                 f"{text} Correct them as described above, or waive them by name in k8n_waivers, except "
-                f"{', '.join(fixed)}, which no waiver can accept."
+                f"{', '.join(fixed)}, which cannot be waived."
             )
         return f"{text} Correct {them} as described above, or waive {them} by name in k8n_waivers."
     if refused:
         return "Kubespray does not start; the reason is below."
     if decision.accepted:
         return (
-            "Kubespray runs with ignore_assert_errors: true, which switches off all of its checks; those above are "
-            "the only ones that it would have stopped at."
+            "Kubespray runs with ignore_assert_errors: true, which switches off all of its checks; only the checks "
+            "listed above would have failed."
         )
     return "Kubespray runs with all of its checks on."
 
@@ -160,9 +160,9 @@ def _entry(label: str, gates: Sequence[Gate], width: int, told: Told) -> list[st
         lines += _failures(gate, shown, width)
         known = [host for host in hosts(gate) if _is_told(gate, host, told)]
         if known:
-            lines += _line(f"{_where(gate, known)}: as preflight has shown above", width)
+            lines += _line(f"{_where(gate, known)}: see the preflight finding above", width)
         for unknown in gate["unknown"]:
-            lines += _line(f"cannot be known before the run: {unknown['reason']}", width)
+            lines += _line(f"cannot be evaluated before the run: {unknown['reason']}", width)
             if unknown["hosts"]:
                 lines += _line(_where(gate, unknown["hosts"]), width)
         if shown:
@@ -193,12 +193,14 @@ def _failures(gate: Gate, failures: Sequence[dict[str, Any]], width: int) -> lis
     for failure in failures[:_NAMED]:
         if failure["expression"] != wanted:
             wanted = failure["expression"]
-            lines += _line(f"wanted: {wanted}", width)
+            lines += _line(f"expected: {wanted}", width)
         found = "; ".join(f"{path} is {value}" for path, value in failure["variables"].items())
-        lines += _line(f"{_where(gate, failure['hosts'])}: {found or 'it does not hold'}", width)
+        lines += _line(
+            f"{_where(gate, failure['hosts'])}: {found or 'the condition is false'}", width
+        )
         # Where Kubespray's message is only the values again, or says nothing, they are enough.
         if not failure["variables"] and failure["message"] != "Assertion failed":
-            lines += _line(f"Kubespray says: {failure['message']}", width)
+            lines += _line(f"Kubespray reports: {failure['message']}", width)
     if len(failures) > _NAMED:
         lines += _line(f"and {len(failures) - _NAMED} more hosts, each with its own values", width)
     return lines

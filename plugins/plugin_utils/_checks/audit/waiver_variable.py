@@ -37,7 +37,9 @@ def read(
     try:
         value = _native(templar).template(variables.get(_waivers.VARIABLE))
     except AnsibleError as exc:
-        return [], [f"{_waivers.VARIABLE}: its template fails: {' '.join(str(exc).split())}"]
+        return [], [
+            f"{_waivers.VARIABLE}: cannot render the template: {' '.join(str(exc).split())}"
+        ]
     source = _waivers.source(load_extra_vars(loader))
     waivers, mistakes = _waivers.parse(value, source, datetime.date.today())
     for text in renamed(_waivers.VARIABLE, (waiver.name for waiver in waivers)):
@@ -64,7 +66,7 @@ def readers(action: ActionBase, variables: Mapping[str, Any]) -> Callable[[str],
             try:
                 return template(found.get(name))
             except AnsibleError as exc:
-                raise AnsibleActionFail(f"{name} of {host} has no value: {exc}") from None
+                raise AnsibleActionFail(f"Cannot evaluate {name} for {host}: {exc}") from None
 
         return get
 
@@ -118,7 +120,7 @@ def differing(hosts: Iterable[str], hostvars: Mapping[str, Mapping[str, Any]]) -
     for host, value in values:
         if value != values[0][1]:
             return [
-                f"{_waivers.VARIABLE}: it is not the same on {values[0][0]} and {host}, but waivers apply to all "
-                "hosts. Give it once for all of them, in group_vars/all or with -e."
+                f"{_waivers.VARIABLE}: the value differs between {values[0][0]} and {host}, but waivers apply to all "
+                "hosts. Set it once, in group_vars/all or with -e."
             ]
     return []

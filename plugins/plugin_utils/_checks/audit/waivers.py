@@ -53,7 +53,7 @@ class Waiver:
 
 
 # What allow_even_etcd: true in an ip_list inventory, seen as the variable k8n_allow_even_etcd, says.
-BY_INVENTORY = Waiver(EVEN_ETCD, None, None, "allow_even_etcd of the inventory")
+BY_INVENTORY = Waiver(EVEN_ETCD, None, None, "allow_even_etcd in the inventory")
 
 
 def source(extra_vars: Mapping[str, object]) -> str:
@@ -79,7 +79,7 @@ def parse(value: object, source: str, today: datetime.date) -> tuple[list[Waiver
         value = _listed(value)
     if not isinstance(value, (list, tuple)):
         wanted = "a list of ids, or of mappings with check, reason and until"
-        return [], [f"{VARIABLE}: this is {describe(value)}; expected {wanted}."]
+        return [], [f"{VARIABLE}: found {describe(value)}; expected {wanted}."]
     waivers: list[Waiver] = []
     mistakes: list[str] = []
     places: dict[str, str] = {}
@@ -89,7 +89,7 @@ def parse(value: object, source: str, today: datetime.date) -> tuple[list[Waiver
         waiver = entry.read(item, source)
         if waiver is not None and (first := places.setdefault(waiver.name, place)) != place:
             entry.mistakes.append(
-                f"{place}: {printable(waiver.name)} is waived at {first} already; keep one of the two."
+                f"{place}: {printable(waiver.name)} is already waived at {first}; keep one of the two."
             )
         if waiver is not None and not entry.mistakes:
             waivers.append(waiver)
@@ -144,7 +144,7 @@ class _Entry:
         return Waiver(check, reason, until, source) if check else None
 
     def _wrong(self, place: str, found: object, wanted: str) -> None:
-        self.mistakes.append(f"{place}: this is {describe(found)}; expected {wanted}.")
+        self.mistakes.append(f"{place}: found {describe(found)}; expected {wanted}.")
 
     def _check(self, value: object, place: str) -> str | None:
         if not isinstance(value, str):

@@ -27,7 +27,13 @@ from ..probed import found
 from . import subnets
 
 CHECKS = (
-    Check("ip_wrong_family", "ip is an IPv4 address, and ip6 IPv6", "block", Stage.NAMES, BETWEEN),
+    Check(
+        "ip_wrong_family",
+        "ip is an IPv4 address, and ip6 is an IPv6 address",
+        "block",
+        Stage.NAMES,
+        BETWEEN,
+    ),
     Check(
         "ip_not_set",
         "ip is set, or the node address is unambiguous",
@@ -36,10 +42,10 @@ CHECKS = (
         BETWEEN,
         escalates=True,
     ),
-    Check("ip_duplicate", "no other host gets its node address", "block", Stage.NAMES, BETWEEN),
+    Check("ip_duplicate", "the node address is unique", "block", Stage.NAMES, BETWEEN),
     Check(
         "node_name_duplicate",
-        "no other host gets its node or etcd member name",
+        "the node name and etcd member name are unique",
         "block",
         Stage.NAMES,
         BETWEEN,

@@ -49,7 +49,7 @@ class Agent:
             self._input, stdin = socket.socketpair()
             self._output, stdout = socket.socketpair()
         except OSError as exc:
-            raise AgentError(f"ssh does not start: {exc.strerror}") from exc
+            raise AgentError(f"cannot start ssh: {exc.strerror}") from exc
         # Never written to: it keeps the other way open while it is kept.
         self._writer: asyncio.StreamWriter | None = None
         self._input.setblocking(False)
@@ -67,7 +67,7 @@ class Agent:
                 )
             except OSError as exc:
                 self.close()
-                raise AgentError(f"ssh does not start: {exc.strerror}") from exc
+                raise AgentError(f"cannot start ssh: {exc.strerror}") from exc
 
     async def greet(
         self, source: bytes, first: Mapping[str, Any], timeout: float
@@ -76,9 +76,9 @@ class Agent:
         try:
             return await asyncio.wait_for(self._greet(source, first), timeout)
         except asyncio.TimeoutError as exc:
-            raise AgentError(f"its agent did not start within {timeout:g} s") from exc
+            raise AgentError(f"the network test agent did not start within {timeout:g} s") from exc
         except OSError as exc:
-            raise AgentError(f"its agent did not start: {exc.strerror}") from exc
+            raise AgentError(f"the network test agent did not start: {exc.strerror}") from exc
 
     async def _greet(self, source: bytes, first: Mapping[str, Any]) -> answers.Greeting:
         self._reader, self._writer = await asyncio.open_unix_connection(
@@ -90,28 +90,30 @@ class Agent:
         while heard < _MOST_NOISE:
             line = await self._line()
             if not line:
-                raise AgentError(f"its agent did not start: {answers.shown(said)}")
+                raise AgentError(f"the network test agent did not start: {answers.shown(said)}")
             if token in line:
                 # Whatever the login says before it in the same line.
                 return answers.greeting(answers.decode(line[max(line.find(b"{"), 0) :]))
             heard += len(line)
             said = line.strip() or said
-        raise AgentError(f"its agent did not start: {answers.shown(said)}")
+        raise AgentError(f"the network test agent did not start: {answers.shown(said)}")
 
     async def ask(self, command: Mapping[str, Any], timeout: float) -> Mapping[str, Any]:
         """Give one command and wait for its answer."""
         try:
             return await asyncio.wait_for(self._ask(command), timeout)
         except asyncio.TimeoutError as exc:
-            raise AgentError(f"its agent did not answer within {timeout:.0f} s") from exc
+            raise AgentError(
+                f"the network test agent did not answer within {timeout:.0f} s"
+            ) from exc
         except OSError as exc:
-            raise AgentError(f"the connection to it broke: {exc.strerror}") from exc
+            raise AgentError(f"the connection to the host was lost: {exc.strerror}") from exc
 
     async def _ask(self, command: Mapping[str, Any]) -> Mapping[str, Any]:
         await self._send(json.dumps(command).encode() + b"\n")
         line = await self._line()
         if not line:
-            raise AgentError("the connection to it broke")
+            raise AgentError("the connection to the host was lost")
         return answers.decode(line)
 
     async def _send(self, data: bytes) -> None:
@@ -124,7 +126,7 @@ class Agent:
         try:
             return await self._reader.readline()
         except ValueError as exc:
-            raise AgentError("it answered with a line that is too long") from exc
+            raise AgentError("the host returned a line that is too long") from exc
 
     def close(self) -> None:
         """Let it end: its input does."""

@@ -73,16 +73,16 @@ def decode(line: bytes) -> Mapping[str, Any]:
     except (ValueError, RecursionError):
         answer = None
     if not isinstance(answer, dict):
-        raise AgentError(f"it returned an unexpected response: {shown(line)}")
+        raise AgentError(f"the host returned an unexpected response: {shown(line)}")
     if "error" in answer:
-        raise AgentError(f"its agent failed: {shown(str(answer['error']).encode())}")
+        raise AgentError(f"the network test agent failed: {shown(str(answer['error']).encode())}")
     return answer
 
 
 def shown(said: bytes) -> str:
     """What a host said, fit to be shown."""
     text = "".join(filter(str.isprintable, said.decode("utf-8", errors="replace"))).strip()
-    return text[:_LONGEST_REASON].rstrip(".") or "nothing that can be shown"
+    return text[:_LONGEST_REASON].rstrip(".") or "no printable output"
 
 
 def greeting(answer: Mapping[str, Any]) -> Greeting:
@@ -175,4 +175,4 @@ def _size(value: Any) -> int | None:
 
 
 def _strange() -> AgentError:
-    return AgentError("it returned an unexpected response")
+    return AgentError("the host returned an unexpected response")

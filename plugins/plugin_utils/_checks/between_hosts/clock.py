@@ -25,7 +25,7 @@ from .measure import Exchange
 CHECKS = (
     Check(
         "clock_offset",
-        "the clock agrees with those of the other hosts",
+        "the clock matches the other hosts",
         "warn",
         Stage.NETWORK,
         BETWEEN,
@@ -73,7 +73,7 @@ def judge(
 ) -> Iterator[Finding]:
     """What the clocks say of one host, which must be among them."""
     if len(clocks) < 2:
-        yield Skipped("clock_offset", "There is no other host whose clock was read.")
+        yield Skipped("clock_offset", "No other host reported its time for comparison.")
         return
     clock = clocks[name]
     off = clock.offset - median(clocks)
@@ -82,12 +82,15 @@ def judge(
     if sure > most:
         severity = "block" if sure > blocking else "warn"
         message = (
-            f"The clock is {_seconds(abs(off))} {'ahead of' if off > 0 else 'behind'} the median of all hosts, give or "
-            f"take {_seconds(clock.error)} (wanted: at most {most:g} s)."
+            f"The clock is {_seconds(abs(off))} {'ahead of' if off > 0 else 'behind'} the median of all hosts, give "
+            f"or take {_seconds(clock.error)} (expected: at most {most:g} s)."
         )
         yield problem_of("clock_offset", severity, message, _FIX)
     elif clock.error > most:
-        reason = f"The clock was read with an uncertainty of {_seconds(clock.error)}, more than the {most:g} s wanted."
+        reason = (
+            f"The clock was read with an uncertainty of {_seconds(clock.error)}, which exceeds the allowed offset of "
+            f"{most:g} s."
+        )
         yield Unknown("clock_offset", reason)
 
 

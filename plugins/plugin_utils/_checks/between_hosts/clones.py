@@ -44,7 +44,7 @@ _KINDS = (
     _Kind(
         Check(
             "hostname_duplicate",
-            "no other host has its hostname",
+            "the hostname is unique",
             "warn",
             Stage.NAMES,
             BETWEEN,
@@ -52,21 +52,21 @@ _KINDS = (
         ),
         "hostname",
         "the hostname",
-        "logs and the hosts' own reports cannot be told apart",
+        "their logs and reports cannot be told apart",
         Fix("Set each hostname to the inventory name.", [prepare()]),
     ),
     _Kind(
         Check(
             "machine_id_duplicate",
-            "no other host has its machine-id",
+            "the machine-id is unique",
             "block",
             Stage.NAMES,
             BETWEEN,
         ),
         "machine_id",
         "the machine-id",
-        "systemd makes the MAC addresses of tunnels (flannel.1, vxlan.calico) from it and DHCP may lease all of them "
-        "one address, so that pods on different hosts do not reach each other",
+        "systemd derives tunnel MAC addresses (flannel.1, vxlan.calico) from the machine-id, and DHCP may lease the "
+        "same address to these hosts, so pods on different hosts cannot reach each other",
         Fix(
             "Generate a new machine-id and reboot.",
             [
@@ -79,45 +79,46 @@ _KINDS = (
     _Kind(
         Check(
             "product_uuid_duplicate",
-            "no other host has its product UUID",
+            "the product UUID is unique",
             "warn",
             Stage.NAMES,
             BETWEEN,
         ),
         "product_uuid",
         "the product UUID",
-        "kubeadm requires a unique one on every node",
-        "Give each of these virtual machines a UUID of its own in its hypervisor (libvirt: delete the <uuid> line "
-        "from the clone's domain XML).",
+        "kubeadm requires a unique UUID on every node",
+        "Give each of these virtual machines a unique UUID in the hypervisor (libvirt: delete the <uuid> line from "
+        "the clone's domain XML).",
     ),
     _Kind(
         Check(
             "mac_duplicate",
-            "no other host has one of its MAC addresses",
+            "the MAC addresses are unique",
             "warn",
             Stage.NAMES,
             BETWEEN,
         ),
         "macs",
         "the MAC address",
-        "in one network, packets for one of them reach the other",
-        "Give each of these virtual machines MAC addresses of its own in its hypervisor; duplicates in separate "
-        "networks are harmless.",
+        "on a shared network, packets can reach the wrong host",
+        "Give each of these virtual machines unique MAC addresses in the hypervisor; duplicates in separate networks "
+        "are harmless.",
     ),
     _Kind(
         Check(
             "host_key_duplicate",
-            "no other host has one of its SSH host keys",
+            "the SSH host keys are unique",
             "warn",
             Stage.REACH,
             BETWEEN,
         ),
         "host_keys",
         "the SSH host key",
-        "whoever controls one of them can pose as the others",
+        "anyone who controls one of these hosts can impersonate the others",
         filled(
             Fix(
-                "Generate new SSH host keys. Then replace them in known_hosts, with each host's address as ADDRESS.",
+                "Generate new SSH host keys. Then replace them in known_hosts, substituting each host's address for "
+                "ADDRESS.",
                 [
                     on_host("rm /etc/ssh/ssh_host_*_key*; ssh-keygen -A", _BUT_ONE),
                     on_host("systemctl restart ssh || systemctl restart sshd", _BUT_ONE),
@@ -146,7 +147,7 @@ def judge(
     if len(identities) < 2:
         for host in identities:
             for check in CHECKS:
-                yield host, Skipped(check.id, "There is no other host to compare it with.")
+                yield host, Skipped(check.id, "There is no other host to compare with.")
         return
     for kind in _KINDS:
         yield from isolated_by_place(
@@ -215,8 +216,8 @@ def _problem(kind: _Kind, hosts: tuple[str, ...], shared: list[str]) -> Problem:
 
 def _not_known(kind: _Kind, identity: Mapping[str, Any] | None) -> Unknown:
     if not isinstance(identity, Mapping):
-        return Unknown(kind.check.id, "Nothing is known of the host's identity.")
+        return Unknown(kind.check.id, "The host did not report its identifiers.")
     reason = f"The host did not report {kind.what}"
     if kind.key == "product_uuid":
-        reason += ": it has none of its own, or only root may read it"
+        reason += ": it is not set, or is readable only by root"
     return Unknown(kind.check.id, f"{reason}.")

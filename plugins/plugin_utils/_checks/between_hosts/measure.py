@@ -150,7 +150,9 @@ class _Run:
                 try:
                     await asyncio.wait_for(self._open(name), self._timeout)
                 except asyncio.TimeoutError as exc:
-                    raise AgentError(f"its agent did not start within {self._timeout:g} s") from exc
+                    raise AgentError(
+                        f"the network test agent did not start within {self._timeout:g} s"
+                    ) from exc
 
     async def _open(self, name: str) -> None:
         peer = self.found.peers[name]

@@ -145,15 +145,17 @@ def judge(
         ),
     ):
         if not_got := [entry for entry in entries if entry["status"] in silent]:
-            yield Unknown(check, f"{host} did not get {_names(not_got)}: {_why(not_got[0])}.")
+            yield Unknown(
+                check, f"{host} could not download {_names(not_got)}: {_why(not_got[0])}."
+            )
         if locked := [entry for entry in entries if entry["status"] == _WANTS_LOGIN]:
-            why = "it requires credentials, which preflight does not have"
-            yield Unknown(check, f"{host} did not get {_names(locked)}: {why}.")
+            why = "the server requires credentials, which preflight does not have"
+            yield Unknown(check, f"{host} could not download {_names(locked)}: {why}.")
         for entry in entries:
             if entry["status"] not in (*silent, _WANTS_LOGIN):
                 said = wrong.format(entry["name"])
                 report = warn if entry["name"] in optional else block
-                yield report(check, f"{said}, as {host} sees it: {_why(entry)}.", BUNDLE)
+                yield report(check, f"{said} (checked from {host}): {_why(entry)}.", BUNDLE)
 
 
 def _names(entries: Iterable[Mapping[str, Any]]) -> str:

@@ -64,7 +64,7 @@ def _of_host(
     network: _Network,
 ) -> Iterator[Finding]:
     if not paths:
-        yield Skipped("mtu_path", "No other host was there to send packets to.")
+        yield Skipped("mtu_path", "No other host was available for the MTU test.")
         return
     if not any(mtu.largest for mtu in paths.values()):
         yield Unknown("mtu_path", f"No UDP packet of any size came back from {some(paths)}.")
@@ -75,9 +75,9 @@ def _of_host(
         if network.is_short(mtu) and target not in narrow
     }
     if short:
-        yield network.problem("from this host do not arrive at", short)
+        yield network.problem("from this host do not reach", short)
     elif name in narrow:
-        yield network.problem("do not arrive at this host from", narrow[name])
+        yield network.problem("do not reach this host from", narrow[name])
 
 
 @dataclass(frozen=True)
@@ -112,15 +112,16 @@ class _Network:
         largest, wanted = min((mtu.largest or 0, self._wanted(mtu)) for mtu in short.values())
         why = "the MTU of the interface"
         if self.pods:
-            why = f"the {self.pods} of the pods' network"
-            why += f" and {self.overhead} for {self.encapsulation}" if self.overhead else ""
+            why = f"the pod MTU of {self.pods}"
+            why += f" plus {self.overhead} for {self.encapsulation}" if self.overhead else ""
         pods = largest - self.overhead
         setting = (
             f"{self.variable}: {pods}" if self.variable else f"the network plugin's MTU to {pods}"
         )
         return warn(
             "mtu_path",
-            f"Packets of {wanted} bytes {how} {some(short)}, those of {largest} do (wanted: {wanted} bytes, {why}).",
-            f"Set {setting} for all hosts, or let the network between the hosts carry {wanted} bytes, on all "
-            "interfaces, switches and tunnels.",
+            f"Packets of {wanted} bytes {how} {some(short)}, but packets of {largest} bytes do (expected: {wanted} "
+            f"bytes, {why}).",
+            f"Set {setting} for all hosts, or raise the MTU to {wanted} on all interfaces, switches and tunnels "
+            "between the hosts.",
         )

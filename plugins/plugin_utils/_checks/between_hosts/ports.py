@@ -33,11 +33,11 @@ CHECKS = (
 )
 OPEN = "open"
 _SAID = {
-    "timeout": "no answer, as when a firewall drops the packets",
-    "refused": "refused, as when a firewall rejects it",
+    "timeout": "no response, possibly because a firewall drops the packets",
+    "refused": "connection refused, possibly by a firewall",
     "unreachable": "no route, as reported by a firewall or router",
-    "silent": "the connection is made, but nothing comes through it",
-    "closed": "the connection is closed before any answer, as by a proxy or a host with the same address",
+    "silent": "the connection opens, but no data arrives",
+    "closed": "the connection is closed without a response, possibly by a proxy or a host with the same address",
     "other": "something other than this host answers, such as a proxy or a host with the same address",
 }
 _MOST_PORTS = 8
@@ -68,7 +68,7 @@ def judge(name: str, measured: Measured, deaf: Collection[str]) -> Iterator[Find
     }
     usable = [port for port, state in states.items() if state == "listening"]
     if usable and not any(tried.values()):
-        yield Unknown("port_blocked", "No other host could try the ports of this one.")
+        yield Unknown("port_blocked", "No other host could test this host's ports.")
     for result, blocked, sources in _blocked(tried):
         yield _problem(name, measured, result, blocked, sources)
 
@@ -78,8 +78,8 @@ def _untested(states: dict[Port, str]) -> Iterator[Finding]:
     if denied:
         yield Unknown(
             "port_blocked",
-            f"{_labels(denied)} could not be tried: only root may listen there, and the SSH user has no passwordless "
-            "sudo.",
+            f"{_labels(denied)} could not be tested: listening on a privileged port requires root, and the SSH user "
+            "has no passwordless sudo.",
         )
     for port, state in states.items():
         if state not in ("listening", "denied", "in_use"):
@@ -90,7 +90,7 @@ def _untested(states: dict[Port, str]) -> Iterator[Finding]:
     if taken:
         yield Skipped(
             "port_blocked",
-            f"{_labels(taken)} is in use on this host, and nothing answers a test of UDP.",
+            f"{_labels(taken)} is in use on this host, so it cannot be tested over UDP.",
         )
 
 
@@ -123,9 +123,9 @@ def _cut_off(name: str, measured: Measured) -> Problem:
     }
     return block(
         "port_blocked",
-        f"This host ({measured.addresses[name]}) reaches no port of {some(targets)}, which others reach: "
-        f"{'; '.join(_say(each) for each in sorted(said))} (wanted: open).",
-        f"Fix the routes of {name} and let its firewall, and those on its way, pass its connections to the others.",
+        f"This host ({measured.addresses[name]}) cannot reach any port on {some(targets)}, although other hosts can: "
+        f"{'; '.join(_say(each) for each in sorted(said))}.",
+        f"Fix the routes of {name} and allow its connections to the other hosts in every firewall on the path.",
         commands=[
             on_host(line, purpose="To see the route and the rules")
             for line in (["ip", "route", "get", measured.addresses[targets[0]]], "nft list ruleset")
@@ -161,8 +161,8 @@ def _problem(
 ) -> Problem:
     return block(
         "port_blocked",
-        f"{_labels(ports)} of this host ({measured.addresses[name]}) cannot be reached from {some(sources)}: "
-        f"{_say(result)} (wanted: open).",
+        f"{_labels(ports)} on this host ({measured.addresses[name]}) cannot be reached from {some(sources)}: "
+        f"{_say(result)}.",
         _fix(name, measured, ports, sources),
     )
 

@@ -71,7 +71,7 @@ def report(
         else:
             # Lost afterwards, it had listened and told its time before.
             missing += mtu.CHECKS
-        reason = f"Nothing was measured between this host and the others: {lost.get(name)}."
+        reason = f"The network between this host and the others was not tested: {lost.get(name)}."
         judged.add(missing, (Unknown(check.id, reason) for check in missing))
         if lost.get(name, "").startswith(CRASH):
             # Even if its own ports were tested, it has not tested those of the other hosts.
@@ -107,7 +107,7 @@ def thresholds(given: Mapping[str, Any]) -> tuple[dict[str, float], list[str]]:
             values[name] = math.nan
         if not 0 < values[name] < math.inf:
             mistakes.append(
-                f"thresholds.{name} is {show(given[name])}, it must be a number above 0"
+                f"thresholds.{name} is {show(given[name])}; it must be a number above 0"
             )
     return values, sorted(mistakes)
 

@@ -54,7 +54,9 @@ def judge(
     etcd = settings.get("etcd") or {}
     heartbeat, election = _milliseconds(etcd, "heartbeat_ms"), _milliseconds(etcd, "election_ms")
     if heartbeat is None or election is None:
-        yield Skipped("etcd_rtt_high", "Heartbeat and election timeout of etcd are not known.")
+        yield Skipped(
+            "etcd_rtt_high", "The etcd heartbeat interval and election timeout are unknown."
+        )
         return
     wanted = [(source, target) for source in members for target in members if source != target]
     found = {
@@ -77,14 +79,14 @@ def judge(
     )
     if new_election > _MOST_ELECTION_MS:
         fix = (
-            "Choose etcd members that are nearer to each other: even the maximum election timeout, "
+            "Choose etcd members with lower latency between them: even the maximum election timeout, "
             f"{_MOST_ELECTION_MS} ms, is too short."
         )
     yield warn(
         "etcd_rtt_high",
-        f"A round trip from the etcd member {source} to {target} takes {worst:.0f} ms, and etcd's heartbeat is "
-        f"{heartbeat:g} ms and its election timeout {election:g} ms (wanted: a heartbeat of at least one round trip, "
-        f"an election timeout of at least {_ELECTION_ROUND_TRIPS}).",
+        f"A round trip from the etcd member {source} to {target} takes {worst:.0f} ms, but etcd's heartbeat is "
+        f"{heartbeat:g} ms and its election timeout is {election:g} ms (expected: a heartbeat of at least one round "
+        f"trip, an election timeout of at least {_ELECTION_ROUND_TRIPS} round trips).",
         fix,
     )
 

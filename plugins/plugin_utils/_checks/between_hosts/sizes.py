@@ -21,7 +21,7 @@ from .wanted import Wanted, overlaps, read
 CHECKS = (
     Check(
         "pod_service_overlap",
-        "pods and services have networks of their own",
+        "the pod and service networks do not overlap",
         "block",
         Stage.CLUSTER_NETWORKS,
         BETWEEN,
@@ -61,7 +61,7 @@ def judge(settings: Mapping[str, Any] | None, nodes: int) -> Iterator[Finding]:
     services = [each for each in wanted if each.check == "service_network_overlap"]
     if not pods or not services:
         for check in CHECKS:
-            yield Unknown(check.id, "It is not known which networks Kubespray is going to use.")
+            yield Unknown(check.id, "Cannot determine the pod and service networks.")
         return
     yield from isolated("pod_service_overlap", _overlapping, pods, services)
     yield from isolated("pod_network_small", _small_pods, pods, settings or {}, nodes)
@@ -95,9 +95,7 @@ def _small_services(services: list[Wanted]) -> Iterator[Finding]:
 def _small_pods(pods: list[Wanted], settings: Mapping[str, Any], nodes: int) -> Iterator[Finding]:
     prefixes = settings.get("node_prefixes")
     if not isinstance(prefixes, list) or len(prefixes) != len(pods) or None in prefixes:
-        yield Unknown(
-            "pod_network_small", "It is not known how much of the pod network a node gets."
-        )
+        yield Unknown("pod_network_small", "Cannot determine the size of each node's pod CIDR.")
         return
     blocks = settings.get("plugin") == "calico"
     for pod, prefix in zip(pods, prefixes):
@@ -108,7 +106,7 @@ def _small_pods(pods: list[Wanted], settings: Mapping[str, Any], nodes: int) -> 
         least = max(prefix - (nodes - 1).bit_length(), 0)
         said = (
             f"The pod network {pod.network} ({pod.variable}) has room for {room} node{'' if room == 1 else 's'} with "
-            f"a /{prefix} each, and the cluster has {nodes}"
+            f"a /{prefix} each, but the cluster has {nodes}"
         )
         fix = f"Set {pod.variable} to a network of /{least} or larger before the first deployment."
         if blocks:

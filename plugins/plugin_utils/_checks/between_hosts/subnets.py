@@ -119,7 +119,7 @@ def _unknown(network: Mapping[str, Any] | None, wanted: list[Wanted]) -> Iterato
     known = network if isinstance(network, Mapping) else {}
     for check in CHECKS:
         if not any(each.check == check.id for each in wanted):
-            yield Unknown(check.id, "It is not known which network Kubespray is going to use.")
+            yield Unknown(check.id, "Cannot determine which network Kubespray will use.")
         elif not isinstance(known.get("interfaces"), list) or not isinstance(
             known.get("routes"), list
         ):
@@ -189,20 +189,20 @@ def _overlap(conflict: _Conflict, hosts: list[str]) -> Problem:
     if kind == "address":
         return block(
             wanted.check,
-            f"{named} contains {found}, an address in use {on}: no pod reaches that host. The network must not "
+            f"{named} contains {found}, an address in use {on}: pods cannot reach that host. The network must not "
             "contain a host address.",
             fix,
         )
     if kind == "larger":
         return warn(
             wanted.check,
-            f"{named} is a part of {found}, to which there is a route {on}: machines with those addresses cannot be "
-            "reached from the cluster. The network must be unused.",
+            f"{named} is part of {found}, which has a route {on}: machines with those addresses cannot be reached "
+            "from the cluster. The network must be unused.",
             fix,
         )
     return block(
         wanted.check,
-        f"{named} overlaps with {found}, to which there is a route {on}: packets for {wanted.what}s go there. The "
-        "network must be unused.",
+        f"{named} overlaps with {found}, which has a route {on}: packets for {wanted.what}s would follow that route. "
+        "The network must be unused.",
         fix,
     )

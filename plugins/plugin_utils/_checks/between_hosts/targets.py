@@ -45,7 +45,7 @@ def peer(
     """A host that can be measured; addresses are its variables that hold one, and ipv4_stack. Raises NoWayError."""
     python = found(probe, "python", "path")
     if not isinstance(python, str) or not python.startswith("/") or len(python) > _LONGEST_PATH:
-        raise NoWayError("node_probe found no Python on it")
+        raise NoWayError("node_probe found no Python on the host")
     # Root is needed for nothing else than such a port.
     sudo = found(probe, "sudo", "status") == "passwordless" and any(
         port.is_privileged for port in plan.offered(groups, ports)

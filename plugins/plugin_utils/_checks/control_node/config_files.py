@@ -84,13 +84,15 @@ def values(found: Iterable[Place]) -> dict[str, Any]:
     if chosen is None:
         why = "No ansible.cfg was found, so Ansible's defaults are in effect."
     elif chosen.source == "ANSIBLE_CONFIG":
-        why = "The environment variable ANSIBLE_CONFIG names it."
+        why = "The environment variable ANSIBLE_CONFIG points to this file."
     else:
         before = [
             f"{place.source}: {place.state.replace('_', ' ')}"
             for place in found[: found.index(chosen)]
         ]
-        why = f"It lies in the {chosen.source}" + (f" ({'; '.join(before)})." if before else ".")
+        why = f"The file is in the {chosen.source}" + (
+            f" ({'; '.join(before)})." if before else "."
+        )
     return {
         "file": chosen.path if chosen else None,
         "why": why,
@@ -105,7 +107,7 @@ def check(found: Iterable[Place], neighbours: Mapping[str, Path]) -> list[Proble
     """
     found = list(found)
     chosen = next((place.path for place in found if place.state == "in_effect"), None)
-    instead = f"Ansible has read {chosen}" if chosen else "Ansible has read none"
+    instead = f"Ansible is using {chosen}" if chosen else "Ansible is using no configuration file"
     problems = []
     for place in found:
         if place.source == "ANSIBLE_CONFIG" and place.state in (_MISSING, _UNREADABLE):
@@ -113,7 +115,7 @@ def check(found: Iterable[Place], neighbours: Mapping[str, Path]) -> list[Proble
             problems.append(
                 warn(
                     "config_named_missing",
-                    f"The environment variable ANSIBLE_CONFIG names {place.path}, which {is_not}; {instead}.",
+                    f"The environment variable ANSIBLE_CONFIG points to {place.path}, which {is_not}; {instead}.",
                     "Correct the variable, or unset it.",
                     [on_control_node("unset ANSIBLE_CONFIG", purpose="To unset it")],
                 )
@@ -157,7 +159,7 @@ def _world_writable(path: Path, instead: str) -> Problem:
     return warn(
         "config_world_writable",
         f"{path} is not read, because {path.parent} is world-writable; {instead}.",
-        "Move it to a directory that you own, and run from there."
+        "Move the file to a directory that you own, and run Ansible from there."
         if shared
         else Fix(
             "Remove write permission for other users.",

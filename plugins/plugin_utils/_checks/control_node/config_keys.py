@@ -155,12 +155,12 @@ def _key(
     if (moved := REMOVED.get(setting.section, {}).get(setting.key)) is not None:
         return warn(
             "config_key_removed",
-            f"{where} is no longer known to this Ansible: it has no effect.",
+            f"{where} is no longer supported by this Ansible version and has no effect.",
             moved if isinstance(moved, str) else _write([moved], lines),
         )
     return warn(
         "config_key_unknown",
-        f"{where} is not a key that this Ansible knows: it has no effect.",
+        f"{where} is not recognized by this Ansible version and has no effect.",
         _instead(setting, entries, lines),
     )
 
@@ -183,8 +183,8 @@ def _instead(setting: Setting, entries: list[Known], lines: Mapping[tuple[str, s
     alike = difflib.get_close_matches(setting.key, everywhere, 1, _SIMILAR)
     if alike:
         guesses = {_place(entry) for entry in entries if entry.key == alike[0]}
-        return _write(guesses, lines, or_else=", if that is meant, or remove the line")
-    return "Remove the line, or install the plugin that it is for."
+        return _write(guesses, lines, or_else=" if you meant that key, or remove the line")
+    return "Remove the line, or install the plugin that uses it."
 
 
 def _place(entry: Known) -> tuple[str, str]:
@@ -201,8 +201,10 @@ def _write(
     places = sorted(places)
     for section, key in places:
         if (section, key) in lines:
-            return f"Remove the line: line {lines[section, key]} sets [{section}] {key}{why}."
-    return f"Write {' or '.join(f'[{section}] {key}' for section, key in places)}{why}{or_else}."
+            return (
+                f"Remove the line: line {lines[section, key]} already sets [{section}] {key}{why}."
+            )
+    return f"Use {' or '.join((f'[{section}] {key}' for section, key in places))}{why}{or_else}."
 
 
 def _section(
@@ -215,7 +217,7 @@ def _section(
     keys = ", ".join(setting.key for setting in unknown)
     return warn(
         "config_section_unknown",
-        f"{path}: no installed plugin knows the section [{section}]: its keys have no effect ({keys}).",
+        f"{path}: no installed plugin uses the section [{section}], so its keys have no effect ({keys}).",
         _emptied(section, unknown, entries, lines),
     )
 
@@ -248,10 +250,10 @@ def _emptied(
             moves.append(f"{setting.key} as {names}")
         else:
             rest.append(setting.key)
-    steps = [f"name the section [{alike}]"] if renamed else []
+    steps = [f"rename the section to [{alike}]"] if renamed else []
     steps += [f"write {', '.join(moves)}"] if moves else []
     if not steps:
-        return "Remove the section, or install the plugin that it is for."
+        return "Remove the section, or install the plugin that uses it."
     steps += [f"remove {', '.join(rest)}"] if rest else []
     said = ", and ".join(steps)
     return f"{said[0].upper()}{said[1:]}."

@@ -26,7 +26,7 @@ _OLD = {
 _BASTION = "bastion"
 _NAMED = 5
 NO_CONTROL_PLANE = (
-    "The inventory has no host in the group kube_control_plane. Give ansible-playbook a readable inventory with -i, "
+    "The inventory has no host in the group kube_control_plane. Pass ansible-playbook a readable inventory with -i, "
     "such as -i cluster.k8n.yml; Ansible's warnings show what it could not parse."
 )
 
@@ -66,8 +66,8 @@ def spare(groups: Mapping[str, Collection[str]]) -> Iterator[Problem]:
         is_one = len(lost) == 1
         yield warn(
             "host_in_no_group",
-            f"{some(lost, _NAMED)} {'is' if is_one else 'are'} in the inventory and in no group: no check covers "
-            f"{'it' if is_one else 'them'}, and Kubespray installs nothing there.",
-            f"Put {'it' if is_one else 'them'} into kube_node, kube_control_plane or etcd, or into a group of your own "
-            "if the cluster is not to have it.",
+            f"{some(lost, _NAMED)} {'is' if is_one else 'are'} in the inventory but not in any group: no check "
+            f"covers {'it' if is_one else 'them'}, and Kubespray installs nothing there.",
+            f"Add {'it' if is_one else 'them'} to kube_node, kube_control_plane or etcd. Put hosts that are not part "
+            "of the cluster in a separate group.",
         )

@@ -112,7 +112,8 @@ def check_task_timeout(limit: Value) -> Iterator[Finding]:
         yield warn(
             "task_timeout_short",
             f"Ansible aborts every task after {seconds} s (task_timeout, {limit.said}); Kubespray's downloads and "
-            f"kubeadm can take longer, and need no timeout or at least {settings.LEAST_TASK_TIMEOUT_SECONDS} s.",
+            "kubeadm can take longer, so the timeout must be disabled or at least "
+            f"{settings.LEAST_TASK_TIMEOUT_SECONDS} s.",
             extended(limit.change(0), "."),
         )
 
@@ -148,8 +149,8 @@ def _open_files(workers: int, machine: Machine) -> Iterator[Finding]:
         )
     yield block(
         "open_files_low",
-        f"A process may have {limit} files open here, and Ansible with {workers} workers needs {wanted}: it would "
-        "fail with 'Too many open files'.",
+        f"The open file limit on the control node is {limit}, but Ansible with {workers} workers needs {wanted}: it "
+        "would fail with 'Too many open files'.",
         extended(fix, f", or run with --forks={fits}." if fits else "."),
     )
 
@@ -160,15 +161,15 @@ def _forks(hosts: int, used: int, forks: Value, machine: Machine, serves: int) -
     if _is_low(used, serves):
         yield warn(
             "forks_low",
-            f"forks is {forks.value} ({forks.said}): {hosts} hosts are worked on {used} at a time; this machine "
+            f"forks is {forks.value} ({forks.said}): Ansible processes {hosts} hosts {used} at a time; this machine "
             f"({this}) can handle {serves}.",
             fix,
         )
     elif used >= settings.forks(hosts, machine.cores, machine.memory_mb) * _FACTOR:
         yield warn(
             "forks_high",
-            f"forks is {forks.value} ({forks.said}): {used} workers for {hosts} hosts, each with about "
-            f"{settings.MEMORY_PER_FORK_MB} MB, are more than this machine ({this}) can handle, which is {serves}.",
+            f"forks is {forks.value} ({forks.said}): {used} workers for {hosts} hosts, each using about "
+            f"{settings.MEMORY_PER_FORK_MB} MB, overload this machine ({this}), which can handle {serves}.",
             fix,
         )
 
@@ -199,7 +200,7 @@ def _sshd(
     if persistent:
         yield from _sessions(probes, workers, fewer)
     else:
-        yield Skipped("sshd_max_sessions", "Each session has a connection of its own.")
+        yield Skipped("sshd_max_sessions", "Each SSH session uses a separate connection.")
     yield from _startups(probes, workers, persistent, fewer)
 
 
@@ -211,9 +212,9 @@ def _sessions(
         least = min(short.values())
         yield warn(
             "sshd_max_sessions",
-            f"sshd allows {least} sessions per connection (MaxSessions) on {some(short)}, to which Kubespray "
-            f"delegates tasks of all hosts, and {workers} workers may do so at a time: each further session is "
-            "refused and needs a new connection.",
+            f"sshd allows {least} sessions per connection (MaxSessions) on {some(short)}. Kubespray delegates tasks "
+            f"there from up to {workers} Ansible workers at once. Each extra session is refused and needs a new "
+            "connection.",
             f"Raise MaxSessions{fewer(least)}.",
             [prepare(f"prepare_sshd_max_sessions={workers}")],
         )
@@ -229,15 +230,15 @@ def _startups(
         least = min(short.values())
         if persistent:
             # ssh shares a connection that is there; those that start before the first is there each make their own.
-            how = " may connect at a time where no connection is open, as in a run with --limit"
+            how = " may connect at once if no connection is open, as in a run with --limit"
             other = fewer(least)
         else:
-            how = ", which keep no connection open, may connect at a time"
+            how = " may connect at once because SSH connections are not reused"
             other = ", or set ssh_args with ControlPersist as described for control_persist_off"
         yield warn(
             "sshd_max_startups",
-            f"sshd drops new connections at random once {least} are unauthenticated (MaxStartups) on {some(short)}, "
-            f"to which Kubespray delegates tasks of all hosts, and {workers} workers{how}.",
+            f"sshd drops new connections at random once {least} are unauthenticated (MaxStartups) on {some(short)}. "
+            f"Kubespray delegates tasks there, and {workers} Ansible workers{how}.",
             f"Raise MaxStartups{other}.",
             [prepare(f"prepare_sshd_max_startups={workers * 2}:30:{workers * 4}")],
         )
@@ -258,7 +259,7 @@ def _below(
 
 
 def _untold(hosts: Collection[str]) -> str:
-    return f"The limits of sshd are not known on {some(hosts)}, where only root may read them."
+    return f"The sshd limits on {some(hosts)} are unknown, because only root can read them."
 
 
 def _timeout(probes: Mapping[str, object], timeout: Value) -> Iterator[Finding]:
@@ -279,7 +280,7 @@ def _timeout(probes: Mapping[str, object], timeout: Value) -> Iterator[Finding]:
     where = "" if len(short) == len(probes) else f" for {some(short)}"
     yield warn(
         "timeout_short",
-        f"The connection's timeout is {least:g} s ({timeout.said}){where}, and {least + 2:g} s for sudo. The slowest "
+        f"The connection timeout is {least:g} s ({timeout.said}){where}, and {least + 2:g} s for sudo. The slowest "
         f"of these hosts needs {_slowest(probes, short)} now; a sudo that waits for an unresponsive DNS server takes "
         "20 s, and the host then fails with 'Timeout waiting for privilege escalation prompt'.",
         extended(timeout.change_or_run_with("--timeout", _advised(probes)), "."),
@@ -291,7 +292,7 @@ def _slowest(probes: Mapping[str, object], hosts: Mapping[str, object]) -> str:
     sudos = [found(probes[host], "sudo", "seconds", "median") for host in hosts]
     texts = [
         f"{_rounded(max(seconds))} {what}"
-        for what, measured in (("to log in", logins), ("for a sudo", sudos))
+        for what, measured in (("to log in", logins), ("for sudo", sudos))
         if (seconds := [value for value in measured if isinstance(value, (int, float))])
     ]
     return " and ".join(texts) or "an unknown time"

@@ -24,10 +24,10 @@ def problem(groups: Mapping[str, Collection[str]]) -> Problem | None:
     if "localhost" not in groups.get("all", ()):
         return None
     inside = [name for name in _groups.CLUSTER_GROUPS if "localhost" in groups.get(name, ())]
-    where = f"in the groups {', '.join(inside)}" if inside else "though in no group of Kubespray"
+    where = f"in the groups {', '.join(inside)}" if inside else "although not in a Kubespray group"
     return block(
         "localhost_in_inventory",
-        f"localhost is a host of the inventory, {where}: Kubespray's run_once checks may use its variables instead "
+        f"localhost is listed in the inventory, {where}: Kubespray's run_once checks may use its variables instead "
         "of the cluster's, and miss errors.",
         "Give the machine its own name and address in the inventory."
         if inside

@@ -13,10 +13,8 @@ Only for the text of a finding: whether a key is known at all is asked of the An
 from __future__ import annotations
 
 _BECOME = "privilege_escalation"
-_FACTS = (
-    "Remove the line; a play of your own sets {} for ansible.builtin.setup in its module_defaults."
-)
-_GONE = "Remove the line; nothing has taken its place."
+_FACTS = "Remove the line. In your own plays, set {} for ansible.builtin.setup in module_defaults."
+_GONE = "Remove the line; this setting has no replacement."
 
 # Section to key to the section and the key that took its place, or to the fix where there is none.
 REMOVED: dict[str, dict[str, tuple[str, str] | str]] = {

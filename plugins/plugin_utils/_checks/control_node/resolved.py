@@ -155,7 +155,7 @@ def _config(
     ]
     if in_effect is None:
         findings += [
-            Skipped(check.id, "Ansible has read no ansible.cfg.") for check in OF_CONFIG_KEYS
+            Skipped(check.id, "Ansible did not load an ansible.cfg.") for check in OF_CONFIG_KEYS
         ]
         return values, findings
     path = Path(in_effect)

@@ -42,7 +42,8 @@ def check_callbacks(
         if full_name is not None:
             yield warn(
                 "callback_missing",
-                f"callbacks_enabled ({names.said}) names {name}, which is not installed: Ansible continues without it.",
+                f"callbacks_enabled ({names.said}) includes {name}, which is not installed: Ansible continues "
+                "without it.",
                 _callback_cure(full_name, names, python),
             )
 
@@ -90,8 +91,8 @@ def check_fact_cache(
     if name == _NO_CACHE and limit and left_out:
         yield warn(
             "limit_without_fact_cache",
-            f"The run is limited to {limit}, and no fact cache ({plugin.said}) remembers {some(left_out)}, whose "
-            "facts Kubespray needs: it would fail with an undefined variable.",
+            f"The run is limited to {limit}, and no fact cache ({plugin.said}) has facts for {some(left_out)}. "
+            "Kubespray needs these facts and would fail with an undefined variable.",
             extended(
                 plugin.change("jsonfile"), f", and {place.place} to a directory that you own."
             ),
@@ -103,7 +104,7 @@ def check_fact_cache(
             ],
         )
     if name not in FILE_CACHES:
-        yield Skipped("fact_cache_public", f"The fact cache {name} keeps no files.")
+        yield Skipped("fact_cache_public", f"The fact cache {name} does not use files.")
     elif folder and os.path.isdir(folder) and folder.stat().st_mode & stat.S_IWOTH:
         yield warn(
             "fact_cache_public",

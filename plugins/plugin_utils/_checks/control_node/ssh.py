@@ -95,16 +95,16 @@ def _persist(ssh: Ssh) -> Iterator[Finding]:
     if not ssh.persistent:
         yield warn(
             "control_persist_off",
-            f"ssh_args ({ssh.ssh_args.said}) keeps no connection open (ControlMaster and ControlPersist): every task "
-            "logs in to every host again.",
-            f"Put -o ControlMaster=auto -o ControlPersist={settings.CONTROL_PERSIST} before all else in "
+            f"ssh_args ({ssh.ssh_args.said}) does not enable connection reuse (ControlMaster and ControlPersist): "
+            "every task logs in to every host again.",
+            f"Put -o ControlMaster=auto -o ControlPersist={settings.CONTROL_PERSIST} at the start of "
             f"{ssh.ssh_args.place}.",
         )
 
 
 def _control_path(ssh: Ssh, targets: Callable[[], list[Target]]) -> Iterator[Finding]:
     if not ssh.persistent:
-        yield Skipped("control_path_long", "ssh keeps no connection open.")
+        yield Skipped("control_path_long", "SSH connection reuse is disabled.")
         return
     template = ssh.options.get("controlpath")
     if template is not None:
@@ -125,8 +125,8 @@ def _control_path(ssh: Ssh, targets: Callable[[], list[Target]]) -> Iterator[Fin
     if len(path) > settings.LONGEST_CONTROL_PATH:
         yield block(
             "control_path_long",
-            f"The control path ({origin.said}) is {path} for the longest of these hosts, {len(path)} characters; ssh "
-            f"needs {settings.LONGEST_CONTROL_PATH} or fewer, and refuses to connect.",
+            f"The control path ({origin.said}) is {path} at its longest ({len(path)} characters); ssh refuses to "
+            f"connect unless it has {settings.LONGEST_CONTROL_PATH} characters or fewer.",
             _shorter(ssh),
         )
 
@@ -138,7 +138,11 @@ def _shorter(ssh: Ssh) -> str:
     out = [f"ControlPath in {each.place}" for each in ssh.having("controlpath")]
     if ssh.control_path.value:
         out.append(ssh.control_path.place)
-    take = f"take out {' and '.join(out)}: the name is then a short hash" if out else ""
+    take = (
+        f"remove {' and '.join(out)}, so that Ansible uses a short hash as the socket name"
+        if out
+        else ""
+    )
     if out and len(os.path.expanduser(str(folder.value))) <= longest:
         return f"{take[0].upper()}{take[1:]}."
     example = "~/.cp"
@@ -202,16 +206,16 @@ def _keys(ssh: Ssh) -> Iterator[Finding]:
     if off:
         yield warn(
             "host_key_checking_off",
-            f"The hosts' keys are not verified: {' and '.join(off)}. A machine that impersonates a host would receive "
+            f"SSH host keys are not verified: {' and '.join(off)}. A machine that impersonates a host would receive "
             "the become password.",
-            "Fill a known_hosts once and check the fingerprints, as the playbook k8n.cluster.init does, "
-            f"and take the {'setting' if len(off) == 1 else 'settings'} out.",
+            "Create a known_hosts file and verify the fingerprints, as the playbook k8n.cluster.init does, then "
+            f"remove the {'setting' if len(off) == 1 else 'settings'}.",
         )
     files = ssh.options.get(_KNOWN_HOSTS, "").split()
     if files == ["/dev/null"]:
         where = ssh.having(_KNOWN_HOSTS)[0].place
         yield warn(
             "known_hosts_discarded",
-            f"UserKnownHostsFile=/dev/null in {where} forgets every host's key at once.",
-            "Set it to a known_hosts file for this cluster, as the playbook k8n.cluster.init does.",
+            f"UserKnownHostsFile=/dev/null in {where} prevents SSH from saving host keys.",
+            "Set UserKnownHostsFile to a known_hosts file for this cluster, as the playbook k8n.cluster.init does.",
         )

@@ -17,7 +17,7 @@ from ..._ansible import machine
 from ..._text import origins
 
 # Why a check of ssh does not apply.
-NOT_SSH = "The connection is not ssh."
+NOT_SSH = "The connection plugin is not ssh."
 
 
 @dataclass(frozen=True)

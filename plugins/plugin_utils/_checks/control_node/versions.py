@@ -73,7 +73,7 @@ def _kubespray(path: Path | None, core_version: str, values: dict[str, Any]) -> 
             else Fix("Install Kubespray.", [on_control_node(collection.install_command())])
         )
         findings.append(warn("kubespray_missing", collection.NOT_INSTALLED, fix))
-        findings.append(Skipped("kubespray_unreadable", "There is no Kubespray."))
+        findings.append(Skipped("kubespray_unreadable", "Kubespray is not installed."))
         return findings + _not_judged("Kubespray is not installed.")
     try:
         kubespray = collection.read(path)
@@ -131,7 +131,7 @@ def _python(core_version: str, supported: list[str]) -> list[Finding]:
             "python_version",
             f"ansible-core {core_version} supports Python {', '.join(supported)}; this is Python {this} "
             f"({sys.executable}).",
-            f"Recreate the venv of Ansible with Python {supported[-1]}.",
+            f"Recreate Ansible's virtual environment with Python {supported[-1]}.",
         )
     ]
 
@@ -139,8 +139,8 @@ def _python(core_version: str, supported: list[str]) -> list[Finding]:
 def _core(kubespray: collection.Kubespray, core_version: str) -> Problem:
     return block(
         "ansible_core_version",
-        f"Kubespray {kubespray.version} in {kubespray.path} wants ansible-core {kubespray.window}; "
-        f"this is ansible-core {core_version}.",
+        f"Kubespray {kubespray.version} in {kubespray.path} requires ansible-core {kubespray.window}; this is "
+        f"ansible-core {core_version}.",
         "Create a virtual environment with a matching ansible-core.",
         [
             collection.installing(collection.IN_A_VENV),

@@ -134,7 +134,7 @@ def judge(cluster: Cluster) -> Iterator[tuple[str, Finding]]:
         if part is None:
             yield host, Unknown(_ID, cluster.why_unseen(host))
         elif not part["count"]:
-            yield host, Unknown(_ID, "no certificate of etcd or Kubernetes is on this host.")
+            yield host, Unknown(_ID, "no etcd or Kubernetes certificates were found on this host.")
         else:
             found = ending(cluster, host)
             for each in found:

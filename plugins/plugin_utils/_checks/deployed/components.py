@@ -23,12 +23,13 @@ from .drift import KUBEADM_PHASES
 from .model import CLUSTER, Cluster, deployed
 
 HOST_CHECKS = (
-    deployed("api_server_not_ready", "its API server is ready (/readyz)", "block", Stage.CONTROL_PLANE),
+    deployed("api_server_not_ready", "the API server is ready (/readyz)", "block", Stage.CONTROL_PLANE),
     deployed(
-        "control_plane_component_missing", "it has a scheduler and a controller manager", "block", Stage.CONTROL_PLANE
+        "control_plane_component_missing", "the host has a scheduler and a controller manager",
+        "block", Stage.CONTROL_PLANE
     ),
     deployed(
-        "control_plane_component_unhealthy", "its scheduler and controller manager are healthy", "block",
+        "control_plane_component_unhealthy", "the scheduler and controller manager are healthy", "block",
         Stage.CONTROL_PLANE,
     ),
 )  # fmt: skip
@@ -99,7 +100,7 @@ def _api_services(cluster: Cluster) -> Iterator[Finding]:
         (part["api_services"] for part in parts if part.get("api_services") is not None), None
     )
     if unavailable is None:
-        yield Unknown(_API_SERVICE, "no API server has listed the APIServices.")
+        yield Unknown(_API_SERVICE, "could not list the APIServices.")
     for each in unavailable or ():
         delete = f"kubectl delete apiservice {word(each['name'])}"
         yield warn(

@@ -26,7 +26,7 @@ HOST_CHECKS = (
         "block",
         Stage.CONTROL_PLANE,
     ),
-    deployed("api_server_silent", "its API server responds", "block", Stage.CONTROL_PLANE),
+    deployed("api_server_silent", "the API server responds", "block", Stage.CONTROL_PLANE),
 )
 CLUSTER_CHECKS = (
     deployed(
@@ -120,8 +120,4 @@ def no_view(cluster: Cluster) -> str:
         for host in cluster.control_plane
     }
     said = [f"{host}: {reason}" for host, reason in reasons.items() if reason]
-    return (
-        f"no API server has listed the nodes ({listed(said, 1)})."
-        if said
-        else "no API server has answered."
-    )
+    return f"could not list the nodes ({listed(said, 1)})." if said else "no API server responded."

@@ -28,7 +28,7 @@ from . import view
 from .model import CLUSTER, Cluster, deployed
 
 HOST_CHECKS = (deployed("cluster_dns_silent", "cluster DNS responds on the host", "block"),)
-CLUSTER_CHECKS = (deployed("cluster_dns_down", "the cluster's DNS has a pod", "block"),)
+CLUSTER_CHECKS = (deployed("cluster_dns_down", "a cluster DNS pod exists", "block"),)
 CHECKS = (*HOST_CHECKS, *CLUSTER_CHECKS)
 
 _ID = HOST_CHECKS[0].id
@@ -69,7 +69,7 @@ def _down(cluster: Cluster) -> Iterator[tuple[str, Finding]]:
     if pods is None or deployments is None:
         yield (
             CLUSTER,
-            Unknown(_DOWN, "no API server has listed the pods and Deployments of CoreDNS."),
+            Unknown(_DOWN, "could not list the CoreDNS pods and Deployments."),
         )
         return
     parts = [part for host in cluster.kubelets if (part := cluster.part(host, "dns")) is not None]
@@ -87,7 +87,7 @@ def _down(cluster: Cluster) -> Iterator[tuple[str, Finding]]:
             CLUSTER,
             block(
                 _DOWN,
-                f"The Deployment {deployments[0]['name']} of kube-system is scaled to 0: pods cannot resolve names.",
+                f"The Deployment {deployments[0]['name']} in kube-system is scaled to 0: pods cannot resolve names.",
                 "Scale CoreDNS up.",
                 [view.on_admin(cluster, scale)],
             ),

@@ -23,7 +23,9 @@ from ..model import Finding, Skipped
 from .model import deployed, listed
 from .shape import SETTINGS, fits
 
-HOST_CHECKS = (deployed("host_changed", "its binaries and settings have not drifted", "warn"),)
+HOST_CHECKS = (
+    deployed("host_changed", "the host's binaries and settings have not drifted", "warn"),
+)
 CHECKS = HOST_CHECKS
 FILE = Path(".k8n") / "hosts.json"
 

@@ -32,17 +32,17 @@ HOST_CHECKS = (
     deployed("etcd_member_missing", "the host is an etcd member", "block", Stage.ETCD),
     deployed(
         "etcd_clusters_differ",
-        "its etcd member has the same cluster ID as the others",
+        "the etcd member has the same cluster ID as the others",
         "block",
         Stage.ETCD,
     ),
     deployed(
         "etcd_member_unhealthy",
-        "its etcd member responds locally and to its peers",
+        "the etcd member responds locally and to its peers",
         "block",
         Stage.ETCD,
     ),
-    deployed("etcd_alarm", "its etcd member has raised no alarm", "block", Stage.ETCD),
+    deployed("etcd_alarm", "the etcd member has raised no alarm", "block", Stage.ETCD),
     deployed(
         "etcd_database_large", "the etcd database is well below its quota", "warn", Stage.ETCD
     ),
@@ -101,13 +101,13 @@ def _host(cluster: Cluster, view: EtcdState, host: str) -> Iterator[Finding]:
             "Deploy again on all hosts, and check the output of Kubespray's role etcd for this host.",
             [playbook("deploy")],
         )
-        yield from _unknown(HOST_CHECKS[1:], "no etcd is set up on the host.")
+        yield from _unknown(HOST_CHECKS[1:], "etcd is not installed on this host.")
         return
     elif host in view.status and view.status[host].cluster != view.cluster:
         yield _other_cluster(view, host)
         yield from _unknown(
             (HOST_CHECKS[0], HOST_CHECKS[2]),
-            "its etcd belongs to a different cluster than the other hosts.",
+            "this etcd member belongs to a different cluster than the other hosts.",
         )
         yield from isolated(HOST_CHECKS[3:], etcd_database.judge, cluster, host, part)
         return
@@ -124,8 +124,8 @@ def _other_cluster(view: EtcdState, host: str) -> Finding:
     others = [name for name, status in view.status.items() if status.cluster == view.cluster]
     return block(
         "etcd_clusters_differ",
-        f"Its etcd has the cluster id {view.status[host].cluster}, that of {listed(others)} is {view.cluster}: it "
-        "started a separate cluster instead of joining.",
+        f"This host's etcd member has cluster ID {view.status[host].cluster}, but the ID on {listed(others)} is "
+        f"{view.cluster}: it started a separate cluster instead of joining.",
         "Back up and remove this host's etcd data (by default /var/lib/etcd), then add the member as described in "
         f"{NODES}.",
     )
@@ -140,9 +140,7 @@ def _membership(cluster: Cluster, view: EtcdState, host: str) -> Iterator[Findin
         yield from _health(cluster, view, host, member)
         return
     if member is None:
-        state = (
-            f"is not among etcd's members, which are {listed(map(_shown, view.members.values()))}"
-        )
+        state = f"is not in the etcd member list: {listed(map(_shown, view.members.values()))}"
     else:
         state = f"is a registered member that has never started{_service(cluster, host)}"
     yield block(
@@ -151,7 +149,7 @@ def _membership(cluster: Cluster, view: EtcdState, host: str) -> Iterator[Findin
         f"Correct the error in the etcd log and start etcd, or add the member as described in {NODES}.",
         [journal("etcd")],
     )
-    yield Unknown("etcd_member_unhealthy", "the host has no etcd member to ask.")
+    yield Unknown("etcd_member_unhealthy", "the host has no etcd member to query.")
 
 
 def _service(cluster: Cluster, host: str) -> str:
@@ -171,7 +169,7 @@ def _health(
     if part is not None and part["status"] is None:
         yield block(
             "etcd_member_unhealthy",
-            f"Its etcd member does not answer{_service(cluster, host)}: "
+            f"This host's etcd member is not responding{_service(cluster, host)}: "
             f"{part['errors'].get('status', 'no error message')}. {view.standing}",
             _EMPTY if cluster.etcd_reports[host].empty else _RESTART.get(part["service"], _FIX),
         )
@@ -182,24 +180,25 @@ def _health(
         # Without a leader no member is healthy, whatever its own state.
         if part is None:
             yield Unknown(
-                "etcd_member_unhealthy", "etcd has no leader, and the host could not be asked."
+                "etcd_member_unhealthy", "etcd has no leader, and the host could not be queried."
             )
     elif errors:
         askers = [asker for asker, _error in errors]
         yield block(
             "etcd_member_unhealthy",
-            f"Its etcd member does not answer {listed(askers)}: {errors[0][1]}. {view.standing}",
+            f"This host's etcd member is not responding to {listed(askers)}: {errors[0][1]}. {view.standing}",
             "Open TCP ports 2379 and 2380 between the etcd hosts. If they are open, check the etcd log.",
             [journal("etcd")],
         )
     elif part is None and not addresses & view.heard:
         yield Unknown(
-            "etcd_member_unhealthy", cluster.unseen.get(host, "no other member could ask it.")
+            "etcd_member_unhealthy",
+            cluster.unseen.get(host, "no other etcd member could query this member."),
         )
     elif member is not None and member.learner:
         yield block(
             "etcd_member_unhealthy",
-            f"Its etcd member is a learner, which has no vote. {view.standing}",
+            f"This host's etcd member is a learner, which has no vote. {view.standing}",
             "Promote it to a voting member.",
             [
                 on_host(
@@ -222,8 +221,8 @@ def _cluster(cluster: Cluster, view: EtcdState) -> Iterator[Finding]:
         if strangers:
             yield block(
                 "etcd_member_foreign",
-                f"etcd has members that are not etcd hosts of the inventory: {listed(strangers)}. They count towards "
-                f"quorum, which is {quorum.majority(len(view.members))} of {len(view.members)}.",
+                f"etcd has members that are not in the inventory's etcd group: {listed(strangers)}. They count "
+                f"towards quorum, which is {quorum.majority(len(view.members))} of {len(view.members)}.",
                 "Add the host to the group etcd again, or remove its member from etcd.",
                 [
                     on_host(
@@ -236,7 +235,7 @@ def _cluster(cluster: Cluster, view: EtcdState) -> Iterator[Finding]:
                 ],
             )
     if not view.status:
-        yield Unknown("etcd_no_leader", "no etcd member has answered.")
+        yield Unknown("etcd_no_leader", "no etcd member responded.")
     elif view.without_leader:
         count = len(view.members or cluster.etcd)
         yield block(

@@ -42,7 +42,7 @@ _ALARMS = {
     "NOSPACE": (
         "its database has reached its quota, and etcd refuses every write",
         Fix(
-            "Compact and defragment the database, then disarm the alarm. If it returns, raise "
+            "Compact and defragment the database, then disarm the alarm. If the alarm returns, raise "
             "etcd_quota_backend_bytes and deploy again.",
             [
                 on_host(f"etcdctl.sh compact $({_REVISION})"),
@@ -54,8 +54,8 @@ _ALARMS = {
     "CORRUPT": (
         "its database is inconsistent with the other members",
         Fix(
-            "Remove the member from etcd, move its data away (by default /var/lib/etcd) and add it again, as "
-            f"described in {NODES}. Then disarm the alarm.",
+            "Remove the member from etcd, move its data aside (by default /var/lib/etcd) and add the member again, "
+            f"as described in {NODES}. Then disarm the alarm.",
             [on_host(_DISARM, purpose="After it has rejoined")],
         ),
     ),
@@ -65,8 +65,8 @@ _ALARMS = {
 def judge(cluster: Cluster, host: str, part: Mapping[str, Any]) -> Iterator[Finding]:
     status = part["status"]
     if status is None:
-        yield Unknown("etcd_alarm", "its etcd member does not answer.")
-        yield Unknown("etcd_database_large", "its etcd member does not answer.")
+        yield Unknown("etcd_alarm", "this host's etcd member is not responding.")
+        yield Unknown("etcd_database_large", "this host's etcd member is not responding.")
         return
     yield from _alarms(cluster, host, status)
     quota = part["quota_bytes"] or _DEFAULT_QUOTA
@@ -75,9 +75,9 @@ def judge(cluster: Cluster, host: str, part: Mapping[str, Any]) -> Iterator[Find
     if percent > limit:
         yield warn(
             "etcd_database_large",
-            f"The etcd database is {_mib(status['size_bytes'])} MiB, {percent:.0f} % of the {_mib(quota)} MiB at "
-            f"which it refuses writes; the warning threshold is {limit:g} %. {_mib(status['used_bytes'])} MiB of it "
-            "are in use.",
+            f"The etcd database is {_mib(status['size_bytes'])} MiB, {percent:.0f} % of its {_mib(quota)} MiB quota. "
+            f"etcd rejects writes once the quota is reached; the warning threshold is {limit:g} %. "
+            f"{_mib(status['used_bytes'])} MiB of the database is in use.",
             "Defragment one member at a time. If that frees little space, raise etcd_quota_backend_bytes.",
             [on_host("etcdctl.sh defrag")],
         )
@@ -99,7 +99,7 @@ def _alarms(cluster: Cluster, host: str, status: Mapping[str, Any]) -> Iterator[
         if _NO_LEADER in error or (other and (member in known or host != first)):
             continue
         kind = alarm["kind"] if alarm else ""
-        whose = f"The etcd member {member}" if other else "Its etcd member"
+        whose = f"The etcd member {member}" if other else "This host's etcd member"
         yield block(
             "etcd_alarm",
             f"{whose} has raised the alarm {kind}: {_ALARMS[kind][0]}."

@@ -30,13 +30,15 @@ from . import view
 from .model import Cluster, deployed, listed
 
 HOST_CHECKS = (
-    deployed("container_engine_not_running", "its container runtime is running", "block"),
-    deployed("kubelet_not_running", "its kubelet runs", "block"),
-    deployed("kubelet_without_api_server", "its kubelet reaches an API server", "block"),
-    deployed("kubelet_refused", "the API server accepts its kubelet's credentials", "block"),
-    deployed("pod_range_differs", "its pods have addresses from the node's pod CIDR", "block"),
+    deployed("container_engine_not_running", "the container runtime is running", "block"),
+    deployed("kubelet_not_running", "the kubelet is running", "block"),
+    deployed("kubelet_without_api_server", "the kubelet can reach an API server", "block"),
+    deployed("kubelet_refused", "the API server accepts the kubelet's credentials", "block"),
+    deployed("pod_range_differs", "pods have addresses from the node's pod CIDR", "block"),
     deployed(
-        "node_not_in_flannel", "with flannel, the other nodes have a route to its pods", "block"
+        "node_not_in_flannel",
+        "with flannel, the other nodes have a route to this node's pods",
+        "block",
     ),
 )
 CLUSTER_CHECKS = ()
@@ -122,7 +124,7 @@ def _kubelet(part: Mapping[str, Any]) -> Iterator[Finding]:
         said = f" Its last error: {part['said']}" if part["said"] else ""
         yield block(
             _KUBELET,
-            f"kubelet.service does not stay up (it is {state}).{said}",
+            f"kubelet.service keeps exiting (state: {state}).{said}",
             "Correct the error in the kubelet log, then restart the kubelet. Its configuration is in "
             "/etc/kubernetes/kubelet-config.yaml and /etc/kubernetes/kubelet.env.",
             [journal("kubelet"), restart("kubelet", "Then")],
@@ -148,7 +150,7 @@ def _login(cluster: Cluster, part: Mapping[str, Any], host: str) -> Iterator[Fin
             f"The kubelet cannot reach the API server at {login['server']}: {login['error']}.",
             _BALANCER,
         )
-        yield Unknown(_KNOWN, "the kubelet reaches no API server.")
+        yield Unknown(_KNOWN, "the kubelet cannot reach any API server.")
     elif not login["known"]:
         variables = cluster.hosts[host].variables
         node = word(str(variables.get("kube_override_hostname") or host).lower())
@@ -200,7 +202,7 @@ def _range(part: Mapping[str, Any], node: Node | None) -> Iterator[Finding]:
 
 def _flannel(part: Mapping[str, Any], node: Node | None) -> Iterator[Finding]:
     if node is None:
-        yield Unknown(_IN_FLANNEL, "its node is not known.")
+        yield Unknown(_IN_FLANNEL, "no Node object was found for this host.")
     elif not node.in_flannel and any(each["name"] == FLANNEL for each in part["ranges"]):
         yield block(
             _IN_FLANNEL,

@@ -32,7 +32,7 @@ HOST_CHECKS = (
     deployed("node_missing", "the host is a node of the cluster", "block"),
     deployed("node_not_ready", "the node is Ready", "block"),
     deployed("node_role_wrong", "the node's role matches the inventory", "block"),
-    deployed("version_skew", "its kubelet version is compatible with the API servers", "block"),
+    deployed("version_skew", "the kubelet version is compatible with the API servers", "block"),
     deployed("node_pressure", "the node reports no resource pressure or network failure", "block"),
     deployed("node_cordoned", "the node is not cordoned", "warn"),
     deployed("node_tainted", "the node has no unexpected taints", "warn"),
@@ -106,7 +106,7 @@ def _host(cluster: Cluster, host: str, node: Node | None, nodes: list[Node]) -> 
     if node is None:
         yield block(
             "node_missing",
-            f"This host is in the inventory, but is not registered as a node. The cluster has {len(nodes)}: "
+            f"This host is in the inventory, but is not registered as a node. Registered nodes ({len(nodes)}): "
             f"{listed(each.name for each in nodes)}.",
             _REGISTER if (cluster.part(host, "kubelet") or {}).get("login") else _RUN_AGAIN,
         )
@@ -125,14 +125,14 @@ def _host(cluster: Cluster, host: str, node: Node | None, nodes: list[Node]) -> 
     for each in node.pressure:
         if each.type in _PRESSURE:
             why = f": {each.why}" if each.why else ""
-            yield block("node_pressure", f"The node has {each.type}{why}", _PRESSURE[each.type])
+            yield block("node_pressure", f"The node reports {each.type}{why}", _PRESSURE[each.type])
     yield from isolated(("node_cordoned", "node_tainted"), _closed, cluster, host, node)
     if _UNINITIALIZED in node.taints:
         yield warn(
             "node_uninitialized",
             f"No cloud controller manager has initialized this node: it still has the taint {_UNINITIALIZED}, so "
             "ordinary pods are not scheduled to it.",
-            "Install the cloud controller manager of your provider, or fix what its log shows. If the cluster has "
+            "Install the cloud controller manager of your provider, or fix the error in its log. If the cluster has "
             "none, remove cloud_provider: external from the inventory, and remove the taint.",
         )
 
@@ -191,7 +191,8 @@ def _role(cluster: Cluster, host: str, node: Node) -> Iterator[Finding]:
     elif worker and tainted and not wished:
         yield warn(
             "node_role_wrong",
-            f"This host should run workloads (group kube_node), but its taint {_TAINT} keeps them away.",
+            f"This host should run workloads (group kube_node), but its taint {_TAINT} prevents them from being "
+            "scheduled.",
             "Remove the taint, or remove the host from the group kube_node.",
             [
                 view.on_admin(
@@ -204,7 +205,8 @@ def _role(cluster: Cluster, host: str, node: Node) -> Iterator[Finding]:
     elif wanted and not worker and not tainted:
         yield warn(
             "node_role_wrong",
-            f"This host should run only the control plane, but no taint {_TAINT} keeps other pods away.",
+            f"This host should run only the control plane, but it lacks the taint {_TAINT}, so other pods can be "
+            "scheduled on it.",
             "Add the taint, or add the host to the group kube_node.",
             [
                 view.on_admin(
@@ -218,29 +220,29 @@ def _skew(cluster: Cluster, node: Node) -> Iterator[Finding]:
     servers = control_plane.versions(cluster)
     kubelet = control_plane.minor(node.version)
     if not servers or kubelet is None:
-        yield Unknown("version_skew", "the versions of kubelet and API server are not both known.")
+        yield Unknown("version_skew", "the kubelet version or the API server version is unknown.")
         return
     oldest, newest = min(servers.values()), max(servers.values())
     if kubelet > oldest or newest[1] - kubelet[1] > _OLDER_MINORS:
         yield block(
             "version_skew",
-            f"Its kubelet is {node.version}, the oldest API server {oldest[0]}.{oldest[1]} and the newest "
-            f"{newest[0]}.{newest[1]}: a kubelet must not be newer, and may be at most {_OLDER_MINORS} minor releases "
-            "older.",
+            f"The kubelet version is {node.version}, the oldest API server is {oldest[0]}.{oldest[1]} and the newest "
+            f"is {newest[0]}.{newest[1]}: a kubelet must not be newer than any API server, and may be at most "
+            f"{_OLDER_MINORS} minor releases older.",
             "Run Kubespray's playbook upgrade_cluster, control plane first.",
         )
     elif kubelet < oldest:
         yield warn(
             "version_skew",
-            f"Its kubelet is {node.version}, the oldest API server {oldest[0]}.{oldest[1]}: this skew is supported, "
-            "but the upgrade is incomplete.",
+            f"The kubelet version is {node.version}, but the oldest API server is {oldest[0]}.{oldest[1]}: this skew "
+            "is supported, but the upgrade is incomplete.",
             _TO_ITS_END,
         )
     elif node.version not in (whole := control_plane.releases(cluster)):
         yield warn(
             "version_skew",
-            f"Its kubelet is {node.version}, and the control plane {listed(whole)}: an upgrade skipped this host, or "
-            "its kubelet was replaced manually.",
+            f"The kubelet version is {node.version}, but the control plane runs {listed(whole)}: an upgrade skipped "
+            "this host, or its kubelet was replaced manually.",
             _TO_ITS_END,
         )
 
@@ -253,7 +255,7 @@ def _foreign(nodes: list[Node], node_of: Mapping[str, Node]) -> Iterator[tuple[s
             CLUSTER,
             warn(
                 "node_foreign",
-                f"The cluster has nodes that are not hosts of the inventory: {listed(strangers)}.",
+                f"The cluster has nodes that are not in the inventory: {listed(strangers)}.",
                 "Add them to the inventory, or delete them from the cluster.",
                 [
                     on_control_plane(

@@ -31,9 +31,9 @@ from . import view
 from .model import CLUSTER, Cluster, deployed, listed
 
 HOST_CHECKS = (
-    deployed("system_pod_not_running", "its system pods are running", "block"),
-    deployed("system_image_not_pulled", "the images of its system pods are pulled", "block"),
-    deployed("daemonset_incomplete", "every system DaemonSet has a pod on it", "block"),
+    deployed("system_pod_not_running", "the node's system pods are running", "block"),
+    deployed("system_image_not_pulled", "the images of the node's system pods are pulled", "block"),
+    deployed("daemonset_incomplete", "every system DaemonSet has a pod on the node", "block"),
 )
 CLUSTER_CHECKS = (deployed("system_pod_not_placed", "every system pod is scheduled", "block"),)
 CHECKS = (*HOST_CHECKS, *CLUSTER_CHECKS)
@@ -61,7 +61,7 @@ def judge(cluster: Cluster) -> Iterator[tuple[str, Finding]]:
 def _pods(cluster: Cluster, host_of: Mapping[str, str]) -> Iterator[tuple[str, Finding]]:
     pods = cluster.from_api("pods")
     if pods is None:
-        why = "no API server has listed the pods of kube-system."
+        why = "could not list the pods in kube-system."
         yield from (
             (host, Unknown(check, why)) for host in cluster.kubelets for check in (_RUNS, _PULLED)
         )
@@ -120,7 +120,7 @@ def _not_pulled(there: list[Mapping[str, str]], more: str) -> Finding:
     each = listed(f"{pod['image']} for {pod['name']} ({pod['state']})" for pod in there)
     return _make(there)(  # type: ignore[no-any-return]  # it is block or warn
         _PULLED,
-        f"Images of kube-system's pods cannot be pulled: {each}. {there[0]['why'].rstrip('.')}.{more}",
+        f"Images of kube-system pods cannot be pulled: {each}. {there[0]['why'].rstrip('.')}.{more}",
         "Push the image to that registry, or correct the image name in the workload. The kubelet retries within five "
         "minutes.",
         [on_host(["crictl", "pull", word(image)], purpose=DIAGNOSE)],
@@ -130,7 +130,7 @@ def _not_pulled(there: list[Mapping[str, str]], more: str) -> Finding:
 def _daemonsets(cluster: Cluster, host_of: Mapping[str, str]) -> Iterator[tuple[str, Finding]]:
     sets = cluster.from_api("daemonsets")
     if sets is None:
-        why = "no API server has listed the DaemonSets, nodes and pods of kube-system."
+        why = "could not list the nodes, or the DaemonSets and pods in kube-system."
         yield from ((host, Unknown(_DAEMONSETS, why)) for host in cluster.kubelets)
         return
     for each in sets:
@@ -142,13 +142,13 @@ def _daemonsets(cluster: Cluster, host_of: Mapping[str, str]) -> Iterator[tuple[
 def _lacking(cluster: Cluster, each: Mapping[str, Any], missing: Mapping[str, Any]) -> Finding:
     name = word(each["name"])
     make = block if each["critical"] else warn
-    more = f" {each['more']} more nodes have none, either." if each["more"] else ""
+    more = f" The pod is also missing on {each['more']} more nodes." if each["more"] else ""
     if missing["excluded"]:
-        said = "its template excludes this node by its name"
+        said = "its template excludes this node by name"
         undo = f"kubectl -n kube-system rollout undo daemonset {name}"
         fix = Fix("Roll back the last change to the DaemonSet.", [view.on_admin(cluster, undo)])
     else:
-        said = "the controller has not created it"
+        said = "the controller has not created the pod"
         describe = f"kubectl -n kube-system describe daemonset {name}"
         fix = Fix(
             "Correct the error in the events of the DaemonSet.",
@@ -156,6 +156,6 @@ def _lacking(cluster: Cluster, each: Mapping[str, Any], missing: Mapping[str, An
         )
     return make(
         _DAEMONSETS,
-        f"The DaemonSet {each['name']} of kube-system is missing its pod on this node: {said}.{more}",
+        f"The DaemonSet {each['name']} in kube-system is missing its pod on this node: {said}.{more}",
         fix,
     )

@@ -24,9 +24,7 @@ from .model import CLUSTER, Cluster, deployed
 
 HOST_CHECKS = ()
 CLUSTER_CHECKS = (
-    deployed(
-        "etcd_unreadable", "the members and the health of etcd can be read", "block", Stage.ETCD
-    ),
+    deployed("etcd_unreadable", "the etcd member list and health can be read", "block", Stage.ETCD),
     deployed(
         "cluster_unreadable",
         "nodes, system pods and policies can be listed",
@@ -41,7 +39,7 @@ _KUBERNETES = {
     "pods": "the system pods",
     "daemonsets": "the system DaemonSets",
     "dns_replicas": "the CoreDNS Deployments",
-    "dns_policies": "the NetworkPolicies of kube-system",
+    "dns_policies": "the NetworkPolicies in kube-system",
     "webhooks": "the admission webhooks",
 }
 
@@ -72,7 +70,10 @@ def _unread(
     parts = {host: part for host in hosts if (part := cluster.part(host, name)) is not None}
     if not parts:
         # These hosts are outside --limit, or have a blocking finding of their own.
-        yield CLUSTER, Unknown(check, "no host that could read it has responded in this run.")
+        yield (
+            CLUSTER,
+            Unknown(check, "no host with access to this information responded in this run."),
+        )
     elif unread := [key for key in needed if all(part[key] is None for part in parts.values())]:
         (host, part), *_others = parts.items()
         message = (

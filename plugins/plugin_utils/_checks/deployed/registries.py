@@ -17,7 +17,9 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import warn
 from ..model import Finding, Skipped, Unknown
 from .model import Cluster, deployed, listed
 
-HOST_CHECKS = (deployed("image_registry_silent", "its image registries are reachable", "warn"),)
+HOST_CHECKS = (
+    deployed("image_registry_silent", "the host's image registries are reachable", "warn"),
+)
 CLUSTER_CHECKS = ()
 CHECKS = HOST_CHECKS
 
@@ -37,7 +39,7 @@ def judge(cluster: Cluster) -> Iterator[tuple[str, Finding]]:
                 host,
                 Skipped(
                     _ID,
-                    "containerd has no registry in its certs.d from which the host has an image.",
+                    "no image on this host comes from a registry configured in containerd's certs.d.",
                 ),
             )
         else:

@@ -44,7 +44,7 @@ def judge(cluster: Cluster) -> Iterator[tuple[str, Finding]]:
     ):
         found = cluster.from_api(what)
         if found is None:
-            yield CLUSTER, Unknown(check, "no API server has listed them.")
+            yield CLUSTER, Unknown(check, "could not list the resources that this check needs.")
         else:
             yield from ((CLUSTER, finding) for finding in isolated(check, said, cluster, found))
 
@@ -59,8 +59,8 @@ def _webhooks(cluster: Cluster, found: Mapping[str, Any]) -> Iterator[Finding]:
         delete = f"kubectl delete {word(one)} {word(configuration)}"
         yield block(
             _WEBHOOK,
-            f"The {one} {configuration} must admit every {listed(rules, 3)}, and {webhooks[0]['target']} does not "
-            f"answer: {webhooks[0]['error']}. The API server rejects all such requests.",
+            f"The {one} {configuration} must approve every {listed(rules, 3)}, but {webhooks[0]['target']} is not "
+            f"responding: {webhooks[0]['error']}. The API server rejects all such requests.",
             "Restore the service behind the webhook if you can. Deleting the configuration admits these requests "
             "unchecked.",
             [view.on_admin(cluster, delete, "Otherwise")],
@@ -71,7 +71,7 @@ def _budgets(cluster: Cluster, found: Mapping[str, Any]) -> Iterator[Finding]:
     if not found["found"]:
         return
     each = [
-        f"{budget['namespace']}/{budget['name']} ({budget['needed']} of {budget['pods']} pods must stay)"
+        f"{budget['namespace']}/{budget['name']} ({budget['needed']} of {budget['pods']} pods must stay available)"
         for budget in found["found"]
     ]
     more = f" There are {found['more']} more." if found["more"] else ""
@@ -95,7 +95,7 @@ def _policies(cluster: Cluster, found: list[str]) -> Iterator[Finding]:
     delete = f"kubectl -n kube-system delete networkpolicy {' '.join(map(word, found))}"
     yield block(
         _POLICY,
-        "NetworkPolicies of kube-system select CoreDNS, and none of them allows ingress on UDP port 53: "
+        "NetworkPolicies in kube-system select CoreDNS, and none of them allows ingress on UDP port 53: "
         f"{listed(found)}. If the CNI plugin enforces them, pods cannot resolve names.",
         "If you need these policies, allow UDP and TCP port 53 in one of them.",
         [view.on_admin(cluster, delete, "Otherwise")],

@@ -56,7 +56,7 @@ def _even(
         yield block(
             EVEN_ETCD,
             explain_even(len(quorum.members)) + tried,
-            f"{cure} or, if the even number is intended, accept it: "
+            f"{cure} or, if the even number is intended, accept it with "
             f"{'allow_even_etcd: true in the inventory, or ' if by_list else ''}{EVEN_ETCD} in the list k8n_waivers. "
             f"{_change(best)}",
         )
@@ -85,7 +85,7 @@ def _not_pinned(pin: str | None) -> Iterator[Finding]:
     if pin:
         yield warn(
             "etcd_not_pinned",
-            "A node added later could change which hosts are etcd members or control plane.",
+            "A node added later could change which hosts run etcd or the control plane.",
             "Once the cluster is deployed, set in the inventory: "
             f"{' and '.join(f'`{line}`' for line in pin.splitlines())}.",
         )
@@ -96,7 +96,7 @@ def placed(option: str, members: Sequence[str], group: str | None) -> str:
     if group is None:
         return f"Set `{line(option, members)}` in the inventory"
     hosts = f"{', '.join(members[:-1])} and {members[-1]}" if len(members) > 1 else members[0]
-    return f"Put exactly {hosts} into the group {group} of the inventory"
+    return f"List only {hosts} in the inventory group {group}"
 
 
 def _other_zones(quorum: Quorum, by_list: bool) -> str:
@@ -126,7 +126,7 @@ def summary(quorum: Quorum, explained_by: Waiver | None) -> str:
         f"{f'the loss of {quorum.losses}' if quorum.losses else 'no loss'}."
     )
     if quorum.fatal_zones:
-        text += f" The loss of the zone {' or '.join(quorum.fatal_zones)} stops it."
+        text += f" The loss of the zone {' or '.join(quorum.fatal_zones)} stops etcd."
     elif UNKNOWN not in quorum.zones:
         text += " It survives the loss of any zone."
     if quorum.even and explained_by is not None:

@@ -94,7 +94,7 @@ def _latency(check: str, values: Mapping[str, Any]) -> Finding | None:
         return Skipped(check, "The host is the control node itself.")
     if check in _LOGIN_CHECKS:
         if latency["connect_seconds"] is None:
-            return Skipped(check, "The connection was open already.")
+            return Skipped(check, "The SSH connection was already open.")
     elif latency["method"] != "channel":
         return Unknown(check, "Round trips can only be measured through an open SSH connection.")
     return None

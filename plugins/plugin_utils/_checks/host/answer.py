@@ -35,7 +35,7 @@ def take(given: object, subjects: Collection[str]) -> Answer | None:
     if not isinstance(found, Mapping) or not isinstance(failed, Mapping):
         return None
     if _is_long(given):
-        return Answer(False, None, {}, {"": "the host's answer is too long"})
+        return Answer(False, None, {}, {"": "the host's response is too long"})
     container = given.get("container")
     return Answer(
         given.get("root") is True,

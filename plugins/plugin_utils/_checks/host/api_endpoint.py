@@ -21,9 +21,7 @@ from ..reasons import NO_SETTINGS
 from . import refusals
 
 _ID = "api_endpoint_unreachable"
-CHECKS = (
-    Check(_ID, "the host reaches the load balancer of the API servers", "block", Stage.NETWORK),
-)
+CHECKS = (Check(_ID, "the host can reach the API load balancer", "block", Stage.NETWORK),)
 
 
 def wants(host: Host) -> dict[str, Any]:
@@ -79,8 +77,8 @@ def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
         # between_hosts/first_install.py blocks unless a host of the cluster will bring the address up.
         yield warn(
             _ID,
-            f"{balancer} is unreachable: {error}. That is harmless only if its address appears once an API server "
-            "runs.",
+            f"{balancer} is unreachable: {error}. That is harmless only if the address is assigned after an API "
+            "server starts.",
             "Check the address in loadbalancer_apiserver and the load balancer's health check.",
         )
     elif state == "http":

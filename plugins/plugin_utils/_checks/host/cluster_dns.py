@@ -32,9 +32,11 @@ _MISSING, _FORWARDING, _UNREACHABLE = (
     "dns_upstream_unreachable",
 )
 CHECKS = (
-    Check(_MISSING, "the resolv.conf that the kubelet gets exists", "block", Stage.NETWORK),
+    Check(_MISSING, "the kubelet's resolv.conf exists", "block", Stage.NETWORK),
     Check(_FORWARDING, "CoreDNS gets an upstream server other than itself", "block", Stage.NETWORK),
-    Check(_UNREACHABLE, "the DNS servers in the inventory answer the host", "warn", Stage.NETWORK),
+    Check(
+        _UNREACHABLE, "the DNS servers in the inventory respond to the host", "warn", Stage.NETWORK
+    ),
 )
 USES = ("system",)
 _ETC, _RESOLVED = "/etc/resolv.conf", "/run/systemd/resolve/resolv.conf"
@@ -101,7 +103,9 @@ def _resolv_conf(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
 
 
 def _missing(path: str, by_os: bool) -> Finding:
-    message = f"{path} (kube_resolv_conf) does not exist. Without it, the kubelet starts no pod."
+    message = (
+        f"{path} (kube_resolv_conf) does not exist. Without it, the kubelet cannot start pods."
+    )
     if path != _RESOLVED:
         return block(_MISSING, message, "Create the file, or correct kube_resolv_conf.")
     other = (
@@ -192,7 +196,7 @@ def _servers(host: Host) -> dict[str, str]:
 def _unreachable(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
     sources = _servers(host)
     if not sources:
-        yield Skipped(_UNREACHABLE, "The inventory names no DNS server on port 53.")
+        yield Skipped(_UNREACHABLE, "The inventory lists no DNS server on port 53.")
     for server in found["servers"]:
         if server["ms"] is None and server["address"] in sources:
             yield warn(

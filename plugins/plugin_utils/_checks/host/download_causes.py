@@ -17,8 +17,10 @@ from ansible_collections.k8n.cluster.plugins.module_utils._host.asked import RAT
 TRUST_STORE = "Add the CA of the server or proxy to the host's trust store."
 REGISTRY_TRUST = {
     "containerd": "For a private registry, you can set ca in containerd_registries_mirrors instead.",
-    "crio": "For a private registry, you can put it in /etc/containers/certs.d/REGISTRY/ca.crt instead.",
-    "docker": "For a private registry, you can put it in /etc/docker/certs.d/REGISTRY/ca.crt instead.",
+    "crio": (
+        "For a private registry, you can put the CA certificate in /etc/containers/certs.d/REGISTRY/ca.crt instead."
+    ),
+    "docker": "For a private registry, you can put the CA certificate in /etc/docker/certs.d/REGISTRY/ca.crt instead.",
 }
 _PROXY_AUTHENTICATION = 407
 

@@ -29,19 +29,19 @@ from . import download_causes as causes
 CHECKS: tuple[Check, ...] = (
     Check(
         "download_unreachable",
-        "the host reaches what Kubespray downloads",
+        "the host can reach Kubespray's download servers",
         "block",
         Stage.DOWNLOADS,
     ),
     Check(
         "registry_unreachable",
-        "the host reaches the registries of the images",
+        "the host can reach the image registries",
         "block",
         Stage.DOWNLOADS,
     ),
     Check(
         "registry_plain_http",
-        "the runtime accepts each registry that has no TLS",
+        "the container runtime is configured for registries without TLS",
         "block",
         Stage.DOWNLOADS,
     ),
@@ -50,8 +50,8 @@ _MAX_LISTED = 5
 _UNAUTHORIZED = 401
 _OF_RUNTIME = ("runtime", "configured", "endpoints")
 _REACH = (
-    "Let the host reach it (route, firewall, name server), set http_proxy and https_proxy, "
-    "or mirror it with files_repo and registry_host as in Kubespray's offline.yml."
+    "Allow access to this server (check routes, firewall and DNS), set http_proxy and https_proxy, or mirror it with "
+    "files_repo and registry_host as in Kubespray's offline.yml."
 )
 # What adds a file or an image to a closed place.
 BUNDLE = Fix(
@@ -124,12 +124,12 @@ def _files(found: Mapping[str, Any], host: Host, through: str) -> Iterator[Findi
     if not asked["urls"]:
         yield Skipped(
             "download_unreachable",
-            where or "It is not known what Kubespray downloads on this host.",
+            where or "Cannot determine what Kubespray downloads on this host.",
         )
     elif not any(found["machine"] in each["machines"] for each in asked["urls"]):
         yield Unknown(
             "download_unreachable",
-            f"It is not known what Kubespray downloads for a {found['machine']}.",
+            f"Cannot determine what Kubespray downloads for the architecture {found['machine']}.",
         )
     by_origin: dict[str, list[Mapping[str, Any]]] = {}
     for entry in found["failed"]:
@@ -137,7 +137,7 @@ def _files(found: Mapping[str, Any], host: Host, through: str) -> Iterator[Findi
     trust = (
         "https_proxy_cert_file is set, but this host lacks that file, and Kubespray does not copy it."
         if found.get("ca_missing")
-        else "Or copy it to the host and set https_proxy_cert_file to its path."
+        else "Alternatively, copy the CA certificate to the host and set https_proxy_cert_file to its path."
     )
     for origin, entries in by_origin.items():
         failed = [each for each in entries if each["status"] != RATE_LIMITED]
@@ -207,7 +207,7 @@ def _registries(found: Mapping[str, Any], host: Host, through: str) -> Iterator[
         reason = (
             "No image has a valid reference."
             if downloads
-            else "It is not known which images this host needs."
+            else "Cannot determine which images this host needs."
         )
         yield from (Skipped(check.id, where or reason) for check in CHECKS[1:])
     failures = {each["host"]: each for each in found["failed_registries"]}
@@ -245,7 +245,7 @@ def _registry(
     only_addons = groups and groups.issubset(registry.get("optional_on", ()))
     return (warn if only_addons or failure["status"] == RATE_LIMITED else block)(
         "registry_unreachable",
-        f"The registry {name} cannot be reached{through}: {_why(failure)}. Images from there: {registry['what']}.",
+        f"The registry {name} cannot be reached{through}: {_why(failure)}. Affected images: {registry['what']}.",
         causes.fix(failure, causes.REGISTRY_TRUST.get(runtime, "")) or _REACH,
     )
 
@@ -257,21 +257,24 @@ def _unreachable(
         # Without a URL, so that all hosts that have this say the same.
         return block(
             "download_unreachable",
-            f"{origin}, from where Kubespray downloads, cannot be reached{through}: {_why(failed[0])}.",
-            f"Let the host reach this mirror, or correct the variables that name {origin}: {named}."
+            f"The download server {origin} cannot be reached{through}: {_why(failed[0])}.",
+            f"Allow access to this mirror, or correct the variables that refer to {origin}: {named}."
             if offline
             else _REACH,
         )
     urls = some((f"{entry['url']} ({_why(entry)})" for entry in failed), _MAX_LISTED)
     return block(
         "download_unreachable",
-        f"{origin} answers{through}, but does not serve these files that Kubespray needs: {urls}.",
+        f"{origin} responds{through}, but does not serve these files that Kubespray needs: {urls}.",
         Fix(
-            f"Put these files onto {origin}, or correct the variables that name them: {named}. {BUNDLE.text}",
+            f"Upload these files to {origin}, or correct the variables that refer to them: {named}. {BUNDLE.text}",
             BUNDLE.commands,
         )
         if offline
-        else f"Let the proxy or firewall in between pass {origin}, or mirror what Kubespray downloads from there.",
+        else (
+            f"Allow access to {origin} in the proxy or firewall, or mirror the files that Kubespray downloads from "
+            "it."
+        ),
     )
 
 

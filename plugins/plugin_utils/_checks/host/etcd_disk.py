@@ -19,7 +19,7 @@ from ..model import Check, Finding, Host, Skipped, Stage, Unknown
 CHECKS: tuple[Check, ...] = (
     Check(
         "etcd_disk_slow",
-        "the disk under etcd's data is fast enough",
+        "the etcd data disk is fast enough",
         "warn",
         Stage.ETCD,
         escalates=True,
@@ -43,7 +43,7 @@ def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
     if found["p99_ms"] is None:
         yield Unknown(
             "etcd_disk_slow",
-            f"The disk was not measured: {found['reason'] or 'it was not asked for'}.",
+            f"The disk was not measured: {found['reason'] or 'the test was not requested'}.",
         )
         return
     limit = host.thresholds["etcd_fsync_p99_ms"]
@@ -52,8 +52,9 @@ def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
     unusable = found["p99_ms"] > limit * host.thresholds["etcd_fsync_block_times"]
     yield (block if unusable else warn)(
         "etcd_disk_slow",
-        f"The disk of {found['folder']} takes {found['p99_ms']:g} ms (99th percentile; median {found['p50_ms']:g} ms) "
-        f"for one fsync in the best of {found['rounds']} rounds with {found['writes']} writes; etcd needs at most "
-        f"{limit:g} ms" + (", and would keep losing its leader." if unusable else "."),
+        f"The fsync latency of {found['folder']} is {found['p99_ms']:g} ms (99th percentile; median "
+        f"{found['p50_ms']:g} ms) in the best of {found['rounds']} rounds with {found['writes']} writes; etcd "
+        f"requires at most {limit:g} ms"
+        + (", and would keep losing its leader." if unusable else "."),
         "Set etcd_data_dir to a faster disk, ideally a dedicated SSD.",
     )

@@ -90,23 +90,22 @@ def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
 def _judge_options(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
     wanted = _options(host)
     if not wanted:
-        yield Skipped(_OPTION, "The host is neither control plane nor node.")
+        yield Skipped(_OPTION, "The host is neither a control plane node nor a worker.")
         return
     refused = refusals.count(found["kubeadm"], host, "SystemVerification")
     if found["config"] is None:
         if refused and found["modules"].get(_CONFIGS) is None:
             yield block(
                 _OPTION,
-                "There is neither a /proc/config.gz nor a /boot/config-* nor another file that says how the running "
-                "kernel was built, without which kubeadm refuses the host (SystemVerification).",
-                "Install the package of the running kernel with its /boot/config-VERSION, or set "
+                "The kernel configuration was not found in /proc/config.gz, /boot/config-* or any other standard "
+                "location, so kubeadm rejects the host (SystemVerification).",
+                "Install the package that provides /boot/config-VERSION for the running kernel, or set "
                 f"{refusals.accept('SystemVerification')}.",
             )
         else:
             yield Unknown(
                 _OPTION,
-                "The kernel's build options are unknown: there is neither a /proc/config.gz nor a /boot/config-* for "
-                "it.",
+                "The kernel's build options are unknown: neither /proc/config.gz nor a matching /boot/config-* exists.",
             )
         return
     missing = {
@@ -120,8 +119,8 @@ def _judge_options(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
         blocks = refused and any(missing.values())
         yield (block if blocks else warn)(
             _OPTION,
-            f"The running kernel was built without {', '.join(missing)}, says {found['config']}"
-            + ("; kubeadm refuses the host (SystemVerification)." if blocks else "."),
+            f"The running kernel was built without {', '.join(missing)}, according to {found['config']}"
+            + ("; kubeadm rejects the host (SystemVerification)." if blocks else "."),
             "Boot the host with a kernel that has these options, such as the distribution's standard kernel (Debian: "
             "the package linux-image-amd64).",
         )
@@ -146,7 +145,8 @@ def _judge_modules(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
         yield _no_tree(names)
     else:
         yield Unknown(
-            _ID, f"This kernel loads no modules, and does not show whether it has {names} built in."
+            _ID,
+            f"This kernel does not support loadable modules, and does not report whether it has {names} built in.",
         )
 
 
@@ -157,7 +157,7 @@ def _missing(names: str, missing: Sequence[Mapping[str, Any]]) -> Problem:
         f"The running kernel has no module {names}, which this cluster needs ({why}).",
         "Install the package with all of the kernel's modules (Debian: linux-image-amd64 instead of a cloud kernel; "
         "Ubuntu: linux-modules-extra-$(uname -r); RHEL: kernel-modules-extra; openSUSE: kernel-default instead of "
-        "kernel-default-base) and reboot if that brings another kernel.",
+        "kernel-default-base) and reboot if that installs a different kernel.",
     )
 
 

@@ -109,9 +109,8 @@ def _broken_off(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
     elif found["without_network"] and found["initialized"] is False:
         yield block(
             _INIT,
-            "An earlier run stopped during kubeadm init, and Kubespray does not run that again: "
-            "/var/lib/kubelet/config.yaml is there already, but no host can join (the API server has no ConfigMap "
-            "cluster-info).",
+            "An earlier run stopped during kubeadm init, so no host can join (the cluster-info ConfigMap is "
+            "missing). Kubespray does not repeat kubeadm init, because /var/lib/kubelet/config.yaml already exists.",
             "Reset the host with kubeadm, then run the playbook again.",
             [on_host(reset)],
         )
@@ -119,8 +118,8 @@ def _broken_off(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
     elif found["without_network"]:
         yield warn(
             _NETWORK,
-            "An earlier run stopped after kubeadm and before the network plugin: there is nothing in /etc/cni/net.d "
-            "yet. Kubespray by itself would first wait for Ready nodes, and nodes are not Ready without the plugin.",
+            "An earlier run stopped after kubeadm and before the network plugin was installed: /etc/cni/net.d is "
+            "empty. Kubespray by itself would first wait for Ready nodes, and nodes are not Ready without the plugin.",
             "Nothing to do: k8n.cluster.deploy and k8n.cluster.kubespray skip that wait.",
         )
     if not host.is_control_plane:
@@ -135,7 +134,7 @@ def _broken_off(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
         )
     else:
         yield Skipped(
-            _JOIN, "Kubespray itself resets a host of the control plane before it joins again."
+            _JOIN, "Kubespray resets a control plane host automatically before rejoining it."
         )
 
 
@@ -156,7 +155,7 @@ def _join(found: Mapping[str, Any], host: Host, reset: str) -> Iterator[Finding]
         yield block(
             _JOIN,
             f"An earlier run stopped during kubeadm join and left {' and '.join(refused)}: kubeadm would refuse to "
-            "join the host once more (FileAvailable).",
+            "join the host again (FileAvailable).",
             "Check again in a minute: a running kubelet may still join. If it does not, reset the host with kubeadm "
             "and run the playbook again.",
             [on_host(reset)],
@@ -196,17 +195,18 @@ def _forwarding(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
         if own["value"] is None:
             yield block(
                 _FORWARDING,
-                f"The kernel has no {_FILES[family]}, which kubeadm wants to be 1 (FileContent): "
-                f"IP{family[2:]} is switched off on this host.",
-                f"Switch it on (look for {family}.disable=1 on the kernel's command line), or set {family}_stack: "
-                "false.",
+                f"The kernel has no {_FILES[family]}, which kubeadm requires to be 1 (FileContent): IP{family[2:]} "
+                "is disabled on this host.",
+                f"Enable IP{family[2:]} (look for {family}.disable=1 on the kernel's command line), or set "
+                f"{family}_stack: false.",
             )
         elif own["read_only"]:
             yield block(
                 _FORWARDING,
-                f"{_FILES[family]} is {own['value']}, kubeadm wants 1 (FileContent), and it cannot be set on this "
-                "host: /proc/sys is read-only.",
-                f"Set it outside the container, or start the container with --privileged or --sysctl {setting}=1.",
+                f"{_FILES[family]} is {own['value']}, but kubeadm requires 1 (FileContent). The value cannot be "
+                "changed on this host: /proc/sys is read-only.",
+                "Set the sysctl outside the container, or start the container with --privileged or --sysctl "
+                f"{setting}=1.",
                 [on_host(f"sysctl -w {setting}=1", "the underlying machine")],
             )
 
@@ -218,7 +218,7 @@ def _programs(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
     if missing:
         yield block(
             _PROGRAM,
-            f"The host has no {', '.join(missing)}, without which kubeadm refuses it (FileExisting).",
+            f"The host has no {', '.join(missing)}, so kubeadm rejects the host (FileExisting).",
             REINSTALL,
         )
 

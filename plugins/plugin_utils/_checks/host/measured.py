@@ -142,7 +142,7 @@ def _reason(value: object) -> str:
     if not value or value in _sudo.REASONS or _REASON.fullmatch(value):
         return str(value)
     said = printable(value, _LONGEST_SAID).replace('"', "'")
-    return f'sudo on the host says "{said}"'
+    return f'sudo on the host reports "{said}"'
 
 
 def _asked(value: object) -> str:

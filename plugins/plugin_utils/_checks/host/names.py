@@ -43,8 +43,8 @@ def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
     if not servers:
         yield warn(
             "name_server_missing",
-            "/etc/resolv.conf names no name server: nothing can be looked up or downloaded by name, "
-            "and CoreDNS has no server to ask.",
+            "/etc/resolv.conf lists no name server: DNS lookups and downloads by hostname fail, and CoreDNS has no "
+            "upstream server.",
             f"Set a name server {_WHERE}.",
         )
         for check in CHECKS[1:]:
@@ -66,20 +66,20 @@ def _silent(servers: list[Mapping[str, Any]], own: list[str]) -> Iterator[Findin
     fixes = []
     if ours:
         fixes.append(
-            f"{' and '.join(ours)} {'is' if len(ours) == 1 else 'are'} the cluster's own DNS, which Kubespray writes "
-            "there: k8n.cluster.verify says why it does not answer. If the installation is unfinished, "
-            "k8n.cluster.deploy continues without it."
+            f"{' and '.join(ours)} {'is' if len(ours) == 1 else 'are'} the cluster's own DNS, which Kubespray adds "
+            "to the host's resolver configuration. Run k8n.cluster.verify to find out why the cluster DNS is not "
+            "responding. If the installation is unfinished, k8n.cluster.deploy continues without it."
         )
     if len(ours) < len(silent):
-        what = "the others" if ours else "these name servers"
-        fixes.append(f"Start or replace {what}: set ones that answer {_WHERE}.")
+        what = "the other name servers" if ours else "these name servers"
+        fixes.append(f"Start {what}, or configure working ones {_WHERE}.")
     yield warn(
         "name_server_silent",
         f"{len(silent)} of {len(servers)} name servers did not answer: {listed}. "
         + (
-            "Lookups wait for them before they ask the next one."
+            "DNS lookups are delayed until the resolver falls back to a working server."
             if rest
-            else "Every lookup fails, after it has waited for them."
+            else "Every DNS lookup waits for these servers and then fails."
         ),
         " ".join(fixes),
     )
@@ -95,6 +95,6 @@ def _slow(servers: list[Mapping[str, Any]], limit: float) -> Iterator[Finding]:
         listed = ", ".join(f"{server['address']} ({server['ms']:.0f} ms)" for server in slow)
         yield warn(
             "name_server_slow",
-            f"A name server took longer than {limit:g} ms for one answer: {listed}.",
-            f"Set nearer name servers {_WHERE}, or raise name_server_ms in k8n_thresholds.",
+            f"A name server took longer than {limit:g} ms to respond: {listed}.",
+            f"Configure faster name servers {_WHERE}, or raise name_server_ms in k8n_thresholds.",
         )

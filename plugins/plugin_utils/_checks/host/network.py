@@ -21,7 +21,7 @@ from ..model import Check, Finding, Host, Skipped, Stage, Unknown
 CHECKS: tuple[Check, ...] = (
     Check(
         "ip_not_on_interface",
-        "the address in ip is on an interface",
+        "the ip variable matches an address of the host",
         "block",
         Stage.NAMES,
         kubespray=("stop_if_ip_var_does_not_match_local_ips",),
@@ -32,7 +32,7 @@ CHECKS: tuple[Check, ...] = (
     ),
     Check(
         "network_on_two_interfaces",
-        "no two interfaces of the host are in one network",
+        "no two interfaces of the host are in the same subnet",
         "warn",
         Stage.NETWORK,
     ),
@@ -73,9 +73,9 @@ def _addresses(found: Mapping[str, Any], wanted: Mapping[str, str]) -> Iterator[
     for name in missing:
         yield block(
             "ip_not_on_interface",
-            f"{name} is {wanted[name]}, which is on no interface of this host; "
-            f"it has {', '.join(present) or 'no address'}.",
-            f"Correct {name} of this host in the inventory, or give the host that address.",
+            f"{name} is {wanted[name]}, which is not assigned to any interface; this host has "
+            f"{', '.join(present) or 'no address'}.",
+            f"Correct {name} for this host in the inventory, or give the host that address.",
         )
 
 
@@ -91,21 +91,22 @@ def _no_default(wanted: Mapping[str, str]) -> Finding:
     commands = [
         on_host(
             "ip route add default via GATEWAY",
-            purpose="For a temporary route, with your router as GATEWAY",
+            purpose="To add a temporary route (replace GATEWAY with your router)",
         )
     ]
     if wanted:
         return warn(
             "default_route_missing",
-            "The host has no default route: its own processes may not reach addresses of services, "
-            "and nothing can be downloaded.",
+            "The host has no default route: its own processes may not reach Service IPs, and nothing can be "
+            "downloaded.",
             f"{fix}.",
             commands,
         )
     return block(
         "default_route_missing",
-        "The host has no default route, and Kubespray takes a host's address from it where the inventory sets no ip.",
-        f"{fix}, or set ip of this host in the inventory.",
+        "The host has no default route, which Kubespray needs to detect the node address if ip is not set in the "
+        "inventory.",
+        f"{fix}, or set ip for this host in the inventory.",
         commands,
     )
 

@@ -18,7 +18,7 @@ from ..isolation import isolated
 from ..model import Check, Finding, Host, Skipped, Stage, Unknown
 
 CHECKS: tuple[Check, ...] = (
-    Check("apt_locked", "nobody else is installing packages", "warn", Stage.SOFTWARE),
+    Check("apt_locked", "no other process is installing packages", "warn", Stage.SOFTWARE),
     Check("packages_broken", "no package is half-installed", "block", Stage.SOFTWARE),
 )
 
@@ -34,7 +34,7 @@ def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
     elif found["users"]:
         yield from isolated("apt_locked", lambda: [_locked(found["users"])])
         # What is being installed is not whole yet.
-        yield Unknown("packages_broken", "Packages are being installed at this moment.")
+        yield Unknown("packages_broken", "A package installation is in progress.")
         return
     yield from isolated("packages_broken", _broken, found)
 
@@ -52,8 +52,8 @@ def _locked(users: list[Mapping[str, Any]]) -> Finding:
     )
     return warn(
         "apt_locked",
-        f"Packages are being installed on this host: {listed}; Ansible waits a minute for it and then fails.",
-        "Wait for it to finish, or stop it if it hangs.",
+        f"Packages are being installed on this host: {listed}; Ansible waits one minute for the lock and then fails.",
+        "Wait for the installation to finish, or stop it if it hangs.",
     )
 
 
@@ -65,7 +65,7 @@ def _broken(found: Mapping[str, Any]) -> Iterator[Finding]:
     if found["interrupted"]:
         yield block(
             "packages_broken",
-            "dpkg was interrupted in the middle of its work; apt refuses to install anything until that is fixed.",
+            "dpkg was interrupted; apt refuses to install anything until that is fixed.",
             "Finish the interrupted installation.",
             [on_host("dpkg --configure -a")],
         )
@@ -74,8 +74,8 @@ def _broken(found: Mapping[str, Any]) -> Iterator[Finding]:
     elif found["broken"]:
         yield block(
             "packages_broken",
-            f"Packages are only half installed: {', '.join(found['broken'])}; "
-            "apt tries them again with each installation, and fails with them.",
+            f"Packages are only half installed: {', '.join(found['broken'])}; apt retries them during every "
+            "installation, which then fails.",
             "Repair the packages.",
             [
                 on_host("dpkg --configure -a && apt-get install --fix-broken"),

@@ -30,7 +30,7 @@ CHECKS: tuple[Check, ...] = (
 # The kernel keeps no more of a process's name.
 _NAME_LENGTH = 15
 _API_ADDRESS = "kube_apiserver_bind_address"
-NO_PORTS = "No port is known that Kubernetes needs on this host."
+NO_PORTS = "No required Kubernetes ports are known for this host."
 
 
 def needed(host: Host) -> dict[tuple[str, int], dict[str, Any]]:
@@ -68,7 +68,7 @@ def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
     if not wanted:
         yield Skipped("port_taken", NO_PORTS)
     elif found["taken"] is None:
-        yield Unknown("port_taken", "The host's /proc/net does not show which ports are taken.")
+        yield Unknown("port_taken", "The host's /proc/net does not show which ports are in use.")
     else:
         conflicts = []
         for taken in found["taken"]:
@@ -118,8 +118,8 @@ def _beside_api_server(
     if _API_ADDRESS in _bind_addresses(taken, host) and refusals.count(kubeadm, host, name):
         yield block(
             "port_taken",
-            f"Port {taken['port']} is in use on {taken['address']}. The API server can listen beside it, but kubeadm's "
-            f"own preflight tests all addresses and fails with {name}.",
+            f"Port {taken['port']} is in use on {taken['address']}. The API server can use the same port on another "
+            f"address, but kubeadm's own preflight tests all addresses and fails with {name}.",
             f"Add {name} to the list kubeadm_ignore_preflight_errors.",
         )
 
@@ -151,11 +151,12 @@ def _occupied(
     if unseen:
         yield Unknown(
             "port_taken",
-            f"In use, possibly by Kubernetes itself; only root can see the process: {_listed(unseen)}.",
+            "Required ports are in use, possibly by Kubernetes itself; only root can see the process: "
+            f"{_listed(unseen)}.",
         )
     elif own:
         yield Skipped(
-            "port_taken", f"A cluster runs here already and has its ports: {_listed(own)}."
+            "port_taken", f"The existing cluster on this host uses these ports: {_listed(own)}."
         )
 
 
@@ -185,10 +186,10 @@ def _taken(taken: Mapping[str, Any], port: Mapping[str, Any]) -> Finding:
             [on_host(f"systemctl disable --now {word(unit)}")],
         )
     else:
-        fix = f"Stop {word(taken['process'])} (pid {word(str(pid))}) on the host, or let it listen elsewhere."
+        fix = f"Stop {word(taken['process'])} (pid {word(str(pid))}) on the host, or move it to another port."
     return block(
         "port_taken",
-        f"Port {taken['port']}/{taken['protocol']} is taken on {taken['address']} by {who}; "
-        f"it must be free for {' and '.join(port['why'])}.",
+        f"Port {taken['port']}/{taken['protocol']} is in use on {taken['address']} by {who}; it must be free for "
+        f"{' and '.join(port['why'])}.",
         fix,
     )

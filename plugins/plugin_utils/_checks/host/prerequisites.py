@@ -33,13 +33,13 @@ CHECKS = (
     ),
     Check(
         _ADDRESS,
-        "the node's addresses fit virtual IPs, pools and allow lists",
+        "the node's addresses are consistent with virtual IPs, pools and allow lists",
         "block",
         Stage.NETWORK,
     ),
     Check(
         _SYSTEM,
-        "the system has what the runtime, network plugin and add-ons require",
+        "the system meets the requirements of the runtime, network plugin and add-ons",
         "block",
         Stage.SOFTWARE,
     ),
@@ -183,12 +183,12 @@ class _Kind(NamedTuple):
 
 
 _NO_MATCH = (
-    "{variable} is {value}, which matches no interface of this host. It has {found}.",
+    "{variable} is {value}, which matches no interface of this host. The host has {found}.",
     "Correct {variable}, or configure that interface on the host.",
 )
 _TAKEN = (
-    "{variable} ({value}) claims this node's own address, {found}.",
-    "Use addresses in {variable} that belong to no host.",
+    "{variable} ({value}) conflicts with this node's own address, {found}.",
+    "Use addresses in {variable} that are not assigned to any host.",
 )
 KINDS = {
     "interface": _Kind(_INTERFACE, _interface, *_NO_MATCH),
@@ -219,7 +219,7 @@ KINDS = {
         _ADDRESS,
         _not_allowed,
         "{variable} includes no address of this control plane host, so the kubelets cannot exchange traffic with its "
-        "API server. It has {found}.",
+        "API server. The host has {found}.",
         "Add the address of each control plane host to {variable}.",
     ),
     "file": _Kind(
@@ -303,7 +303,7 @@ def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
         used.add(kind.check)
         yield from isolated(kind.check, _apply, kind, variable, value, _Facts(found, host))
     yield from (
-        Skipped(check.id, "No setting requires this of the host.")
+        Skipped(check.id, "This check does not apply to the host's settings.")
         for check in CHECKS
         if check.id not in used
     )

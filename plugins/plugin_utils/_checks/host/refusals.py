@@ -18,8 +18,8 @@ from typing import Any
 
 from ..model import Host
 
-NEITHER = "The host is neither control plane nor node."
-RUN_ALREADY = "kubeadm has run on this host already, and does not repeat its preflight checks."
+NEITHER = "The host is neither a control plane node nor a worker."
+RUN_ALREADY = "kubeadm has already run on this host and does not repeat its preflight checks."
 
 
 def runs(state: Mapping[str, Any] | None, host: Host) -> bool:

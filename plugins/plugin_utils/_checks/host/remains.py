@@ -90,7 +90,7 @@ def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
     units = found["units"]
     if units is None:
         for check in CHECKS:
-            yield Unknown(check.id, "Without systemd it is not known what runs on the host.")
+            yield Unknown(check.id, "Cannot list the running services without systemd.")
         return
     yield from isolated("remains_of_cluster", _clusters, found, host)
     yield from isolated(
@@ -118,14 +118,14 @@ def _products(units: Sequence[str], paths: Sequence[str]) -> Iterator[Finding]:
                 "remains_of_cluster",
                 f"{product.name} runs on this host ({', '.join(active)}); two Kubernetes installations on one host "
                 "conflict over ports and networking.",
-                "Uninstall it, which deletes its workloads, or use another host.",
+                f"Uninstall {product.name}, which deletes its workloads, or use another host.",
                 [on_host(product.remove)],
             )
         elif there:
             yield warn(
                 "remains_of_cluster",
                 f"{product.name} is not running, but an earlier installation left {', '.join(there)}.",
-                "If it is no longer needed, uninstall it.",
+                f"If {product.name} is no longer needed, uninstall it.",
                 [on_host(product.remove)],
             )
 
@@ -140,35 +140,38 @@ def _kubernetes(found: Mapping[str, Any], host: Host, others: bool) -> Iterator[
         data = shlex.quote(f"{wants(host)['etcd_data_dir'] or '/var/lib/etcd'}/member")
         yield warn(
             "remains_of_cluster",
-            f"Neither kubelet nor etcd runs here, but a cluster was here and left {', '.join(paths)}: "
-            "its certificates and data do not fit a new cluster.",
+            f"Neither kubelet nor etcd runs here, but a previous cluster left {', '.join(paths)}: its certificates "
+            "and data would conflict with a new cluster.",
             # Not the reset with --limit: Kubespray wants the facts of all other hosts for that.
             "If that cluster is no longer needed, delete its files.",
             [
                 on_host(
                     f"rm -rf --one-file-system /etc/kubernetes /etc/cni/net.d /var/lib/kubelet {data}"
                 ),
-                playbook("reset", purpose="To remove it from all hosts of the inventory instead"),
+                playbook(
+                    "reset",
+                    purpose="To remove the old cluster from all hosts in the inventory instead",
+                ),
             ],
         )
     elif _KUBELET in active and _JOINED in paths and not set(paths).intersection(_OF_KUBESPRAY):
         yield block(
             "remains_of_cluster",
-            "kubelet runs on this host as a node of a cluster that Kubespray did not make.",
+            "kubelet runs on this host as a node of a cluster that Kubespray did not deploy.",
             "Drain the node and delete it from that cluster.",
             [on_host("kubeadm reset", purpose="Then")],
         )
     elif found["node_name"] not in (None, host.name):
         yield warn(
             "remains_of_cluster",
-            f"kubelet runs on this host as the node {found['node_name']}, not as {host.name}: "
-            "it is a node of another cluster, or the inventory has given it another name.",
+            f"kubelet runs on this host as the node {found['node_name']}, not as {host.name}: it is a node of "
+            "another cluster, or it was renamed in the inventory.",
             f"Give the host its old name in the inventory, or first remove the node {word(found['node_name'])}.",
         )
     else:
         yield Skipped(
             "remains_of_cluster",
-            f"A cluster that Kubespray made runs here already ({', '.join(active)}).",
+            f"A cluster deployed by Kubespray is already running on this host ({', '.join(active)}).",
         )
 
 
@@ -180,7 +183,7 @@ def _engine(units: Sequence[str], chosen: str | None) -> Iterator[Finding]:
     if chosen is None:
         yield Skipped(
             "container_engine_replaced",
-            "It is not known which container runtime Kubespray will install.",
+            "Cannot determine which container runtime Kubespray will install.",
         )
         return
     for unit, engine in _ENGINES.items():
@@ -189,7 +192,7 @@ def _engine(units: Sequence[str], chosen: str | None) -> Iterator[Finding]:
         if unit in units and engine != chosen and not of_docker:
             yield warn(
                 "container_engine_replaced",
-                f"{engine} runs on this host, and container_manager is {chosen}: "
-                f"Kubespray uninstalls {engine} with the containers that it runs.",
+                f"{engine} runs on this host, but container_manager is {chosen}: Kubespray uninstalls {engine} and "
+                "removes its containers.",
                 f"Move these containers elsewhere, or set container_manager: {engine}.",
             )

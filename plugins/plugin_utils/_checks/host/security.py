@@ -49,14 +49,14 @@ def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
 
 def _apparmor(found: Mapping[str, Any], family: list[str]) -> Iterator[Finding]:
     if found["apparmor"] is None:
-        yield Unknown("apparmor_missing", "The host's /sys does not say whether AppArmor is on.")
+        yield Unknown("apparmor_missing", "Cannot determine from /sys whether AppArmor is enabled.")
     elif not found["apparmor"]:
-        yield Skipped("apparmor_missing", "The host's kernel does not have AppArmor on.")
+        yield Skipped("apparmor_missing", "AppArmor is not enabled in the host's kernel.")
     elif not found["apparmor_parser"] and not _INSTALLED_BY_KUBESPRAY.intersection(family):
         yield warn(
             "apparmor_missing",
-            "The kernel has AppArmor on, but there is no apparmor_parser: "
-            "containerd cannot load the profile that containers run with.",
+            "AppArmor is enabled, but apparmor_parser is not installed: containerd cannot load the AppArmor profile "
+            "for containers.",
             "Install the distribution's package with apparmor_parser (apparmor or apparmor-parser).",
         )
 
@@ -67,19 +67,19 @@ def _enforcing(family: list[str], settings: Mapping[str, Any]) -> Iterator[Findi
         if wanted is None:
             yield Unknown(
                 "selinux_enforcing",
-                "SELinux is enforcing, and preinstall_selinux_state of Kubespray is not known.",
+                "SELinux is enforcing, and the value of preinstall_selinux_state is unknown.",
             )
         elif wanted == "enforcing" and settings.get("container_manager") == "containerd":
             yield warn(
                 "selinux_enforcing",
-                "SELinux is enforcing and preinstall_selinux_state keeps it so, while Kubespray's containerd "
-                "labels no containers unless containerd_enable_selinux is set.",
+                "SELinux is enforcing and preinstall_selinux_state does not change that, but containerd does not "
+                "label containers unless containerd_enable_selinux is set.",
                 "Set containerd_enable_selinux: true, or preinstall_selinux_state: permissive.",
             )
     else:
         yield warn(
             "selinux_enforcing",
-            "SELinux is enforcing, and on this distribution Kubespray leaves it so.",
+            "SELinux is enforcing, and Kubespray does not change the mode on this distribution.",
             "Set SELINUX=permissive in /etc/selinux/config.",
             [on_host("setenforce 0", purpose="To apply it now")],
         )

@@ -131,9 +131,9 @@ def _of_login(own: Mapping[str, Any] | None, place: Mapping[str, Any]) -> Iterat
         above, login = shlex.quote(str(own["above"])), shlex.quote(str(own["login"]))
         yield block(
             _REMOTE_TMP,
-            f"The SSH user {own['login']} may not write into {own['above']}, where Ansible puts its files "
+            f"The SSH user {own['login']} cannot write to {own['above']}, where Ansible stores temporary files "
             f"({own['path']}): each task that copies a file fails.",
-            "Make the user its owner, or set ansible_remote_tmp to a writable directory.",
+            "Make the user the owner of that directory, or set ansible_remote_tmp to a writable directory.",
             [on_host(f"chown {login} {above}")],
         )
 
@@ -151,8 +151,7 @@ def _space(
     if not short:
         return None
     texts = [
-        f"{free:.1f} GiB of {mount} are free, where {path} {'lies' if path == mount else 'will lie'} "
-        f"(wanted: at least {wanted:g} GiB)"
+        f"{free:.1f} GiB is free on {mount} for {path} (expected: at least {wanted:g} GiB)"
         for mount, (free, wanted, path) in short.items()
     ]
     part = thresholds["free_block_percent"] / 100
@@ -160,8 +159,8 @@ def _space(
     return (block if severe else warn)(
         _SPACE,
         f"Only {'; '.join(texts)}.",
-        f"Free disk space in {', '.join(map(word, short))} or add a larger disk, or set k8n_thresholds to what this "
-        "cluster needs.",
+        f"Free disk space in {', '.join(map(word, short))} or add a larger disk, or lower the threshold in "
+        "k8n_thresholds if this cluster needs less.",
     )
 
 
@@ -181,8 +180,8 @@ def _inodes(places: Mapping[str, Mapping[str, Any]], wanted: float) -> Iterator[
         texts = [f"{percent:.1f} % of the inodes of {mount}" for mount, percent in short.items()]
         yield warn(
             _INODES,
-            f"Only {' and '.join(texts)} are free (wanted: at least {wanted:g} %). Without free inodes no file can be "
-            "created.",
+            f"Only {' and '.join(texts)} are free (expected: at least {wanted:g} %). Without free inodes no file can "
+            "be created.",
             "Find the directories with the most files, and delete what is not needed.",
             [on_host(f"du --inodes -x -d 2 {shlex.join(sorted(short))}", purpose=DIAGNOSE)],
         )
@@ -203,7 +202,7 @@ def _mounts(places: Mapping[str, Mapping[str, Any]]) -> Iterator[Finding]:
     if read_only:
         yield block(
             _READ_ONLY,
-            f"{_listed(read_only)} read-only, where Kubespray has to write.",
+            f"{_listed(read_only)} read-only, but Kubespray needs write access.",
             "Check the kernel log for disk errors, then remount read-write.",
             [
                 on_host("dmesg", purpose=DIAGNOSE),
@@ -213,7 +212,7 @@ def _mounts(places: Mapping[str, Mapping[str, Any]]) -> Iterator[Finding]:
     if noexec:
         yield block(
             _NOEXEC,
-            f"{_listed(noexec)} noexec, where programs of the cluster are executed.",
+            f"{_listed(noexec)} noexec, so the cluster's binaries cannot run.",
             "Remove noexec from the entry in /etc/fstab.",
             [on_host(_remount("exec", noexec), purpose="Then")],
         )

@@ -24,7 +24,7 @@ from .distributions import ansible_names
 CHECKS = (
     Check(
         "os_unsupported",
-        "Kubespray knows the operating system",
+        "Kubespray supports the operating system",
         "block",
         Stage.SYSTEM,
         kubespray=("stop_if_the_os_does_not_support",),
@@ -56,7 +56,7 @@ CHECKS = (
         formerly=("systemd",),
     ),
     Check("host_not_ready", "the host is not booting or shutting down", "warn", Stage.REACH),
-    Check("cgroup_v1", "kubelet accepts the host's version of cgroups", "block", Stage.SYSTEM),
+    Check("cgroup_v1", "the kubelet supports the host's cgroup version", "block", Stage.SYSTEM),
     Check(
         "memory_low",
         "there is enough memory for the host's roles",
@@ -106,9 +106,9 @@ def _os(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
     ):
         yield block(
             "os_unsupported",
-            f"This host runs Amazon Linux {system['version']}, which has no program amazon-linux-extras: this "
-            "Kubespray runs it on every Amazon Linux, and would fail.",
-            "Install another system on the host, such as Rocky Linux or AlmaLinux.",
+            f"This host runs Amazon Linux {system['version']}, which lacks amazon-linux-extras. Kubespray runs that "
+            "command on every Amazon Linux host and would fail.",
+            "Install another operating system on the host, such as Rocky Linux or AlmaLinux.",
         )
     elif wanted.get("any"):
         yield Skipped(
@@ -127,8 +127,8 @@ def _os(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
         yield block(
             "os_unsupported",
             f"This host runs {system['name'] or system['id']} {system['version'] or ''}".rstrip()
-            + f", which this Kubespray does not know (it knows {', '.join(known)}).",
-            "Install one of these systems on the host, or set allow_unsupported_distribution_setup: true.",
+            + f", which this Kubespray does not support (supported: {', '.join(known)}).",
+            "Install one of these distributions on the host, or set allow_unsupported_distribution_setup: true.",
         )
 
 
@@ -144,9 +144,9 @@ def _architecture(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
     elif machine not in known:
         yield block(
             "architecture_unsupported",
-            f"This host's CPU architecture is {machine}, and this Kubespray has no Kubernetes "
+            f"This host's CPU architecture is {machine}, but this Kubespray has no Kubernetes "
             f"{host.settings.get('kube_version')} for it (only for {', '.join(known)}).",
-            "Take the host out of the inventory, or choose a kube_version that exists for it.",
+            "Remove the host from the inventory, or choose a kube_version that is available for its architecture.",
         )
 
 
@@ -156,7 +156,9 @@ def _kernel(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
         return
     wanted = host.settings["kernel"].get("minimum")
     if not wanted:
-        yield Skipped("kernel_old", "With this network plugin and kube-proxy any kernel will do.")
+        yield Skipped(
+            "kernel_old", "This network plugin and kube-proxy mode have no minimum kernel version."
+        )
         return
     version = _VERSION.match(str(found["kernel"]))
     if version is None:
@@ -164,7 +166,7 @@ def _kernel(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
     elif _numbers(version[0]) < _numbers(wanted):
         yield block(
             "kernel_old",
-            f"The kernel is {found['kernel']}, and this network plugin or mode of kube-proxy needs {wanted} or later.",
+            f"The kernel is {found['kernel']}, but the network plugin or kube-proxy mode requires {wanted} or later.",
             "Upgrade the host's kernel and reboot it, or choose another kube_network_plugin or kube_proxy_mode.",
         )
 
@@ -179,8 +181,7 @@ def _systemd(found: Mapping[str, Any], _host: Host) -> Iterator[Finding]:
         if found["nologin"]:
             yield warn(
                 "host_not_ready",
-                f"There is a file /run/nologin ({found['nologin']!r}), so the host is still starting or about to shut "
-                "down.",
+                f"/run/nologin exists ({found['nologin']!r}), so the host is still starting or about to shut down.",
                 "Wait until the host has booted.",
                 [on_host("shutdown -c", purpose="To cancel a scheduled shutdown")],
             )
@@ -190,10 +191,10 @@ def _systemd(found: Mapping[str, Any], _host: Host) -> Iterator[Finding]:
     else:
         yield block(
             "systemd_missing",
-            f"Process 1 of this host is {init}, not systemd, under which Kubespray runs etcd, containerd and kubelet.",
+            f"PID 1 on this host is {init}, not systemd. Kubespray needs systemd to run etcd, containerd and kubelet.",
             "Install an operating system with systemd on the host.",
         )
-        yield Skipped("host_not_ready", "There is no systemd.")
+        yield Skipped("host_not_ready", "The host does not run systemd.")
 
 
 def _cgroup(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
@@ -214,14 +215,14 @@ def _cgroup(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
     elif kubelet or kubeadm:
         whats, settings = [], []
         if kubelet:
-            whats.append(f"with which kubelet {kubernetes} does not start")
+            whats.append(f"kubelet {kubernetes} will not start")
             settings.append("kubelet_fail_cgroup_v1: false")
         if kubeadm:
-            whats.append(f"which kubeadm {kubernetes} refuses (SystemVerification)")
+            whats.append(f"kubeadm {kubernetes} will fail its SystemVerification check")
             settings.append(refusals.accept("SystemVerification"))
         yield block(
             "cgroup_v1",
-            f"The host uses cgroups version 1, {' and '.join(whats)}.",
+            f"The host uses cgroup v1: {' and '.join(whats)}.",
             "Boot the host with systemd.unified_cgroup_hierarchy=1 on the kernel's command line, or set "
             f"{' and '.join(settings)}.",
         )
@@ -238,14 +239,14 @@ def _memory(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
     if not wanted:
         yield Skipped(
             "memory_low",
-            "Kubespray has no memory requirement for a host that is neither control plane nor node.",
+            "Kubespray has no memory requirement for a host that is neither a control plane node nor a worker.",
         )
     elif total is None:
         yield Unknown("memory_low", NOT_READ)
     elif None in wanted.values():
         yield Unknown("memory_low", NO_SETTINGS)
     else:
-        cures = {name: f"{name} lower" for name in wanted}
+        cures = {name: f"a lower {name}" for name in wanted}
         if host.is_control_plane and refusals.count(found["kubeadm"], host, "Mem"):
             wanted["kubeadm"] = _KUBEADM_MB
             cures["kubeadm"] = refusals.accept("Mem")
@@ -254,7 +255,7 @@ def _memory(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
             name = max(short, key=lambda each: short[each] or 0)
             yield block(
                 "memory_low",
-                f"The host has {total} MiB of memory (wanted: at least {short[name]} MiB, {name}).",
+                f"The host has {total} MiB of memory ({name} requires at least {short[name]} MiB).",
                 f"Give the host more memory, or set {' and '.join(cures[each] for each in short)} at your own risk.",
             )
 
@@ -278,10 +279,10 @@ def _cpus(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
         if (counts or same) and not ignored and cpus < _KUBEADM_CPUS:
             cures.append(refusals.accept("NumCPU"))
         if cpus < own and not (same and cures):
-            cures.append(f"the threshold {role}_cpus in k8n_thresholds lower")
+            cures.append(f"a lower {role}_cpus in k8n_thresholds")
         yield block(
             "cpu_low",
-            f"The host has {cpus} CPU{'' if cpus == 1 else 's'} (wanted: at least {wanted:g} for a "
+            f"The host has {cpus} CPU{'' if cpus == 1 else 's'} (expected: at least {wanted:g} for a "
             f"{role.replace('_', ' ')} host).",
             f"Give the host more CPUs, or set {' and '.join(cures)}.",
         )
@@ -291,7 +292,9 @@ def _swap(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
     swap, available = found["swap"], found["memory_mb"]["available"]
     fails = (host.settings.get("swap") or {}).get("fail")
     if fails is False:
-        yield Skipped("swap_on", "kubelet_fail_swap_on is false: kubelet starts with swap.")
+        yield Skipped(
+            "swap_on", "kubelet_fail_swap_on is false: the kubelet can start with swap enabled."
+        )
     elif swap is None:
         yield Unknown("swap_on", NOT_READ)
     elif swap and fails is None:

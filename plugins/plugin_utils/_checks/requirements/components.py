@@ -34,8 +34,8 @@ def _reserved(scope: str) -> Rule:
             and not v.on(f"{scope}_reserved")
             and not v[f"kubelet_config_extra_args.{scope}ReservedCgroup"]
         ),
-        f"kubelet_enforce_node_allocatable contains {scope}-reserved, but the kubelet gets no cgroup for it and does "
-        "not start.",
+        f"kubelet_enforce_node_allocatable contains {scope}-reserved, but no cgroup is configured for it, so the "
+        "kubelet does not start.",
         f"Set {scope}_reserved: true.",
     )
 
@@ -116,7 +116,7 @@ RULES = (
             )
             and not v["kube_kubeadm_apiserver_extra_args.admission-control-config-file"]
         ),
-        "The EventRateLimit admission plugin gets no limits, so the API server does not start.",
+        "The EventRateLimit admission plugin has no limits configured, so the API server does not start.",
         "Enable kube_apiserver_admission_control_config_file and define kube_apiserver_admission_event_rate_limits.",
     ),
     Rule(
@@ -127,7 +127,7 @@ RULES = (
                 and "PodSecurity" in v.items("kube_apiserver_enable_admission_plugins")
             )
         ),
-        "kube_pod_security_use_default has no effect, because the API server gets no PodSecurity configuration.",
+        "kube_pod_security_use_default has no effect, because the API server has no PodSecurity configuration.",
         "Enable kube_apiserver_admission_control_config_file, and add PodSecurity to "
         "kube_apiserver_enable_admission_plugins.",
         "warn",
@@ -142,8 +142,8 @@ RULES = (
             v["kube_api_anonymous_auth"] is False
             and not v.on("kube_apiserver_use_authentication_config_file")
         ),
-        "Anonymous authentication is off, so the API server rejects its own health probes and the discovery of "
-        "kubeadm join.",
+        "Anonymous authentication is off, so the API server rejects its own health probes and discovery requests "
+        "from kubeadm join.",
         "Set kube_api_anonymous_auth: true. To restrict anonymous users, use remove_anonymous_access.",
         "warn",
     ),
@@ -212,7 +212,7 @@ RULES = (
             )
         ),
         "metallb_config has an invalid address pool: <found>.",
-        "Give each entry of address_pools a list ip_range of CIDRs, or of ranges such as 192.0.2.10-192.0.2.20.",
+        "Give each entry of address_pools an ip_range list of CIDRs, or of ranges such as 192.0.2.10-192.0.2.20.",
     ),
     Rule(
         lambda v: v.on("metallb_enabled") and _unknown_pools(v),

@@ -64,7 +64,8 @@ RULES = (
             v.on("enable_nodelocaldns")
             and v.overlaps("nodelocaldns_ip", "kube_pods_subnets", "skydns_server")
         ),
-        "nodelocaldns_ip (<nodelocaldns_ip>) is added to every node, but it is a pod address or that of CoreDNS.",
+        "nodelocaldns_ip (<nodelocaldns_ip>) is added to every node, but it conflicts with the pod subnet or the "
+        "CoreDNS address.",
         "Set nodelocaldns_ip: 169.254.25.10.",
     ),
     Rule(

@@ -146,7 +146,8 @@ RULES = (
                 or v.on("cilium_ip_masq_agent_enable")
             )
         ),
-        "Cilium masquerades without a tunnel, but cilium_native_routing_cidr does not name the network to exempt.",
+        "Cilium uses masquerading with native routing, but cilium_native_routing_cidr does not specify the network "
+        "to exclude from masquerading.",
         "Set cilium_native_routing_cidr: <kube_pods_subnet>.",
         "warn",
     ),

@@ -31,14 +31,14 @@ from .wanted import Wanted
 
 CHECK = Check(
     "upgrade_unfinished",
-    "no upgrade has left a newer etcd or kubelet than this Kubespray installs",
+    "etcd and the kubelet are not newer than the versions that Kubespray installs",
     "block",
     Stage.REMAINS,
     HOST,
 )
 _HARM = {
-    "etcd": "An older etcd does not start with its data.",
-    "kubelet": "A kubelet may not be newer than its API server.",
+    "etcd": "An older etcd cannot start with data from a newer version.",
+    "kubelet": "A kubelet must not be newer than its API server.",
 }
 
 
@@ -70,13 +70,13 @@ def _evaluate(wanted: Wanted, state: Mapping[str, Any]) -> Iterator[Finding]:
         here = " and ".join(f"{name} {version}" for name, version in newer.items())
         back = " and ".join(f"{name} {installs[name]}" for name in newer)
         meant = (
-            f" If there was none, set etcd_version: {newer['etcd']}."
+            f" If you did not start an upgrade, set etcd_version: {newer['etcd']}."
             if [*newer] == ["etcd"]
             else ""
         )
         yield block(
             CHECK.id,
-            f"An upgrade has put {here} on this host, and this Kubespray installs {back}. "
+            f"An upgrade installed {here} on this host, but this Kubespray installs {back}. "
             + " ".join(_HARM[name] for name in newer),
             "Finish the upgrade: reinstall the newer Kubespray, and remove any older kube_version or "
             f"etcd_version.{meant}",

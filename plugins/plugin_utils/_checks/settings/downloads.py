@@ -91,8 +91,8 @@ def missing_checksums(values: Values) -> Iterator[Problem]:
             fix += f" To keep {each.version}, set {each.override} to sha256:DIGEST of the file."
         yield block(
             "checksum_missing",
-            f"{each.variable} is {each.version}, and this Kubespray has no checksum for that version. "
-            "It would fail at its first download, after changing the hosts.",
+            f"{each.variable} is {each.version}, but this Kubespray has no checksum for that version. Kubespray "
+            "would fail at its first download, after changing the hosts.",
             fix,
         )
 
@@ -106,7 +106,7 @@ def _algorithms(downloads: Mapping[str, Any]) -> Iterator[Problem]:
     if bare:
         yield block(
             "checksum_missing",
-            f"The checksum of {some(dict.fromkeys(bare))} names no algorithm, so get_url rejects it.",
+            f"The checksum of {some(dict.fromkeys(bare))} does not specify an algorithm, so get_url rejects it.",
             "Write the checksum as sha256:DIGEST.",
         )
 

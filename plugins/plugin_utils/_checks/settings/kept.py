@@ -84,8 +84,8 @@ CHECKS = (*HOST_CHECKS, *CLUSTER_CHECKS, _STATE)
 _SILENT = f"No control plane host reported whether a cluster runs there, and there is no {FILE}."
 _GROUPS = {CONTROL_PLANE: "control plane", ETCD: "etcd"}
 _CHANGE = {
-    CONTROL_PLANE: "A new host comes last. To replace the first one, take it out of the inventory once another one "
-    "is part of the control plane.",
+    CONTROL_PLANE: "Add new hosts at the end of the group. To replace the first host, remove it from the inventory "
+    "after another host has joined the control plane.",
     ETCD: "Changing the etcd members requires a plan.",
 }
 # What Kubespray would make of a live cluster without a word.
@@ -193,15 +193,15 @@ def _version(
     elif runs and runs != wanted.kubernetes:
         yield block(
             _VERSION,
-            f"The control plane on this host is Kubernetes {runs}, and this Kubespray installs {wanted.kubernetes}. "
-            "Its playbook cluster.yml, which deploy runs, does not upgrade: it would install kubelets that do not "
-            "match the control plane.",
+            f"The control plane on this host runs Kubernetes {runs}, but this Kubespray installs "
+            f"{wanted.kubernetes}. deploy runs Kubespray's cluster.yml, which does not upgrade a cluster: it would "
+            "install kubelets that do not match the control plane.",
             f"To keep the cluster at {runs}, set kube_version: {runs}, or use the Kubespray that installed it.",
             # There is a plan only for a cluster that is written down.
             [
                 on_control_node(
                     PLAN if record else UPGRADE,
-                    purpose="To upgrade it, one minor release at a time",
+                    purpose="To upgrade the cluster, one minor release at a time",
                 )
             ],
         )
@@ -234,7 +234,7 @@ def _moved(
     strange = [host for host in runs if host not in heads]
     if heads and (strange or (runs and heads[0] in asked and heads[0] not in runs)):
         was = [*(host for host in heads if host in runs), *strange]
-        yield CONTROL_PLANE, _other(CONTROL_PLANE, heads, was, "where an API server runs")
+        yield CONTROL_PLANE, _other(CONTROL_PLANE, heads, was, "the hosts that run an API server")
     names = list(wanted.groups.get(ETCD, ()))
     for host, found in runs.items():
         urls = [each for url in found["etcd"] for each in hosts_of([url])]
@@ -242,7 +242,7 @@ def _moved(
         # kubeadm's etcd is asked on the host itself.
         known = not _LOCAL & set(urls) and (wanted.settled or wanted.hosts.keys() >= set(urls))
         if names and was and was != names and known:
-            yield ETCD, _other(ETCD, names, was, f"as the API server of {host} has them")
+            yield ETCD, _other(ETCD, names, was, f"according to the API server on {host}")
 
 
 def _kubespray(
@@ -255,11 +255,11 @@ def _kubespray(
     if made and installed and made != installed and not upgraded:
         yield block(
             _KUBESPRAY,
-            f"Kubespray {installed} is installed, and the cluster was made with {made} ({FILE}). Its playbook "
-            "cluster.yml, which deploy runs, does not upgrade.",
+            f"Kubespray {installed} is installed, but the cluster was deployed with {made} ({FILE}). deploy runs "
+            "Kubespray's cluster.yml, which does not upgrade a cluster.",
             f"Use Kubespray {made}, or upgrade to the next release.",
             [
-                on_control_node(controller(made), purpose="To go back"),
+                on_control_node(controller(made), purpose="To reinstall that release"),
                 on_control_node(PLAN, purpose="To upgrade"),
             ],
         )
@@ -268,9 +268,10 @@ def _kubespray(
 def _left(names: Sequence[str], order: Sequence[str]) -> Finding:
     return block(
         LEFT,
-        f"{', '.join(names)}: part of the live cluster's control plane ({FILE}), and not in the inventory. Kubespray's "
-        "cluster.yml, which deploy runs, would leave it as it is.",
-        f"Add it to the inventory again, so that the group kube_control_plane is {', '.join(order)}, in this order.",
+        f"{', '.join(names)}: part of the live cluster's control plane ({FILE}), but missing from the inventory. "
+        "Kubespray's cluster.yml, which deploy runs, does not remove hosts from the cluster.",
+        f"Restore the missing inventory entries, so that the group kube_control_plane is {', '.join(order)}, in this "
+        "order.",
         [on_control_node(PLAN, purpose="To plan its removal instead")],
     )
 
@@ -280,7 +281,7 @@ def _other(group: str, names: Sequence[str], was: Sequence[str], where: str) -> 
         _MOVED,
         f"In the inventory the group {group} is {', '.join(names)}; the live cluster's {_GROUPS[group]} is "
         f"{', '.join(was)} ({where}). The order matters, especially the first host.",
-        f"Make the group {group} of the inventory {', '.join(was)} again, in this order. {_CHANGE[group]}",
+        f"Change the inventory group {group} back to {', '.join(was)}, in this order. {_CHANGE[group]}",
         [on_control_node(PLAN, purpose="To plan the change")],
     )
 
@@ -294,10 +295,10 @@ def _settings(wanted: Settings, sources: Mapping[str, Settings]) -> Iterator[Fin
             shown, new = (
                 str(each).lower() if isinstance(each, bool) else each for each in (made, value)
             )
-            loses = _LOSES.get(name, "the change would be applied only in part")
+            loses = _LOSES.get(name, "the change would be only partially applied")
             yield block(
                 _SETTING,
-                f"{name} is {new}, and the live cluster was made with {shown} ({where}). No playbook of Kubespray "
-                f"changes that on a live cluster: {loses}.",
+                f"{name} is {new}, but the live cluster was deployed with {shown} ({where}). Kubespray cannot change "
+                f"this setting on a live cluster: {loses}.",
                 f"Set {name}: {shown}.",
             )

@@ -45,7 +45,7 @@ CHECKS: tuple[Check, ...] = (
     ),
     Check(
         "variable_unread",
-        "Kubespray reads the variables meant for it",
+        "no variable intended for Kubespray is ignored",
         "warn",
         Stage.INVENTORY,
         INVENTORY,
@@ -104,13 +104,13 @@ def _kubernetes(found: versions.Kubernetes) -> Iterator[Finding]:
 
 def _images(wrong: Sequence[images.Wrong]) -> Iterator[Problem]:
     for each in wrong:
-        better = f", here {each.variable}: {each.name}" if each.name else ""
+        better = f", for example {each.variable}: {each.name}" if each.name else ""
         yield block(
             "registry_invalid",
             f"{each.variable} is {each.value!r}, but an image name prefix must have no URL scheme and no trailing "
             "slash.",
-            f"Write host[:port][/path], without http:// and in lower case{better}. A registry without TLS goes into "
-            "containerd_registries_mirrors, whose mirrors have a host with http://.",
+            f"Use the form host[:port][/path], without http:// and in lower case{better}. If the registry has no "
+            "TLS, add it to containerd_registries_mirrors with an http:// URL as the mirror's host.",
         )
 
 
@@ -128,21 +128,22 @@ def _urls(wrong: Mapping[str, str]) -> Iterator[Problem]:
     for variable, value in list(wrong.items())[:_MOST]:
         yield block(
             "download_url_invalid",
-            f"{variable} is {value!r}, which is not an address to download from.",
-            f"Begin it with http:// or https://, also in files_repo if {variable} is derived from it.",
+            f"{variable} is {value!r}, which is not a valid download URL.",
+            f"Start the URL with http:// or https://. If {variable} is derived from files_repo, correct files_repo.",
         )
 
 
 def _unread(variables: Sequence[unread.Unread]) -> Iterator[Problem]:
     for each in variables[:_MOST]:
         fix = (
-            f"Write {each.meant}, if that is what is meant; else remove it."
+            f"If you meant {each.meant}, rename the variable; otherwise remove it."
             if each.meant
-            else "Remove it, or look for its new name in Kubespray's sample group_vars."
+            else "Remove the variable, or look for its new name in Kubespray's sample group_vars."
         )
         yield warn(
             "variable_unread",
-            f"{each.name}{_where(each.places)} is set, and nothing in this Kubespray reads it: it has no effect.",
+            f"{each.name}{_where(each.places)} is set, but this Kubespray release does not use it, so it has no "
+            "effect.",
             f"{fix} If your own plays use it, add its name to the list k8n_own_variables.",
         )
     if len(variables) > _MOST:
@@ -150,7 +151,7 @@ def _unread(variables: Sequence[unread.Unread]) -> Iterator[Problem]:
         yield warn(
             "variable_unread",
             f"{len(more)} more variables are also unused: {', '.join(each.name for each in more)}.",
-            "Do the same with these.",
+            "Remove or rename these variables, or list them in k8n_own_variables.",
         )
 
 
@@ -159,8 +160,8 @@ def _boolean(each: booleans.AsText) -> Problem:
     return warn(
         "boolean_as_text",
         f"{each.name}{_where(each.places)} is the string {each.text!r}, and Kubespray uses it as a condition: any "
-        "non-empty string counts as true, or fails the task from ansible-core 2.19 on.",
-        f"Give a boolean: {each.name}: {meant} in group_vars, without quotes, or -e '{{\"{each.name}\": {meant}}}'.",
+        "non-empty string counts as true, or fails the task on ansible-core 2.19 and later.",
+        f"Use a boolean: {each.name}: {meant} in group_vars, without quotes, or -e '{{\"{each.name}\": {meant}}}'.",
     )
 
 

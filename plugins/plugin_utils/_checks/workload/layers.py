@@ -56,8 +56,9 @@ _KUBE_PROXY = (
     "affected, also check that kube-controller-manager creates EndpointSlices."
 )
 _MTU_FIX = (
-    "Set the MTU of the CNI plugin to the smallest MTU between the nodes minus the encapsulation overhead, or remove "
-    "what drops large packets. If the MTUs are right, check the segmentation offload of the network interfaces."
+    "Set the MTU of the CNI plugin to the smallest MTU between the nodes minus the encapsulation overhead, or fix "
+    "the device or rule that drops large packets. If the MTUs are right, check the segmentation offload of the "
+    "network interfaces."
 )
 # Within a check, the first layer that fails explains the later ones.
 LAYERS = (
@@ -73,7 +74,7 @@ LAYERS = (
     Layer(_MTU, (kinds.MTU,), "MTU: small packets arrive, but full-size packets do not,", _PODS, _MTU_FIX),
     Layer(_MTU, (kinds.STREAM,), "MTU: small requests work, but a large TCP transfer fails", _PODS, _MTU_FIX),
     Layer(
-        _HOST, (kinds.HOST_TO_POD,), "Host to pod, as for liveness probes and webhooks: connections fail",
+        _HOST, (kinds.HOST_TO_POD,), "Host to pod (used by liveness probes and webhooks): connections fail",
         "from the host network of {0} to pods on {1}",
         "Allow traffic between the hosts and the pod subnet in the hosts' firewalls, and check their routes to it.",
     ),
@@ -115,7 +116,7 @@ LAYERS = (
         any_backend=True, everywhere="warn",
     ),
     Layer(
-        KUBELET, (kinds.KUBELET,), "Kubelet API, as for kubectl logs and exec: requests fail",
+        KUBELET, (kinds.KUBELET,), "Kubelet API (used by kubectl logs and exec): requests fail",
         "from the API server on {0} to the kubelet on {1}",
         Fix(
             "Allow TCP port 10250 from every control plane host to the nodes. If the error is about TLS or "

@@ -117,15 +117,15 @@ def _node(outcome: Outcome) -> Iterator[Finding]:
         yield warn(
             _NODE,
             f"Pod traffic was not tested on this node: {outcome.reason}.",
-            "Remove that cause and run k8n.cluster.verify again. The test needs one free pod slot, the pause image "
-            "and crictl on the node.",
+            "Fix the cause and run k8n.cluster.verify again. The test needs one free pod slot, the pause image and "
+            "crictl on the node.",
         )
     elif outcome.state == states.INTERRUPTED:
         yield without_pod(_STARTED, outcome)
         yield block(
             _NODE,
             f"A task of the workload test failed on this host: {outcome.reason}.",
-            "Fix what the failed task shows above, and run k8n.cluster.verify again.",
+            "Fix the error in the failed task above, and run k8n.cluster.verify again.",
         )
     elif outcome.state != states.RUNNING:
         yield from (without_pod(check.id, outcome) for check in HOST_CHECKS)

@@ -52,7 +52,7 @@ def evaluate(workload: Workload, check: str) -> Iterator[tuple[str, Finding]]:
         if host in covered or host in affected:
             continue
         if outcome.state == states.RUNNING and check != KUBELET:
-            yield host, Skipped(check, "the test has no such traffic for this node.")
+            yield host, Skipped(check, "this traffic test does not apply to this node.")
         else:
             yield host, startup.without_pod(check, outcome)
 

@@ -172,7 +172,7 @@ def test_a_template_that_fails_is_no_empty_list(site: Site) -> None:
     site.write("group_vars/all.yml", "k8n_waivers: '{{ nowhere }}'\n")
     code, said = site.play("k8n.cluster.audit")
     assert code == 2
-    assert "- k8n_waivers: its template fails: " in said
+    assert "- k8n_waivers: cannot render the template: " in said
     assert "'nowhere' is undefined" in said
 
 
@@ -182,8 +182,8 @@ def test_a_waiver_for_one_host_is_not_taken_for_all(site: Site) -> None:
     code, said = site.play("k8n.cluster.audit")
     assert code == 2
     assert (
-        "- k8n_waivers: it is not the same on a and b, but waivers apply to all hosts. Give it once for all of them, "
-        "in group_vars/all or with -e."
+        "- k8n_waivers: the value differs between a and b, but waivers apply to all hosts. Set it once, in "
+        "group_vars/all or with -e."
     ) in said
 
 
@@ -273,7 +273,7 @@ def test_an_inventory_without_a_cluster_is_no_success(site: Site) -> None:
     code, said = site.play("k8n.cluster.audit")
     assert code == 2
     assert (
-        "- The inventory has no host in the group kube_control_plane. Give ansible-playbook a readable inventory "
+        "- The inventory has no host in the group kube_control_plane. Pass ansible-playbook a readable inventory "
         "with -i, such as -i cluster.k8n.yml; Ansible's warnings show what it could not parse."
     ) in said
 
@@ -326,7 +326,7 @@ def test_the_earlier_name_works_and_what_preflight_showed_is_not_shown_again(lit
         "called memory_low now; use that name."
     ) in said
     assert (
-        "WAIVED memory_low: Stop if memory is too small for nodes on c: as preflight has shown above"
+        "WAIVED memory_low: Stop if memory is too small for nodes on c: see the preflight finding above"
         in said
     )
     assert code == 0, said

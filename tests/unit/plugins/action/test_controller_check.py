@@ -71,7 +71,7 @@ def test_ansibles_own_defaults(check: Callable[..., dict[str, Any]], tmp_path: P
     assert checked["problems"] == []
     assert checked["config"] == {
         "file": f"{tmp_path}/ansible.cfg",
-        "why": "It lies in the current directory.",
+        "why": "The file is in the current directory.",
         "places": [
             {
                 "path": f"{tmp_path}/ansible.cfg",
@@ -109,10 +109,10 @@ def test_each_of_its_checks_has_passed_or_says_why_not(
     skipped = {each["id"]: each["reason"] for each in checked["not_applicable"]}
     # Nothing of the hosts was given.
     assert unknown["sshd_max_sessions"] == (
-        "The limits of sshd are not known on n1, where only root may read them."
+        "The sshd limits on n1 are unknown, because only root can read them."
     )
     assert unknown["timeout_short"] == "No measurements are available for n1, n2, n3."
-    assert skipped["fact_cache_public"] == "The fact cache memory keeps no files."
+    assert skipped["fact_cache_public"] == "The fact cache memory does not use files."
     # Of the venv of these tests.
     left = {"kubespray_missing", "python_version"}
     ids = [*checked["passed"], *unknown, *skipped]
@@ -174,33 +174,33 @@ def test_mistakes_in_the_keys_as_this_core_knows_them(
         (problem["id"], problem["message"].removeprefix(where)): problem["fix"]
         for problem in check(config)["problems"]
     }
-    unknown = "is not a key that this Ansible knows: it has no effect."
-    removed = "is no longer known to this Ansible: it has no effect."
-    section = "no installed plugin knows the section"
+    unknown = "is not recognized by this Ansible version and has no effect."
+    removed = "is no longer supported by this Ansible version and has no effect."
+    section = "no installed plugin uses the section"
     assert found == {
         ("config_key_unknown", f", line 3: [ssh_connection] ansible_ssh_args {unknown}"): (
-            "Write [ssh_connection] ssh_args; ansible_ssh_args is the name of the host variable."
+            "Use [ssh_connection] ssh_args; ansible_ssh_args is the name of the host variable."
         ),
         ("config_key_unknown", f", line 4: [ssh_connection] retires {unknown}"): (
-            "Write [ssh_connection] retries."
+            "Use [ssh_connection] retries."
         ),
         ("config_key_unknown", f", line 6: [defaults] become_user {unknown}"): (
-            "Write [privilege_escalation] become_user."
+            "Use [privilege_escalation] become_user."
         ),
         ("config_key_removed", f", line 7: [defaults] callback_whitelist {removed}"): (
-            "Write [defaults] callbacks_enabled."
+            "Use [defaults] callbacks_enabled."
         ),
         ("config_key_unknown", f", line 9: [callback_tree] x {unknown}"): (
-            "Remove the line, or install the plugin that it is for."
+            "Remove the line, or install the plugin that uses it."
         ),
         (
             "config_section_unknown",
             f": {section} [conection]: its keys have no effect (pipelining).",
-        ): "Name the section [connection].",
+        ): "Rename the section to [connection].",
         (
             "config_section_unknown",
             f": {section} [ara]: its keys have no effect (api_client).",
-        ): "Remove the section, or install the plugin that it is for.",
+        ): "Remove the section, or install the plugin that uses it.",
     }
 
 
@@ -212,7 +212,7 @@ def test_a_world_writable_folder(check: Callable[..., dict[str, Any]], tmp_path:
     assert ids(checked) == ["config_world_writable"]
     if checked["config"]["file"] is None:
         skipped = {each["id"]: each["reason"] for each in checked["not_applicable"]}
-        assert skipped["config_key_unknown"] == "Ansible has read no ansible.cfg."
+        assert skipped["config_key_unknown"] == "Ansible did not load an ansible.cfg."
 
 
 def test_a_file_beside_the_playbook_that_is_not_read(
@@ -221,9 +221,11 @@ def test_a_file_beside_the_playbook_that_is_not_read(
     other = tmp_path / "home" / "other.cfg"
     other.write_text(CONTROL_PATH)
     checked = check(CONTROL_PATH, ANSIBLE_CONFIG=str(other))
-    assert checked["config"]["why"] == "The environment variable ANSIBLE_CONFIG names it."
+    assert (
+        checked["config"]["why"] == "The environment variable ANSIBLE_CONFIG points to this file."
+    )
     assert [problem["message"] for problem in checked["problems"]] == [
-        f"{tmp_path}/ansible.cfg in the current directory is not read; Ansible has read {other}."
+        f"{tmp_path}/ansible.cfg in the current directory is not read; Ansible is using {other}."
     ]
 
 
@@ -269,7 +271,7 @@ def test_the_configuration_of_a_real_user(
         pytest.skip(f"{reference} is not there; the test above has the same kinds of mistakes")
     checked = check(reference.read_text())
     assert checked["problems"][0]["fix"] == (
-        "Write [ssh_connection] ssh_args; ansible_ssh_args is the name of the host variable."
+        "Use [ssh_connection] ssh_args; ansible_ssh_args is the name of the host variable."
     )
     assert {"host_key_checking_off", "fact_cache_public", "callback_missing"} < set(ids(checked))
     assert "config_section_unknown" not in ids(checked)

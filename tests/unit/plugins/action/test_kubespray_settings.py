@@ -196,7 +196,7 @@ def test_hosts_are_compared_with_what_was_found(ran: tuple[dict[str, Any], str])
     # Two nodes, each with a /24 of a /24.
     [problem] = between["cluster"]["problems"]
     assert problem["message"] == (
-        "The pod network 10.1.0.0/24 (kube_pods_subnet) has room for 1 node with a /24 each, and the cluster has 2: "
+        "The pod network 10.1.0.0/24 (kube_pods_subnet) has room for 1 node with a /24 each, but the cluster has 2: "
         "Kubespray requires one subnet per node."
     )
     assert between["changed"] is False

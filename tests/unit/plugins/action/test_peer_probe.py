@@ -99,7 +99,7 @@ def test_hosts_with_other_connections_and_variables_that_are_wrong(
 
     found = probe({"probes": probes}, **variables)
 
-    said = "Nothing was measured between this host and the others: "
+    said = "The network between this host and the others was not tested: "
     assert reasons(found, "c1") == {
         f"{said}its connection type is containers.podman.podman, and the network test requires ssh."
     }
@@ -108,7 +108,7 @@ def test_hosts_with_other_connections_and_variables_that_are_wrong(
     }
     # In Ansible's own words, which differ by version: 2.18 names the option, 2.19 what is undefined.
     assert re.search("setting: port|'nobody_knows' is undefined", reasons(found, "u1").pop())
-    assert reasons(found, "x1") == {f"{said}node_probe found no Python on it."}
+    assert reasons(found, "x1") == {f"{said}node_probe found no Python on the host."}
     assert found["failed"] is False
 
 
@@ -125,10 +125,9 @@ def test_every_mistake_at_once(probe: Callable[..., dict[str, Any]]) -> None:
 
     assert found["failed"] is True
     assert found["msg"] == (
-        "k8n.cluster.peer_probe: probes has nobody, which is not a host of the inventory; neighbours is 0, it must be "
-        "a "
-        "number above 0; timeout is -2.0, it must be a number above 0; settings.ports[0].port is 0, it must be a "
-        "number from 1 to 65535; thresholds.clock_offset_seconds is -1, it must be a number above 0."
+        "k8n.cluster.peer_probe: probes has nobody, which is not a host of the inventory; neighbours is 0, it must "
+        "be a number above 0; timeout is -2.0, it must be a number above 0; settings.ports[0].port is 0; it must be "
+        "a number from 1 to 65535; thresholds.clock_offset_seconds is -1; it must be a number above 0."
     )
 
 

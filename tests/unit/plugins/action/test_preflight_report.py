@@ -104,7 +104,7 @@ def test_a_variable_that_cannot_be_evaluated_is_named(play: Play, tmp_path: Path
     (tmp_path / "host_vars" / "n2.yml").write_text("k8n_checks: '{{ nowhere }}'\n")
     code, output = play()
     assert code == 2
-    assert "k8n_checks of n2 has no value: " in output and "'nowhere' is undefined" in output
+    assert "Cannot evaluate k8n_checks for n2: " in output and "'nowhere' is undefined" in output
 
 
 def test_a_cluster_directory_gets_its_reports(play: Play, tmp_path: Path) -> None:

@@ -53,9 +53,9 @@ def test_all_mistakes_are_said_at_once() -> None:
         "k8n_checks: there is no check 'sudo_slwo'; did you mean sudo_slow?",
         "k8n_checks: sudo_slow is True; it must be off, warn or block.",
         "k8n_checks: zone_loss is ['warn']; it must be off, warn or block.",
-        "k8n_checks: unreachable cannot be off, because the other checks of a host depend on it; leave such a host "
-        "out with --limit.",
-        "k8n_checks: there is no check '5'; docs/reference.md lists them.",
+        "k8n_checks: unreachable cannot be off, because the other checks of a host depend on it; exclude the host "
+        "with --limit.",
+        "k8n_checks: there is no check '5'; docs/reference.md lists all checks.",
         "k8n_thresholds: there is no threshold 'wait_m'; did you mean wait_ms?",
         "k8n_thresholds: wait_ms is 0; it must be a number above 0, such as 10.",
         "k8n_thresholds: memory_mb is 'much'; it must be a number above 0, such as 1500.",
@@ -107,7 +107,7 @@ def test_an_earlier_name_and_kubesprays_own_are_the_check() -> None:
         "memory_low": "warn"
     }
     assert mistakes({"node_memory": "warn", "memory_low": "block"}) == [
-        "k8n_checks: node_memory and memory_low are one check and have two levels; keep memory_low."
+        "k8n_checks: node_memory and memory_low are the same check but have different levels; keep memory_low."
     ]
 
 

@@ -44,8 +44,7 @@ def test_what_nothing_reads_is_named_with_its_hosts_and_what_was_meant():
         "k8n_betwen: nothing reads this variable; did you mean k8n_between?",
         "k8n_zne: nothing reads this variable; did you mean k8n_zone?",
         "k8n_chekcs: nothing reads this variable; did you mean k8n_checks?",
-        "k8n_thing (of a, b): nothing reads this variable; take it out, or give it a name that does not begin with "
-        "k8n_.",
+        "k8n_thing (of a, b): nothing reads this variable; remove it, or give it a name that does not begin with k8n_.",
     ]
 
 
@@ -54,20 +53,20 @@ def test_what_nothing_reads_is_named_with_its_hosts_and_what_was_meant():
     [
         (
             {"k8n_nodes": "10.0.0.1", "_raw_params": "10.0.0.2 10.0.0.3"},
-            "-e: Ansible ends a value at a space, so '10.0.0.2 10.0.0.3' is ignored. Write it with commas instead of "
-            "spaces, -e k8n_nodes=10.0.0.1,10.0.0.2,10.0.0.3.",
+            "-e: Ansible splits key=value arguments at spaces, so '10.0.0.2 10.0.0.3' is ignored. Pass the value "
+            "with commas instead of spaces, -e k8n_nodes=10.0.0.1,10.0.0.2,10.0.0.3.",
         ),
         (
             {"k8n_etcd": "10.0.0.1,", "_raw_params": "10.0.0.2, 10.0.0.3"},
-            "-e: Ansible ends a value at a space, so '10.0.0.2, 10.0.0.3' is ignored. Write it with commas instead "
-            "of spaces, -e k8n_etcd=10.0.0.1,10.0.0.2,10.0.0.3.",
+            "-e: Ansible splits key=value arguments at spaces, so '10.0.0.2, 10.0.0.3' is ignored. Pass the value "
+            "with commas instead of spaces, -e k8n_etcd=10.0.0.1,10.0.0.2,10.0.0.3.",
         ),
         # A part of the directory's name; of one list or the other.
         *(
             (
                 {"k8n_nodes": "10.0.0.1", **more},
-                f"-e: Ansible ends a value at a space, so {more['_raw_params']!r} is ignored. Write it as JSON, -e "
-                '\'{"NAME": "a value with spaces"}\'.',
+                f"-e: Ansible splits key=value arguments at spaces, so {more['_raw_params']!r} is ignored. Pass the "
+                'value as JSON, -e \'{"NAME": "a value with spaces"}\'.',
             )
             for more in (
                 {"k8n_dir": "my", "_raw_params": "cluster"},
@@ -76,8 +75,8 @@ def test_what_nothing_reads_is_named_with_its_hosts_and_what_was_meant():
         ),
         (
             {"k8n_zone": "a", "_raw_params": "b"},
-            "-e: Ansible ends a value at a space, so 'b' is ignored. Write it as JSON, -e '{\"NAME\": \"a value with "
-            "spaces\"}'.",
+            "-e: Ansible splits key=value arguments at spaces, so 'b' is ignored. Pass the value as JSON, -e "
+            '\'{"NAME": "a value with spaces"}\'.',
         ),
     ],
 )

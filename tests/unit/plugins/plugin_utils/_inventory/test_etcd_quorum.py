@@ -127,13 +127,13 @@ def test_an_even_number_blocks_unless_it_is_explained() -> None:
     problem = problem_of(quorum, best)
     assert (problem["id"], problem["severity"]) == ("even_etcd", "block")
     assert problem["fix"].startswith(
-        "Set `etcd: [a]` in the inventory or, if the even number is intended, accept it: "
-        "allow_even_etcd: true in the inventory, or even_etcd in the list k8n_waivers."
+        "Set `etcd: [a]` in the inventory or, if the even number is intended, accept it with allow_even_etcd: true "
+        "in the inventory, or even_etcd in the list k8n_waivers."
     )
     [of_others] = _quorum_check.check(quorum, best, "Do it", False, [])
     assert isinstance(of_others, dict)
     assert of_others["fix"].startswith(
-        "Do it or, if the even number is intended, accept it: even_etcd in the list k8n_waivers. "
+        "Do it or, if the even number is intended, accept it with even_etcd in the list k8n_waivers. "
     )
     assert _quorum_check.check(quorum, best, line, True, []) == []
 
@@ -142,11 +142,11 @@ def test_an_even_number_blocks_unless_it_is_explained() -> None:
     ("members", "group", "said"),
     [
         (["a", "b"], None, "Set `etcd: [a, b]` in the inventory"),
-        (["a"], "etcd", "Put exactly a into the group etcd of the inventory"),
+        (["a"], "etcd", "List only a in the inventory group etcd"),
         (
             ["a", "b", "c"],
             "kube_control_plane",
-            "Put exactly a, b and c into the group kube_control_plane of the inventory",
+            "List only a, b and c in the inventory group kube_control_plane",
         ),
     ],
 )
@@ -209,7 +209,7 @@ def test_members_that_a_node_added_later_could_move() -> None:
     quorum = Quorum(("a",), {"a": "z"})
     assert problem_of(quorum, pin="etcd: [a]\ncontrol_plane: [a]") == warn(
         "etcd_not_pinned",
-        "A node added later could change which hosts are etcd members or control plane.",
+        "A node added later could change which hosts run etcd or the control plane.",
         "Once the cluster is deployed, set in the inventory: `etcd: [a]` and `control_plane: [a]`.",
     )
 

@@ -101,7 +101,7 @@ def test_unknown_ids_are_named_with_what_was_meant() -> None:
         "k8n_waivers: Kubespray 2.31.0 has no check 'smal'; did you mean small?"
     ]
     assert decide.unknown_ids(gates, [waiver("zzz")], "2.31.0") == [
-        "k8n_waivers: Kubespray 2.31.0 has no check 'zzz'; it has: small, stop_if_old."
+        "k8n_waivers: Kubespray 2.31.0 has no check 'zzz'; its checks are: small, stop_if_old."
     ]
 
 
@@ -112,17 +112,16 @@ def test_unknown_ids_are_named_with_what_was_meant() -> None:
             "no",
             "-e ignore_assert_errors=no is the string 'no', not a boolean. Kubespray tests it with `when: not "
             "ignore_assert_errors`, and any non-empty string is true there: every one of its checks would be off. "
-            "Leave it out; nothing fails on this cluster.",
+            "Remove this option; nothing fails on this cluster.",
         ),
         (
             True,
             "-e ignore_assert_errors=True would switch off every one of Kubespray's checks, not only those that fail "
-            "here. Leave it out; nothing fails on this cluster.",
+            "here. Remove this option; nothing fails on this cluster.",
         ),
         (
             0,
-            "-e ignore_assert_errors=0 would override k8n_waivers. "
-            "Leave it out; nothing fails on this cluster.",
+            "-e ignore_assert_errors=0 would override k8n_waivers. Remove this option; nothing fails on this cluster.",
         ),
     ],
 )
@@ -132,25 +131,25 @@ def test_ignore_assert_errors_as_an_extra_variable(given: object, said: str) -> 
 
 def test_nobody_is_told_that_nothing_fails_where_a_check_is_unknown() -> None:
     assert decide.switch_given(0, decide.decide([PASSING, UNKNOWN], [])).endswith(
-        "Leave it out; no check that can be evaluated before the run fails on this cluster."
+        "Remove this option; no check that can be evaluated before the run fails on this cluster."
     )
 
 
 def test_the_switch_is_answered_with_the_waivers_of_this_cluster() -> None:
     assert decide.switch_given(True, decide.decide([FAILING], [])).endswith(
-        "Leave it out; the waivers for exactly this cluster's failures are shown above."
+        "Remove this option; the waivers for exactly this cluster's failures are shown above."
     )
     waived = decide.decide([FAILING], [waiver("small")])
     assert decide.switch_given(False, waived) == (
-        "-e ignore_assert_errors=False would override k8n_waivers. "
-        "Leave it out; your k8n_waivers already cover every failing check on this cluster."
+        "-e ignore_assert_errors=False would override k8n_waivers. Remove this option; your k8n_waivers already "
+        "cover every failing check on this cluster."
     )
 
 
 def test_it_is_short_when_all_is_well() -> None:
     assert text.audit([PASSING], decide.decide([PASSING], []), "2.31.0", 200) == (
-        "KUBESPRAY'S OWN CHECKS: Kubespray 2.31.0 has 1 that ignore_assert_errors would switch off. "
-        "1 pass, 0 do not apply here, 0 fail.\n"
+        "KUBESPRAY'S OWN CHECKS: Kubespray 2.31.0 has 1 that ignore_assert_errors would switch off. 1 pass, 0 do not "
+        "apply here, 0 fail.\n"
         "\n"
         "Kubespray runs with all of its checks on."
     )
@@ -160,26 +159,25 @@ def test_everything_that_stops_is_shown_with_the_waivers_that_would_accept_it() 
     gates = [FAILING, UNKNOWN]
     assert text.audit(gates, decide.decide(gates, []), "2.31.0", 80) == (
         "KUBESPRAY'S OWN CHECKS: Kubespray 2.31.0 has 2 that ignore_assert_errors would\n"
-        "switch off. 0 pass, 0 do not apply here, 1 fail, 1 cannot be known before the\n"
-        "run (ask_the_cluster).\n"
+        "switch off. 0 pass, 0 do not apply here, 1 fail, 1 cannot be evaluated before\n"
+        "the run (ask_the_cluster).\n"
         "\n"
         "FAILS    small: Stop_if_small\n"
-        "         wanted: memory > 1024\n"
+        "         expected: memory > 1024\n"
         "         on n1, n2: memory is 512\n"
         "         It matters. fix: Fix it.\n"
         "         roles/x/tasks/main.yml:7\n"
         "\n"
         "UNKNOWN  ask_the_cluster: Ask_the_cluster\n"
-        "         cannot be known before the run: it runs shell\n"
+        "         cannot be evaluated before the run: it runs shell\n"
         "         on n1\n"
         "         roles/x/tasks/main.yml:7\n"
         "\n"
-        "Kubespray does not start: 1 of its checks would stop it and 1 cannot be known\n"
-        "before the run, and no waiver names them. Correct them as described above, or\n"
-        "waive them by name in k8n_waivers.\n"
+        "Kubespray does not start: 1 of its checks would stop it and 1 cannot be\n"
+        "evaluated before the run, and no waiver covers them. Correct them as described\n"
+        "above, or waive them by name in k8n_waivers.\n"
         "\n"
-        "  To accept exactly this, for this run only:  -e "
-        '\'{"k8n_waivers": ["small", "ask_the_cluster"]}\''
+        '  To waive these checks for this run only:  -e \'{"k8n_waivers": ["small", "ask_the_cluster"]}\''
     )
 
 
@@ -188,11 +186,11 @@ def test_no_waiver_is_offered_for_what_nobody_has_looked_at() -> None:
     gates = [FAILING, {**UNKNOWN, "unknown": unseen}]
     decision = decide.decide(gates, [])
     assert " ".join(text.audit(gates, decision, "2.31.0", 80).split()).endswith(
-        "Kubespray does not start: 1 of its checks would stop it and 1 cannot be known before the run, and no waiver "
-        "names them. First fix fact gathering on n2, n3; see the failed task above."
+        "Kubespray does not start: 1 of its checks would stop it and 1 cannot be evaluated before the run, and no "
+        "waiver covers them. First fix fact gathering on n2, n3; see the failed task above."
     )
     assert decide.switch_given(True, decision).endswith(
-        "Leave it out; first fix the failures in the report above."
+        "Remove this option; first fix the failures in the report above."
     )
 
 
@@ -202,8 +200,8 @@ def test_what_is_accepted_is_shown_with_whose_word_it_is() -> None:
     assert "WAIVED   small: Stop_if_small\n" in shown
     assert "         accepted by k8n_waivers until 2027-01-31: only a test\n" in shown
     assert " ".join(shown.split()).endswith(
-        "Kubespray runs with ignore_assert_errors: true, which switches off all of its checks; "
-        "those above are the only ones that it would have stopped at."
+        "Kubespray runs with ignore_assert_errors: true, which switches off all of its checks; only the checks "
+        "listed above would have failed."
     )
 
 
@@ -232,8 +230,8 @@ def test_what_no_waiver_helps_against_blocks_and_is_not_offered(failing: dict[st
     assert not decision.ignore_assert_errors
     shown = " ".join(text.audit([failing], decide.decide([failing], []), "2.31.0", 80).split())
     assert shown.endswith(
-        "Kubespray does not start: 1 of its checks would stop it, and no waiver names it. Correct it as described "
-        "above; no waiver can accept it."
+        "Kubespray does not start: 1 of its checks would stop it, and no waiver covers it. Correct it as described "
+        "above; you cannot waive it."
     )
 
 
@@ -241,7 +239,7 @@ def test_the_waivers_offered_leave_out_what_they_do_not_help_against() -> None:
     gates = [FAILING, FIXED]
     shown = text.audit(gates, decide.decide(gates, []), "2.31.0", 200)
     assert shown.endswith("""this run only:  -e '{"k8n_waivers": ["small"]}'""")
-    assert "waive them by name in k8n_waivers, except options, which no waiver can accept." in shown
+    assert "waive them by name in k8n_waivers, except options, which cannot be waived." in shown
     assert (
         "1 that ignore_assert_errors would switch off. 0 pass, 0 do not apply here, 1 fail. Of the 1 that cannot"
         in shown
@@ -253,8 +251,8 @@ def test_an_unknown_one_that_nothing_switches_off_needs_no_waiver() -> None:
     assert decide.decide([FAILING, later], [waiver("small")]).ignore_assert_errors
     shown = text.audit([PASSING, later], decide.decide([PASSING, later], []), "2.31.0", 300)
     assert (
-        "Of the 1 that cannot be disabled, 0 pass, 0 do not apply here, 0 fail, 1 cannot be known before the run.\n"
-        in shown
+        "Of the 1 that cannot be disabled, 0 pass, 0 do not apply here, 0 fail, 1 cannot be evaluated before the "
+        "run.\n" in shown
     )
 
 
@@ -303,18 +301,21 @@ def test_a_fault_of_two_assertions_is_one_entry() -> None:
     assert text.audit(SMALL, decision, "2.31.0", 200) == (
         "KUBESPRAY'S OWN CHECKS: Kubespray 2.31.0 has 2 that ignore_assert_errors would switch off. 0 pass, 0 do not "
         "apply here, 2 fail.\n"
-        "\nFAILS    memory_low: Stop_if_memory_is_too_small_for_nodes; "
+        "\n"
+        "FAILS    memory_low: Stop_if_memory_is_too_small_for_nodes; "
         "Stop_if_memory_is_too_small_for_control_plane_nodes\n"
-        "         wanted: memory >= 1024\n"
+        "         expected: memory >= 1024\n"
         "         on n1: memory is 900\n"
-        "         wanted: memory >= 1500\n"
+        "         expected: memory >= 1500\n"
         "         on n1: memory is 900\n"
         "         It matters. fix: Fix it.\n"
         "         roles/x/tasks/main.yml:7\n"
         "         roles/x/tasks/main.yml:7\n"
-        "\nKubespray does not start: 1 of its checks would stop it, and no waiver names it. Correct it as described "
+        "\n"
+        "Kubespray does not start: 1 of its checks would stop it, and no waiver covers it. Correct it as described "
         "above, or waive it by name in k8n_waivers.\n"
-        '\n  To accept exactly this, for this run only:  -e \'{"k8n_waivers": ["memory_low"]}\''
+        "\n"
+        '  To waive these checks for this run only:  -e \'{"k8n_waivers": ["memory_low"]}\''
     )
 
 
@@ -325,20 +326,20 @@ def test_what_preflight_has_shown_of_a_host_is_not_shown_again() -> None:
     shown = text.audit([SMALL[0], other], decision, "2.31.0", 200, told=told)
     assert (
         "WAIVED   memory_low: Stop_if_memory_is_too_small_for_nodes; Stop_if_memory_is_too_small_for_nodes\n"
-        "         on n1: as preflight has shown above\n"
-        "         wanted: memory >= 1024\n"
+        "         on n1: see the preflight finding above\n"
+        "         expected: memory >= 1024\n"
         "         on n2: memory is 900\n"
         "         It matters. fix: Fix it.\n"
     ) in shown
     shown = text.audit([SMALL[0]], decide.decide(SMALL[:1], []), "2.31.0", 200, told=told)
-    assert "shown above\n         roles/x/tasks/main.yml:7\n\nKubespray does not start" in shown
+    assert "finding above\n         roles/x/tasks/main.yml:7\n\nKubespray does not start" in shown
 
 
 def test_what_is_made_once_preflight_has_shown_of_any_place() -> None:
     once = {**SMALL[0], "once": True}
     decision = decide.decide([once], [])
     told = frozenset({("(controller)", "memory_low")})
-    assert "on the cluster as a whole: as preflight has shown above" in text.audit(
+    assert "on the cluster as a whole: see the preflight finding above" in text.audit(
         [once], decision, "2.31.0", 200, told=told
     )
 
@@ -372,5 +373,5 @@ def test_a_check_that_kubespray_does_not_make_may_be_waived_for_preflight() -> N
         "k8n_waivers: Kubespray 2.31.0 has no check 'swp_on'; did you mean swap_on?"
     ]
     assert decide.unknown_ids([FAILING], [waiver("string_booleans")], "2.31.0") == [
-        "k8n_waivers: Kubespray 2.31.0 has no check 'string_booleans'; it has: small."
+        "k8n_waivers: Kubespray 2.31.0 has no check 'string_booleans'; its checks are: small."
     ]

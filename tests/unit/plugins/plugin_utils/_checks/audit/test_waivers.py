@@ -66,14 +66,14 @@ def test_whose_word_it_is() -> None:
         (
             "true",
             [
-                "k8n_waivers: this is a boolean (True); expected a list of ids, or of mappings with check, "
-                "reason and until."
+                "k8n_waivers: found a boolean (True); expected a list of ids, or of mappings with check, reason and "
+                "until."
             ],
         ),
         (
             "{check: even_etcd}",
             [
-                "k8n_waivers: this is a mapping ({'check': 'even_etcd'}); expected a list of ids, or of mappings with "
+                "k8n_waivers: found a mapping ({'check': 'even_etcd'}); expected a list of ids, or of mappings with "
                 "check, reason and until."
             ],
         ),
@@ -84,10 +84,10 @@ def test_whose_word_it_is() -> None:
         (
             "[7, ' ', null]",
             [
-                "k8n_waivers[0]: this is a number (7); expected the id of a check, such as even_etcd, or a mapping with "
-                "check, reason and until.",
+                "k8n_waivers[0]: found a number (7); expected the id of a check, such as even_etcd, or a mapping "
+                "with check, reason and until.",
                 "k8n_waivers[1]: the id is empty; expected the id of a check, such as even_etcd.",
-                "k8n_waivers[2]: this is nothing; expected the id of a check, such as even_etcd, or a mapping with "
+                "k8n_waivers[2]: found nothing; expected the id of a check, such as even_etcd, or a mapping with "
                 "check, reason and until.",
             ],
         ),
@@ -96,7 +96,7 @@ def test_whose_word_it_is() -> None:
             [
                 "k8n_waivers[0]: check is missing; expected the id of a check, such as even_etcd.",
                 "k8n_waivers[1].check: the id is empty; expected the id of a check, such as even_etcd.",
-                "k8n_waivers[2].check: this is a list (['even_etcd']); expected the id of a check, such as even_etcd.",
+                "k8n_waivers[2].check: found a list (['even_etcd']); expected the id of a check, such as even_etcd.",
             ],
         ),
         (
@@ -110,16 +110,16 @@ def test_whose_word_it_is() -> None:
         (
             "[a, {check: even_etcd, reason: 5, until: soon}]",
             [
-                "k8n_waivers[1].reason: this is a number (5); expected a string.",
-                "k8n_waivers[1].until: this is a string ('soon'); expected a date such as 2026-12-31.",
+                "k8n_waivers[1].reason: found a number (5); expected a string.",
+                "k8n_waivers[1].until: found a string ('soon'); expected a date such as 2026-12-31.",
             ],
         ),
         (
             "[{check: even_etcd, until: '2026-02-30'}, {check: b, until: 20261231}, {check: c, until: '20261231'}]",
             [
-                "k8n_waivers[0].until: this is a string ('2026-02-30'); expected a date such as 2026-12-31.",
-                "k8n_waivers[1].until: this is a number (20261231); expected a date such as 2026-12-31.",
-                "k8n_waivers[2].until: this is a string ('20261231'); expected a date such as 2026-12-31.",
+                "k8n_waivers[0].until: found a string ('2026-02-30'); expected a date such as 2026-12-31.",
+                "k8n_waivers[1].until: found a number (20261231); expected a date such as 2026-12-31.",
+                "k8n_waivers[2].until: found a string ('20261231'); expected a date such as 2026-12-31.",
             ],
         ),
         (
@@ -139,8 +139,8 @@ def test_the_same_check_twice() -> None:
     assert parse("[even_etcd, memory, {check: even_etcd, until: 2026-12-31}, memory]") == (
         [waiver("even_etcd"), waiver("memory")],
         [
-            "k8n_waivers[2]: even_etcd is waived at k8n_waivers[0] already; keep one of the two.",
-            "k8n_waivers[3]: memory is waived at k8n_waivers[1] already; keep one of the two.",
+            "k8n_waivers[2]: even_etcd is already waived at k8n_waivers[0]; keep one of the two.",
+            "k8n_waivers[3]: memory is already waived at k8n_waivers[1]; keep one of the two.",
         ],
     )
 

@@ -47,29 +47,29 @@ def test_hosts_with_all_of_their_own_are_no_copies() -> None:
     [
         (
             "hostname", "debian", "hostname_duplicate", "warn",
-            "2 hosts have the hostname debian: n1, n2. Each should have its own: logs and the hosts' own reports "
-            "cannot be told apart.",
+            "2 hosts have the hostname debian: n1, n2. Each should have its own: their logs and reports cannot be "
+            "told apart.",
         ),
         (
             "machine_id", "abc", "machine_id_duplicate", "block",
-            "2 hosts have the machine-id abc: n1, n2. Each should have its own: systemd makes the MAC addresses of "
-            "tunnels (flannel.1, vxlan.calico) from it and DHCP may lease all of them one address, so that pods on "
-            "different hosts do not reach each other.",
+            "2 hosts have the machine-id abc: n1, n2. Each should have its own: systemd derives tunnel MAC addresses "
+            "(flannel.1, vxlan.calico) from the machine-id, and DHCP may lease the same address to these hosts, so "
+            "pods on different hosts cannot reach each other.",
         ),
         (
             "product_uuid", "AB-CD", "product_uuid_duplicate", "warn",
-            "2 hosts have the product UUID ab-cd: n1, n2. Each should have its own: kubeadm requires a unique one on "
-            "every node.",
+            "2 hosts have the product UUID ab-cd: n1, n2. Each should have its own: kubeadm requires a unique UUID "
+            "on every node.",
         ),
         (
             "macs", ["52:54:00:ff:ff:01", "52:54:00:ff:ff:02"], "mac_duplicate", "warn",
-            "2 hosts have the MAC addresses 52:54:00:ff:ff:01, 52:54:00:ff:ff:02: n1, n2. Each should have its own: in "
-            "one network, packets for one of them reach the other.",
+            "2 hosts have the MAC addresses 52:54:00:ff:ff:01, 52:54:00:ff:ff:02: n1, n2. Each should have its own: "
+            "on a shared network, packets can reach the wrong host.",
         ),
         (
             "host_keys", ["SHA256:x"], "host_key_duplicate", "warn",
-            "2 hosts have the SSH host key SHA256:x: n1, n2. Each should have its own: whoever controls one of them "
-            "can pose as the others.",
+            "2 hosts have the SSH host key SHA256:x: n1, n2. Each should have its own: anyone who controls one of "
+            "these hosts can impersonate the others.",
         ),
     ],
 )  # fmt: skip
@@ -141,7 +141,7 @@ def test_containers_of_one_machine_share_its_uuid_and_that_is_no_problem() -> No
 @pytest.mark.parametrize("uuid", ["03000200-0400-0500-0006-000700080009", "Not Settable", None])
 def test_what_firmware_has_for_a_uuid_is_not_one(uuid: str | None) -> None:
     found = judged({f"n{number}": identity(number, product_uuid=uuid) for number in (1, 2)})
-    reason = "The host did not report the product UUID: it has none of its own, or only root may read it."
+    reason = "The host did not report the product UUID: it is not set, or is readable only by root."
     assert found["n1"] == [Unknown("product_uuid_duplicate", reason)]
 
 
@@ -156,14 +156,14 @@ def test_an_address_that_hosts_share_on_purpose_is_no_problem(mac: str) -> None:
 def test_nothing_known_of_a_host_is_no_pass() -> None:
     found = judged({"n1": None, "n2": identity(2), "n3": {}})
     assert found["n1"] == [
-        Unknown(check.id, "Nothing is known of the host's identity.") for check in clones.CHECKS
+        Unknown(check.id, "The host did not report its identifiers.") for check in clones.CHECKS
     ]
     assert found["n2"] == []
     assert Unknown("machine_id_duplicate", "The host did not report the machine-id.") in found["n3"]
 
 
 def test_one_host_has_none_to_be_compared_with() -> None:
-    reason = "There is no other host to compare it with."
+    reason = "There is no other host to compare with."
     assert judged({"n1": identity(1)}) == {
         "n1": [Skipped(check.id, reason) for check in clones.CHECKS]
     }

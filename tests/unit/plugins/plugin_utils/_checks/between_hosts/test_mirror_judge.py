@@ -92,25 +92,25 @@ def test_what_is_said() -> None:
             {"name": "r/own:1", "status": 401, "error": None},
         ],
     }
-    login = "it requires credentials, which preflight does not have"
+    login = "the server requires credentials, which preflight does not have"
     assert judge(found) == [
-        Unknown("mirror_file_wrong", f"n1 did not get {FILES}/b, {FILES}/c: status 404."),
-        Unknown("mirror_file_wrong", f"n1 did not get {FILES}/d: {login}."),
+        Unknown("mirror_file_wrong", f"n1 could not download {FILES}/b, {FILES}/c: status 404."),
+        Unknown("mirror_file_wrong", f"n1 could not download {FILES}/d: {login}."),
         block(
             "mirror_file_wrong",
-            f"{FILES}/a is not the file that Kubespray expects, as n1 sees it: 9 bytes with sha256:3.",
+            f"{FILES}/a is not the file that Kubespray expects (checked from n1): 9 bytes with sha256:3.",
             BUNDLE,
         ),
         block(
             "mirror_file_wrong",
-            f"{FILES}/e is not the file that Kubespray expects, as n1 sees it: status 403.",
+            f"{FILES}/e is not the file that Kubespray expects (checked from n1): status 403.",
             BUNDLE,
         ),
-        Unknown("mirror_image_missing", "n1 did not get r/dns:1: Connection refused."),
-        Unknown("mirror_image_missing", f"n1 did not get r/own:1: {login}."),
+        Unknown("mirror_image_missing", "n1 could not download r/dns:1: Connection refused."),
+        Unknown("mirror_image_missing", f"n1 could not download r/own:1: {login}."),
         block(
             "mirror_image_missing",
-            "The image r/pause:3 is missing or invalid, as n1 sees it: status 404.",
+            "The image r/pause:3 is missing or invalid (checked from n1): status 404.",
             BUNDLE,
         ),
     ]
@@ -118,7 +118,7 @@ def test_what_is_said() -> None:
 
 def test_a_missing_file_that_no_host_looks_for() -> None:
     found = {"files": [{"name": f"{FILES}/b", "status": 404, "error": None}], "images": []}
-    said = f"{FILES}/b is not the file that Kubespray expects, as n1 sees it: status 404."
+    said = f"{FILES}/b is not the file that Kubespray expects (checked from n1): status 404."
     assert judge(found, elsewhere=True) == [block("mirror_file_wrong", said, BUNDLE)]
 
 

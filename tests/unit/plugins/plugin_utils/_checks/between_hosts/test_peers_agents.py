@@ -80,19 +80,19 @@ def test_a_host_that_greets_and_complains_first():
     ("command", "text"),
     [
         ("echo hello; echo 'sh: python3: not found.' >&2; exit 127",
-         "its agent did not start: sh: python3: not found"),
-        ("exit 255", "its agent did not start: nothing that can be shown"),
-        ("yes 'garbage'", "its agent did not start: garbage"),
-        ("head -c 3000000 /dev/zero", "it answered with a line that is too long"),
+         "the network test agent did not start: sh: python3: not found"),
+        ("exit 255", "the network test agent did not start: no printable output"),
+        ("yes 'garbage'", "the network test agent did not start: garbage"),
+        ("head -c 3000000 /dev/zero", "the host returned a line that is too long"),
         ("cat >/dev/null & echo '{\"k8n-token\": '",
-         "it returned an unexpected response: {\"k8n-token\":"),
+         "the host returned an unexpected response: {\"k8n-token\":"),
         ("cat >/dev/null & echo '\"k8n-token\"'",
-         "it returned an unexpected response: \"k8n-token\""),
+         "the host returned an unexpected response: \"k8n-token\""),
         ("cat >/dev/null & echo '[\"k8n-token\"]'",
-         r"it returned an unexpected response: \[\"k8n-token\"\]"),
-        ("cat >/dev/null & echo '\"k8n-token\" {'", "it returned an unexpected response: {"),
+         r"the host returned an unexpected response: \[\"k8n-token\"\]"),
+        ("cat >/dev/null & echo '\"k8n-token\" {'", "the host returned an unexpected response: {"),
         ("cat >/dev/null & printf '\"k8n-token\" \\377\\0{}x\\n'",
-         "it returned an unexpected response: {}x"),
+         "the host returned an unexpected response: {}x"),
     ],
 )  # fmt: skip
 def test_a_host_without_an_agent(command, text):
@@ -107,7 +107,7 @@ def test_a_host_without_an_agent(command, text):
 def test_a_host_whose_agent_never_starts():
     started = time.monotonic()
 
-    with pytest.raises(AgentError, match=r"^its agent did not start within 1 s$"):
+    with pytest.raises(AgentError, match=r"^the network test agent did not start within 1 s$"):
         talk("exec sleep 60", timeout=1.0)
 
     assert time.monotonic() - started < 30
@@ -120,13 +120,13 @@ GREETS = "cat >/dev/null & echo '{\"k8n-token\": true}'; "
 @pytest.mark.parametrize(
     ("does", "text"),
     [
-        ("exit", "the connection to it broke"),
-        ("kill -9 $$", "the connection to it broke"),
+        ("exit", "the connection to the host was lost"),
+        ("kill -9 $$", "the connection to the host was lost"),
         ("echo 'Connection to n1 closed.'",
-         "it returned an unexpected response: Connection to n1 closed"),
-        ("echo '[1]'", r"it returned an unexpected response: \[1\]"),
-        ("echo '{\"error\": \"ValueError\"}'", "its agent failed: ValueError"),
-        ("head -c 3000000 /dev/zero", "it answered with a line that is too long"),
+         "the host returned an unexpected response: Connection to n1 closed"),
+        ("echo '[1]'", r"the host returned an unexpected response: \[1\]"),
+        ("echo '{\"error\": \"ValueError\"}'", "the network test agent failed: ValueError"),
+        ("head -c 3000000 /dev/zero", "the host returned a line that is too long"),
     ],
 )  # fmt: skip
 def test_an_agent_that_breaks(does, text):
@@ -143,14 +143,14 @@ def test_an_agent_that_greets_and_is_silent():
     started = time.monotonic()
 
     # Time enough to greet, on a busy machine too.
-    with pytest.raises(AgentError, match=r"^its agent did not answer within 5 s$"):
+    with pytest.raises(AgentError, match=r"^the network test agent did not answer within 5 s$"):
         talk(f"{GREETS} exec sleep 60", {"do": "time"}, timeout=5.0)
 
     assert time.monotonic() - started < 30
 
 
 def test_no_ssh():
-    with pytest.raises(AgentError, match=r"^ssh does not start: No such file or directory$"):
+    with pytest.raises(AgentError, match=r"^cannot start ssh: No such file or directory$"):
         Agent((b"/nowhere/ssh",))
 
 
@@ -160,7 +160,7 @@ def test_no_more_open_files(monkeypatch):
 
     monkeypatch.setattr(socket, "socketpair", refuse)
 
-    with pytest.raises(AgentError, match=r"^ssh does not start: Too many open files$"):
+    with pytest.raises(AgentError, match=r"^cannot start ssh: Too many open files$"):
         Agent((b"/bin/true",))
 
 

@@ -10,7 +10,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.between_hosts.
     AgentError,
 )
 
-STRANGE = "it returned an unexpected response"
+STRANGE = "the host returned an unexpected response"
 
 
 def test_a_line_is_an_object():
@@ -20,11 +20,11 @@ def test_a_line_is_an_object():
 @pytest.mark.parametrize(
     ("line", "text"),
     [
-        (b"", f"{STRANGE}: nothing that can be shown"),
+        (b"", f"{STRANGE}: no printable output"),
         (b"[1]\n", f"{STRANGE}: [1]"),
         (b"\x1b[31mno\x00 JSON\xff.\n", f"{STRANGE}: [31mno JSON�"),
         (b"[" * 100_000, f"{STRANGE}: {'[' * 200}"),
-        (b'{"error": "OSError: \\u001b[2J"}', "its agent failed: OSError: [2J"),
+        (b'{"error": "OSError: \\u001b[2J"}', "the network test agent failed: OSError: [2J"),
     ],
 )
 def test_a_line_that_is_none(line, text):

@@ -64,7 +64,7 @@ def test_one_that_is_off():
     problem = only(clock.judge("n3", found, LIMITS))
     assert (problem["id"], problem["severity"]) == ("clock_offset", "warn")
     assert problem["message"] == (
-        "The clock is 1.700 s behind the median of all hosts, give or take 0.001 s (wanted: at most 0.5 s)."
+        "The clock is 1.700 s behind the median of all hosts, give or take 0.001 s (expected: at most 0.5 s)."
     )
     assert "timedatectl set-ntp true" in problem["fix"]
 
@@ -95,7 +95,7 @@ def test_a_round_trip_that_hides_everything():
     assert list(clock.judge("n3", found, LIMITS)) == [
         Unknown(
             "clock_offset",
-            "The clock was read with an uncertainty of 0.800 s, more than the 0.5 s wanted.",
+            "The clock was read with an uncertainty of 0.800 s, which exceeds the allowed offset of 0.5 s.",
         )
     ]
 
@@ -109,7 +109,7 @@ def test_another_threshold():
 
 def test_a_host_alone():
     assert list(clock.judge("n1", clocks(5.0), LIMITS)) == [
-        Skipped("clock_offset", "There is no other host whose clock was read.")
+        Skipped("clock_offset", "No other host reported its time for comparison.")
     ]
 
 

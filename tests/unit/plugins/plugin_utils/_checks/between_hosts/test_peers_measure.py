@@ -134,12 +134,12 @@ def test_a_service_that_is_there_is_tried_and_left_alone():
 @pytest.mark.slow
 def test_one_host_of_each_kind_of_trouble_costs_only_its_own_time():
     trouble = {
-        11: ("exec sleep 60", "its agent did not start within 8 s"),
+        11: ("exec sleep 60", "the network test agent did not start within 8 s"),
         12: ("echo 'n12: Permission denied (publickey).' >&2; exit 255",
-             "its agent did not start: n12: Permission denied (publickey)"),
-        13: ("yes", "its agent did not start: y"),
+             "the network test agent did not start: n12: Permission denied (publickey)"),
+        13: ("yes", "the network test agent did not start: y"),
         14: (REAL.replace("sys.stdin.buffer;", "sys.stdin.buffer;sys.exit(3);"),
-             "its agent did not start: nothing that can be shown"),
+             "the network test agent did not start: no printable output"),
     }  # fmt: skip
     well = [peer(1, "kube_control_plane", "etcd"), peer(2, "kube_node"), peer(3, "kube_node")]
     ill = [peer(number, "kube_node", command=each[0]) for number, each in trouble.items()]
@@ -203,7 +203,7 @@ def test_a_host_that_dies_in_the_middle(tmp_path):
 
     found, seconds = run(peer(1, "etcd"), peer(2, "etcd"), peer(3, "kube_node", command=dying))
 
-    assert found.lost == {"n3": "the connection to it broke"}
+    assert found.lost == {"n3": "the connection to the host was lost"}
     assert set(found.results["n1", "n2"].values()) == {"open"}
     assert ("n3", "n1") not in found.results
     assert ("n1", "n3") in found.results
@@ -220,7 +220,7 @@ def test_an_agent_that_is_slow_at_every_answer_takes_no_longer_than_one_that_giv
 
     found, seconds = run(peer(1, "etcd"), peer(2, "etcd", command=slow), timeout=8.0)
 
-    assert found.lost == {"n2": "its agent did not start within 8 s"}
+    assert found.lost == {"n2": "the network test agent did not start within 8 s"}
     assert seconds < 30
 
 

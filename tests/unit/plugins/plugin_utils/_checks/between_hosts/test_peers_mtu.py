@@ -39,10 +39,10 @@ def test_a_path_that_does_not():
     assert problem == {
         "id": "mtu_path",
         "severity": "warn",
-        "message": "Packets of 1500 bytes from this host do not arrive at c, d, those of 1420 do (wanted: 1500 "
-        "bytes, the MTU of the interface).",
-        "fix": "Set calico_mtu: 1370 for all hosts, or let the network between the hosts carry 1500 bytes, on all "
-        "interfaces, switches and tunnels.",
+        "message": "Packets of 1500 bytes from this host do not reach c, d, but packets of 1420 bytes do (expected: "
+        "1500 bytes, the MTU of the interface).",
+        "fix": "Set calico_mtu: 1370 for all hosts, or raise the MTU to 1500 on all interfaces, switches and tunnels "
+        "between the hosts.",
     }
 
 
@@ -59,8 +59,8 @@ def test_a_host_that_nobodys_large_packets_reach_is_the_one_to_fix():
     assert found["a"] == found["b"] == []
     (problem,) = found["c"]
     assert problem["message"] == (
-        "Packets of 1500 bytes do not arrive at this host from a, b, those of 1400 do (wanted: 1500 bytes, the MTU "
-        "of the interface)."
+        "Packets of 1500 bytes do not reach this host from a, b, but packets of 1400 bytes do (expected: 1500 bytes, "
+        "the MTU of the interface)."
     )
 
 
@@ -99,9 +99,7 @@ def test_pods_that_need_more_than_the_interface_has():
 
     (problem,) = judge(settings, b=Mtu(1500, 1500))
 
-    assert (
-        "(wanted: 1550 bytes, the 1500 of the pods' network and 50 for vxlan)" in problem["message"]
-    )
+    assert "(expected: 1550 bytes, the pod MTU of 1500 plus 50 for vxlan)" in problem["message"]
     assert problem["fix"].startswith("Set calico_mtu: 1450 for all hosts")
 
 
@@ -124,4 +122,4 @@ def test_a_target_that_is_silent_says_nothing_of_the_path():
 
 
 def test_nobody_to_send_to():
-    assert judge(VXLAN) == [Skipped("mtu_path", "No other host was there to send packets to.")]
+    assert judge(VXLAN) == [Skipped("mtu_path", "No other host was available for the MTU test.")]

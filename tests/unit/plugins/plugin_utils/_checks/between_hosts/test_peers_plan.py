@@ -57,19 +57,19 @@ def test_every_mistake_at_once():
         )
 
     assert list(caught.value.mistakes) == [
-        "settings.ports[0] is '2380', it must be a dictionary",
-        "settings.ports[1].port is '2380', it must be a number from 1 to 65535",
-        "settings.ports[1].protocol is 'sctp', it must be tcp or udp",
-        "settings.ports[2].port is 65536, it must be a number from 1 to 65535",
-        "settings.ports[2].from is 3, it must be the name of a group",
-        "settings.ports[3].port is True, it must be a number from 1 to 65535",
-        "settings.ports[3].on is nothing, it must be the name of a group",
+        "settings.ports[0] is '2380'; it must be a dictionary",
+        "settings.ports[1].port is '2380'; it must be a number from 1 to 65535",
+        "settings.ports[1].protocol is 'sctp'; it must be tcp or udp",
+        "settings.ports[2].port is 65536; it must be a number from 1 to 65535",
+        "settings.ports[2].from is 3; it must be the name of a group",
+        "settings.ports[3].port is True; it must be a number from 1 to 65535",
+        "settings.ports[3].on is nothing; it must be the name of a group",
     ]
 
 
 def test_ports_that_are_no_list():
     with pytest.raises(
-        plan.PlanError, match=r"settings\.ports is '2380', it must be a list of ports"
+        plan.PlanError, match=r"settings\.ports is '2380'; it must be a list of ports"
     ):
         plan.read_ports({"ports": "2380"})
 

@@ -66,8 +66,8 @@ def test_one_port_from_one_host():
         {
             "id": "port_blocked",
             "severity": "block",
-            "message": "TCP 2380 (etcd peers) of this host (10.1.1.1) cannot be reached from b: no answer, as when a "
-            "firewall drops the packets (wanted: open).",
+            "message": "TCP 2380 (etcd peers) on this host (10.1.1.1) cannot be reached from b: no response, "
+            "possibly because a firewall drops the packets.",
             # No chain of the host is known that drops it: no command, since that chain need not exist.
             "fix": "Allow 2380/tcp from 10.1.2.1 to 10.1.1.1 in security groups, in routers and firewalls on the "
             "path, and in the firewall of a.",
@@ -93,8 +93,8 @@ def test_what_nobody_reaches_is_said_once():
     (problem,) = problems("a", found)
 
     assert problem["message"].startswith(
-        "TCP 2380 (etcd peers), TCP 2379 (etcd clients), TCP 10250 (kubelet), UDP 4789 (VXLAN) of this host (10.1.1.1) "
-        "cannot be reached from b, c, d and 1 more: no answer"
+        "TCP 2380 (etcd peers), TCP 2379 (etcd clients), TCP 10250 (kubelet), UDP 4789 (VXLAN) on this host "
+        "(10.1.1.1) cannot be reached from b, c, d and 1 more: no response"
     )
     assert lines(problem) == [
         "firewall-cmd --permanent --add-port=2379/tcp --add-port=2380/tcp --add-port=10250/tcp",
@@ -111,16 +111,16 @@ def test_different_results_are_different_findings():
     said = [problem["message"].partition("from b: ")[2] for problem in problems("a", found)]
 
     assert said == [
-        "refused, as when a firewall rejects it (wanted: open).",
-        "no route, as reported by a firewall or router (wanted: open).",
-        "something other than this host answers, such as a proxy or a host with the same address (wanted: open).",
+        "connection refused, possibly by a firewall.",
+        "no route, as reported by a firewall or router.",
+        "something other than this host answers, such as a proxy or a host with the same address.",
     ]
 
 
 def test_an_error_without_words():
     (problem,) = problems("a", measured({"b>a": {ETCD: "ENOBUFS", VXLAN: "open"}}))
 
-    assert "from b: the error ENOBUFS (wanted: open)." in problem["message"]
+    assert "from b: the error ENOBUFS." in problem["message"]
 
 
 def test_ufw():
@@ -187,7 +187,7 @@ def test_many_ports_are_not_all_named():
 
     (problem,) = problems("a", found)
 
-    assert "TCP 1008 (x) and 12 more of this host" in problem["message"]
+    assert "TCP 1008 (x) and 12 more on this host" in problem["message"]
 
 
 def test_a_host_that_reaches_nobody_is_the_one_to_fix():
@@ -201,10 +201,10 @@ def test_a_host_that_reaches_nobody_is_the_one_to_fix():
     assert problems("b", found) == problems("c", found) == []
     (problem,) = problems("a", found)
     assert problem["message"] == (
-        "This host (10.1.1.1) reaches no port of b, c, which others reach: no answer, as when a firewall drops the "
-        "packets; no route, as reported by a firewall or router (wanted: open)."
+        "This host (10.1.1.1) cannot reach any port on b, c, although other hosts can: no response, possibly because "
+        "a firewall drops the packets; no route, as reported by a firewall or router."
     )
-    assert problem["fix"].startswith("Fix the routes of a and let its firewall")
+    assert problem["fix"].startswith("Fix the routes of a and allow its connections")
 
 
 def test_a_network_that_is_split_is_nobodys_own_fault():
@@ -221,8 +221,8 @@ def test_what_could_not_be_tried():
     assert list(judge("a", found)) == [
         Unknown(
             "port_blocked",
-            "TCP 2380 (etcd peers) could not be tried: only root may listen there, and the SSH user has no "
-            "passwordless sudo.",
+            "TCP 2380 (etcd peers) could not be tested: listening on a privileged port requires root, and the SSH "
+            "user has no passwordless sudo.",
         ),
         Unknown(
             "port_blocked",
@@ -230,14 +230,14 @@ def test_what_could_not_be_tried():
         ),
         Skipped(
             "port_blocked",
-            "UDP 4789 (VXLAN) is in use on this host, and nothing answers a test of UDP.",
+            "UDP 4789 (VXLAN) is in use on this host, so it cannot be tested over UDP.",
         ),
     ]
 
 
 def test_nobody_tried():
     assert list(judge("a", measured({}))) == [
-        Unknown("port_blocked", "No other host could try the ports of this one.")
+        Unknown("port_blocked", "No other host could test this host's ports.")
     ]
 
 

@@ -45,7 +45,7 @@ def measured(lost=None):
                 found.results[source, target] = {ETCD: "open"}
                 found.round_trips[source, target] = (0.001, 0.002, 0.003)
                 found.mtus[source, target] = Mtu(1500, 1500)
-    found.lost = dict.fromkeys(lost, "the connection to it broke")
+    found.lost = dict.fromkeys(lost, "the connection to the host was lost")
     return found
 
 
@@ -92,10 +92,10 @@ def test_a_host_without_an_agent_passes_nothing():
     found = judged(measured({"c": "before"}), {"d": "its connection type is local"})
 
     for name, reason in (
-        ("c", "the connection to it broke"),
+        ("c", "the connection to the host was lost"),
         ("d", "its connection type is local"),
     ):
-        said = f"Nothing was measured between this host and the others: {reason}."
+        said = f"The network between this host and the others was not tested: {reason}."
         assert found["hosts"][name] == {
             "problems": [],
             "passed": [],
@@ -158,7 +158,7 @@ def test_what_blocks_is_said_with_its_host():
     text = report.blocking(judged(found))
 
     assert text.startswith(
-        "b: TCP 2380 (etcd peers) of this host (10.1.1.2) cannot be reached from a: refused"
+        "b: TCP 2380 (etcd peers) on this host (10.1.1.2) cannot be reached from a: connection refused"
     )
     assert " Fix: Allow 2380/tcp from 10.1.1.1 to 10.1.1.2 in" in text
     assert "clock" not in text
@@ -182,5 +182,5 @@ def test_thresholds():
 )
 def test_thresholds_that_are_none(value, shown):
     assert report.thresholds({"clock_offset_seconds": value})[1] == [
-        f"thresholds.clock_offset_seconds is {shown}, it must be a number above 0"
+        f"thresholds.clock_offset_seconds is {shown}; it must be a number above 0"
     ]

@@ -47,9 +47,9 @@ def test_a_heartbeat_that_is_too_short():
     assert problem == {
         "id": "etcd_rtt_high",
         "severity": "warn",
-        "message": "A round trip from the etcd member b to c takes 301 ms, and etcd's heartbeat is 250 ms and its "
-        "election timeout 5000 ms (wanted: a heartbeat of at least one round trip, an election timeout of at least "
-        "10).",
+        "message": "A round trip from the etcd member b to c takes 301 ms, but etcd's heartbeat is 250 ms and its "
+        "election timeout is 5000 ms (expected: a heartbeat of at least one round trip, an election "
+        "timeout of at least 10 round trips).",
         "fix": "Set etcd_heartbeat_interval: 350 and etcd_election_timeout: 5000 for all hosts, for example in "
         "group_vars/all.",
     }
@@ -92,7 +92,8 @@ def test_no_timing_helps():
     (problem,) = judge(MEMBERS, full(5001.0), SETTINGS)
 
     assert problem["fix"] == (
-        "Choose etcd members that are nearer to each other: even the maximum election timeout, 50000 ms, is too short."
+        "Choose etcd members with lower latency between them: even the maximum election timeout, 50000 ms, is too "
+        "short."
     )
 
 
@@ -125,5 +126,5 @@ def test_one_member():
 )
 def test_no_timing_is_known(settings):
     assert judge(MEMBERS, full(1.0), settings) == [
-        Skipped("etcd_rtt_high", "Heartbeat and election timeout of etcd are not known.")
+        Skipped("etcd_rtt_high", "The etcd heartbeat interval and election timeout are unknown.")
     ]

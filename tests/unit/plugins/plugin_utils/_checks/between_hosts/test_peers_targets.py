@@ -82,7 +82,7 @@ def test_addresses(addresses, bind, address, fallback):
     ],
 )
 def test_a_host_without_python(probe):
-    with pytest.raises(targets.NoWayError, match=r"^node_probe found no Python on it$"):
+    with pytest.raises(targets.NoWayError, match=r"^node_probe found no Python on the host$"):
         peer(probe)
 
 

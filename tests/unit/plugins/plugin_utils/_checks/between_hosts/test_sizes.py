@@ -51,8 +51,8 @@ def test_more_nodes_than_the_pod_network_has_room_for_block(
         {
             "id": "pod_network_small",
             "severity": "block",
-            "message": f"The pod network 10.233.64.0/18 (kube_pods_subnet) has room for {room} nodes with a /{prefix} "
-            f"each, and the cluster has {nodes}: Kubespray requires one subnet per node.",
+            "message": f"The pod network 10.233.64.0/18 (kube_pods_subnet) has room for {room} nodes with a "
+            f"/{prefix} each, but the cluster has {nodes}: Kubespray requires one subnet per node.",
             "fix": f"Set kube_pods_subnet to a network of /{least} or larger before the first deployment.",
         }
     ]
@@ -83,9 +83,9 @@ def test_a_service_network_without_room_for_dns_blocks() -> None:
 
 
 def test_without_settings_nothing_is_known_of_the_cluster() -> None:
-    reason = "It is not known which networks Kubespray is going to use."
+    reason = "Cannot determine the pod and service networks."
     unknown = [Unknown(check.id, reason) for check in sizes.CHECKS]
     assert list(sizes.judge(None, 3)) == unknown
     assert cluster(node_prefixes=[None]) == [
-        Unknown("pod_network_small", "It is not known how much of the pod network a node gets.")
+        Unknown("pod_network_small", "Cannot determine the size of each node's pod CIDR.")
     ]

@@ -55,7 +55,7 @@ FREE = "to a network that is unused in your environment, before the first deploy
                 "id": "pod_network_overlap",
                 "severity": "block",
                 "message": "The pod network 10.233.64.0/18 (kube_pods_subnet) contains 10.233.64.5, an address in "
-                "use on n1: no pod reaches that host. The network must not contain a host address.",
+                "use on n1: pods cannot reach that host. The network must not contain a host address.",
                 "fix": f"Set kube_pods_subnet {FREE}",
             },
         ),
@@ -65,7 +65,8 @@ FREE = "to a network that is unused in your environment, before the first deploy
                 "id": "service_network_overlap",
                 "severity": "block",
                 "message": "The service network 10.233.0.0/18 (kube_service_addresses) overlaps with 10.233.7.0/24, "
-                "to which there is a route on n1: packets for services go there. The network must be unused.",
+                "which has a route on n1: packets for services would follow that route. The network must "
+                "be unused.",
                 "fix": f"Set kube_service_addresses {FREE}",
             },
         ),
@@ -74,8 +75,8 @@ FREE = "to a network that is unused in your environment, before the first deploy
             {
                 "id": "pod_network_overlap",
                 "severity": "block",
-                "message": "The pod network 10.233.64.0/18 (kube_pods_subnet) overlaps with 10.233.64.0/18, to which "
-                "there is a route on n1: packets for pods go there. The network must be unused.",
+                "message": "The pod network 10.233.64.0/18 (kube_pods_subnet) overlaps with 10.233.64.0/18, which "
+                "has a route on n1: packets for pods would follow that route. The network must be unused.",
                 "fix": f"Set kube_pods_subnet {FREE}",
             },
         ),
@@ -97,8 +98,8 @@ def test_a_route_to_a_larger_network_hides_a_part_of_it_and_is_said_once_for_all
     assert problem == {
         "id": "pod_network_overlap",
         "severity": "warn",
-        "message": "The pod network 10.233.64.0/18 (kube_pods_subnet) is a part of 10.128.0.0/9, to which there is a "
-        "route on n1, n2: machines with those addresses cannot be reached from the cluster. The network must be "
+        "message": "The pod network 10.233.64.0/18 (kube_pods_subnet) is part of 10.128.0.0/9, which has a route on "
+        "n1, n2: machines with those addresses cannot be reached from the cluster. The network must be "
         "unused.",
         "fix": f"Set kube_pods_subnet {FREE}",
     }
@@ -132,7 +133,7 @@ def test_what_a_live_cluster_has_set_up_is_no_overlap() -> None:
 
 def test_the_same_route_to_a_stranger_is_one() -> None:
     found = judged({"n1": LIVE}, SETTINGS)
-    assert ["10.233.90.0/26, to which" in str(each) for each in found["n1"]] == [True]
+    assert ["10.233.90.0/26, which has" in str(each) for each in found["n1"]] == [True]
 
 
 def test_the_address_of_a_host_that_does_not_answer_is_no_stranger_s() -> None:
@@ -160,11 +161,11 @@ def test_both_families_are_looked_at_each_with_its_own_variable() -> None:
             SETTINGS,
             "The host has more addresses and routes than the check can read.",
         ),
-        (network(), None, "It is not known which network Kubespray is going to use."),
+        (network(), None, "Cannot determine which network Kubespray will use."),
         (
             network(),
             {"pods": None, "services": ["x"]},
-            "It is not known which network Kubespray is going to use.",
+            "Cannot determine which network Kubespray will use.",
         ),
     ],
 )

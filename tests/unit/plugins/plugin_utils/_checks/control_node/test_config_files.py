@@ -71,7 +71,7 @@ def test_the_first_counts_and_the_homes_and_the_systems_behind_it_are_no_problem
     make(current, home / "home" / ".ansible.cfg", home / "etc" / "ansible.cfg")
     found = places(home, current)
     assert [place.state for place in found] == ["in_effect", "later", "later"]
-    assert config_files.values(found)["why"] == "It lies in the current directory."
+    assert config_files.values(found)["why"] == "The file is in the current directory."
     assert config_files.check(found, {"the inventory a": home / "work"}) == []
 
 
@@ -79,7 +79,7 @@ def test_why_it_is_the_homes(home: Path) -> None:
     own = home / "home" / ".ansible.cfg"
     make(own)
     assert config_files.values(places(home, own))["why"] == (
-        "It lies in the home directory (current directory: missing)."
+        "The file is in the home directory (current directory: missing)."
     )
 
 
@@ -89,12 +89,12 @@ def test_a_file_that_anothers_name_hides_is_named(home: Path, named: str) -> Non
     make(chosen, current)
     found = places(home, chosen, {"ANSIBLE_CONFIG": named.format(home)})
     assert config_files.values(found)["why"] == (
-        "The environment variable ANSIBLE_CONFIG names it."
+        "The environment variable ANSIBLE_CONFIG points to this file."
     )
     assert config_files.check(found, {"the playbook site.yml": home / "work"}) == [
         warn(
             "config_not_read",
-            f"{current} in the current directory is not read; Ansible has read {chosen}.",
+            f"{current} in the current directory is not read; Ansible is using {chosen}.",
             f"To use this file, run from {home}/work with ANSIBLE_CONFIG unset, or point ANSIBLE_CONFIG at it.",
             [on_control_node(f"export ANSIBLE_CONFIG={current}")],
         )
@@ -120,8 +120,8 @@ def test_a_variable_that_names_nothing(home: Path) -> None:
     assert config_files.check(found, {}) == [
         warn(
             "config_named_missing",
-            f"The environment variable ANSIBLE_CONFIG names {home}/none.cfg, which does not exist; "
-            f"Ansible has read {current}.",
+            f"The environment variable ANSIBLE_CONFIG points to {home}/none.cfg, which does not exist; Ansible is "
+            f"using {current}.",
             Fix(
                 "Correct the variable, or unset it.",
                 [on_control_node("unset ANSIBLE_CONFIG", purpose="To unset it")],
@@ -136,8 +136,8 @@ def test_a_variable_that_can_name_nothing(home: Path) -> None:
     assert config_files.check(found, {}) == [
         warn(
             "config_named_missing",
-            f"The environment variable ANSIBLE_CONFIG names {Path.cwd()}/{'n' * 5000}, which does not exist; "
-            "Ansible has read none.",
+            f"The environment variable ANSIBLE_CONFIG points to {Path.cwd()}/{'n' * 5000}, which does not exist; "
+            "Ansible is using no configuration file.",
             Fix(
                 "Correct the variable, or unset it.",
                 [on_control_node("unset ANSIBLE_CONFIG", purpose="To unset it")],
@@ -154,7 +154,8 @@ def test_a_world_writable_directory(home: Path) -> None:
     assert config_files.check(found, {"the inventory": home / "work"}) == [
         warn(
             "config_world_writable",
-            f"{home}/work/ansible.cfg is not read, because {home}/work is world-writable; Ansible has read none.",
+            f"{home}/work/ansible.cfg is not read, because {home}/work is world-writable; Ansible is using no "
+            "configuration file.",
             "Remove write permission for other users.",
             [on_control_node(f"chmod o-w {home}/work")],
         )
@@ -172,7 +173,7 @@ def test_one_beside_the_inventory_is_named_once(home: Path) -> None:
     assert config_files.check(places(home, None), neighbours) == [
         warn(
             "config_not_read",
-            f"{beside} beside the inventory prod/hosts is not read; Ansible has read none.",
+            f"{beside} beside the inventory prod/hosts is not read; Ansible is using no configuration file.",
             f"To use this file, run from {home}/inventory with ANSIBLE_CONFIG unset, or point ANSIBLE_CONFIG at it.",
             [on_control_node(f"export ANSIBLE_CONFIG={beside}")],
         )
@@ -200,7 +201,7 @@ def test_one_that_is_everybodys_is_not_closed_to_others(home: Path) -> None:
     make(home / "work" / "ansible.cfg")
     (home / "work").chmod(0o1777)
     assert [problem["fix"] for problem in config_files.check(places(home, None), {})] == [
-        "Move it to a directory that you own, and run from there."
+        "Move the file to a directory that you own, and run Ansible from there."
     ]
 
 

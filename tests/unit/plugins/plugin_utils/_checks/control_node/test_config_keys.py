@@ -113,24 +113,24 @@ def test_what_is_known_is_no_problem_and_nothing_more_is_loaded(tmp_path: Path) 
         (
             "ssh_connection",
             "ansible_ssh_args",
-            "Write [ssh_connection] ssh_args; ansible_ssh_args is the name of the host variable.",
+            "Use [ssh_connection] ssh_args; ansible_ssh_args is the name of the host variable.",
         ),
         (
             "defaults",
             "ansible_pipelining",
-            "Write [connection] pipelining or [ssh_connection] pipelining; ansible_pipelining is the name of the "
-            "host variable.",
+            "Use [connection] pipelining or [ssh_connection] pipelining; ansible_pipelining is the name of the host "
+            "variable.",
         ),
-        ("defaults", "ansible_forks", "Write [defaults] forks."),
-        ("defaults", "ssh_args", "Write [ssh_connection] ssh_args."),
-        ("ssh_connection", "forks", "Write [defaults] forks."),
-        ("defaults", "froks", "Write [defaults] forks."),
+        ("defaults", "ansible_forks", "Use [defaults] forks."),
+        ("defaults", "ssh_args", "Use [ssh_connection] ssh_args."),
+        ("ssh_connection", "forks", "Use [defaults] forks."),
+        ("defaults", "froks", "Use [defaults] forks."),
         (
             "defaults",
             "pipelinig",
-            "Write [connection] pipelining or [ssh_connection] pipelining, if that is meant, or remove the line.",
+            "Use [connection] pipelining or [ssh_connection] pipelining if you meant that key, or remove the line.",
         ),
-        ("defaults", "zzz", "Remove the line, or install the plugin that it is for."),
+        ("defaults", "zzz", "Remove the line, or install the plugin that uses it."),
     ],
 )
 def test_a_key_that_is_not_known_is_told_the_right_one(
@@ -139,8 +139,8 @@ def test_a_key_that_is_not_known_is_told_the_right_one(
     assert check(tmp_path, f"[{section}]\n\n{key} = secret\n") == [
         warn(
             "config_key_unknown",
-            f"{tmp_path}/ansible.cfg, line 3: [{section}] {key} is not a key that this Ansible knows: "
-            "it has no effect.",
+            f"{tmp_path}/ansible.cfg, line 3: [{section}] {key} is not recognized by this Ansible version and has no "
+            "effect.",
             fix,
         )
     ]
@@ -150,9 +150,9 @@ def test_a_key_that_older_releases_knew(tmp_path: Path) -> None:
     assert check(tmp_path, "[defaults]\ncallback_whitelist = x\n") == [
         warn(
             "config_key_removed",
-            f"{tmp_path}/ansible.cfg, line 2: [defaults] callback_whitelist is no longer known to this Ansible: "
-            "it has no effect.",
-            "Write [defaults] callbacks_enabled.",
+            f"{tmp_path}/ansible.cfg, line 2: [defaults] callback_whitelist is no longer supported by this Ansible "
+            "version and has no effect.",
+            "Use [defaults] callbacks_enabled.",
         )
     ]
 
@@ -160,15 +160,15 @@ def test_a_key_that_older_releases_knew(tmp_path: Path) -> None:
 @pytest.mark.parametrize(
     ("section", "key", "fix"),
     [
-        ("default", "forks", "Name the section [defaults], and remove other."),
-        ("DEFAULT", "forks", "Name the section [defaults], and remove other."),
+        ("default", "forks", "Rename the section to [defaults], and remove other."),
+        ("DEFAULT", "forks", "Rename the section to [defaults], and remove other."),
         (
             "defaulst",
             "ssh_args",
-            "Name the section [defaults], and write ssh_args as [ssh_connection] ssh_args, and remove other.",
+            "Rename the section to [defaults], and write ssh_args as [ssh_connection] ssh_args, and remove other.",
         ),
         ("ssh", "ssh_args", "Write ssh_args as [ssh_connection] ssh_args, and remove other."),
-        ("ara", "api_client", "Remove the section, or install the plugin that it is for."),
+        ("ara", "api_client", "Remove the section, or install the plugin that uses it."),
     ],
 )
 def test_a_section_that_nobody_knows_is_one_problem(
@@ -177,8 +177,8 @@ def test_a_section_that_nobody_knows_is_one_problem(
     assert check(tmp_path, f"[{section}]\n{key} = x\nother = y\n") == [
         warn(
             "config_section_unknown",
-            f"{tmp_path}/ansible.cfg: no installed plugin knows the section [{section}]: "
-            f"its keys have no effect ({key}, other).",
+            f"{tmp_path}/ansible.cfg: no installed plugin uses the section [{section}], so its keys have no effect "
+            f"({key}, other).",
             fix,
         )
     ]
@@ -186,7 +186,7 @@ def test_a_section_that_nobody_knows_is_one_problem(
 
 def test_a_section_with_nothing_else_in_it_has_a_name_alone(tmp_path: Path) -> None:
     [problem] = check(tmp_path, "[default]\nforks = x\ntimeout = 7\n")
-    assert problem["fix"] == "Name the section [defaults]."
+    assert problem["fix"] == "Rename the section to [defaults]."
 
 
 @pytest.mark.parametrize(
@@ -195,17 +195,20 @@ def test_a_section_with_nothing_else_in_it_has_a_name_alone(tmp_path: Path) -> N
         # Ansible would end at a key or a section that comes twice.
         (
             "[ssh_connection]\nssh_args = a\nansible_ssh_args = b\n",
-            "Remove the line: line 2 sets [ssh_connection] ssh_args; ansible_ssh_args is the name of the host "
-            "variable.",
+            "Remove the line: line 2 already sets [ssh_connection] ssh_args; ansible_ssh_args is the name of the "
+            "host variable.",
         ),
-        ("[defaults]\nforks = 5\nforsk = 6\n", "Remove the line: line 2 sets [defaults] forks."),
+        (
+            "[defaults]\nforks = 5\nforsk = 6\n",
+            "Remove the line: line 2 already sets [defaults] forks.",
+        ),
         (
             "[defaults]\ncallback_whitelist = a\nCallbacks_Enabled = b\n",
-            "Remove the line: line 3 sets [defaults] callbacks_enabled.",
+            "Remove the line: line 3 already sets [defaults] callbacks_enabled.",
         ),
         (
             "[connection]\npipelining = a\n[defaults]\npipelinig = b\n",
-            "Remove the line: line 2 sets [connection] pipelining.",
+            "Remove the line: line 2 already sets [connection] pipelining.",
         ),
         ("[defaults]\nforks = 5\n[default]\ntimeout = 6\n", "Write timeout as [defaults] timeout."),
         (
@@ -214,7 +217,7 @@ def test_a_section_with_nothing_else_in_it_has_a_name_alone(tmp_path: Path) -> N
         ),
         (
             "[defaults]\nforks = 5\n[default]\nforks = 7\n",
-            "Remove the section, or install the plugin that it is for.",
+            "Remove the section, or install the plugin that uses it.",
         ),
     ],
 )
@@ -235,7 +238,7 @@ def test_the_advice_for_any_key_of_this_core_is_a_cure(tmp_path: Path) -> None:
             continue
         path.write_text(f"[{entry.section}]\n{wrong} = 1\n")
         [problem] = config_keys.check(path, config_keys.read(path), knowledge)
-        written = re.match(r"Write \[(.+?)\] (\w+)", problem["fix"])
+        written = re.match(r"Use \[(.+?)\] (\w+)", problem["fix"])
         assert written, problem
         path.write_text("[{}]\n{} = 1\n".format(*written.groups()))
         assert config_keys.check(path, config_keys.read(path), knowledge) == [], problem
@@ -245,14 +248,14 @@ def test_the_advice_for_any_key_of_this_core_is_a_cure(tmp_path: Path) -> None:
 
 def test_no_advice_is_itself_deprecated(tmp_path: Path) -> None:
     [problem] = check(tmp_path, "[defaults]\nold_pathh = x\n")
-    assert problem["fix"] == "Remove the line, or install the plugin that it is for."
+    assert problem["fix"] == "Remove the line, or install the plugin that uses it."
 
 
 def test_the_plugins_keys_count_and_an_installed_collections_too(tmp_path: Path) -> None:
     text = "[callback_x]\na = 1\n[callback_y]\nb = 1\nc = 1\n"
     problems = check(tmp_path, text, [Known("callback_x", "a")], {"callback_y": {"b"}})
     assert [problem["message"] for problem in problems] == [
-        f"{tmp_path}/ansible.cfg, line 5: [callback_y] c is not a key that this Ansible knows: it has no effect."
+        f"{tmp_path}/ansible.cfg, line 5: [callback_y] c is not recognized by this Ansible version and has no effect."
     ]
 
 

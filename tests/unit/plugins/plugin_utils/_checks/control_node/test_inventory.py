@@ -78,6 +78,6 @@ def test_hosts_in_no_group():
 
     assert (problem["id"], problem["severity"]) == ("host_in_no_group", "warn")
     assert problem["message"] == (
-        "spare is in the inventory and in no group: no check covers it, and Kubespray installs nothing there."
+        "spare is in the inventory but not in any group: no check covers it, and Kubespray installs nothing there."
     )
     assert list(inventory.spare({**groups, "storage": ["nfs", "spare"]})) == []

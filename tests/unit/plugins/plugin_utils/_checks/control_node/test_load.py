@@ -94,8 +94,8 @@ def test_too_few_forks() -> None:
     assert check([probe()] * 300, 5) == [
         warn(
             "forks_low",
-            "forks is 5 (Ansible's default): 300 hosts are worked on 5 at a time; this machine (2 cores and 24000 "
-            "MiB of memory) can handle 20.",
+            "forks is 5 (Ansible's default): Ansible processes 300 hosts 5 at a time; this machine (2 cores and "
+            "24000 MiB of memory) can handle 20.",
             "Set forks = 20 in the section [defaults] of /x/k.cfg, or run with --forks=20.",
         )
     ]
@@ -108,8 +108,8 @@ def test_too_many_forks(machine: Machine, serves: int) -> None:
     assert check([probe()] * 300, 100, machine) == [
         warn(
             "forks_high",
-            "forks is 100 (Ansible's default): 100 workers for 300 hosts, each with about 100 MB, are more than this "
-            f"machine ({machine.cores} cores and {machine.memory_mb} MiB of memory) can handle, which is {serves}.",
+            "forks is 100 (Ansible's default): 100 workers for 300 hosts, each using about 100 MB, overload this "
+            f"machine ({machine.cores} cores and {machine.memory_mb} MiB of memory), which can handle {serves}.",
             "Set forks = 20 in the section [defaults] of /x/k.cfg, or run with --forks=20.",
         )
     ]
@@ -168,9 +168,8 @@ def test_sessions_of_one_connection() -> None:
     assert check(probes, 11) == [
         warn(
             "sshd_max_sessions",
-            "sshd allows 8 sessions per connection (MaxSessions) on n1, n3, to which Kubespray delegates tasks of "
-            "all hosts, and 11 workers may do so at a time: each further session is refused and needs a new "
-            "connection.",
+            "sshd allows 8 sessions per connection (MaxSessions) on n1, n3. Kubespray delegates tasks there from up "
+            "to 11 Ansible workers at once. Each extra session is refused and needs a new connection.",
             Fix(
                 "Raise MaxSessions, or set forks = 8 in the section [defaults] of /x/k.cfg, or run with --forks=8.",
                 [
@@ -191,9 +190,9 @@ def test_startups_count_where_a_connection_is_kept_too_since_the_first_ones_come
     assert check([probe(sessions=12, startups=10), *[probe()] * 11], 12) == [
         warn(
             "sshd_max_startups",
-            "sshd drops new connections at random once 10 are unauthenticated (MaxStartups) on n1, to which "
-            "Kubespray delegates tasks of all hosts, and 12 workers may connect at a time where no connection is "
-            "open, as in a run with --limit.",
+            "sshd drops new connections at random once 10 are unauthenticated (MaxStartups) on n1. Kubespray "
+            "delegates tasks there, and 12 Ansible workers may connect at once if no connection is open, as in a run "
+            "with --limit.",
             Fix(
                 "Raise MaxStartups, or set forks = 10 in the section [defaults] of /x/k.cfg, or run with --forks=10.",
                 [
@@ -207,21 +206,19 @@ def test_startups_count_where_a_connection_is_kept_too_since_the_first_ones_come
 
 
 def test_limits_of_sshd_that_only_root_may_read_are_unknown() -> None:
-    said = "The limits of sshd are not known on n1, where only root may read them."
+    said = "The sshd limits on n1 are unknown, because only root can read them."
     probes = [probe(sessions=None), *[probe()] * 3]
     assert unknown(probes) == {"sshd_max_sessions": said, "sshd_max_startups": said}
     assert unknown(probes, persistent=False) == {"sshd_max_startups": said}
     # One that --limit leaves out has said nothing either.
-    assert unknown([probe()])["sshd_max_sessions"].startswith(
-        "The limits of sshd are not known on n3"
-    )
+    assert unknown([probe()])["sshd_max_sessions"].startswith("The sshd limits on n3 are unknown")
     assert unknown([probe()] * 3) == {}
 
 
 def test_without_ssh_there_is_no_sshd() -> None:
     assert findings([probe()], persistent=None) == [
-        Skipped("sshd_max_sessions", "The connection is not ssh."),
-        Skipped("sshd_max_startups", "The connection is not ssh."),
+        Skipped("sshd_max_sessions", "The connection plugin is not ssh."),
+        Skipped("sshd_max_startups", "The connection plugin is not ssh."),
     ]
 
 
@@ -239,9 +236,9 @@ def test_startups_count_where_no_connection_is_kept() -> None:
     assert check([probe(sessions=1, startups=10), *[probe()] * 11], 12, persistent=False) == [
         warn(
             "sshd_max_startups",
-            "sshd drops new connections at random once 10 are unauthenticated (MaxStartups) on n1, to which "
-            "Kubespray delegates tasks of all hosts, and 12 workers, which keep no connection open, may connect at a "
-            "time.",
+            "sshd drops new connections at random once 10 are unauthenticated (MaxStartups) on n1. Kubespray "
+            "delegates tasks there, and 12 Ansible workers may connect at once because SSH connections are not "
+            "reused.",
             Fix(
                 "Raise MaxStartups, or set ssh_args with ControlPersist as described for control_persist_off.",
                 [
@@ -258,9 +255,9 @@ def test_a_short_timeout() -> None:
     assert check([probe(10, connect=0.5, sudo=1.25), probe(10, connect=0.25, sudo=None)]) == [
         warn(
             "timeout_short",
-            "The connection's timeout is 10 s (Ansible's default), and 12 s for sudo. The slowest of these hosts "
-            "needs 0.5 s to log in and 1.2 s for a sudo now; a sudo that waits for an unresponsive DNS server takes "
-            "20 s, and the host then fails with 'Timeout waiting for privilege escalation prompt'.",
+            "The connection timeout is 10 s (Ansible's default), and 12 s for sudo. The slowest of these hosts needs "
+            "0.5 s to log in and 1.2 s for sudo now; a sudo that waits for an unresponsive DNS server takes 20 s, "
+            "and the host then fails with 'Timeout waiting for privilege escalation prompt'.",
             "Set timeout = 60 in the section [defaults] of /x/k.cfg, or run with --timeout=60.",
         )
     ]
@@ -294,8 +291,8 @@ def test_a_timeout_is_changed_where_it_was_set(origin: str, fix: str) -> None:
 def test_a_short_timeout_of_some_hosts_and_a_slow_login() -> None:
     problem = check([probe(60), probe(29, connect=9), probe(10, sudo=None)])[0]
     assert problem["message"].startswith(
-        "The connection's timeout is 10 s (Ansible's default) for n2, n3, and 12 s for sudo. "
-        "The slowest of these hosts needs 9.0 s to log in and under 0.1 s for a sudo now;"
+        "The connection timeout is 10 s (Ansible's default) for n2, n3, and 12 s for sudo. The slowest of these "
+        "hosts needs 9.0 s to log in and under 0.1 s for sudo now;"
     )
     assert problem["fix"].startswith("Set timeout = 90 in")
 
@@ -326,8 +323,8 @@ def test_fewer_open_files_than_the_workers_want() -> None:
     assert check([probe()] * 20, 20, Machine(9, 24000, None, 119)) == [
         block(
             "open_files_low",
-            "A process may have 119 files open here, and Ansible with 20 workers needs 120: it would fail with 'Too "
-            "many open files'.",
+            "The open file limit on the control node is 119, but Ansible with 20 workers needs 120: it would fail "
+            "with 'Too many open files'.",
             Fix(
                 "Raise the limit in the shell that starts Ansible, or run with --forks=19.",
                 [on_control_node("ulimit -n 120")],
@@ -375,7 +372,7 @@ def test_a_task_that_is_ended_early() -> None:
         warn(
             "task_timeout_short",
             "Ansible aborts every task after 60 s (task_timeout, environment variable ANSIBLE_TASK_TIMEOUT); "
-            "Kubespray's downloads and kubeadm can take longer, and need no timeout or at least 900 s.",
+            "Kubespray's downloads and kubeadm can take longer, so the timeout must be disabled or at least 900 s.",
             Fix(
                 "Set the environment variable ANSIBLE_TASK_TIMEOUT to 0.",
                 [on_control_node("export ANSIBLE_TASK_TIMEOUT=0")],

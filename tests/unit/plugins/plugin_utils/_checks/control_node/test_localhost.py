@@ -12,7 +12,7 @@ def test_in_a_group_of_kubespray() -> None:
     groups = {"all": ["localhost", "n1"], "kube_node": ["localhost", "n1"], "etcd": ["n1"]}
     assert localhost.problem(groups) == block(
         "localhost_in_inventory",
-        "localhost is a host of the inventory, in the groups kube_node: Kubespray's run_once checks may use its "
+        "localhost is listed in the inventory, in the groups kube_node: Kubespray's run_once checks may use its "
         "variables instead of the cluster's, and miss errors.",
         "Give the machine its own name and address in the inventory.",
     )
@@ -21,8 +21,8 @@ def test_in_a_group_of_kubespray() -> None:
 def test_beside_the_cluster() -> None:
     assert localhost.problem({"all": ["localhost", "n1"], "kube_node": ["n1"]}) == block(
         "localhost_in_inventory",
-        "localhost is a host of the inventory, though in no group of Kubespray: Kubespray's run_once checks may use "
-        "its variables instead of the cluster's, and miss errors.",
+        "localhost is listed in the inventory, although not in a Kubespray group: Kubespray's run_once checks may "
+        "use its variables instead of the cluster's, and miss errors.",
         "Remove localhost from the inventory; Ansible provides it implicitly.",
     )
 

@@ -26,7 +26,7 @@ CONFIG = "/x/ansible.cfg"
 CALLBACKS = Key("defaults", "callbacks_enabled", CONFIG)
 CACHE = Key("defaults", "fact_caching", CONFIG)
 PLACE = Value(None, "default", Key("defaults", "fact_caching_connection", CONFIG))
-NO_FILES = Skipped("fact_cache_public", "The fact cache memory keeps no files.")
+NO_FILES = Skipped("fact_cache_public", "The fact cache memory does not use files.")
 
 
 def callbacks(*names: str, missing: dict[str, str]) -> list[Finding]:
@@ -67,7 +67,7 @@ def test_a_callback_that_is_not_installed(name: str, full_name: str, fix: str) -
     assert callbacks("timer", name, missing={name: full_name}) == [
         warn(
             "callback_missing",
-            f"callbacks_enabled ({CONFIG}) names {name}, which is not installed: Ansible continues without it.",
+            f"callbacks_enabled ({CONFIG}) includes {name}, which is not installed: Ansible continues without it.",
             fix,
         )
     ]
@@ -87,8 +87,8 @@ def test_a_limit_without_a_fact_cache() -> None:
     ) == [
         warn(
             "limit_without_fact_cache",
-            "The run is limited to n5, and no fact cache (Ansible's default) remembers n1, n2, n3 and 1 more, whose "
-            "facts Kubespray needs: it would fail with an undefined variable.",
+            "The run is limited to n5, and no fact cache (Ansible's default) has facts for n1, n2, n3 and 1 more. "
+            "Kubespray needs these facts and would fail with an undefined variable.",
             Fix(
                 "Set fact_caching = jsonfile in the section [defaults] of /x/ansible.cfg, and "
                 "fact_caching_connection in the section [defaults] of /x/ansible.cfg to a directory that you own.",
@@ -139,7 +139,7 @@ def test_facts_where_anybody_may_write(plugin: str, tmp_path: Path) -> None:
 )
 def test_a_cache_that_is_no_folder(plugin: str, folder: Path | None) -> None:
     found = list(run.check_fact_cache(Value(plugin, CONFIG, CACHE), PLACE, folder, None, []))
-    no_files = Skipped("fact_cache_public", "The fact cache redis keeps no files.")
+    no_files = Skipped("fact_cache_public", "The fact cache redis does not use files.")
     assert found == ([no_files] if plugin == "redis" else [])
 
 

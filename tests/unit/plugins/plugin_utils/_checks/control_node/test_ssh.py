@@ -85,19 +85,19 @@ def test_no_connection_kept_open(arguments: str) -> None:
     assert check(ssh_args=value(arguments, "/x/k.cfg")) == [
         warn(
             "control_persist_off",
-            "ssh_args (/x/k.cfg) keeps no connection open (ControlMaster and ControlPersist): every task logs "
-            "in to every host again.",
-            "Put -o ControlMaster=auto -o ControlPersist=30m before all else in ssh_args in the section "
+            "ssh_args (/x/k.cfg) does not enable connection reuse (ControlMaster and ControlPersist): every task "
+            "logs in to every host again.",
+            "Put -o ControlMaster=auto -o ControlPersist=30m at the start of ssh_args in the section "
             "[ssh_connection] of /x/k.cfg.",
         ),
-        Skipped("control_path_long", "ssh keeps no connection open."),
+        Skipped("control_path_long", "SSH connection reuse is disabled."),
     ]
 
 
 def test_another_connection_than_ssh_has_none_of_this() -> None:
     found = ssh.check(None, list, lambda _name: True)
     assert {each.reason for each in found if isinstance(each, Skipped)} == {
-        "The connection is not ssh."
+        "The connection plugin is not ssh."
     }
     assert len(found) == 5
 
@@ -108,8 +108,8 @@ IN_FILE = "in the section [ssh_connection] of /x/k.cfg"
 def long_path(origin: str, path: str, fix: str) -> Problem:
     return block(
         "control_path_long",
-        f"The control path ({origin}) is {path} for the longest of these hosts, {len(path)} characters; ssh needs 90 "
-        "or fewer, and refuses to connect.",
+        f"The control path ({origin}) is {path} at its longest ({len(path)} characters); ssh refuses to connect "
+        "unless it has 90 characters or fewer.",
         fix,
     )
 
@@ -137,8 +137,8 @@ def test_a_home_that_is_too_long_itself_is_no_advice(monkeypatch: pytest.MonkeyP
     )
     assert isinstance(problem, dict)
     assert problem["fix"] == (
-        f"Set control_path_dir {IN_FILE} to a directory that you own with a path of at most 79 characters, and take "
-        "out the variable ansible_control_path: the name is then a short hash."
+        f"Set control_path_dir {IN_FILE} to a directory that you own with a path of at most 79 characters, and "
+        "remove the variable ansible_control_path, so that Ansible uses a short hash as the socket name."
     )
 
 
@@ -151,7 +151,7 @@ HOSTS = [
 def test_the_longest_host_counts() -> None:
     path = "/home/me/.ansible/cp/ansible-server@a-very-long-name-of-a-host.in.a.long.domain.example.org:2222"
     given = value("%(directory)s/ansible-%%r@%%h:%%p", "/x/k.cfg", "control_path")
-    fix = f"Take out control_path {IN_FILE}: the name is then a short hash."
+    fix = f"Remove control_path {IN_FILE}, so that Ansible uses a short hash as the socket name."
     assert check(HOSTS, control_path=given) == [long_path("/x/k.cfg", path, fix)]
     assert check(HOSTS[:1], control_path=given) == []
 
@@ -161,13 +161,13 @@ def test_a_control_path_among_the_arguments_of_ssh() -> None:
         "-o ControlMaster=auto -o ControlPersist=1h -o ControlPath=/run/" + "d" * 50 + "/%C%%"
     )
     path = "/run/" + "d" * 50 + "/" + "x" * 40 + "%"
-    fix = "Take out ControlPath in the variable ansible_ssh_args: the name is then a short hash."
+    fix = "Remove ControlPath in the variable ansible_ssh_args, so that Ansible uses a short hash as the socket name."
     assert check(ssh_args=value(arguments, "var: ansible_ssh_args")) == [
         long_path("variable ansible_ssh_args", path, fix)
     ]
     # It is named where it is, which need not be where the others are.
     extra = value(arguments, "--ssh-extra-args", "ssh_extra_args")
-    fix = "Take out ControlPath in --ssh-extra-args: the name is then a short hash."
+    fix = "Remove ControlPath in --ssh-extra-args, so that Ansible uses a short hash as the socket name."
     assert check(ssh_extra_args=extra) == [long_path("--ssh-extra-args", path, fix)]
 
 
@@ -233,10 +233,10 @@ def test_host_keys_that_are_not_verified(changed: dict[str, Any], found: str) ->
     assert check(**changed) == [
         warn(
             "host_key_checking_off",
-            f"The hosts' keys are not verified: {found}. A machine that impersonates a host would receive the become "
+            f"SSH host keys are not verified: {found}. A machine that impersonates a host would receive the become "
             "password.",
-            "Fill a known_hosts once and check the fingerprints, as the playbook k8n.cluster.init does, and take the "
-            "setting out.",
+            "Create a known_hosts file and verify the fingerprints, as the playbook k8n.cluster.init does, then "
+            "remove the setting.",
         )
     ]
 
@@ -250,11 +250,11 @@ def test_all_that_switches_the_keys_off_is_named() -> None:
     )
     assert isinstance(problem, dict)
     assert problem["message"].startswith(
-        f"The hosts' keys are not verified: StrictHostKeyChecking=no in ssh_args {IN_FILE} and "
-        "StrictHostKeyChecking=off in --ssh-common-args and host_key_checking is off "
-        "(environment variable ANSIBLE_HOST_KEY_CHECKING)."
+        f"SSH host keys are not verified: StrictHostKeyChecking=no in ssh_args {IN_FILE} and "
+        "StrictHostKeyChecking=off in --ssh-common-args and host_key_checking is off (environment variable "
+        "ANSIBLE_HOST_KEY_CHECKING)."
     )
-    assert problem["fix"].endswith(", and take the settings out.")
+    assert problem["fix"].endswith(", then remove the settings.")
 
 
 def test_a_later_word_of_ssh_does_not_count() -> None:
@@ -268,7 +268,7 @@ def test_known_hosts_in_the_bin() -> None:
     assert check(ssh_common_args=given) == [
         warn(
             "known_hosts_discarded",
-            "UserKnownHostsFile=/dev/null in the variable x forgets every host's key at once.",
-            "Set it to a known_hosts file for this cluster, as the playbook k8n.cluster.init does.",
+            "UserKnownHostsFile=/dev/null in the variable x prevents SSH from saving host keys.",
+            "Set UserKnownHostsFile to a known_hosts file for this cluster, as the playbook k8n.cluster.init does.",
         )
     ]

@@ -91,7 +91,7 @@ def test_preflight_may_run_without_kubespray() -> None:
             "Install Kubespray.",
             [on_control_node(INSTALL)],
         ),
-        Skipped("kubespray_unreadable", "There is no Kubespray."),
+        Skipped("kubespray_unreadable", "Kubespray is not installed."),
         *(Unknown(name, "Kubespray is not installed.") for name in AGAINST_KUBESPRAY),
     ]
 
@@ -217,7 +217,7 @@ def test_a_python_that_the_core_does_not_name(monkeypatch: pytest.MonkeyPatch) -
     assert versions.check(None, "2.18.0")[1][0] == warn(
         "python_version",
         f"ansible-core 2.18.0 supports Python 3.7, 3.8; this is Python {this} ({sys.executable}).",
-        "Recreate the venv of Ansible with Python 3.8.",
+        "Recreate Ansible's virtual environment with Python 3.8.",
     )
 
 

@@ -92,7 +92,9 @@ def test_certificates(cluster):
     assert found[3:] == [
         (
             "n2",
-            Unknown("certificate_expires", "no certificate of etcd or Kubernetes is on this host."),
+            Unknown(
+                "certificate_expires", "no etcd or Kubernetes certificates were found on this host."
+            ),
         ),
         (
             "n3",
@@ -330,7 +332,7 @@ def test_gather_what_was_registered():
     assert lost["n3"] == block(
         "probe_failed",
         "Kubespray did not finish here: this host failed or became unreachable earlier in this run, or was stopped "
-        "when another one did. Its current state is unknown.",
+        "when another host failed. Its current state is unknown.",
         "Fix the error of the failed task above, and run k8n.cluster.deploy again.",
     )
     assert gather.api_server(cluster) == {"host": "n1", "address": "192.0.2.1"}

@@ -66,13 +66,13 @@ def test_one_of_three_has_not_started_which_kubespray_lets_pass(cluster):
             "n2",
             block(
                 "etcd_member_unhealthy",
-                "Its etcd member does not answer (etcd.service is failed): context deadline exceeded. "
-                "2 of 3 members respond, quorum is 2: one more failure loses quorum.",
+                "This host's etcd member is not responding (etcd.service is failed): context deadline exceeded. 2 of "
+                "3 members respond, quorum is 2: one more failure loses quorum.",
                 FIX_MEMBER,
             ),
         ),
-        ("n2", Unknown("etcd_alarm", "its etcd member does not answer.")),
-        ("n2", Unknown("etcd_database_large", "its etcd member does not answer.")),
+        ("n2", Unknown("etcd_alarm", "this host's etcd member is not responding.")),
+        ("n2", Unknown("etcd_database_large", "this host's etcd member is not responding.")),
         (CLUSTER, Unknown("etcd_raft_terms_differ", "2 of 3 etcd hosts reported their raft term.")),
     ]
 
@@ -123,8 +123,8 @@ def test_a_host_that_is_down_is_known_from_the_others(cluster):
             "n2",
             block(
                 "etcd_member_unhealthy",
-                "Its etcd member does not answer n1, n3: context deadline exceeded. "
-                "2 of 3 members respond, quorum is 2: one more failure loses quorum.",
+                "This host's etcd member is not responding to n1, n3: context deadline exceeded. 2 of 3 members "
+                "respond, quorum is 2: one more failure loses quorum.",
                 Fix(
                     "Open TCP ports 2379 and 2380 between the etcd hosts. If they are open, check the etcd log.",
                     [on_host("journalctl -u etcd -n 50 --no-pager", purpose="To find the cause")],
@@ -195,7 +195,7 @@ def test_a_member_that_the_others_do_not_know(cluster):
         "n3",
         block(
             "etcd_member_missing",
-            "This host is in the group etcd, but it is not among etcd's members, which are etcd1 (10.0.0.1), etcd2 "
+            "This host is in the group etcd, but it is not in the etcd member list: etcd1 (10.0.0.1), etcd2 "
             "(10.0.0.2). 2 of 2 members respond, quorum is 2: one more failure loses quorum.",
             Fix(
                 "Correct the error in the etcd log and start etcd, or add the member as described in Kubespray's "
@@ -255,7 +255,7 @@ def test_a_member_that_is_no_host_of_the_group(cluster):
             CLUSTER,
             block(
                 "etcd_member_foreign",
-                "etcd has members that are not etcd hosts of the inventory: etcd4 (10.0.0.9). They count towards "
+                "etcd has members that are not in the inventory's etcd group: etcd4 (10.0.0.9). They count towards "
                 "quorum, which is 3 of 4.",
                 Fix(
                     "Add the host to the group etcd again, or remove its member from etcd.",
@@ -282,7 +282,8 @@ def test_a_host_that_made_a_cluster_of_its_own(cluster):
         "n3",
         block(
             "etcd_clusters_differ",
-            "Its etcd has the cluster id c9, that of n1, n2 is c1: it started a separate cluster instead of joining.",
+            "This host's etcd member has cluster ID c9, but the ID on n1, n2 is c1: it started a separate cluster "
+            "instead of joining.",
             "Back up and remove this host's etcd data (by default /var/lib/etcd), then add the member as described "
             "in Kubespray's docs/operations/nodes.md.",
         ),
@@ -298,8 +299,8 @@ def test_a_member_that_answers_only_itself(cluster):
             "n3",
             block(
                 "etcd_member_unhealthy",
-                "Its etcd member does not answer n1, n2: connection refused. 3 of 3 members respond, quorum is 2: 1 "
-                "more may fail.",
+                "This host's etcd member is not responding to n1, n2: connection refused. 3 of 3 members respond, "
+                "quorum is 2: 1 more may fail.",
                 Fix(
                     "Open TCP ports 2379 and 2380 between the etcd hosts. If they are open, check the etcd log.",
                     [on_host("journalctl -u etcd -n 50 --no-pager", purpose="To find the cause")],
@@ -315,7 +316,7 @@ def test_a_learner(cluster):
 
     ((place, found),) = judged(cluster)
     assert place == "n2"
-    assert found["message"].startswith("Its etcd member is a learner, which has no vote.")
+    assert found["message"].startswith("This host's etcd member is a learner, which has no vote.")
 
 
 def test_terms_that_differ(cluster):
@@ -336,8 +337,8 @@ def test_terms_that_differ(cluster):
 
 
 NO_SPACE = Fix(
-    "Compact and defragment the database, then disarm the alarm. If it returns, raise etcd_quota_backend_bytes and "
-    "deploy again.",
+    "Compact and defragment the database, then disarm the alarm. If the alarm returns, raise "
+    "etcd_quota_backend_bytes and deploy again.",
     [
         on_host(
             'etcdctl.sh compact $(etcdctl.sh endpoint status -w json | grep -oE "revision.:[0-9]+" | head -1 | cut '
@@ -368,8 +369,8 @@ def test_an_alarm_and_a_full_database(cluster):
             "n2",
             block(
                 "etcd_alarm",
-                "Its etcd member has raised the alarm NOSPACE: its database has reached its quota, and etcd refuses "
-                "every write.",
+                "This host's etcd member has raised the alarm NOSPACE: its database has reached its quota, and etcd "
+                "refuses every write.",
                 NO_SPACE,
             ),
         ),
@@ -377,8 +378,8 @@ def test_an_alarm_and_a_full_database(cluster):
             "n2",
             warn(
                 "etcd_database_large",
-                "The etcd database is 1946 MiB, 95 % of the 2048 MiB at which it refuses writes; the warning "
-                "threshold is 80 %. 1024 MiB of it are in use.",
+                "The etcd database is 1946 MiB, 95 % of its 2048 MiB quota. etcd rejects writes once the quota is "
+                "reached; the warning threshold is 80 %. 1024 MiB of the database is in use.",
                 Fix(
                     "Defragment one member at a time. If that frees little space, raise etcd_quota_backend_bytes.",
                     [on_host("etcdctl.sh defrag")],
@@ -396,7 +397,7 @@ def test_an_alarm_and_a_full_database(cluster):
         ("memberID:161 alarm:CORRUPT ", "The etcd member a1 has raised the alarm CORRUPT: its database is "
          "inconsistent with the other members."),
         ("memberID:161 alarm:NEWKIND ", "The etcd member a1 reports memberID:161 alarm:NEWKIND."),
-        ("etcdserver: something is wrong", "Its etcd member reports etcdserver: something is wrong."),
+        ("etcdserver: something is wrong", "This host's etcd member reports etcdserver: something is wrong."),
     ],
 )  # fmt: skip
 def test_an_alarm_of_a_member_that_is_no_host_is_told_once(cluster, error, message):

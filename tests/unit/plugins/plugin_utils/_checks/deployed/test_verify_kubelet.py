@@ -50,7 +50,7 @@ def test_a_whole_cluster_and_a_host_that_could_not_be_asked(cluster, judge):
         ),
         (
             {"service": "activating", "said": "E1130 no such flag"},
-            "kubelet.service does not stay up (it is activating). Its last error: E1130 no such flag",
+            "kubelet.service keeps exiting (state: activating). Its last error: E1130 no such flag",
             Fix(
                 "Correct the error in the kubelet log, then restart the kubelet. Its configuration is in "
                 "/etc/kubernetes/kubelet-config.yaml and /etc/kubernetes/kubelet.env.",
@@ -159,7 +159,7 @@ def test_a_kubelet_that_reaches_no_api_server(cluster):
     assert found["message"] == (
         "The kubelet cannot reach the API server at https://localhost:6443: Connection refused."
     )
-    assert unknown == ("n2", Unknown("kubelet_refused", "the kubelet reaches no API server."))
+    assert unknown == ("n2", Unknown("kubelet_refused", "the kubelet cannot reach any API server."))
 
 
 def test_a_node_that_was_registered_anew_has_another_range_than_its_pods(cluster):
@@ -293,6 +293,6 @@ def test_a_registry_that_is_gone(cluster):
     )
     skipped = Skipped(
         "image_registry_silent",
-        "containerd has no registry in its certs.d from which the host has an image.",
+        "no image on this host comes from a registry configured in containerd's certs.d.",
     )
     assert judged(registries, cluster) == [("n1", problem), ("n2", problem), ("n3", skipped)]

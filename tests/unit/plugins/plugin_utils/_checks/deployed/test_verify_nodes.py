@@ -92,9 +92,9 @@ def test_a_control_plane_host_without_kubernetes(cluster):
         check.id for check in (*nodes.CLUSTER_CHECKS, *pods.CLUSTER_CHECKS)
     }
     assert {each.reason for _place, each in found} == {
-        "no API server has answered.",
-        "no API server has listed the pods of kube-system.",
-        "no API server has listed the DaemonSets, nodes and pods of kube-system.",
+        "no API server responded.",
+        "could not list the pods in kube-system.",
+        "could not list the nodes, or the DaemonSets and pods in kube-system.",
     }
 
 
@@ -124,7 +124,7 @@ def test_an_api_server_that_is_silent(cluster):
             ),
         ),
     )
-    assert judged(cluster)[0][1].reason == f"no API server has listed the nodes (n1: {refused})."
+    assert judged(cluster)[0][1].reason == f"could not list the nodes (n1: {refused})."
 
 
 def test_a_control_plane_host_that_could_not_be_asked(cluster):
@@ -174,7 +174,7 @@ def test_a_host_that_is_no_node(cluster):
             "n3",
             block(
                 "node_missing",
-                "This host is in the inventory, but is not registered as a node. The cluster has 2: n1, n2.",
+                "This host is in the inventory, but is not registered as a node. Registered nodes (2): n1, n2.",
                 Fix(
                     "Restart the kubelet: it registers its node only at startup. Then verify again, because the node "
                     "gets a new pod CIDR.",
@@ -215,7 +215,7 @@ def test_a_node_that_is_no_host(cluster):
             CLUSTER,
             warn(
                 "node_foreign",
-                "The cluster has nodes that are not hosts of the inventory: n9.",
+                "The cluster has nodes that are not in the inventory: n9.",
                 Fix(
                     "Add them to the inventory, or delete them from the cluster.",
                     [on_control_plane("kubectl delete node n9", purpose="If they no longer exist")],
@@ -282,7 +282,8 @@ def test_taints_that_do_not_fit_the_groups(cluster):
             "n1",
             warn(
                 "node_role_wrong",
-                f"This host should run only the control plane, but no taint {TAINT} keeps other pods away.",
+                f"This host should run only the control plane, but it lacks the taint {TAINT}, so other pods can be "
+                "scheduled on it.",
                 "Add the taint, or add the host to the group kube_node.",
                 [on_host(f"kubectl taint nodes n1 {TAINT}", "n1", purpose="To add the taint")],
             ),
@@ -291,7 +292,8 @@ def test_taints_that_do_not_fit_the_groups(cluster):
             "n2",
             warn(
                 "node_role_wrong",
-                f"This host should run workloads (group kube_node), but its taint {TAINT} keeps them away.",
+                f"This host should run workloads (group kube_node), but its taint {TAINT} prevents them from being "
+                "scheduled.",
                 "Remove the taint, or remove the host from the group kube_node.",
                 [on_host(f"kubectl taint nodes n2 {TAINT}-", "n1", purpose="To remove the taint")],
             ),
@@ -315,8 +317,8 @@ def test_versions(cluster):
             "n2",
             block(
                 "version_skew",
-                "Its kubelet is v1.31.9, the oldest API server 1.35 and the newest 1.35: a kubelet must not be "
-                "newer, and may be at most 3 minor releases older.",
+                "The kubelet version is v1.31.9, the oldest API server is 1.35 and the newest is 1.35: a kubelet "
+                "must not be newer than any API server, and may be at most 3 minor releases older.",
                 "Run Kubespray's playbook upgrade_cluster, control plane first.",
             ),
         )
@@ -324,21 +326,22 @@ def test_versions(cluster):
     kubernetes(cluster)["nodes"][1]["version"] = "v1.34.3"
     assert judged(cluster)[0][1] == warn(
         "version_skew",
-        "Its kubelet is v1.34.3, the oldest API server 1.35: this skew is supported, but the upgrade is incomplete.",
+        "The kubelet version is v1.34.3, but the oldest API server is 1.35: this skew is supported, but the upgrade "
+        "is incomplete.",
         "Finish the upgrade with Kubespray's playbook upgrade_cluster.",
     )
     kubernetes(cluster)["nodes"][1]["version"] = "v1.35.3"
     assert judged(cluster)[0][1] == warn(
         "version_skew",
-        "Its kubelet is v1.35.3, and the control plane v1.35.4: an upgrade skipped this host, or its kubelet was "
-        "replaced manually.",
+        "The kubelet version is v1.35.3, but the control plane runs v1.35.4: an upgrade skipped this host, or its "
+        "kubelet was replaced manually.",
         "Finish the upgrade with Kubespray's playbook upgrade_cluster.",
     )
     kubernetes(cluster)["nodes"][1]["version"] = "unknown"
     assert judged(cluster) == [
         (
             "n2",
-            Unknown("version_skew", "the versions of kubelet and API server are not both known."),
+            Unknown("version_skew", "the kubelet version or the API server version is unknown."),
         )
     ]
 
@@ -415,7 +418,7 @@ def test_a_node_without_room(cluster):
             "n3",
             block(
                 "node_pressure",
-                "The node has DiskPressure: kubelet has disk pressure",
+                "The node reports DiskPressure: kubelet has disk pressure",
                 Fix(
                     "Free disk space in /var/lib/kubelet, /var/log and the container runtime's directory, or lower "
                     "kubelet_eviction_hard. The condition clears within minutes.",
@@ -504,7 +507,7 @@ def test_pods_that_do_not_run(cluster):
     )
     assert found[2][1] == warn(
         "system_image_not_pulled",
-        "Images of kube-system's pods cannot be pulled: r:5000/autoscaler:1 for dns-autoscaler-1 (ImagePullBackOff). "
+        "Images of kube-system pods cannot be pulled: r:5000/autoscaler:1 for dns-autoscaler-1 (ImagePullBackOff). "
         "no such host. The cluster has 2 more unhealthy system pods.",
         Fix(
             "Push the image to that registry, or correct the image name in the workload. The kubelet retries within "
@@ -536,7 +539,7 @@ def test_the_log_of_a_pod_that_lives_is_its_present_one(cluster):
         (
             {"excluded": True},
             "block",
-            "its template excludes this node by its name",
+            "its template excludes this node by name",
             Fix(
                 "Roll back the last change to the DaemonSet.",
                 [on_host("kubectl -n kube-system rollout undo daemonset kube-proxy", "n1")],
@@ -545,7 +548,7 @@ def test_the_log_of_a_pod_that_lives_is_its_present_one(cluster):
         (
             {"excluded": False},
             "warn",
-            "the controller has not created it",
+            "the controller has not created the pod",
             Fix(
                 "Correct the error in the events of the DaemonSet.",
                 [
@@ -571,13 +574,15 @@ def test_a_daemonset_without_a_pod_on_one_node(cluster, missing, severity, said,
         problem_of(
             "daemonset_incomplete",
             severity,
-            f"The DaemonSet kube-proxy of kube-system is missing its pod on this node: {said}.",
+            f"The DaemonSet kube-proxy in kube-system is missing its pod on this node: {said}.",
             fix,
         ),
     )
     # Not all of many are named.
     kubernetes(cluster)["daemonsets"][0]["more"] = 480
-    assert judged(cluster)[0][1]["message"].endswith(f"{said}. 480 more nodes have none, either.")
+    assert judged(cluster)[0][1]["message"].endswith(
+        f"{said}. The pod is also missing on 480 more nodes."
+    )
 
 
 @pytest.mark.parametrize(

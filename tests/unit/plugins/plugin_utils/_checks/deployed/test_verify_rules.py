@@ -65,8 +65,8 @@ def test_a_webhook_that_refuses_everything(cluster):
             CLUSTER,
             block(
                 "webhook_silent",
-                "The validatingwebhookconfiguration guard must admit every CREATE of pods, * of *, and the Service "
-                "guard/webhook does not answer: there is no such Service. The API server rejects all such requests.",
+                "The validatingwebhookconfiguration guard must approve every CREATE of pods, * of *, but the Service "
+                "guard/webhook is not responding: there is no such Service. The API server rejects all such requests.",
                 Fix(
                     "Restore the service behind the webhook if you can. Deleting the configuration admits these "
                     "requests unchecked.",
@@ -95,7 +95,7 @@ def test_a_disruption_budget_that_allows_nothing(cluster):
             warn(
                 "disruption_never_allowed",
                 "A PodDisruptionBudget allows no evictions, even when all its pods are healthy: shop/db (2 of 2 pods "
-                "must stay). There are 4 more. This blocks node drains and upgrades.",
+                "must stay available). There are 4 more. This blocks node drains and upgrades.",
                 Fix(
                     "Add replicas to the workload, or allow one disruption with the command below.",
                     [
@@ -119,7 +119,7 @@ def test_a_network_policy_before_the_dns(cluster):
             CLUSTER,
             block(
                 "dns_policy_refuses",
-                "NetworkPolicies of kube-system select CoreDNS, and none of them allows ingress on UDP port 53: "
+                "NetworkPolicies in kube-system select CoreDNS, and none of them allows ingress on UDP port 53: "
                 "deny-all. If the CNI plugin enforces them, pods cannot resolve names.",
                 Fix(
                     "If you need these policies, allow UDP and TCP port 53 in one of them.",
@@ -143,7 +143,7 @@ def test_dns_that_is_scaled_to_nothing(cluster):
     assert of_cluster(dns, cluster) == [
         block(
             "cluster_dns_down",
-            "The Deployment coredns of kube-system is scaled to 0: pods cannot resolve names.",
+            "The Deployment coredns in kube-system is scaled to 0: pods cannot resolve names.",
             Fix(
                 "Scale CoreDNS up.",
                 [on_host("kubectl -n kube-system scale deployment coredns --replicas=2", "n1")],

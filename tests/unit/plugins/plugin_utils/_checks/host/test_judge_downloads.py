@@ -14,8 +14,8 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.model import (
 )
 
 REACH = (
-    "Let the host reach it (route, firewall, name server), set http_proxy and https_proxy, "
-    "or mirror it with files_repo and registry_host as in Kubespray's offline.yml."
+    "Allow access to this server (check routes, firewall and DNS), set http_proxy and https_proxy, or mirror it with "
+    "files_repo and registry_host as in Kubespray's offline.yml."
 )
 ETCD, CNI, KUBELET = (
     "https://github.com/etcd-io/etcd.tar.gz",
@@ -77,7 +77,10 @@ def urls(host, machine):
 def test_a_machine_of_which_nothing_is_known_does_not_pass():
     assert list(downloads.judge(found(machine="aarch64"), NODE)) == []
     assert list(downloads.judge(found(machine="riscv64"), NODE)) == [
-        Unknown("download_unreachable", "It is not known what Kubespray downloads for a riscv64.")
+        Unknown(
+            "download_unreachable",
+            "Cannot determine what Kubespray downloads for the architecture riscv64.",
+        )
     ]
 
 
@@ -115,9 +118,9 @@ def test_nothing_known():
 
     assert downloads.wants(nobody) == NOTHING
     assert list(downloads.judge(found(), nobody)) == [
-        Skipped("download_unreachable", "It is not known what Kubespray downloads on this host."),
-        Skipped("registry_unreachable", "It is not known which images this host needs."),
-        Skipped("registry_plain_http", "It is not known which images this host needs."),
+        Skipped("download_unreachable", "Cannot determine what Kubespray downloads on this host."),
+        Skipped("registry_unreachable", "Cannot determine which images this host needs."),
+        Skipped("registry_plain_http", "Cannot determine which images this host needs."),
     ]
 
 
@@ -161,8 +164,7 @@ def test_one_finding_for_an_origin():
     assert list(downloads.judge(found(entries, proxies=["http://proxy:3128"]), NODE)) == [
         block(
             "download_unreachable",
-            "https://github.com, from where Kubespray downloads, cannot be reached through http://proxy:3128: "
-            "timed out.",
+            "The download server https://github.com cannot be reached through http://proxy:3128: timed out.",
             REACH,
         )
     ]
@@ -173,8 +175,9 @@ def test_an_origin_that_answers_otherwise():
 
     assert problem == block(
         "download_unreachable",
-        f"https://dl.k8s.io answers, but does not serve these files that Kubespray needs: {KUBELET} (status 403).",
-        "Let the proxy or firewall in between pass https://dl.k8s.io, or mirror what Kubespray downloads from there.",
+        f"https://dl.k8s.io responds, but does not serve these files that Kubespray needs: {KUBELET} (status 403).",
+        "Allow access to https://dl.k8s.io in the proxy or firewall, or mirror the files that Kubespray downloads "
+        "from it.",
     )
 
 
@@ -184,8 +187,8 @@ def test_a_mirror_that_is_not_there():
     assert list(downloads.judge(found([failed(CNI, error="Connection refused")]), offline)) == [
         block(
             "download_unreachable",
-            "https://github.com, from where Kubespray downloads, cannot be reached: Connection refused.",
-            "Let the host reach this mirror, or correct the variables that name https://github.com: cni_download_url.",
+            "The download server https://github.com cannot be reached: Connection refused.",
+            "Allow access to this mirror, or correct the variables that refer to https://github.com: cni_download_url.",
         )
     ]
 
@@ -203,9 +206,9 @@ def test_a_mirror_without_a_file():
     listed = ", ".join(f"{url} (status 404)" for url in urls[:5])
     assert problem == block(
         "download_unreachable",
-        f"http://mirror answers, but does not serve these files that Kubespray needs: {listed} and 2 more.",
-        "Put these files onto http://mirror, or correct the variables that name them: "
-        f"v0, v1, v2, v3, v4 and 2 more. {downloads.BUNDLE.text}",
+        f"http://mirror responds, but does not serve these files that Kubespray needs: {listed} and 2 more.",
+        "Upload these files to http://mirror, or correct the variables that refer to them: v0, v1, v2, v3, v4 and 2 "
+        f"more. {downloads.BUNDLE.text}",
         downloads.BUNDLE.commands,
     )
 
@@ -224,8 +227,7 @@ def test_a_registry():
         Skipped("registry_plain_http", "A registry is not reachable."),
         block(
             "registry_unreachable",
-            "The registry quay.io cannot be reached: Network is unreachable. "
-            "Images from there: calico_node, calico_cni.",
+            "The registry quay.io cannot be reached: Network is unreachable. Affected images: calico_node, calico_cni.",
             REACH,
         ),
     ]

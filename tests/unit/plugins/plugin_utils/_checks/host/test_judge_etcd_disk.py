@@ -39,8 +39,8 @@ def test_slow():
     assert judged(p99_ms=10.01) == [
         warn(
             "etcd_disk_slow",
-            "The disk of /var/lib takes 10.01 ms (99th percentile; median 1.5 ms) for one fsync in the best of 3 "
-            "rounds with 300 writes; etcd needs at most 10 ms.",
+            "The fsync latency of /var/lib is 10.01 ms (99th percentile; median 1.5 ms) in the best of 3 rounds with "
+            "300 writes; etcd requires at most 10 ms.",
             FIX,
         )
     ]
@@ -51,8 +51,8 @@ def test_unusable():
     assert judged(p99_ms=250.5, p50_ms=90.0) == [
         block(
             "etcd_disk_slow",
-            "The disk of /var/lib takes 250.5 ms (99th percentile; median 90 ms) for one fsync in the best of 3 "
-            "rounds with 300 writes; etcd needs at most 10 ms, and would keep losing its leader.",
+            "The fsync latency of /var/lib is 250.5 ms (99th percentile; median 90 ms) in the best of 3 rounds with "
+            "300 writes; etcd requires at most 10 ms, and would keep losing its leader.",
             FIX,
         )
     ]

@@ -292,7 +292,7 @@ def test_not_known_and_not_wanted():
         )
     ]
     assert list(firewall.judge(found, Host("n1", frozenset()))) == [
-        Skipped("firewall_active", "No port is known that Kubernetes needs on this host.")
+        Skipped("firewall_active", "No required Kubernetes ports are known for this host.")
     ]
     assert [type(each) for each in judged(node(pods=["10.233/x"]), iptables=table())] == [Unknown]
 

@@ -52,7 +52,7 @@ def test_a_module_that_the_kernel_has_not():
             "(Kubespray: Modprobe Kernel Module for IPVS).",
             "Install the package with all of the kernel's modules (Debian: linux-image-amd64 instead of a cloud "
             "kernel; Ubuntu: linux-modules-extra-$(uname -r); RHEL: kernel-modules-extra; openSUSE: kernel-default "
-            "instead of kernel-default-base) and reboot if that brings another kernel.",
+            "instead of kernel-default-base) and reboot if that installs a different kernel.",
         )
     ]
 
@@ -73,7 +73,8 @@ def test_a_kernel_whose_modules_an_upgrade_has_removed():
     [
         (
             {"loads": False, "tree": False},
-            "This kernel loads no modules, and does not show whether it has ip_vs, ip_vs_rr built in.",
+            "This kernel does not support loadable modules, and does not report whether it has ip_vs, ip_vs_rr built "
+            "in.",
         ),
         (
             {"tree": False, "container": "lxc"},
@@ -103,7 +104,7 @@ def test_options_that_the_kernel_has_not():
     assert judged(modules=ALL, options=options).problems == [
         warn(
             "kernel_option_missing",
-            "The running kernel was built without CONFIG_MEMCG (kubeadm), says /proc/config.gz.",
+            "The running kernel was built without CONFIG_MEMCG (kubeadm), according to /proc/config.gz.",
             "Boot the host with a kernel that has these options, such as the distribution's standard kernel (Debian: "
             "the package linux-image-amd64).",
         )
@@ -129,12 +130,12 @@ def test_options_that_are_not_known_or_not_wanted():
     assert judged(modules=ALL, config=None).unknown == [
         (
             "kernel_option_missing",
-            "The kernel's build options are unknown: there is neither a /proc/config.gz nor a /boot/config-* for it.",
+            "The kernel's build options are unknown: neither /proc/config.gz nor a matching /boot/config-* exists.",
         )
     ]
     etcd = Host("n1", frozenset({"etcd"}), settings=HOST.settings)
     assert judged(etcd, modules=ALL).skipped == [
-        ("kernel_option_missing", "The host is neither control plane nor node.")
+        ("kernel_option_missing", "The host is neither a control plane node nor a worker.")
     ]
 
 
@@ -148,8 +149,8 @@ def test_an_option_without_which_kubeadm_refuses_the_host():
     (problem,) = judged(FRESH, modules=ALL, options=options).problems
     assert problem["severity"] == "block"
     assert problem["message"] == (
-        "The running kernel was built without CONFIG_MEMCG (kubeadm), says /proc/config.gz; kubeadm refuses the host "
-        "(SystemVerification)."
+        "The running kernel was built without CONFIG_MEMCG (kubeadm), according to /proc/config.gz; kubeadm rejects "
+        "the host (SystemVerification)."
     )
     # What kubeadm only warns of, a host that has joined, and one on which nobody asks kubeadm.
     ignored = {"kubeadm": {**KUBEADM, "ignored": ["systemverification"]}}
@@ -166,9 +167,9 @@ def test_a_kernel_of_which_nobody_says_how_it_was_built():
     assert judged(FRESH, modules=ALL, config=None).problems == [
         block(
             "kernel_option_missing",
-            "There is neither a /proc/config.gz nor a /boot/config-* nor another file that says how the running kernel "
-            "was built, without which kubeadm refuses the host (SystemVerification).",
-            "Install the package of the running kernel with its /boot/config-VERSION, or set "
+            "The kernel configuration was not found in /proc/config.gz, /boot/config-* or any other standard "
+            "location, so kubeadm rejects the host (SystemVerification).",
+            "Install the package that provides /boot/config-VERSION for the running kernel, or set "
             "kubeadm_ignore_preflight_errors: [SystemVerification].",
         )
     ]

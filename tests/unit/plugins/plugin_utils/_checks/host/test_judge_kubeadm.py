@@ -65,7 +65,7 @@ def test_a_fresh_host():
     assert plane.skipped == [
         (
             "kubeadm_join_unfinished",
-            "Kubespray itself resets a host of the control plane before it joins again.",
+            "Kubespray resets a control plane host automatically before rejoining it.",
         )
     ]
     node = judged(groups=NODE)
@@ -86,7 +86,7 @@ def test_a_host_at_work_is_not_looked_at_with_the_eyes_of_kubeadm(groups):
 
     assert (result.problems, result.unknown) == ([], [])
     assert {each.reason for each in result.skipped if each.id in ALL[3:]} == {
-        "kubeadm has run on this host already, and does not repeat its preflight checks."
+        "kubeadm has already run on this host and does not repeat its preflight checks."
     }
 
 
@@ -99,8 +99,8 @@ def test_a_run_that_ended_before_the_network_plugin(initialized):
     assert judged({**UNFINISHED, "initialized": initialized}).problems == [
         warn(
             "network_plugin_unfinished",
-            "An earlier run stopped after kubeadm and before the network plugin: there is nothing in /etc/cni/net.d "
-            "yet. Kubespray by itself would first wait for Ready nodes, and nodes are not Ready without the plugin.",
+            "An earlier run stopped after kubeadm and before the network plugin was installed: /etc/cni/net.d is "
+            "empty. Kubespray by itself would first wait for Ready nodes, and nodes are not Ready without the plugin.",
             "Nothing to do: k8n.cluster.deploy and k8n.cluster.kubespray skip that wait.",
         )
     ]
@@ -110,9 +110,8 @@ def test_a_run_that_ended_within_kubeadm_init():
     assert judged({**UNFINISHED, "initialized": False}).problems == [
         block(
             "kubeadm_init_unfinished",
-            "An earlier run stopped during kubeadm init, and Kubespray does not run that again: "
-            "/var/lib/kubelet/config.yaml is there already, but no host can join (the API server has no ConfigMap "
-            "cluster-info).",
+            "An earlier run stopped during kubeadm init, so no host can join (the cluster-info ConfigMap is "
+            "missing). Kubespray does not repeat kubeadm init, because /var/lib/kubelet/config.yaml already exists.",
             "Reset the host with kubeadm, then run the playbook again.",
             [on_host(RESET)],
         )
@@ -132,8 +131,8 @@ def test_a_run_that_ended_within_kubeadm_join(groups, found, left):
     assert judged(found, groups).problems == [
         block(
             "kubeadm_join_unfinished",
-            f"An earlier run stopped during kubeadm join and left {left}: kubeadm would refuse to join the host once "
-            "more (FileAvailable).",
+            f"An earlier run stopped during kubeadm join and left {left}: kubeadm would refuse to join the host "
+            "again (FileAvailable).",
             "Check again in a minute: a running kubelet may still join. If it does not, reset the host with kubeadm "
             "and run the playbook again.",
             [on_host(RESET)],
@@ -170,10 +169,10 @@ def test_a_kernel_that_does_not_forward():
     assert forwards(ipv4=OFF) == [
         block(
             "kernel_forwarding_off",
-            "/proc/sys/net/ipv4/ip_forward is 0, kubeadm wants 1 (FileContent), and it cannot be set on this host: "
-            "/proc/sys is read-only.",
+            "/proc/sys/net/ipv4/ip_forward is 0, but kubeadm requires 1 (FileContent). The value cannot be changed "
+            "on this host: /proc/sys is read-only.",
             Fix(
-                "Set it outside the container, or start the container with --privileged or --sysctl "
+                "Set the sysctl outside the container, or start the container with --privileged or --sysctl "
                 "net.ipv4.ip_forward=1.",
                 [on_host("sysctl -w net.ipv4.ip_forward=1", "the underlying machine")],
             ),
@@ -182,9 +181,9 @@ def test_a_kernel_that_does_not_forward():
     assert forwards(ipv6={"value": None, "read_only": False}) == [
         block(
             "kernel_forwarding_off",
-            "The kernel has no /proc/sys/net/ipv6/conf/default/forwarding, which kubeadm wants to be 1 (FileContent): "
-            "IPv6 is switched off on this host.",
-            "Switch it on (look for ipv6.disable=1 on the kernel's command line), or set ipv6_stack: false.",
+            "The kernel has no /proc/sys/net/ipv6/conf/default/forwarding, which kubeadm requires to be 1 "
+            "(FileContent): IPv6 is disabled on this host.",
+            "Enable IPv6 (look for ipv6.disable=1 on the kernel's command line), or set ipv6_stack: false.",
         )
     ]
     # Kubespray sets what can be set.
@@ -197,7 +196,7 @@ def test_programs_that_are_missing():
     assert judged({"missing": ["losetup", "cp"]}).problems == [
         block(
             "kubeadm_program_missing",
-            "The host has no losetup, cp, without which kubeadm refuses it (FileExisting).",
+            "The host has no losetup, cp, so kubeadm rejects the host (FileExisting).",
             kubeadm.REINSTALL,
         )
     ]

@@ -32,8 +32,8 @@ def test_none():
     assert judged() == [
         warn(
             "name_server_missing",
-            "/etc/resolv.conf names no name server: nothing can be looked up or downloaded by name, "
-            "and CoreDNS has no server to ask.",
+            "/etc/resolv.conf lists no name server: DNS lookups and downloads by hostname fail, and CoreDNS has no "
+            "upstream server.",
             f"Set a name server {WHERE}.",
         ),
         Skipped("name_server_silent", "No name server is configured."),
@@ -52,9 +52,9 @@ def test_one_of_two_is_silent():
     assert judged(server("10.0.0.1", None, "no answer after 2 s"), server("10.0.0.2")) == [
         warn(
             "name_server_silent",
-            "1 of 2 name servers did not answer: 10.0.0.1 (no answer after 2 s). "
-            "Lookups wait for them before they ask the next one.",
-            f"Start or replace these name servers: set ones that answer {WHERE}.",
+            "1 of 2 name servers did not answer: 10.0.0.1 (no answer after 2 s). DNS lookups are delayed until the "
+            "resolver falls back to a working server.",
+            f"Start these name servers, or configure working ones {WHERE}.",
         )
     ]
 
@@ -63,8 +63,8 @@ def test_all_are_silent():
     problem, unknown = judged(server("10.0.0.1", None, "Connection refused"))
 
     assert problem["message"] == (
-        "1 of 1 name servers did not answer: 10.0.0.1 (Connection refused). "
-        "Every lookup fails, after it has waited for them."
+        "1 of 1 name servers did not answer: 10.0.0.1 (Connection refused). Every DNS lookup waits for these servers "
+        "and then fails."
     )
     assert unknown == Unknown("name_server_slow", "No name server answered.")
 
@@ -82,8 +82,9 @@ def test_the_clusters_own_dns_is_nothing_to_replace():
         server("10.0.0.1", None, "no answer after 2 s"),
     )
     says = (
-        "10.233.0.3 is the cluster's own DNS, which Kubespray writes there: k8n.cluster.verify says why it does not "
-        "answer. If the installation is unfinished, k8n.cluster.deploy continues without it."
+        "10.233.0.3 is the cluster's own DNS, which Kubespray adds to the host's resolver configuration. Run "
+        "k8n.cluster.verify to find out why the cluster DNS is not responding. If the installation is unfinished, "
+        "k8n.cluster.deploy continues without it."
     )
 
     def fix(*servers):
@@ -92,15 +93,18 @@ def test_the_clusters_own_dns_is_nothing_to_replace():
         return finding["fix"]
 
     assert fix(own, server("10.0.0.2")) == says
-    assert fix(own, other) == f"{says} Start or replace the others: set ones that answer {WHERE}."
-    assert fix(other) == f"Start or replace these name servers: set ones that answer {WHERE}."
+    assert (
+        fix(own, other)
+        == f"{says} Start the other name servers, or configure working ones {WHERE}."
+    )
+    assert fix(other) == f"Start these name servers, or configure working ones {WHERE}."
 
 
 def test_slow():
     assert judged(server("10.0.0.1", 300.4), server("10.0.0.2", 1500.0), server("10.0.0.3")) == [
         warn(
             "name_server_slow",
-            "A name server took longer than 300 ms for one answer: 10.0.0.1 (300 ms), 10.0.0.2 (1500 ms).",
-            f"Set nearer name servers {WHERE}, or raise name_server_ms in k8n_thresholds.",
+            "A name server took longer than 300 ms to respond: 10.0.0.1 (300 ms), 10.0.0.2 (1500 ms).",
+            f"Configure faster name servers {WHERE}, or raise name_server_ms in k8n_thresholds.",
         )
     ]

@@ -52,8 +52,8 @@ def test_an_address_of_another_host():
     assert judged(ip="10.0.0.6", ip6="x") == [
         block(
             "ip_not_on_interface",
-            f"{name} is {value}, which is on no interface of this host; it has 10.0.0.5, fd00::5.",
-            f"Correct {name} of this host in the inventory, or give the host that address.",
+            f"{name} is {value}, which is not assigned to any interface; this host has 10.0.0.5, fd00::5.",
+            f"Correct {name} for this host in the inventory, or give the host that address.",
         )
         for name, value in (("ip", "10.0.0.6"), ("ip6", "x"))
     ]
@@ -63,7 +63,7 @@ def test_no_address_at_all():
     (problem,) = judged({"interfaces": []}, ip="10.0.0.6")
     assert (
         problem["message"]
-        == "ip is 10.0.0.6, which is on no interface of this host; it has no address."
+        == "ip is 10.0.0.6, which is not assigned to any interface; this host has no address."
     )
 
 
@@ -94,14 +94,14 @@ def test_no_default_route():
     assert judged({"default": None}, ip="10.0.0.5") == [
         warn(
             "default_route_missing",
-            "The host has no default route: its own processes may not reach addresses of services, "
-            "and nothing can be downloaded.",
+            "The host has no default route: its own processes may not reach Service IPs, and nothing can be "
+            "downloaded.",
             Fix(
                 "Give the host a default route in its network configuration.",
                 [
                     on_host(
                         "ip route add default via GATEWAY",
-                        purpose="For a temporary route, with your router as GATEWAY",
+                        purpose="To add a temporary route (replace GATEWAY with your router)",
                     )
                 ],
             ),
@@ -109,13 +109,14 @@ def test_no_default_route():
     ]
     assert judged({"default": None})[1] == block(
         "default_route_missing",
-        "The host has no default route, and Kubespray takes a host's address from it where the inventory sets no ip.",
+        "The host has no default route, which Kubespray needs to detect the node address if ip is not set in the "
+        "inventory.",
         Fix(
-            "Give the host a default route in its network configuration, or set ip of this host in the inventory.",
+            "Give the host a default route in its network configuration, or set ip for this host in the inventory.",
             [
                 on_host(
                     "ip route add default via GATEWAY",
-                    purpose="For a temporary route, with your router as GATEWAY",
+                    purpose="To add a temporary route (replace GATEWAY with your router)",
                 )
             ],
         ),

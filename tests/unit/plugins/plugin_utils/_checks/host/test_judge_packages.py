@@ -37,11 +37,11 @@ def test_somebody_is_at_work():
         warn(
             "apt_locked",
             "Packages are being installed on this host: apt-get (pid 812, for 119 s: /var/lib/dpkg/lock), "
-            "unattended-upgr (pid 40, for 14 min: an unattended upgrade); "
-            "Ansible waits a minute for it and then fails.",
-            "Wait for it to finish, or stop it if it hangs.",
+            "unattended-upgr (pid 40, for 14 min: an unattended upgrade); Ansible waits one minute for the lock and "
+            "then fails.",
+            "Wait for the installation to finish, or stop it if it hangs.",
         ),
-        Unknown("packages_broken", "Packages are being installed at this moment."),
+        Unknown("packages_broken", "A package installation is in progress."),
     ]
 
 
@@ -51,7 +51,7 @@ def test_somebody_who_is_not_to_be_seen():
 
     assert judged(users=[hidden, ended])[0]["message"] == (
         "Packages are being installed on this host: a process outside this PID namespace (/var/lib/dpkg/lock), "
-        "apt-get (pid 812: /var/lib/dpkg/lock); Ansible waits a minute for it and then fails."
+        "apt-get (pid 812: /var/lib/dpkg/lock); Ansible waits one minute for the lock and then fails."
     )
 
 
@@ -66,7 +66,7 @@ def test_interrupted():
     assert judged(interrupted=True, broken=["half"]) == [
         block(
             "packages_broken",
-            "dpkg was interrupted in the middle of its work; apt refuses to install anything until that is fixed.",
+            "dpkg was interrupted; apt refuses to install anything until that is fixed.",
             Fix("Finish the interrupted installation.", [on_host("dpkg --configure -a")]),
         )
     ]
@@ -76,8 +76,8 @@ def test_broken():
     assert judged(broken=["postfix", "torn"]) == [
         block(
             "packages_broken",
-            "Packages are only half installed: postfix, torn; "
-            "apt tries them again with each installation, and fails with them.",
+            "Packages are only half installed: postfix, torn; apt retries them during every installation, which then "
+            "fails.",
             Fix(
                 "Repair the packages.",
                 [

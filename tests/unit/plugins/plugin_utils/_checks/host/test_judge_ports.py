@@ -77,7 +77,7 @@ def test_nothing_known_of_kubespray():
 
     for settings in ({}, {"ports": None}):
         assert list(ports.judge(found, Host("n1", CONTROL_PLANE, settings=settings))) == [
-            Skipped("port_taken", "No port is known that Kubernetes needs on this host.")
+            Skipped("port_taken", "No required Kubernetes ports are known for this host.")
         ]
 
 
@@ -85,8 +85,8 @@ def test_by_a_service():
     assert judged(taken(10257, "haproxy", 257, "haproxy.service")) == [
         block(
             "port_taken",
-            "Port 10257/tcp is taken on 0.0.0.0 by haproxy (pid 257, haproxy.service); "
-            "it must be free for health of the manager.",
+            "Port 10257/tcp is in use on 0.0.0.0 by haproxy (pid 257, haproxy.service); it must be free for health "
+            "of the manager.",
             Fix(
                 "Disable that service, or move it to another port.",
                 [on_host("systemctl disable --now haproxy.service")],
@@ -98,24 +98,24 @@ def test_by_a_service():
 def test_by_a_process_of_somebody():
     (problem,) = judged(taken(10257, "python3", 300, "session-2.scope"))
     assert problem["message"].startswith(
-        "Port 10257/tcp is taken on 0.0.0.0 by python3 (pid 300, session-2.scope);"
+        "Port 10257/tcp is in use on 0.0.0.0 by python3 (pid 300, session-2.scope);"
     )
-    assert problem["fix"] == "Stop python3 (pid 300) on the host, or let it listen elsewhere."
+    assert problem["fix"] == "Stop python3 (pid 300) on the host, or move it to another port."
 
     (problem,) = judged(taken(10257, "x; evil", "3; evil", "session-2.scope"))
-    assert problem["fix"] == "Stop NAME (pid NAME) on the host, or let it listen elsewhere."
+    assert problem["fix"] == "Stop NAME (pid NAME) on the host, or move it to another port."
     (problem,) = judged(taken(10257, "x", 3, "x; evil; x.service"))
     assert problem["fix"].endswith("\n  systemctl disable --now NAME")
 
     (problem,) = judged(taken(4789, "openvpn", 9, protocol="udp"))
-    assert problem["message"].startswith("Port 4789/udp is taken on 0.0.0.0 by openvpn (pid 9);")
+    assert problem["message"].startswith("Port 4789/udp is in use on 0.0.0.0 by openvpn (pid 9);")
 
 
 def test_by_nobody_to_be_seen():
     assert judged(taken(6443)) == [
         block(
             "port_taken",
-            "Port 6443/tcp is taken on 0.0.0.0 by a process that root cannot see, probably in another container; it "
+            "Port 6443/tcp is in use on 0.0.0.0 by a process that root cannot see, probably in another container; it "
             "must be free for Kubernetes API and the local proxy.",
             Fix(
                 "Find the process on the host or in its containers, and stop it.",
@@ -141,22 +141,22 @@ def test_a_live_cluster_is_no_problem():
     ) == [
         Skipped(
             "port_taken",
-            "A cluster runs here already and has its ports: kube-apiserver (6443/tcp), "
-            "kube-controller (10257/tcp), the kernel (4789/udp).",
+            "The existing cluster on this host uses these ports: kube-apiserver (6443/tcp), kube-controller "
+            "(10257/tcp), the kernel (4789/udp).",
         )
     ]
 
 
 def test_on_a_live_cluster_a_stranger_is_one():
     (problem,) = judged(taken(6443, "kube-apiserver", 7), taken(10257, "haproxy", 8))
-    assert problem["message"].startswith("Port 10257/tcp is taken")
+    assert problem["message"].startswith("Port 10257/tcp is in use")
 
 
 def test_without_root_the_owner_is_not_known():
     assert judged(taken(6443), taken(6443, address="::"), root=False) == [
         Unknown(
             "port_taken",
-            "In use, possibly by Kubernetes itself; only root can see the process: 6443/tcp.",
+            "Required ports are in use, possibly by Kubernetes itself; only root can see the process: 6443/tcp.",
         )
     ]
 
@@ -164,5 +164,5 @@ def test_without_root_the_owner_is_not_known():
 def test_tables_that_cannot_be_read():
     host = Host("n1", CONTROL_PLANE, settings=SETTINGS)
     assert list(ports.judge({"taken": None, "root": True}, host)) == [
-        Unknown("port_taken", "The host's /proc/net does not show which ports are taken.")
+        Unknown("port_taken", "The host's /proc/net does not show which ports are in use.")
     ]

@@ -84,7 +84,7 @@ def test_another_kubernetes_at_work(unit, name, remove):
             "remains_of_cluster",
             f"{name} runs on this host ({unit}); two Kubernetes installations on one host conflict over ports and "
             "networking.",
-            "Uninstall it, which deletes its workloads, or use another host.",
+            f"Uninstall {name}, which deletes its workloads, or use another host.",
             [on_host(remove)],
         )
     ]
@@ -97,7 +97,7 @@ def test_what_another_kubernetes_has_left():
         warn(
             "remains_of_cluster",
             "RKE2 is not running, but an earlier installation left /var/lib/rancher/rke2, /etc/rancher/rke2.",
-            Fix("If it is no longer needed, uninstall it.", [on_host("rke2-uninstall.sh")]),
+            Fix("If RKE2 is no longer needed, uninstall it.", [on_host("rke2-uninstall.sh")]),
         )
     ]
 
@@ -106,8 +106,8 @@ def test_what_an_earlier_cluster_has_left():
     assert judged(["/etc/kubernetes/ssl/ca.crt", "/var/lib/etcd/member"]) == [
         warn(
             "remains_of_cluster",
-            "Neither kubelet nor etcd runs here, but a cluster was here and left "
-            "/etc/kubernetes/ssl/ca.crt, /var/lib/etcd/member: its certificates and data do not fit a new cluster.",
+            "Neither kubelet nor etcd runs here, but a previous cluster left /etc/kubernetes/ssl/ca.crt, "
+            "/var/lib/etcd/member: its certificates and data would conflict with a new cluster.",
             Fix(
                 "If that cluster is no longer needed, delete its files.",
                 [
@@ -116,7 +116,7 @@ def test_what_an_earlier_cluster_has_left():
                     ),
                     on_control_node(
                         "ansible-playbook k8n.cluster.reset -b",
-                        purpose="To remove it from all hosts of the inventory instead",
+                        purpose="To remove the old cluster from all hosts in the inventory instead",
                     ),
                 ],
             ),
@@ -137,7 +137,7 @@ def test_the_cluster_of_this_inventory_is_state(name):
     ) == [
         Skipped(
             "remains_of_cluster",
-            "A cluster that Kubespray made runs here already (kubelet.service, etcd.service).",
+            "A cluster deployed by Kubespray is already running on this host (kubelet.service, etcd.service).",
         )
     ]
 
@@ -145,7 +145,8 @@ def test_the_cluster_of_this_inventory_is_state(name):
 def test_an_etcd_member_without_kubelet_is_state():
     assert judged(["/etc/kubernetes/ssl/ca.crt", "/var/lib/etcd/member"], ["etcd.service"]) == [
         Skipped(
-            "remains_of_cluster", "A cluster that Kubespray made runs here already (etcd.service)."
+            "remains_of_cluster",
+            "A cluster deployed by Kubespray is already running on this host (etcd.service).",
         )
     ]
 
@@ -154,8 +155,8 @@ def test_a_node_by_another_name():
     assert judged(OF_KUBESPRAY, ["kubelet.service"], "old-7") == [
         warn(
             "remains_of_cluster",
-            "kubelet runs on this host as the node old-7, not as n1: "
-            "it is a node of another cluster, or the inventory has given it another name.",
+            "kubelet runs on this host as the node old-7, not as n1: it is a node of another cluster, or it was "
+            "renamed in the inventory.",
             "Give the host its old name in the inventory, or first remove the node old-7.",
         )
     ]
@@ -169,7 +170,7 @@ def test_a_node_of_kubeadm():
     assert judged(paths, ["kubelet.service"]) == [
         block(
             "remains_of_cluster",
-            "kubelet runs on this host as a node of a cluster that Kubespray did not make.",
+            "kubelet runs on this host as a node of a cluster that Kubespray did not deploy.",
             Fix(
                 "Drain the node and delete it from that cluster.",
                 [on_host("kubeadm reset", purpose="Then")],
@@ -180,7 +181,7 @@ def test_a_node_of_kubeadm():
 
 def test_without_systemd():
     assert judged(OF_KUBESPRAY, None) == [
-        Unknown(id_, "Without systemd it is not known what runs on the host.")
+        Unknown(id_, "Cannot list the running services without systemd.")
         for id_ in ("remains_of_cluster", "container_engine_replaced")
     ]
 
@@ -189,8 +190,8 @@ def test_another_engine():
     assert judged(units=["containerd.service", "docker.service"]) == [
         warn(
             "container_engine_replaced",
-            "docker runs on this host, and container_manager is containerd: "
-            "Kubespray uninstalls docker with the containers that it runs.",
+            "docker runs on this host, but container_manager is containerd: Kubespray uninstalls docker and removes "
+            "its containers.",
             "Move these containers elsewhere, or set container_manager: docker.",
         )
     ]
@@ -201,6 +202,6 @@ def test_another_engine():
     assert judged(units=["docker.service"], engine=None) == [
         Skipped(
             "container_engine_replaced",
-            "It is not known which container runtime Kubespray will install.",
+            "Cannot determine which container runtime Kubespray will install.",
         )
     ]

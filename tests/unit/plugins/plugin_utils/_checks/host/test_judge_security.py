@@ -19,7 +19,7 @@ DEBIAN, ALMA, AMAZON, EULER = (
     ["amzn", "fedora"],
     ["openeuler"],
 )
-NO_APPARMOR = Skipped("apparmor_missing", "The host's kernel does not have AppArmor on.")
+NO_APPARMOR = Skipped("apparmor_missing", "AppArmor is not enabled in the host's kernel.")
 
 
 def judged(settings=None, **found):
@@ -50,7 +50,7 @@ def test_selinux_that_kubespray_leaves_alone():
             0
         ] == warn(
             "selinux_enforcing",
-            "SELinux is enforcing, and on this distribution Kubespray leaves it so.",
+            "SELinux is enforcing, and Kubespray does not change the mode on this distribution.",
             Fix(
                 "Set SELINUX=permissive in /etc/selinux/config.",
                 [on_host("setenforce 0", purpose="To apply it now")],
@@ -63,8 +63,8 @@ def test_selinux_that_the_settings_keep():
 
     assert judged(settings, selinux="enforcing", family=ALMA)[0] == warn(
         "selinux_enforcing",
-        "SELinux is enforcing and preinstall_selinux_state keeps it so, while Kubespray's containerd "
-        "labels no containers unless containerd_enable_selinux is set.",
+        "SELinux is enforcing and preinstall_selinux_state does not change that, but containerd does not label "
+        "containers unless containerd_enable_selinux is set.",
         "Set containerd_enable_selinux: true, or preinstall_selinux_state: permissive.",
     )
 
@@ -72,7 +72,7 @@ def test_selinux_that_the_settings_keep():
 def test_settings_that_are_not_known():
     assert judged({}, selinux="enforcing", family=ALMA)[0] == Unknown(
         "selinux_enforcing",
-        "SELinux is enforcing, and preinstall_selinux_state of Kubespray is not known.",
+        "SELinux is enforcing, and the value of preinstall_selinux_state is unknown.",
     )
 
 
@@ -81,13 +81,13 @@ def test_apparmor():
     # Kubespray installs it there.
     assert judged(apparmor=True) == []
     assert judged(apparmor=None) == [
-        Unknown("apparmor_missing", "The host's /sys does not say whether AppArmor is on.")
+        Unknown("apparmor_missing", "Cannot determine from /sys whether AppArmor is enabled.")
     ]
     assert judged(apparmor=True, family=["arch"]) == [
         warn(
             "apparmor_missing",
-            "The kernel has AppArmor on, but there is no apparmor_parser: "
-            "containerd cannot load the profile that containers run with.",
+            "AppArmor is enabled, but apparmor_parser is not installed: containerd cannot load the AppArmor profile "
+            "for containers.",
             "Install the distribution's package with apparmor_parser (apparmor or apparmor-parser).",
         )
     ]

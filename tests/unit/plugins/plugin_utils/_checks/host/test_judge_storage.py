@@ -107,8 +107,9 @@ def test_little_room():
     assert result.problems == [
         warn(
             "disk_space_low",
-            "Only 5.0 GiB of / are free, where /var/lib/containerd will lie (wanted: at least 10 GiB).",
-            "Free disk space in / or add a larger disk, or set k8n_thresholds to what this cluster needs.",
+            "Only 5.0 GiB is free on / for /var/lib/containerd (expected: at least 10 GiB).",
+            "Free disk space in / or add a larger disk, or lower the threshold in k8n_thresholds if this cluster "
+            "needs less.",
         )
     ]
     # kubelet's 2 GiB are there, and a host without containers needs no more.
@@ -121,10 +122,10 @@ def test_hardly_any_room_in_two_places():
     assert result.problems == [
         block(
             "disk_space_low",
-            "Only 0.1 GiB of /var/lib/etcd are free, where /var/lib/etcd lies (wanted: at least 4 GiB); "
-            "0.5 GiB of /tmp are free, where /tmp/releases will lie (wanted: at least 0.75 GiB).",
-            "Free disk space in /var/lib/etcd, /tmp or add a larger disk, or set k8n_thresholds to what this cluster "
-            "needs.",
+            "Only 0.1 GiB is free on /var/lib/etcd for /var/lib/etcd (expected: at least 4 GiB); 0.5 GiB is free on "
+            "/tmp for /tmp/releases (expected: at least 0.75 GiB).",
+            "Free disk space in /var/lib/etcd, /tmp or add a larger disk, or lower the threshold in k8n_thresholds "
+            "if this cluster needs less.",
         )
     ]
 
@@ -143,7 +144,7 @@ def test_hardly_any_inodes():
     assert result.problems == [
         warn(
             "inodes_low",
-            "Only 5.0 % of the inodes of / are free (wanted: at least 6 %). Without free inodes no file can be "
+            "Only 5.0 % of the inodes of / are free (expected: at least 6 %). Without free inodes no file can be "
             "created.",
             Fix(
                 "Find the directories with the most files, and delete what is not needed.",
@@ -159,7 +160,7 @@ def test_read_only():
     assert result.problems == [
         block(
             "mount_read_only",
-            "/ (with /etc, /var, /home/server/.ansible/tmp) is mounted read-only, where Kubespray has to write.",
+            "/ (with /etc, /var, /home/server/.ansible/tmp) is mounted read-only, but Kubespray needs write access.",
             Fix(
                 "Check the kernel log for disk errors, then remount read-write.",
                 [
@@ -175,8 +176,9 @@ def test_no_room_where_ansible_puts_its_files():
     assert judged({"/home": {"free_mb": 0}}, home="/home").problems == [
         block(
             "disk_space_low",
-            "Only 0.0 GiB of /home are free, where /home/server/.ansible/tmp will lie (wanted: at least 0.1 GiB).",
-            "Free disk space in /home or add a larger disk, or set k8n_thresholds to what this cluster needs.",
+            "Only 0.0 GiB is free on /home for /home/server/.ansible/tmp (expected: at least 0.1 GiB).",
+            "Free disk space in /home or add a larger disk, or lower the threshold in k8n_thresholds if this cluster "
+            "needs less.",
         )
     ]
     assert [
@@ -192,10 +194,10 @@ def test_the_login_may_not_write_where_ansible_puts_its_files():
     assert judged(writable=False, above=f"{HOME}/.an sible").problems == [
         block(
             "login_tmp_not_writable",
-            "The SSH user server may not write into /home/server/.an sible, where Ansible puts its files "
+            "The SSH user server cannot write to /home/server/.an sible, where Ansible stores temporary files "
             "(/home/server/.ansible/tmp): each task that copies a file fails.",
             Fix(
-                "Make the user its owner, or set ansible_remote_tmp to a writable directory.",
+                "Make the user the owner of that directory, or set ansible_remote_tmp to a writable directory.",
                 [on_host("chown server '/home/server/.an sible'")],
             ),
         )
@@ -263,8 +265,8 @@ def test_noexec():
     assert result.problems == [
         block(
             "mount_noexec",
-            "/ (with /var/lib/containerd, /var/lib/kubelet, /usr/local/bin, /opt/cni/bin) is mounted noexec, where "
-            "programs of the cluster are executed.",
+            "/ (with /var/lib/containerd, /var/lib/kubelet, /usr/local/bin, /opt/cni/bin) is mounted noexec, so the "
+            "cluster's binaries cannot run.",
             Fix(
                 "Remove noexec from the entry in /etc/fstab.",
                 [on_host("mount -o remount,exec /", purpose="Then")],

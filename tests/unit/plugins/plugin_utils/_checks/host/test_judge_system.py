@@ -69,7 +69,7 @@ def test_a_host_on_which_all_is_well():
 
     assert (result.problems, result.unknown) == ([], [])
     assert result.skipped == [
-        ("kernel_old", "With this network plugin and kube-proxy any kernel will do.")
+        ("kernel_old", "This network plugin and kube-proxy mode have no minimum kernel version.")
     ]
 
 
@@ -79,7 +79,7 @@ def test_an_enterprise_suse_is_not_what_kubespray_calls_suse():
     wanted = {"distributions": ["Suse", "openSUSE Leap"], "any": False}
 
     assert [each["message"] for each in judged(found, with_settings(os=wanted)).problems] == [
-        "This host runs SLES 15.6, which this Kubespray does not know (it knows Suse, openSUSE Leap)."
+        "This host runs SLES 15.6, which this Kubespray does not support (supported: Suse, openSUSE Leap)."
     ]
 
 
@@ -91,9 +91,9 @@ def test_an_amazon_linux_that_kubespray_takes_for_an_older_one():
     assert judged(found, with_settings(os=wanted)).problems == [
         block(
             "os_unsupported",
-            "This host runs Amazon Linux 2023, which has no program amazon-linux-extras: this Kubespray runs it on "
-            "every Amazon Linux, and would fail.",
-            "Install another system on the host, such as Rocky Linux or AlmaLinux.",
+            "This host runs Amazon Linux 2023, which lacks amazon-linux-extras. Kubespray runs that command on every "
+            "Amazon Linux host and would fail.",
+            "Install another operating system on the host, such as Rocky Linux or AlmaLinux.",
         )
     ]
     found["os"]["version"] = "2"
@@ -123,26 +123,25 @@ PROBLEMS = [
         {"os": {"id": "alpine", "name": "Alpine Linux", "version": "3.20"}},
         block(
             "os_unsupported",
-            "This host runs Alpine Linux 3.20, which this Kubespray does not know "
-            "(it knows Debian, Ubuntu, Rocky).",
-            "Install one of these systems on the host, or set allow_unsupported_distribution_setup: true.",
+            "This host runs Alpine Linux 3.20, which this Kubespray does not support (supported: Debian, Ubuntu, "
+            "Rocky).",
+            "Install one of these distributions on the host, or set allow_unsupported_distribution_setup: true.",
         ),
     ),
     (
         {"machine": "riscv64"},
         block(
             "architecture_unsupported",
-            "This host's CPU architecture is riscv64, and this Kubespray has no Kubernetes 1.35.4 for it "
-            "(only for x86_64, aarch64).",
-            "Take the host out of the inventory, or choose a kube_version that exists for it.",
+            "This host's CPU architecture is riscv64, but this Kubespray has no Kubernetes 1.35.4 for it (only for "
+            "x86_64, aarch64).",
+            "Remove the host from the inventory, or choose a kube_version that is available for its architecture.",
         ),
     ),
     (
         {"nologin": "System is going down."},
         warn(
             "host_not_ready",
-            "There is a file /run/nologin ('System is going down.'), so the host is still starting or about to shut "
-            "down.",
+            "/run/nologin exists ('System is going down.'), so the host is still starting or about to shut down.",
             Fix(
                 "Wait until the host has booted.",
                 [on_host("shutdown -c", purpose="To cancel a scheduled shutdown")],
@@ -153,7 +152,7 @@ PROBLEMS = [
         {"init": "runit", "systemd": False},
         block(
             "systemd_missing",
-            "Process 1 of this host is runit, not systemd, under which Kubespray runs etcd, containerd and kubelet.",
+            "PID 1 on this host is runit, not systemd. Kubespray needs systemd to run etcd, containerd and kubelet.",
             "Install an operating system with systemd on the host.",
         ),
     ),
@@ -161,8 +160,8 @@ PROBLEMS = [
         {"cgroup": 1},
         block(
             "cgroup_v1",
-            "The host uses cgroups version 1, with which kubelet 1.35.4 does not start and which kubeadm 1.35.4 "
-            "refuses (SystemVerification).",
+            "The host uses cgroup v1: kubelet 1.35.4 will not start and kubeadm 1.35.4 will fail its "
+            "SystemVerification check.",
             "Boot the host with systemd.unified_cgroup_hierarchy=1 on the kernel's command line, or set "
             "kubelet_fail_cgroup_v1: false and kubeadm_ignore_preflight_errors: [SystemVerification].",
         ),
@@ -171,16 +170,16 @@ PROBLEMS = [
         {"memory_mb": {"total": 1400, "available": 900}},
         block(
             "memory_low",
-            "The host has 1400 MiB of memory (wanted: at least 1700 MiB, kubeadm).",
-            "Give the host more memory, or set minimal_master_memory_mb lower and "
-            "kubeadm_ignore_preflight_errors: [Mem] at your own risk.",
+            "The host has 1400 MiB of memory (kubeadm requires at least 1700 MiB).",
+            "Give the host more memory, or set a lower minimal_master_memory_mb and kubeadm_ignore_preflight_errors: "
+            "[Mem] at your own risk.",
         ),
     ),
     (
         {"cpus": 1},
         block(
             "cpu_low",
-            "The host has 1 CPU (wanted: at least 2 for a control plane host).",
+            "The host has 1 CPU (expected: at least 2 for a control plane host).",
             "Give the host more CPUs, or set kubeadm_ignore_preflight_errors: [NumCPU].",
         ),
     ),
@@ -293,7 +292,7 @@ def test_a_default_locale_is_replaced_where_it_stands(place, command):
 def test_a_host_without_systemd_has_no_file_of_it():
     result = judged({"init": "runit", "systemd": False})
 
-    assert ("host_not_ready", "There is no systemd.") in result.skipped
+    assert ("host_not_ready", "The host does not run systemd.") in result.skipped
 
 
 @pytest.mark.parametrize(
@@ -313,7 +312,7 @@ def test_the_kernels_version_is_compared_by_its_numbers(kernel, old):
 
     expected = block(
         "kernel_old",
-        f"The kernel is {kernel}, and this network plugin or mode of kube-proxy needs 4.9.17 or later.",
+        f"The kernel is {kernel}, but the network plugin or kube-proxy mode requires 4.9.17 or later.",
         "Upgrade the host's kernel and reboot it, or choose another kube_network_plugin or kube_proxy_mode.",
     )
     assert result.problems == ([expected] if old else [])
@@ -334,19 +333,19 @@ def test_the_kernels_version_is_compared_by_its_numbers(kernel, old):
 def test_memory_is_wanted_for_the_roles_of_a_host(groups, total, found):
     result = judged({"memory_mb": {"total": total, "available": 1}}, groups=groups)
 
-    assert [problem["message"].rpartition(" ")[2] for problem in result.problems] == [
-        f"{name})." for name in found
-    ]
+    assert [
+        problem["message"].split(" requires ")[0].split()[-1] for problem in result.problems
+    ] == [f"({name}" for name in found]
 
 
 def test_cpus_are_wanted_for_the_roles_of_a_host():
     assert judged({"cpus": 1}, groups={"kube_node"}).problems == []
     assert judged({"cpus": 1}, groups={"etcd"}).skipped[-1] == (
         "cpu_low",
-        "The host is neither control plane nor node.",
+        "The host is neither a control plane node nor a worker.",
     )
     few = judged({"cpus": 2}, groups={"kube_node"}, thresholds={"node_cpus": 4.0}).problems
-    assert few[0]["message"] == "The host has 2 CPUs (wanted: at least 4 for a node host)."
+    assert few[0]["message"] == "The host has 2 CPUs (expected: at least 4 for a node host)."
 
 
 @pytest.mark.parametrize(
@@ -360,7 +359,7 @@ def test_cpus_are_wanted_for_the_roles_of_a_host():
         (
             {"swap": {"fail": False}},
             "swap_on",
-            "kubelet_fail_swap_on is false: kubelet starts with swap.",
+            "kubelet_fail_swap_on is false: the kubelet can start with swap enabled.",
         ),
     ],
 )
@@ -386,20 +385,20 @@ RAN = {"ran": True, "joined": True}
 @pytest.mark.parametrize(
     ("settings", "state", "whats", "sets"),
     [
-        ({}, {}, "with which kubelet 1.35.4 does not start and which kubeadm 1.35.4 refuses (SystemVerification)",
+        ({}, {}, "kubelet 1.35.4 will not start and kubeadm 1.35.4 will fail its SystemVerification check",
          "kubelet_fail_cgroup_v1: false and kubeadm_ignore_preflight_errors: [SystemVerification]"),
-        ({"cgroup": ACCEPTED}, {}, "which kubeadm 1.35.4 refuses (SystemVerification)",
+        ({"cgroup": ACCEPTED}, {}, "kubeadm 1.35.4 will fail its SystemVerification check",
          "kubeadm_ignore_preflight_errors: [SystemVerification]"),
-        ({"kubeadm": IGNORED}, {}, "with which kubelet 1.35.4 does not start", "kubelet_fail_cgroup_v1: false"),
+        ({"kubeadm": IGNORED}, {}, "kubelet 1.35.4 will not start", "kubelet_fail_cgroup_v1: false"),
         # Where it runs already kubeadm does not look again, but its kubelet gets the setting.
-        ({}, RAN, "with which kubelet 1.35.4 does not start", "kubelet_fail_cgroup_v1: false"),
+        ({}, RAN, "kubelet 1.35.4 will not start", "kubelet_fail_cgroup_v1: false"),
     ],
 )  # fmt: skip
 def test_cgroups_version_1(settings, state, whats, sets, container):
     found = {"cgroup": 1, "kubeadm": state, "container": container}
 
     (problem,) = judged(found, with_settings(**settings)).problems
-    assert problem["message"] == f"The host uses cgroups version 1, {whats}."
+    assert problem["message"] == f"The host uses cgroup v1: {whats}."
     assert problem["fix"].endswith(f"command line, or set {sets}.")
 
 
@@ -422,7 +421,7 @@ def test_cgroups_version_1_that_nobody_refuses(settings, state):
 def test_no_kubelet_runs_on_a_host_of_etcd():
     assert judged({"cgroup": 1}, groups={"etcd"}).skipped[1] == (
         "cgroup_v1",
-        "The host is neither control plane nor node.",
+        "The host is neither a control plane node nor a worker.",
     )
 
 
@@ -444,7 +443,7 @@ def test_a_threshold_of_ones_own_is_none_of_kubeadms():
         ]
 
     ignore = "kubeadm_ignore_preflight_errors: [NumCPU]"
-    lower = "the threshold control_plane_cpus in k8n_thresholds lower"
+    lower = "a lower control_plane_cpus in k8n_thresholds"
     assert cures(SETTINGS, control_plane_cpus=4.0) == [("4", f"{ignore} and {lower}.")]
     # Lower than kubeadm's own wish it does not help.
     assert cures(SETTINGS, control_plane_cpus=1.0) == [("2", f"{ignore}.")]

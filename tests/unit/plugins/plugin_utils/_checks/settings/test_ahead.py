@@ -45,9 +45,9 @@ def test_etcd_and_the_kubelet_are_new_and_the_api_server_is_not() -> None:
     assert judged(OLD, LEFT)["problems"] == [
         block(
             ID,
-            "An upgrade has put etcd 3.6.10 and kubelet 1.35.4 on this host, and this Kubespray installs etcd 3.5.26 "
-            "and kubelet 1.34.3. An older etcd does not start with its data. A kubelet may not be newer than its API "
-            "server.",
+            "An upgrade installed etcd 3.6.10 and kubelet 1.35.4 on this host, but this Kubespray installs etcd "
+            "3.5.26 and kubelet 1.34.3. An older etcd cannot start with data from a newer version. A kubelet must "
+            "not be newer than its API server.",
             FIX,
         )
     ]
@@ -56,11 +56,11 @@ def test_etcd_and_the_kubelet_are_new_and_the_api_server_is_not() -> None:
 def test_a_member_that_is_no_control_plane_host() -> None:
     (found,) = judged(OLD, {"etcd": "3.6.10"}, None)["problems"]
     assert found["message"] == (
-        "An upgrade has put etcd 3.6.10 on this host, and this Kubespray installs etcd 3.5.26. An older etcd does not "
-        "start with its data."
+        "An upgrade installed etcd 3.6.10 on this host, but this Kubespray installs etcd 3.5.26. An older etcd "
+        "cannot start with data from a newer version."
     )
     assert found["fix"] == Fix(
-        f"{FIX.text} If there was none, set etcd_version: 3.6.10.", FIX.commands
+        f"{FIX.text} If you did not start an upgrade, set etcd_version: 3.6.10.", FIX.commands
     )
 
 

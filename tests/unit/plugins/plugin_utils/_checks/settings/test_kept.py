@@ -110,10 +110,10 @@ def test_an_etcd_member_that_would_move_is_seen_by_the_hosts_alone() -> None:
     assert found({"etcd": ["n1", "n3", "n4"]}) == [
         block(
             "cluster_member_moved",
-            "In the inventory the group etcd is n1, n3, n4; the live cluster's etcd is n1, n2, n3 (as the API server "
-            "of n1 has them). The order matters, especially the first host.",
+            "In the inventory the group etcd is n1, n3, n4; the live cluster's etcd is n1, n2, n3 (according to the "
+            "API server on n1). The order matters, especially the first host.",
             Fix(
-                "Make the group etcd of the inventory n1, n2, n3 again, in this order. Changing the etcd members "
+                "Change the inventory group etcd back to n1, n2, n3, in this order. Changing the etcd members "
                 "requires a plan.",
                 [
                     on_control_node(
@@ -167,8 +167,8 @@ def test_files_that_do_not_tell_the_network_plugin(wanted: str, files: list[str]
 def test_another_first_control_plane_host() -> None:
     (problem,) = found({"kube_control_plane": ["n2", "n1"]})
     assert problem["message"] == (
-        "In the inventory the group kube_control_plane is n2, n1; the live cluster's control plane is n1 (where an "
-        "API server runs). The order matters, especially the first host."
+        "In the inventory the group kube_control_plane is n2, n1; the live cluster's control plane is n1 (the hosts "
+        "that run an API server). The order matters, especially the first host."
     )
     # One that was not asked may have an API server.
     for silent in ({}, {"n2": {"unreachable": True, "msg": "No route to host"}}):
@@ -208,10 +208,10 @@ def test_who_leaves_the_control_plane(tmp_path: Path) -> None:
     assert found({"kube_node": ["n1", "n2", "n3"]}, states={}, folder=tmp_path) == [
         block(
             "control_plane_left",
-            "n4: part of the live cluster's control plane (.k8n/deployed.json), and not in the inventory. Kubespray's "
-            "cluster.yml, which deploy runs, would leave it as it is.",
+            "n4: part of the live cluster's control plane (.k8n/deployed.json), but missing from the inventory. "
+            "Kubespray's cluster.yml, which deploy runs, does not remove hosts from the cluster.",
             Fix(
-                "Add it to the inventory again, so that the group kube_control_plane is n1, n4, in this order.",
+                "Restore the missing inventory entries, so that the group kube_control_plane is n1, n4, in this order.",
                 [
                     on_control_node(
                         "ansible-playbook k8n.cluster.plan -b",
@@ -274,8 +274,8 @@ def test_a_setting_that_a_live_cluster_keeps(
     assert found(settings=settings, states=None if live else {}, folder=tmp_path) == [
         block(
             "cluster_setting_changed",
-            f"{variable} is {wanted}, and the live cluster was made with {made} ({where}). No playbook of Kubespray "
-            "changes that on a live cluster: the change would be applied only in part.",
+            f"{variable} is {wanted}, but the live cluster was deployed with {made} ({where}). Kubespray cannot "
+            "change this setting on a live cluster: the change would be only partially applied.",
             f"Set {variable}: {made}.",
         )
     ]
@@ -287,29 +287,29 @@ def test_another_kubernetes_and_another_kubespray(tmp_path: Path) -> None:
     assert found(states={**LIVE, "n1": older}, folder=tmp_path) == [
         block(
             "kubernetes_version_differs",
-            "The control plane on this host is Kubernetes 1.34.3, and this Kubespray installs 1.35.4. Its playbook "
-            "cluster.yml, which deploy runs, does not upgrade: it would install kubelets that do not match the "
-            "control plane.",
+            "The control plane on this host runs Kubernetes 1.34.3, but this Kubespray installs 1.35.4. deploy runs "
+            "Kubespray's cluster.yml, which does not upgrade a cluster: it would install kubelets that do not match "
+            "the control plane.",
             Fix(
                 "To keep the cluster at 1.34.3, set kube_version: 1.34.3, or use the Kubespray that installed it.",
                 [
                     on_control_node(
                         "ansible-playbook k8n.cluster.plan -b",
-                        purpose="To upgrade it, one minor release at a time",
+                        purpose="To upgrade the cluster, one minor release at a time",
                     )
                 ],
             ),
         ),
         block(
             "kubespray_changed",
-            "Kubespray 2.31.0 is installed, and the cluster was made with 2.30.0 (.k8n/deployed.json). Its playbook "
-            "cluster.yml, which deploy runs, does not upgrade.",
+            "Kubespray 2.31.0 is installed, but the cluster was deployed with 2.30.0 (.k8n/deployed.json). deploy "
+            "runs Kubespray's cluster.yml, which does not upgrade a cluster.",
             Fix(
                 "Use Kubespray 2.30.0, or upgrade to the next release.",
                 [
                     on_control_node(
                         "ansible-playbook k8n.cluster.controller -e k8n_dir=. -e kubespray_version=v2.30.0",
-                        purpose="To go back",
+                        purpose="To reinstall that release",
                     ),
                     on_control_node("ansible-playbook k8n.cluster.plan -b", purpose="To upgrade"),
                 ],

@@ -153,7 +153,7 @@ def download(**entry):
         ({"http_proxy": "", "https_proxy": "http://me:secret%23@[fd00::1]:3128/"}, None),
         (
             download(file=True, url="http://a/b", checksum="ab12"),
-            ("block", "checksum_missing", "names no algorithm"),
+            ("block", "checksum_missing", "does not specify an algorithm"),
         ),
         (
             download(container=True, repo="a.io/b", tag="1+x"),

@@ -90,13 +90,13 @@ def test_what_is_said() -> None:
         warn(
             "boolean_as_text",
             "drain_nodes (hosts.ini:2) is the string 'no', and Kubespray uses it as a condition: any non-empty "
-            "string counts as true, or fails the task from ansible-core 2.19 on.",
-            "Give a boolean: drain_nodes: false in group_vars, without quotes, or -e '{\"drain_nodes\": false}'.",
+            "string counts as true, or fails the task on ansible-core 2.19 and later.",
+            "Use a boolean: drain_nodes: false in group_vars, without quotes, or -e '{\"drain_nodes\": false}'.",
         ),
         warn(
             "boolean_as_text",
             "a is the string 'true', and Kubespray uses it as a condition: any non-empty string counts as true, or "
-            "fails the task from ansible-core 2.19 on.",
-            "Give a boolean: a: true in group_vars, without quotes, or -e '{\"a\": true}'.",
+            "fails the task on ansible-core 2.19 and later.",
+            "Use a boolean: a: true in group_vars, without quotes, or -e '{\"a\": true}'.",
         ),
     ]

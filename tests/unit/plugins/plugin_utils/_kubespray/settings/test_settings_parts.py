@@ -622,13 +622,14 @@ def test_what_is_said_of_wrong_settings() -> None:
         block(
             "registry_invalid",
             "registry_host is 'http://r/', but an image name prefix must have no URL scheme and no trailing slash.",
-            "Write host[:port][/path], without http:// and in lower case, here registry_host: r. A registry without "
-            "TLS goes into containerd_registries_mirrors, whose mirrors have a host with http://.",
+            "Use the form host[:port][/path], without http:// and in lower case, for example registry_host: r. If "
+            "the registry has no TLS, add it to containerd_registries_mirrors with an http:// URL as the mirror's "
+            "host.",
         ),
         block(
             "download_url_invalid",
-            "a_url is 'b/c', which is not an address to download from.",
-            "Begin it with http:// or https://, also in files_repo if a_url is derived from it.",
+            "a_url is 'b/c', which is not a valid download URL.",
+            "Start the URL with http:// or https://. If a_url is derived from files_repo, correct files_repo.",
         ),
     ]
     assert wrong.judge([], {}, GOOD).passed == [check.id for check in wrong.CHECKS]

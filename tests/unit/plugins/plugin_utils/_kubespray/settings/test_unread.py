@@ -122,14 +122,14 @@ def test_what_is_said() -> None:
     ) == [
         warn(
             "variable_unread",
-            "dowload_run_once (group_vars/all/x.yml:3) is set, and nothing in this Kubespray reads it: it has no "
-            "effect.",
-            f"Write download_run_once, if that is what is meant; else remove it.{own}",
+            "dowload_run_once (group_vars/all/x.yml:3) is set, but this Kubespray release does not use it, so it has "
+            "no effect.",
+            f"If you meant download_run_once, rename the variable; otherwise remove it.{own}",
         ),
         warn(
             "variable_unread",
-            "etcd_kubeadm_enabled is set, and nothing in this Kubespray reads it: it has no effect.",
-            f"Remove it, or look for its new name in Kubespray's sample group_vars.{own}",
+            "etcd_kubeadm_enabled is set, but this Kubespray release does not use it, so it has no effect.",
+            f"Remove the variable, or look for its new name in Kubespray's sample group_vars.{own}",
         ),
     ]
     many = judged(*(Unread(f"kube_{number}", "", ()) for number in range(7)))
