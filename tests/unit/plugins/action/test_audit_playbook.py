@@ -116,7 +116,7 @@ def test_no_fact_of_a_host_says_what_is_audited(hostile: Site) -> None:
     )
     hostile.write("host_vars/c.yml", "memory: 5\n")
     code, said = hostile.play("k8n.cluster.audit", "-e", "k8n_waivers=even_etcd")
-    assert "FAILS stop_if_small: Stop if small wanted: memory > 10 on c: memory is 5" in said
+    assert "FAILS stop_if_small: Stop if small expected: memory > 10 on c: memory is 5" in said
     assert code == 2
 
 
@@ -191,7 +191,7 @@ def test_a_node_is_audited_where_no_group_k8s_cluster_is_written(site: Site) -> 
     site.write("host_vars/c.yml", "memory: 5\n")
     code, said = site.play("k8n.cluster.audit")
     assert code == 2
-    assert "FAILS stop_if_small: Stop if small wanted: memory > 10 on c: memory is 5" in said
+    assert "FAILS stop_if_small: Stop if small expected: memory > 10 on c: memory is 5" in said
 
 
 def test_another_strategy_of_the_configuration_changes_nothing(site: Site) -> None:
