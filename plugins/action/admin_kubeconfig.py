@@ -44,7 +44,7 @@ class ActionModule(ControllerAction):
         if not variables.get("inventory_dir"):
             raise RefusedError(
                 "",
-                f"{host} does not come from an inventory file, so there is no directory for its kubeconfig. Give an "
+                f"{host} does not come from an inventory file, so there is no directory for its kubeconfig. Pass an "
                 "inventory file with -i.",
             )
         try:

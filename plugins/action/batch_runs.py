@@ -130,7 +130,9 @@ def _mistakes(machines: list[str], here: Path) -> list[str]:
         try:
             runners.command(machine)
         except ValueError as exc:
-            found.append(f"k8n_batch_runners has {machine!r}, which is not a valid command: {exc}.")
+            found.append(
+                f"k8n_batch_runners contains {machine!r}, which is not a valid command: {exc}."
+            )
     if importlib.util.find_spec("ansible_runner") is None:
         found.append(
             Fix(
@@ -140,7 +142,7 @@ def _mistakes(machines: list[str], here: Path) -> list[str]:
         )
     if not ((here / record.FILE).is_file() and (here / payload.CONFIG).is_file()):
         found.append(
-            f"{here} is not a cluster directory, and the runner machines need one. Change to yours, or create one "
-            "with k8n.cluster.init."
+            f"{here} is not a cluster directory, and the runner machines need one. Change to your cluster "
+            "directory, or create one with k8n.cluster.init."
         )
     return found

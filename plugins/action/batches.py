@@ -68,7 +68,9 @@ class ActionModule(ControllerAction):
     def _write(self, folder: Path | None, found: list[list[str]], playbook: str) -> str:
         """The files, where they are wanted; returns what to do next."""
         if folder is None:
-            return "To write them as JSON and as shell commands: -e k8n_batches_dir=batches"
+            return (
+                "To save the batches as JSON and as a shell script, add: -e k8n_batches_dir=batches"
+            )
         if self._play_context.check_mode:
             return "Nothing is written in check mode."
         # Else the runs share what the user has set.
@@ -80,9 +82,9 @@ class ActionModule(ControllerAction):
                 folder, found, playbook, inventories, environment, before_batches(playbook)
             )
         except OSError as exc:
-            text = f"{exc.filename or folder}: {exc.strerror}. Give another k8n_batches_dir."
+            text = f"{exc.filename or folder}: {exc.strerror}. Set k8n_batches_dir to a writable directory."
             raise RefusedError("", f"The batches cannot be written: {text}") from exc
-        return f"To run them: {folder / _files.SCRIPT}"
+        return f"To run the batches: {folder / _files.SCRIPT}"
 
 
 def _refuse_mistakes(size: int, folder: Path | None) -> None:
@@ -91,7 +93,7 @@ def _refuse_mistakes(size: int, folder: Path | None) -> None:
         mistakes.append(f"k8n_batch_size is {size}; it must be a number above 0.")
     if folder and not _PATH.fullmatch(str(folder)):
         mistakes.append(
-            f"k8n_batches_dir is {str(folder)!r}; since --limit gets this path, it must be made of letters, digits "
+            f"k8n_batches_dir is {str(folder)!r}; the path is passed to --limit, so it must use letters, digits "
             "and _ . / @ % + ~ - only. Choose another directory."
         )
     if mistakes:

@@ -67,7 +67,7 @@ class ActionModule(ControllerAction):
         except fetch.FetchError as exc:
             raise RefusedError(
                 str(exc),
-                "The bundle is incomplete; see the errors above. The same command fetches what is missing.",
+                "The bundle is incomplete; see the errors above. Run the same command again to resume.",
             ) from exc
         except (collection.KubesprayError, OSError) as exc:
             raise RefusedError("", str(exc)) from exc

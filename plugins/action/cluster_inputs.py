@@ -310,7 +310,7 @@ def _missing_programs(kubespray: source.Source | None) -> list[str]:
     )
     return [
         Fix(
-            f"{package} is not installed here.",
+            f"{package} is not installed on the control node.",
             [
                 on_control_node(
                     ["apt-get", "install", package], user="root", purpose="For Debian or Ubuntu"

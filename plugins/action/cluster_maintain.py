@@ -82,7 +82,7 @@ class ActionModule(ControllerAction):
         reader = waiver_variable.readers(self, task_vars)
         selected = {host: reader(host) for host in zones if host in task_vars["ansible_play_hosts"]}
         if not selected:
-            raise RefusedError("", "No host of the cluster is selected. Check --limit.")
+            raise RefusedError("", "No cluster host is selected. Check --limit.")
         search = [Path.cwd(), *(Path(each).absolute().parent for each in context.CLIARGS["args"])]
         core = [*inventory[roles.CONTROL_PLANE], *roles.etcd_members(inventory, hostvars)]
         return Request(

@@ -74,7 +74,7 @@ def _request(
     wanted = wanted_by(inventory, {}, arguments["settings"])
     if "cluster_name" not in wanted.settings:
         raise RefusedError(
-            "", "Cannot evaluate Kubespray's settings. k8n.cluster.preflight reports why."
+            "", "Cannot evaluate Kubespray's settings. Run k8n.cluster.preflight to see why."
         )
     control_plane = [*inventory[roles.CONTROL_PLANE]]
     variables = Settled(hostvars[control_plane[0]])

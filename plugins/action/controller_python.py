@@ -36,7 +36,8 @@ class ActionModule(ControllerAction):
             ) from exc
         except pythons.PythonError as exc:
             raise RefusedError(
-                str(exc), "No installed Python suits this Kubespray; see the error above."
+                str(exc),
+                "No installed Python is compatible with this Kubespray; see the error above.",
             ) from exc
         return {
             "python": python.path,

@@ -53,7 +53,7 @@ class ActionModule(ControllerAction):
         if "k8n_playbook" in task_vars and "k8n_playbook" not in load_extra_vars(self._loader):
             mistakes.append(
                 "k8n_playbook works only as an extra variable (-e k8n_playbook=...), since Ansible chooses the "
-                "playbook before it reads the inventory. Take it out of the inventory, group_vars or vars of an "
+                "playbook before it reads the inventory. Remove it from the inventory, group_vars or vars of an "
                 "import."
             )
         if (local := localhost.problem(task_vars["groups"])) is not None:
@@ -64,13 +64,13 @@ class ActionModule(ControllerAction):
         mistakes += of_inventory + user_variables.of(task_vars, load_extra_vars(self._loader))
         if not of_inventory and not set(cluster) & set(task_vars["ansible_play_hosts_all"]):
             mistakes.append(
-                f"--limit {context.CLIARGS.get('subset')} matches no host of the cluster. Name at least one of them, "
-                "or leave it out."
+                f"--limit {context.CLIARGS.get('subset')} matches no host of the cluster. Include at least one, "
+                "or remove --limit."
             )
         unprivileged = self._without_become(cluster, task_vars)
         if unprivileged:
             mistakes.append(
-                f"Kubespray works as root, and become is off for {_some(unprivileged)}. "
+                f"Kubespray requires root, but become is disabled for {_some(unprivileged)}. "
                 f"Run the same command with -b, or set ansible_become: true in the inventory."
             )
         if mistakes:
@@ -107,5 +107,5 @@ def _announce(result: dict[str, Any]) -> None:
     """Say what will run; the same facts are in the result for who registers it."""
     say(
         f"Kubespray {result['kubespray_version']} in {result['kubespray_path']}\n"
-        f"ansible-core {core_version} (Kubespray wants {result['ansible_core_window']})"
+        f"ansible-core {core_version} (Kubespray requires {result['ansible_core_window']})"
     )

@@ -94,7 +94,7 @@ class ActionModule(ControllerAction):
         if count:
             raise RefusedError(
                 bulleted(mistakes),
-                f"Kubespray does not start; {counted(count, 'error')} to fix, listed above.",
+                f"Kubespray was not started; {counted(count, 'error')} to fix, listed above.",
                 **found,
             )
         return found

@@ -97,7 +97,7 @@ class ActionModule(ControllerAction):
                 booleans.find(found, root, directory, strict=strict),
             )
         except OSError as exc:
-            why = f"{exc.filename} of Kubespray cannot be read: {exc.strerror}."
+            why = f"Kubespray's file {exc.filename} cannot be read: {exc.strerror}."
             return Unknown("variable_unread", why), Unknown("boolean_as_text", why)
 
 

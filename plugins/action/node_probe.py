@@ -268,7 +268,7 @@ class ActionModule(CheckAction):
         seconds = sudo["timeout"] * (sudo["samples"] + 1) + hostname["timeout"] + _REST_SECONDS
         piped = program.pipe(command, request, samples, seconds)
         if _is_old(piped.found):
-            raise ChannelError("a module does not run with this Python")
+            raise ChannelError("this Python cannot run Ansible modules")
         found_python = piped.python if python is None and not self._task.delegate_to else None
         return piped._replace(found=cleaned(piped.found, self.host_name(variables), found_python))
 

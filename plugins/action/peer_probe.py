@@ -86,7 +86,7 @@ class ActionModule(ControllerAction):
         kind = str(variables.get("ansible_connection", self._task.connection))
         if kind.rpartition(".")[2] not in ("ssh", "smart"):
             raise targets.NoWayError(
-                f"its connection type is {kind}, and the network test requires ssh"
+                f"its connection type is {kind}, but the network test requires ssh"
             )
         self._ssh.set_options(
             task_keys={
@@ -99,7 +99,7 @@ class ActionModule(ControllerAction):
         command = channel_command(self._ssh, remote)
         if command is None:
             raise targets.NoWayError(
-                "it needs an SSH password, and there is no open connection to it"
+                "the host needs an SSH password and has no open SSH connection"
             )
         # What ssh would tell of itself is no answer of an agent.
         return [word for word in command if not _VERBOSE.fullmatch(word)]
@@ -110,7 +110,7 @@ def _checked(
 ) -> tuple[list[plan.Port], dict[str, float]]:
     """The ports, and the thresholds with those of the task in place; raises RefusedError with all that is wrong."""
     mistakes = [
-        f"probes has {name}, which is not a host of the inventory"
+        f"probes contains {name}, which is not in the inventory"
         for name in arguments["probes"]
         if name not in hosts
     ]

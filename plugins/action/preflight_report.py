@@ -150,7 +150,7 @@ class ActionModule(ControllerAction):
                 f"The report cannot be written: {exc.filename or folder}: {exc.strerror}.",
                 C.COLOR_WARN,
             )
-            return {}, "Give -e k8n_report_dir=FOLDER to write it elsewhere."
+            return {}, "To write the report elsewhere, add -e k8n_report_dir=DIRECTORY."
         return written, f"The whole report: {written['html']}"
 
 

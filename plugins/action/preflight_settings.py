@@ -72,9 +72,9 @@ class ActionModule(ControllerAction):
         wrong.update(dict.fromkeys(strange, hosts))
         if wrong:
             lines = [f"- {mistake}{_where(found, len(hosts))}" for mistake, found in wrong.items()]
-            number = f"{len(lines)} mistake{'' if len(lines) == 1 else 's'}"
-            where = "the variables" if strange else "variables of the checks"
-            raise RefusedError("\n".join(lines), f"{number} in {where}, above.")
+            number = f"{len(lines)} error{'' if len(lines) == 1 else 's'}"
+            where = "the variables" if strange else "the check variables"
+            raise RefusedError("\n".join(lines), f"{number} in {where}, listed above.")
         self._warn_of_facts(hosts, task_vars["hostvars"])
         whole = wanted_of[hosts[0]]
         # As a rule there are none: ansible-core up to 2.18 goes through all of this once more for each host.
@@ -96,7 +96,7 @@ class ActionModule(ControllerAction):
             ]
             if names:
                 display.warning(
-                    f"The facts of {host} have {some(names)}: these facts are ignored. Only the inventory, "
+                    f"Ignoring these facts of {host}: {some(names)}. Only the inventory, "
                     "group_vars and the command line configure the checks."
                 )
 

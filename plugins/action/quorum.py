@@ -43,7 +43,7 @@ class ActionModule(ControllerAction):
         members = arguments["members"] or roles.etcd_members(groups, hostvars)
         strangers = [host for host in members if host not in groups["all"]]
         if strangers or not members:
-            text = f"not in the inventory: {', '.join(strangers)}" if strangers else "none"
+            text = f"not in the inventory: {', '.join(strangers)}" if strangers else "not defined"
             raise RefusedError("", f"The etcd members are {text}.")
         hosts = [*_groups.hosts(groups, _groups.NODE_GROUPS), *members]
         zones = {

@@ -48,7 +48,7 @@ ansible.cfg: |
   callbacks_enabled = k8n.cluster.compiled_modules
 
 shell: |
-  # One run without it.
+  # Disable it for one run.
   K8N_COMPILED_MODULES=false ansible-playbook site.yml
 """
 

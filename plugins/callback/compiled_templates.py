@@ -56,7 +56,7 @@ ansible.cfg: |
   callbacks_enabled = k8n.cluster.compiled_templates
 
 shell: |
-  # For one run, of Kubespray's own playbook.
+  # Enable it for one run of a Kubespray playbook.
   ANSIBLE_CALLBACKS_ENABLED=k8n.cluster.compiled_templates \
     ansible-playbook -i inventory -b kubernetes_sigs.kubespray.cluster
 """

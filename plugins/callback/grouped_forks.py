@@ -53,7 +53,7 @@ ansible.cfg: |
   callbacks_enabled = k8n.cluster.grouped_forks
 
 shell: |
-  # One run without it.
+  # Disable it for one run.
   K8N_GROUPED_FORKS=false ansible-playbook site.yml
 """
 

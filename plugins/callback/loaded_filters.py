@@ -52,7 +52,7 @@ ansible.cfg: |
   callbacks_enabled = k8n.cluster.loaded_filters
 
 shell: |
-  # One run without it.
+  # Disable it for one run.
   K8N_LOADED_FILTERS=false ansible-playbook site.yml
 """
 

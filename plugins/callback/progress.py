@@ -55,7 +55,7 @@ ansible.cfg: |
   stdout_callback = k8n.cluster.progress
 
 shell: |
-  # For one run, of Kubespray's own playbook.
+  # Enable it for one run of a Kubespray playbook.
   ANSIBLE_STDOUT_CALLBACK=k8n.cluster.progress ansible-playbook -i inventory -b kubernetes_sigs.kubespray.cluster
 """
 
@@ -110,9 +110,7 @@ class CallbackModule(CallbackBase):
             folders = log.folder(self.get_option("log_dir"), C.CONFIG_FILE)
             self._path, stream = log.open_log(folders, playbook._file_name, time.time())
         except OSError as exc:
-            self._display.warning(
-                f"There is no log of this run, and no estimate of the remaining time: {exc}"
-            )
+            self._display.warning(f"Logging and time estimates are disabled for this run: {exc}")
         self._log = log.Log(stream, self._display.warning)
         self._log.write(_header(call))
         self._screen = Screen(

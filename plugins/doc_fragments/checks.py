@@ -109,7 +109,7 @@ become_command:
   elements: str
   default: [sudo]
 wrapped_prompt:
-  description: Whether this ansible-core recognises its password prompt inside that of sudo-rs.
+  description: Whether this ansible-core recognises its password prompt when sudo-rs wraps it.
   type: bool
   default: false
 pipelining:

@@ -9,19 +9,19 @@ from __future__ import annotations
 _BIN = r"""
 options:
   bin_dir:
-    description: Where Kubespray puts programs, its variable C(bin_dir).
+    description: The directory for binaries (Kubespray's C(bin_dir)).
     type: path
     default: /usr/local/bin
 """
 _CONFIG = r"""
   kube_config_dir:
-    description: Where Kubernetes has its configuration, Kubespray's variable C(kube_config_dir).
+    description: The Kubernetes configuration directory (Kubespray's C(kube_config_dir)).
     type: path
     default: /etc/kubernetes
 """
 _CERTIFICATES = r"""
   kube_cert_dir:
-    description: Where Kubernetes has its certificates, Kubespray's variable C(kube_cert_dir).
+    description: The Kubernetes certificate directory (Kubespray's C(kube_cert_dir)).
     type: path
     default: /etc/kubernetes/ssl
 """

@@ -240,7 +240,7 @@ nodes:
   - 10.10.1.3-10.10.1.5
   - 10.10.1.6-9
   - 10.10.2.0/29
-  - 10.10.3.2,192.168.3.2 # its own address, the address to reach it
+  - 10.10.3.2,192.168.3.2 # ip,access_ip
   - db1,10.10.3.3
   - db2,10.10.3.4,192.168.3.4
   - ip: 10.10.3.5
@@ -254,7 +254,7 @@ exclude:
   - 10.10.1.4
   - 10.10.2.4-6
 
-# Variables for all hosts, for a zone and for a range, and a host to go through.
+# Variables for all hosts, for a zone and for a range, and a jump host.
 ---
 plugin: k8n.cluster.ip_list
 nodes: 10.10.1.2-10.10.1.9 10.10.2.2-9
@@ -278,7 +278,7 @@ zones:
   rack2: [10.10.2.0/24, 10.10.3.0/24]
 workers: exclude_control_plane
 
-# The sizes of inventory_builder, and groups of one's own.
+# The layout of inventory_builder, with custom groups.
 ---
 plugin: k8n.cluster.ip_list
 nodes: 10.10.0.0/22
@@ -401,7 +401,7 @@ class InventoryModule(BaseInventoryPlugin, Constructable):
         try:
             check_file(Path(path))
         except OSError as e:
-            raise IpListError([f"it cannot be read: {e.strerror}"]) from e
+            raise IpListError([f"the file cannot be read: {e.strerror}"]) from e
         except OutsideError as e:
             raise IpListError([f"{e}; expected a file with a mapping of options"]) from e
         load = self.loader.load_from_file
@@ -415,7 +415,7 @@ class InventoryModule(BaseInventoryPlugin, Constructable):
         written = load(path, cache="none", unsafe=True, **trust)
         if not isinstance(written, Mapping):
             raise IpListError(
-                [f"the file holds {describe(written)}; expected a mapping of options"]
+                [f"the file contains {describe(written)}; expected a mapping of options"]
             )
         if written.get("plugin") != self.NAME:
             raise IpListError([f"plugin: {show(written.get('plugin'))}; expected {self.NAME}"])

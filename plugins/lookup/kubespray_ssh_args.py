@@ -72,5 +72,5 @@ class LookupModule(LookupBase):
         except AnsibleError as exc:
             raise AnsibleLookupError(
                 "Cannot build Kubespray's SSH proxy command for the inventory host bastion: "
-                f"{' '.join(str(exc).split())}. Give bastion an ansible_host and an ansible_user."
+                f"{' '.join(str(exc).split())}. Set ansible_host and ansible_user for bastion."
             ) from exc

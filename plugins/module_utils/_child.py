@@ -55,7 +55,7 @@ class Child:
             os.kill(self._pid, signal.SIGKILL)
             os.waitpid(self._pid, 0)
         if not text:
-            raise ChildError("the call ended without a result")
+            raise ChildError("the child process exited without a result")
         return json.loads(text)
 
     def _read(self, deadline: float) -> bytes:
@@ -63,7 +63,7 @@ class Child:
         while True:
             left = max(0.0, deadline - time.monotonic())
             if not select.select([self._reader], [], [], left)[0]:
-                raise ChildTimeoutError("the call took too long")
+                raise ChildTimeoutError("the child process timed out")
             chunk = os.read(self._reader, 65536)
             if not chunk:
                 return text

@@ -17,7 +17,7 @@ from typing import Any, Mapping
 _MAX_OUTPUT = 65536
 # A retry gets this many times the first time limit.
 RETRY_FACTOR = 4
-_TIMEOUT_RC, _STILL_RUNNING = 124, "it was still running after"
+_TIMEOUT_RC, _STILL_RUNNING = 124, "the command was still running after"
 
 
 class CommandTimeoutError(Exception):

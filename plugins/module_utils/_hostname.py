@@ -111,10 +111,10 @@ def in_hosts(text: str, name: str) -> bool:
 def name_fault(name: str) -> str | None:
     """Why this cannot be the name of a Kubernetes node, or None if it can."""
     if len(name) > MAX_NAME:
-        return f"it has {len(name)} characters, at most {MAX_NAME} are allowed"
+        return f"it has {len(name)} characters, but the maximum is {MAX_NAME}"
     for label in name.split("."):
         if not _LABEL.fullmatch(label):
-            part = f"its part {label!r}" if "." in name and label else "it"
+            part = f"the label {label!r}" if "." in name and label else "it"
             return (
                 f"{part} must consist of lower-case letters, digits and '-' "
                 "and begin and end with a letter or digit"
@@ -187,7 +187,7 @@ def judge(
 def _invalid(expected: str, fault: str) -> Problem:
     return block(
         "hostname_invalid",
-        f"The inventory calls this host {expected!r}, which is not a valid host name: {fault}.",
+        f"The inventory name {expected!r} is not a valid host name: {fault}.",
         f"Rename the host in the inventory, for example to {valid_form(expected)!r}.",
     )
 
@@ -199,16 +199,16 @@ def prepare(*settings: str, purpose: str = "") -> Command:
 
 
 def _mismatch(expected: str, names: Names) -> Problem:
-    called = f"This host is called {names.kernel!r}"
+    called = f"The hostname is {names.kernel!r}"
     if names.static != names.kernel:
         static = f"{names.static!r}" if names.static else "no name"
-        called += f" and has {static} in /etc/hostname"
+        called += f" ({static} in /etc/hostname)"
     return block(
         "hostname_mismatch",
-        f"{called}, while the inventory calls it {expected!r}. Kubespray renames it without a "
-        "line in /etc/hosts, after which every sudo waits for the name servers.",
-        f"{PREPARE} (it writes the line in /etc/hosts first, then the name), "
-        "or give the host its present name in the inventory.",
+        f"{called}, but the inventory name is {expected!r}. Kubespray renames the host without "
+        "updating /etc/hosts, so every sudo call then waits for DNS.",
+        f"{PREPARE} (it updates /etc/hosts before it sets the hostname), "
+        "or use the current hostname as the inventory name.",
         [prepare()],
     )
 
@@ -216,15 +216,15 @@ def _mismatch(expected: str, names: Names) -> Problem:
 def _not_in_hosts(expected: str, lookup: Lookup) -> Problem:
     took = f"{lookup.seconds:.1f} s"
     if lookup.addresses:
-        answer = f"only the name servers know it, which took {took}"
+        answer = f"resolving it through DNS took {took}"
     elif lookup.answered:
-        answer = f"the name servers do not know it, which took {took}"
+        answer = f"the DNS lookup found no address and took {took}"
     else:
         answer = f"no name server answered in {took}"
     return warn(
         "hostname_not_in_hosts",
-        f"The name {expected!r} is not in /etc/hosts; {answer}. A host that does not find its own name there asks "
-        "the name servers at every sudo, and waits for them if they are unreachable.",
+        f"The name {expected!r} is not in /etc/hosts; {answer}. Without this entry, every sudo call "
+        "queries DNS, and stalls if the name servers are unreachable.",
         f"{PREPARE}, or add a line with this host's address and {expected!r} to its /etc/hosts.",
         [prepare()],
     )
@@ -238,8 +238,8 @@ def _fqdn_differs(expected: str, canonical: str) -> Problem:
     canonical = "".join(filter(str.isprintable, canonical))[:MAX_FQDN]
     return warn(
         "hostname_fqdn_differs",
-        f"The full name of {expected!r} is {canonical!r} on this host itself; its first part should be the host's "
-        "own name. Kubespray writes the full name of each control plane host into the API server's certificate.",
-        f"{PREPARE}, or in the line of /etc/hosts with {expected!r} put that name, or its full name, first.",
+        f"This host resolves {expected!r} to the FQDN {canonical!r}, whose first label does not match the "
+        "hostname. Kubespray writes the FQDN of each control plane host into the API server's certificate.",
+        f"{PREPARE}, or make {expected!r} or its FQDN the first name in the host's /etc/hosts entry.",
         [prepare()],
     )

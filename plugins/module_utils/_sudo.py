@@ -34,21 +34,21 @@ _LOOKUP_SECONDS = 5.0
 # What sudo and sudo-rs say in the C locale: part of it -> status and what it means, first match
 # counts. After a wrong password sudo also complains that no second one came.
 _SAYINGS = {
-    "must have a tty": ("requires_tty", "it wants a terminal"),
-    "not in the sudoers file": ("not_permitted", "its sudoers file does not name it"),
-    "I'm afraid I can't do that": ("not_permitted", "its sudoers file does not name it"),
+    "must have a tty": ("requires_tty", "sudo requires a terminal"),
+    "not in the sudoers file": ("not_permitted", "the user is not in the sudoers file"),
+    "I'm afraid I can't do that": ("not_permitted", "the user is not in the sudoers file"),
     "is not allowed to": (
         "not_permitted",
-        "its sudoers file permits only other commands",
+        "the sudoers file permits only other commands",
     ),
-    "may not run": ("not_permitted", "its sudoers file permits only other commands"),
+    "may not run": ("not_permitted", "the sudoers file permits only other commands"),
     "Sorry, try again": ("password_wrong", "the password is wrong"),
     "failed, try again": ("password_wrong", "the password is wrong"),
     "ncorrect password attempt": ("password_wrong", "the password is wrong"),
     "ncorrect authentication attempt": ("password_wrong", "the password is wrong"),
-    "password is required": ("password_required", "it asks for a password"),
-    "authentication is required": ("password_required", "it asks for a password"),
-    "Interaction is required": ("password_required", "it asks for a password"),
+    "password is required": ("password_required", "sudo requires a password"),
+    "authentication is required": ("password_required", "sudo requires a password"),
+    "Interaction is required": ("password_required", "sudo requires a password"),
 }
 PROMPT_UNKNOWN = "prompt_unknown"
 # All that a run of sudo can show, and what it means in words of ours.
@@ -122,7 +122,7 @@ def classify(attempt: Attempt) -> tuple[str, str]:
             return meaning
     # A sudo that is broken or forbidden in a way of its own: its last word is the reason.
     lines = [line for line in attempt.text.splitlines() if _RESOLVE_COMPLAINT not in line]
-    return "not_permitted", lines[-1] if lines else f"it ended with {attempt.returncode}"
+    return "not_permitted", lines[-1] if lines else f"sudo exited with status {attempt.returncode}"
 
 
 def finds(asked: str, wrapped: bool) -> bool:

@@ -159,7 +159,7 @@ def _status_problem(status: str, reason: str, login: Login) -> Problem | None:
     if status == "password_required" and login.in_sudo_group:
         return block(
             "sudo_password_required",
-            f"sudo asks the user {login.user} for a password and Ansible was given none.",
+            f"sudo asks the user {login.user} for a password, but no become password is set.",
             "Run ansible-playbook with -K (--ask-become-pass), or set ansible_become_password, or allow passwordless "
             "sudo.",
             [_passwordless(login)],
@@ -167,17 +167,17 @@ def _status_problem(status: str, reason: str, login: Login) -> Problem | None:
     if status == "password_required":
         return block(
             "sudo_password_required",
-            f"sudo asks the user {login.user} for a password and Ansible was given none. The user is also in none of "
-            f"the groups {', '.join(SUDO_GROUPS)} (but in {', '.join(login.groups)}), so it probably may not use sudo "
-            "at all.",
+            f"sudo asks the user {login.user} for a password, but no become password is set. The user is in none of "
+            f"the groups {', '.join(SUDO_GROUPS)} (only in {', '.join(login.groups)}), and so probably has no sudo "
+            "rights.",
             _grant(login),
         )
     if status == "password_wrong":
         return block(
             "sudo_password_wrong",
-            f"sudo refuses the become password for the user {login.user}.",
-            f"Give the password that {login.user} has on this host, or that of root where sudoers has targetpw, as on "
-            "openSUSE: with -K (--ask-become-pass), or in ansible_become_password for this host.",
+            f"sudo rejected the become password for the user {login.user}.",
+            f"Provide the password of {login.user} with -K (--ask-become-pass) or in ansible_become_password for "
+            "this host. If sudoers sets targetpw, as on openSUSE, provide root's password instead.",
         )
     if status == "prompt_unknown":
         return _prompt_unknown(reason, login)
@@ -190,7 +190,7 @@ def _status_problem(status: str, reason: str, login: Login) -> Problem | None:
     if status == "sudo_missing":
         return block(
             "sudo_missing",
-            f"There is no sudo for the user {login.user} on this host.",
+            f"The sudo command was not found for the user {login.user} on this host.",
             _grant(login, install=True),
         )
     return None
@@ -198,17 +198,17 @@ def _status_problem(status: str, reason: str, login: Login) -> Problem | None:
 
 def _prompt_unknown(asked: str, login: Login) -> Problem:
     shown = asked.replace(PROMPT, "PROMPT")
-    whose = "sudo-rs" if asked.startswith("[sudo: ") else "PAM or its own settings"
+    whose = "sudo-rs" if asked.startswith("[sudo: ") else "PAM or the sudo configuration"
     exe = (
-        "set ansible_become_exe: sudo.ws for this host where that is installed (Ubuntu has it beside sudo-rs), or "
+        "set ansible_become_exe: sudo.ws for this host if sudo.ws is installed (Ubuntu ships it with sudo-rs), or "
         if whose == "sudo-rs"
         else ""
     )
     return block(
         "sudo_prompt_unknown",
-        f"sudo asks the user {login.user} for the password with {shown!r}, which is that of {whose}, and this "
-        "ansible-core waits for its own PROMPT at the start of a line: every become ends with 'Timeout waiting for "
-        "privilege escalation prompt', though the password is right.",
+        f"The sudo password prompt for the user {login.user} is {shown!r}, set by {whose}. This "
+        "ansible-core expects its own PROMPT at the start of a line, so become fails with 'Timeout waiting for "
+        "privilege escalation prompt', even with the correct password.",
         f"Allow passwordless sudo, or {exe}use an ansible-core that recognizes this prompt.",
         [_passwordless(login)],
     )
@@ -226,14 +226,14 @@ def _requires_tty(login: Login, pipelining: bool) -> Problem:
     if pipelining:
         return block(
             "sudo_requires_tty",
-            "sudo requires a terminal (requiretty in its sudoers file), which Ansible does not have with pipelining, "
-            "and pipelining is on for this host.",
+            "sudo requires a terminal (requiretty in its sudoers file), but pipelining is on for this host, "
+            "so Ansible does not allocate one.",
             fix,
         )
     return warn(
         "sudo_requires_tty",
-        "sudo requires a terminal (requiretty in its sudoers file). Pipelining is off for this host, so Ansible has "
-        "one; with pipelining every become would fail.",
+        "sudo requires a terminal (requiretty in its sudoers file). Pipelining is off for this host, so become "
+        "works, but it would fail if you enabled pipelining.",
         fix,
     )
 
@@ -245,17 +245,17 @@ def _cause(runs: SudoRuns) -> tuple[str, str]:
             f"The host does not resolve its own name {runs.kernel_name!r}, so sudo waits for the "
             "name servers",
             Fix(
-                f"{PREPARE}, which writes this host's own line into /etc/hosts, or add a line with its address and "
+                f"{PREPARE}, which adds the missing entry, or add a line with the host's address and "
                 f"{runs.kernel_name!r} to its /etc/hosts.",
                 [prepare()],
             ),
         )
     return (
-        "The host resolves its own name, so it has another cause: PAM modules, accounts on a "
+        "The host resolves its own name, so the delay has another cause, such as PAM modules, accounts on a "
         "directory server, or load",
         Fix(
-            "Find out what sudo waits for.",
-            [on_host("time sudo -k true", user=runs.login.user, purpose="To measure it")],
+            "Find out why sudo is slow.",
+            [on_host("time sudo -k true", user=runs.login.user, purpose="To time sudo")],
         ),
     )
 
@@ -264,15 +264,17 @@ def _timed_out(timeout: float, runs: SudoRuns) -> Problem:
     why, fix = _cause(runs)
     return block(
         "sudo_timed_out",
-        f"sudo was still running after {timeout:g} s (measured on the host, so it is not the "
-        f"network). {why}.",
+        f"sudo was still running after {timeout:g} s (measured on the host, so network latency "
+        f"is excluded). {why}.",
         fix,
     )
 
 
 def _slow(median: float, wanted: float, timeout: float | None, runs: SudoRuns) -> Problem:
     why, fix = _cause(runs)
-    found = f"One sudo takes {median:.1f} s on the host itself (wanted: at most {wanted:g} s)"
+    found = (
+        f"Each sudo call takes {median:.1f} s on the host itself (expected at most {wanted:g} s)"
+    )
     if timeout is None or median < timeout:
         return warn("sudo_slow", f"{found}. {why}.", fix)
     return block(

@@ -51,7 +51,7 @@ EXAMPLES = r"""
 
 - name: Save the admin kubeconfig
   k8n.cluster.admin_kubeconfig:
-    # By its name, so that it is in no argument that may be shown.
+    # Pass the variable name to keep the key out of logged arguments.
     slurped: kubeconfig
     host: "{{ inventory_hostname }}"
     address: "{{ ip }}"

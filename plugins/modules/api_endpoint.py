@@ -83,9 +83,7 @@ def main() -> None:
     try:
         moved = move(places, given["first"], given["timeout"], module.check_mode)
     except (EndpointError, OSError) as exc:
-        module.fail_json(
-            msg=f"Could not point this host away from the first control plane host: {exc}."
-        )
+        module.fail_json(msg=f"Could not update the API server endpoint on this host: {exc}.")
     module.exit_json(changed=bool(moved), moved=moved)
 
 

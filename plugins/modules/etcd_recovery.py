@@ -33,12 +33,12 @@ options:
     required: true
     choices:
       checked: Nothing changes. Fails if O(fingerprints) or O(required_bytes) rule out a restore. Added in 0.2.0.
-      stopped: It does not run.
-      empty: It does not run, and its data is put aside. This fails where another member still runs.
-      restored: It is the only member of a new etcd, with its own data or with that of O(archive). This fails where
-        another member still runs.
-      left: It is empty, and no member of the etcd that the others are.
-      joined: It has joined the others, first as a learner, and has their data.
+      stopped: The member is stopped.
+      empty: The member is stopped and its data is moved aside. Fails if another member is still running.
+      restored: The member forms a new single-member cluster from its own data or from O(archive). Fails if
+        another member is still running.
+      left: The member has no data and is removed from the etcd cluster.
+      joined: The member has joined the cluster, first as a learner, and has replicated the data.
       followed: For a control plane host, which need not be a member. Its pods restart and read the restored etcd.
   archive:
     description: For V(restored), the path on the host of a snapshot of this cluster, created by

@@ -43,7 +43,7 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
-# Only whether it has changed anything.
+# Returns only the changed status.
 """
 
 from pathlib import Path

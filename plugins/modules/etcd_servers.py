@@ -48,7 +48,7 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
-# Only whether it has changed anything.
+# Returns only the changed status.
 """
 
 import signal

@@ -111,7 +111,7 @@ def main() -> None:
     try:
         folder.mkdir(0o700)
     except OSError as exc:
-        module.fail_json(msg=f"{folder} cannot be made: {exc.strerror}.")
+        module.fail_json(msg=f"Cannot create {folder}: {exc.strerror}.")
     try:
         found = save(folder, given["certificates"], places, given["timeout"], given["cluster"])
     except (SnapshotError, OSError) as exc:

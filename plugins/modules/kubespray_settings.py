@@ -11,20 +11,20 @@ version_added: 0.1.0
 author:
   - The k8n maintainers (@k8n)
 description:
-  - Gives Ansible a play with the installed Kubespray's roles, and evaluates with the variables that a host has in it
-    what hosts must be like. So role defaults, group_vars, host_vars, vaults, the C(vars) of an C(import_playbook) and
-    C(-e) count as they do in Kubespray's run.
-  - What the programs that Kubespray installs choose themselves, such as the port of kubelet, is their own default.
-  - Works on the control node and contacts no host. Run it once, with C(run_once).
-  - It never fails. What this Kubespray does not have, or what cannot be evaluated, is V(null). So is everything where
-    there is no Kubespray, or one that cannot be read, which M(k8n.cluster.controller_check) says.
+  - Loads the installed Kubespray's roles into a play and derives the host requirements from the resulting variables.
+    Role defaults, group_vars, host_vars, vaults, the C(vars) of an C(import_playbook) and C(-e) have the same
+    precedence as in a Kubespray run.
+  - Values that Kubespray does not configure, such as the kubelet port, are the component's defaults.
+  - Runs on the control node and contacts no host. Run it once, with C(run_once).
+  - The module never fails. Settings that this Kubespray version lacks or that cannot be evaluated are V(null). If
+    Kubespray is missing or unreadable, all values are V(null), and M(k8n.cluster.controller_check) reports the cause.
 notes:
-  - The values are those of the first host of C(kube_control_plane), and those of etcd are those of the first host of
-    C(etcd). A variable that is another on each host is not followed.
-  - Where a value hangs on facts that have not been gathered, it is that of a Debian 12 host of the architecture x86_64.
-    So are the addresses in RV(downloads.urls).
-  - Proxies are not returned, since they may hold passwords, but RV(no_proxy) is. Nor is a login or a token in a
-    download's address.
+  - Values come from the first host in C(kube_control_plane), and etcd values from the first host in C(etcd). Per-host
+    differences are ignored.
+  - If a value depends on facts that were not gathered, Debian 12 on x86_64 is assumed. This also applies to
+    RV(downloads.urls).
+  - Proxy URLs are not returned, because they may contain passwords, but RV(no_proxy) is. Credentials and tokens are
+    removed from download URLs.
 extends_documentation_fragment:
   - k8n.cluster.attributes
   - k8n.cluster.building_block
@@ -35,12 +35,12 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: Ask what Kubespray wants of the hosts
+- name: Read Kubespray's host requirements
   k8n.cluster.kubespray_settings:
   register: settings
   run_once: true
 
-- name: Show which ports a firewall must let through
+- name: Show the ports that a firewall must allow
   ansible.builtin.debug:
     msg: "{{ item.port }}/{{ item.protocol }} on {{ item.on }} from {{ item.from }}: {{ item.why }}"
   loop: "{{ settings.ports | selectattr('from') }}"
@@ -54,21 +54,21 @@ kubespray:
   returned: always
   contains:
     version:
-      description: Its version.
+      description: The version number.
       type: str
     path:
-      description: The folder it is installed in.
+      description: The installation directory.
       type: str
   sample:
     version: 2.31.0
     path: /home/me/.ansible/collections/ansible_collections/kubernetes_sigs/kubespray
 kube_version:
-  description: The version of Kubernetes that it is going to install.
+  description: The Kubernetes version that Kubespray will install.
   type: str
   returned: always
   sample: 1.35.4
 cluster_name:
-  description: The cluster's name, which is that of its DNS domain unless somebody gives another.
+  description: The cluster name, which is also the default DNS domain.
   type: str
   returned: always
   sample: cluster.local
@@ -78,27 +78,29 @@ os:
   returned: always
   contains:
     distributions:
-      description: Those that Kubespray knows, as in the fact C(ansible_distribution).
+      description: The distributions that Kubespray supports, as values of C(ansible_distribution).
       type: list
       elements: str
     any:
-      description: Whether C(allow_unsupported_distribution_setup) allows every other.
+      description: Whether C(allow_unsupported_distribution_setup) allows other distributions.
       type: bool
     amazon_linux_extras:
-      description: Whether Kubespray runs this program on every Amazon Linux, though only version 2 has it.
+      description: Whether Kubespray runs C(amazon-linux-extras) on all Amazon Linux versions, although only version 2
+        provides it.
       type: bool
   sample:
     distributions: [Ubuntu, Debian, Rocky]
     any: false
     amazon_linux_extras: true
 architectures:
-  description: The machines, as C(uname -m) has them, for which this Kubespray has a kubelet of RV(kube_version).
+  description: The CPU architectures, as printed by C(uname -m), that Kubespray supports for the RV(kube_version)
+    kubelet.
   type: list
   elements: str
   returned: always
   sample: [aarch64, x86_64, ppc64le]
 network:
-  description: The networks of pods and services.
+  description: The pod and service network settings.
   type: dict
   returned: always
   contains:
@@ -109,7 +111,7 @@ network:
       description: The mode of kube-proxy.
       type: str
     kube_proxy:
-      description: Whether kube-proxy is installed at all.
+      description: Whether kube-proxy is installed.
       type: bool
     ipv4:
       description: Whether IPv4 is used.
@@ -118,21 +120,21 @@ network:
       description: Whether IPv6 is used.
       type: bool
     pods:
-      description: The networks of the pods, of IPv4 before that of IPv6.
+      description: The pod subnets, IPv4 first.
       type: list
       elements: str
     services:
-      description: The networks of the services, in the same order.
+      description: The service subnets, IPv4 first.
       type: list
       elements: str
     dns:
-      description: The addresses that Kubespray gives to the cluster's own DNS.
+      description: The addresses that Kubespray assigns to cluster DNS.
       type: list
       elements: str
     node_prefixes:
       description:
-        - The prefix length, in bits, of what one node gets of each of RV(network.pods), in the same order.
-        - With calico that is a block, and a node can take several.
+        - The per-node prefix length, in bits, for each subnet in RV(network.pods), in the same order.
+        - With Calico, this is the block size, and a node can have several blocks.
       type: list
       elements: int
     calico_pools:
@@ -141,11 +143,11 @@ network:
       elements: str
       version_added: 0.2.0
     encapsulation:
-      description: What packets of pods are put into between hosts, V(null) if into nothing.
+      description: The encapsulation of pod traffic between hosts, V(null) if there is none.
       type: str
       choices: [vxlan, ipip, geneve, wireguard]
     mtu:
-      description: The MTU of the pods in bytes that is set, V(null) where the network plugin finds it out.
+      description: The configured pod MTU in bytes, V(null) if the network plugin detects it.
       type: int
   sample:
     plugin: calico
@@ -161,12 +163,13 @@ network:
     encapsulation: vxlan
     mtu: null
 kernel:
-  description: What the kernel must have.
+  description: Kernel requirements.
   type: dict
   returned: always
   contains:
     modules:
-      description: The modules that Kubespray's tasks load with this configuration, and RV(network.encapsulation)'s.
+      description: The kernel modules that Kubespray loads with this configuration, and those needed for
+        RV(network.encapsulation).
       type: list
       elements: dict
       contains:
@@ -174,16 +177,16 @@ kernel:
           description: The module.
           type: str
         why:
-          description: Who needs it.
+          description: The task or component that needs the module.
           type: str
         required:
-          description: Whether Kubespray's run ends without it.
+          description: Whether Kubespray fails without the module.
           type: bool
     builtin_ok:
-      description: Whether a module that is part of the kernel itself is as good.
+      description: Whether a built-in module is sufficient.
       type: bool
     minimum:
-      description: The lowest version that Kubespray accepts, V(null) where it does not say.
+      description: The minimum kernel version, V(null) if Kubespray does not specify one.
       type: str
   sample:
     modules:
@@ -198,24 +201,24 @@ cgroup:
   returned: always
   contains:
     fail_v1:
-      description: Whether kubelet refuses to start with version 1.
+      description: Whether the kubelet refuses to start with cgroup v1.
       type: bool
   sample:
     fail_v1: true
 kubeadm:
-  description: What kubeadm's own preflight refuses on a host where it has not run yet.
+  description: Settings for kubeadm's preflight checks on new hosts.
   type: dict
   returned: always
   contains:
     refuses_v1:
-      description: Whether it refuses version 1 of control groups (its check C(SystemVerification)).
+      description: Whether kubeadm's C(SystemVerification) check rejects cgroup v1.
       type: bool
     ignored:
-      description: The names of its checks that do not count (C(kubeadm_ignore_preflight_errors)), in lower case.
+      description: The ignored kubeadm checks (C(kubeadm_ignore_preflight_errors)), in lower case.
       type: list
       elements: str
     cert_dir:
-      description: Where Kubernetes has its certificates.
+      description: The Kubernetes certificate directory.
       type: str
   sample:
     refuses_v1: true
@@ -237,21 +240,21 @@ swap:
   sample:
     fail: true
 memory:
-  description: The least memory that Kubespray accepts.
+  description: The minimum memory that Kubespray requires.
   type: dict
   returned: always
   contains:
     control_plane_mb:
-      description: That of a control plane host, in MiB.
+      description: Minimum for a control plane host, in MiB.
       type: int
     node_mb:
-      description: That of a node, in MiB.
+      description: Minimum for a node, in MiB.
       type: int
   sample:
     control_plane_mb: 1500
     node_mb: 1024
 selinux_state:
-  description: The state that Kubespray gives SELinux where there is one.
+  description: The SELinux state that Kubespray sets on hosts with SELinux.
   type: str
   returned: always
   sample: permissive
@@ -261,25 +264,25 @@ directories:
   returned: always
   contains:
     etcd:
-      description: The data of etcd.
+      description: The etcd data directory.
       type: str
     etcd_ssl:
-      description: The certificates of etcd.
+      description: The etcd certificate directory.
       type: str
     containerd:
-      description: The images and containers, whatever the container engine.
+      description: The storage directory for images and containers, for any container runtime.
       type: str
     kubelet:
-      description: What kubelet keeps.
+      description: The kubelet data directory.
       type: str
     releases:
-      description: What is downloaded.
+      description: The download directory.
       type: str
     bin:
-      description: The programs.
+      description: The directory for binaries.
       type: str
     config:
-      description: The configuration of Kubernetes.
+      description: The Kubernetes configuration directory.
       type: str
   sample:
     etcd: /var/lib/etcd
@@ -290,20 +293,20 @@ directories:
     bin: /usr/local/bin
     config: /etc/kubernetes
 container_manager:
-  description: The container engine.
+  description: The container runtime.
   type: str
   returned: always
   sample: containerd
 etcd:
-  description: The settings of etcd.
+  description: The etcd settings.
   type: dict
   returned: always
   contains:
     deployment:
-      description: How it runs, V(host), V(docker) or V(kubeadm).
+      description: The deployment type, V(host), V(docker) or V(kubeadm).
       type: str
     version:
-      description: Its version.
+      description: The version number.
       type: str
     heartbeat_ms:
       description: The heartbeat interval, in milliseconds.
@@ -326,27 +329,27 @@ ports:
       description: The port.
       type: int
     protocol:
-      description: Its protocol.
+      description: The protocol.
       type: str
       choices: [tcp, udp]
     "on":
       description: The group whose hosts listen.
       type: str
     not_on:
-      description: The group whose hosts do not, though they are also of that one. V(null) where there is none.
+      description: A group whose hosts do not listen even if they are in the C(on) group, or V(null).
       type: str
     address:
       description: The bind address, or the host variable that holds it. V(null) stands for all addresses.
       type: str
       version_added: 0.2.0
     from:
-      description: The group whose hosts connect, V(null) where only the host itself does.
+      description: The group whose hosts connect, V(null) if the port is used only locally.
       type: str
     why:
-      description: What it is for.
+      description: The purpose of the port.
       type: str
     process:
-      description: The names of the processes that may hold it, none where the kernel does.
+      description: The processes that are expected to use the port. Empty if the kernel uses it.
       type: list
       elements: str
   sample:
@@ -358,7 +361,7 @@ ports:
       why: etcd peers
       process: [etcd]
 downloads:
-  description: What is downloaded from the web.
+  description: The downloads that Kubespray needs.
   type: dict
   returned: always
   contains:
@@ -368,27 +371,27 @@ downloads:
       elements: dict
       contains:
         url:
-          description: The address.
+          description: The download URL.
           type: str
         what:
           description: The name of the file in Kubespray's list of downloads.
           type: str
         variable:
-          description: The variable that the address stands in, empty where that is not one alone.
+          description: The variable that sets the URL. Empty if no single variable sets it.
           type: str
         checksum:
-          description: Its checksum as C(ALGORITHM:DIGEST), V(null) where Kubespray has none.
+          description: The file's checksum as C(ALGORITHM:DIGEST), V(null) if Kubespray has none.
           type: str
         credentials:
           description: Present if Kubespray sends credentials, which are not returned.
           type: bool
           version_added: 0.2.0
         "on":
-          description: The groups whose hosts get it.
+          description: The groups whose hosts download it.
           type: list
           elements: str
         machines:
-          description: The RV(architectures) on which it is this address.
+          description: The RV(architectures) that this URL applies to.
           type: list
           elements: str
     registries:
@@ -397,13 +400,13 @@ downloads:
       elements: dict
       contains:
         host:
-          description: The registry, with its port if it is not that of HTTPS.
+          description: The registry host, including the port unless it is 443.
           type: str
         what:
-          description: The names of the images in Kubespray's list of downloads, with commas.
+          description: The comma-separated names of the images in Kubespray's list of downloads.
           type: str
         "on":
-          description: The groups whose hosts pull them.
+          description: The groups whose hosts pull the images.
           type: list
           elements: str
         optional_on:
@@ -432,7 +435,7 @@ downloads:
               description: Whether the runtime verifies the certificate.
               type: bool
         mirrors:
-          description: The addresses that containerd is told to ask instead, in their order.
+          description: The mirrors configured for containerd, in order.
           type: list
           elements: str
     images:
@@ -441,17 +444,19 @@ downloads:
       elements: dict
       contains:
         name:
-          description: Its full name.
+          description: The full image name.
           type: str
         what:
-          description: Its name in Kubespray's list of downloads, or V(kubeadm), which pulls some on its own.
+          description: The image's name in Kubespray's list of downloads, or V(kubeadm) for images that kubeadm pulls
+            itself.
           type: str
         optional:
           description: Present if only an add-on needs it, and Kubespray does not pull it in advance.
           type: bool
           version_added: 0.2.0
         digest:
-          description: Its digest, where C(k8n_images) has it, which the playbook C(k8n.cluster.bundle_serve) writes.
+          description: The image digest, if it is listed in C(k8n_images), which the playbook
+            C(k8n.cluster.bundle_serve) writes.
           type: str
     charts:
       description: The Helm repositories, each with its C(url) and the C(host) that contacts it.
@@ -471,10 +476,10 @@ downloads:
       type: str
       version_added: 0.2.0
     files_repo:
-      description: Where a closed place has its files, Kubespray's variable of that name.
+      description: The file server for an air-gapped installation (Kubespray's C(files_repo)).
       type: str
     registry_host:
-      description: Where a closed place has its images, Kubespray's variable of that name.
+      description: The image registry for an air-gapped installation (Kubespray's C(registry_host)).
       type: str
     offline:
       description: Whether C(files_repo) or C(registry_host) is set.
@@ -483,7 +488,7 @@ downloads:
       description: Whether C(download_run_once) is set, so that one host downloads for all.
       type: bool
     localhost:
-      description: Whether C(download_localhost) is set, so that this host is the control node.
+      description: Whether C(download_localhost) is set, so that the control node performs the downloads.
       type: bool
     validate_certs:
       description: Whether the certificates of web servers must be valid, C(download_validate_certs).
@@ -513,9 +518,10 @@ downloads:
     validate_certs: true
 no_proxy:
   description:
-    - What Kubespray is going to set C(no_proxy) to, where the inventory has a proxy and no C(no_proxy), else V(null).
-    - The hosts' addresses are those of the inventory, and of C(ansible_host) where it has none; their names are those
-      of the inventory until facts are gathered.
+    - The C(no_proxy) value that Kubespray generates if the inventory sets a proxy but not C(no_proxy), otherwise
+      V(null).
+    - Host addresses come from the inventory, falling back to C(ansible_host). Inventory names are used as host names
+      until facts are gathered.
   type: str
   returned: always
   sample: 10.10.1.2,node1,node1.cluster.local,127.0.0.1,localhost,10.233.0.0/18,10.233.64.0/18,svc,svc.cluster.local
@@ -600,7 +606,7 @@ prerequisites:
       description: The group whose hosts need it.
       type: str
 problems:
-  description: What is wrong with the settings themselves.
+  description: Problems in the settings.
   type: list
   elements: dict
   returned: success
@@ -614,14 +620,14 @@ problems:
           V(component_misconfigured) for a requirement that Kubespray does not assert.
       type: str
     severity:
-      description: Whether it blocks.
+      description: Whether the problem is blocking.
       type: str
       choices: [block, warn]
     message:
-      description: What was found and what was wanted.
+      description: What was found and what was expected.
       type: str
     fix:
-      description: What to do about it.
+      description: How to fix the problem.
       type: str
     commands:
       description: The commands at the end of the fix, each with C(line), C(where), C(user) and C(purpose).
@@ -630,22 +636,22 @@ problems:
       elements: dict
       version_added: 0.2.0
 passed:
-  description: The ids of the checks by which all is as wanted.
+  description: The ids of the checks that passed.
   returned: success
   type: list
   elements: str
   sample: [registry_invalid, download_url_invalid, variable_unread]
 unknown:
-  description: The checks that could not be made.
+  description: The checks that could not be evaluated.
   returned: success
   type: list
   elements: dict
   contains: &check
     id:
-      description: The name of the check.
+      description: The check id.
       type: str
     reason:
-      description: Why not, in one sentence.
+      description: The reason, in one sentence.
       type: str
   sample:
     - id: kube_version_unknown

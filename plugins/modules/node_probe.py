@@ -40,7 +40,7 @@ author:
 """
 
 EXAMPLES = r"""
-# In a play with gather_facts false, which would stop at the first host without Python.
+# Set gather_facts to false in the play, because fact gathering fails on hosts without Python.
 - name: Check a host without failing
   k8n.cluster.node_probe:
     fail: false

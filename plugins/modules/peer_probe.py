@@ -242,7 +242,7 @@ sample:
       type: int
       sample: 51
     possible_pairs:
-      description: The number of pods.
+      description: The number of possible host pairs.
       type: int
       sample: 56
 """

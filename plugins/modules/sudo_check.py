@@ -135,7 +135,7 @@ problems:
     message:
       description: What was found and what is required.
       type: str
-      sample: sudo asks the user server for a password and Ansible was given none.
+      sample: sudo asks the user server for a password, but no become password is set.
     fix:
       description: How to fix it.
       type: str

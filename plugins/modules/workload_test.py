@@ -35,7 +35,7 @@ options:
       listen: Start a listener in the pod's network. Run it on every host.
       reference: Listen and probe on RV(reference), if there is one. Run it once, delegated to that host.
       probe: Send the traffic. Run it on every host.
-      delete: Delete the workload, and those of killed runs. Run it once, delegated to RV(api_host).
+      delete: Delete the workload, and any left by killed runs. Run it once, delegated to RV(api_host).
   probes:
     description: The result of M(k8n.cluster.cluster_probe) for each host, for O(step=plan).
     type: raw

@@ -198,7 +198,7 @@ def test_without_become_it_stops_before_any_host() -> None:
     assert ran.code == 2
     assert ran.tasks() == [CHECK]
     assert (
-        "Kubespray works as root, and become is off for node-10-77-1-11, node-10-77-1-12, node-10-77-1-13 "
+        "Kubespray requires root, but become is disabled for node-10-77-1-11, node-10-77-1-12, node-10-77-1-13 "
         "and 2 more hosts. Run the same command with -b, or set ansible_become: true in the inventory."
     ) in ran.output
 

@@ -471,4 +471,4 @@ def test_a_bastion_of_which_kubespray_does_not_know_the_login(
         cwd=tmp_path, env=PLAIN,
     )  # fmt: skip
     assert ran.code != 0
-    assert "Give bastion an ansible_host and an ansible_user." in ran.output
+    assert "Set ansible_host and ansible_user for bastion." in ran.output

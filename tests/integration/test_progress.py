@@ -395,7 +395,7 @@ def test_a_folder_that_cannot_be_written_to(folder: Path) -> None:
     (folder / "logs").write_text("a file")
     ran = run("ansible-playbook", "site.yml", cwd=folder)
     assert (
-        "[WARNING]: There is no log of this run, and no estimate of the remaining time: [Errno 17] File exists: "
+        "[WARNING]: Logging and time estimates are disabled for this run: [Errno 17] File exists: "
         f"'{folder}/logs'" in " ".join(ran.output.split()).replace("- ", "-")
     )
     assert "\nThere is no log of this run.\n" in ran.output

@@ -48,7 +48,7 @@ def ask_all(questions: Mapping[str, Callable[[], Any]]) -> dict[str, Any]:
         except AskError as exc:
             errors[name] = str(exc)
         except (AttributeError, IndexError, KeyError, TypeError, ValueError):
-            errors[name] = "its answer has an unknown form"
+            errors[name] = "the response has an unexpected format"
         return None
 
     with ThreadPoolExecutor(_AT_ONCE) as pool:
@@ -117,7 +117,7 @@ def ask_pages(
         if not token:
             return {"items": items}
         more = f"&continue={quote(token, safe='')}"
-    raise AskError(f"the list was not complete within {_LIST_SECONDS:g} s")
+    raise AskError(f"the list request did not finish within {_LIST_SECONDS:g} s")
 
 
 def _reason(done: dict[str, Any], program: str) -> str:

@@ -138,7 +138,7 @@ def login(kubeconfig: str, name: str, timeout: float) -> dict[str, Any] | None:
     except ssl.SSLCertVerificationError as exc:
         return {
             **found,
-            "error": f"its certificate is not trusted by the cluster CA ({exc.verify_message})",
+            "error": f"the API server certificate could not be verified against the cluster CA ({exc.verify_message})",
         }
     except (OSError, http.client.HTTPException, ValueError, binascii.Error) as exc:
         # What ssl says of a file never holds any of it.

@@ -102,7 +102,9 @@ def _etcdctl(bin_dir: str) -> list[str]:
     places = etcd.Places(etcdctl=f"{bin_dir}/etcdctl")
     tls = etcd.login(assignments(text(places.env) or ""), places.certificates)
     if tls is None:
-        raise MembersError(f"Kubespray has not installed etcd on this host: no {places.env}")
+        raise MembersError(
+            f"Kubespray has not installed etcd on this host: {places.env} is missing"
+        )
     return [places.etcdctl, *tls]
 
 
@@ -122,7 +124,7 @@ def _ill(etcdctl: Sequence[str], but: str) -> str | None:
         others = _others(etcdctl, but)
         health = {each["url"]: each["error"] for each in etcd.health(ask(argv, _ASK_SECONDS))}
     except (MembersError, AskError, AttributeError, KeyError, TypeError, ValueError) as exc:
-        return f"etcd does not answer: {exc}"
+        return f"etcd does not respond: {exc}"
     for urls in others.values():
         # One that has never started has told no URL for clients.
         said = [health[url] for url in urls if url in health] or ["it has never started"]
@@ -142,6 +144,4 @@ def _not_restarted(places: Places, pods: Sequence[str]) -> str | None:
         now = _servers(places)
     except MembersError as exc:
         return str(exc)
-    return (
-        None if now and not {*now} & {*pods} else "the kubelet has not started its API server again"
-    )
+    return None if now and not {*now} & {*pods} else "the kubelet has not restarted the API server"

@@ -70,7 +70,9 @@ class Member:
         programs = (Path(bin_dir, name) for name in ("etcdctl", "etcdutl"))
         missing += (str(program) for program in programs if not program.exists())
         if missing:
-            raise RecoveryError(f"Kubespray has not installed etcd on this host: no {missing[0]}")
+            raise RecoveryError(
+                f"Kubespray has not installed etcd on this host: cannot find {missing[0]}"
+            )
         self._name = self._env["ETCD_NAME"]
         self._url = self._env["ETCD_INITIAL_ADVERTISE_PEER_URLS"]
         self._data = etcd.data_dir(self._env)
@@ -191,8 +193,8 @@ class Member:
         except AskError:
             return
         raise RecoveryError(
-            f"a member of the old etcd still runs at {said[0]['Endpoint']}. Add its host back to the inventory, or "
-            "switch it off"
+            f"an old etcd member is still running at {said[0]['Endpoint']}. Add its host back to the inventory, or "
+            "shut the host down"
         )
 
     def _unpacked(self, snapshot: str, folder: Path) -> str:
@@ -230,7 +232,7 @@ class Member:
         try:
             return etcd.members(ask([*self._etcdctl(), "member", "list"], _ASK_SECONDS))
         except (AskError, AttributeError, KeyError, TypeError, ValueError) as exc:
-            raise RecoveryError(f"the other members do not answer: {exc}") from exc
+            raise RecoveryError(f"the other etcd members do not respond: {exc}") from exc
 
     def _own(self) -> dict[str, Any] | None:
         return next((each for each in self._members() if self._url in each["urls"]), None)

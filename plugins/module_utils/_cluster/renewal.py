@@ -83,7 +83,7 @@ def let_in(places: Places, kubeconfig: str) -> None:
     try:
         pair = b"".join(base64.b64decode(found[each]) for each in ("certificate", "key"))
     except (KeyError, ValueError) as exc:
-        raise RenewalError("the kubeconfig has no certificate with its key") from exc
+        raise RenewalError("the kubeconfig lacks a client certificate or key") from exc
     # The kubelet renews it later only if it stays a link.
     restarts.replace(Path(places.kubelet, CLIENT).resolve(), pair.decode("ascii", "replace"))
     _do(["systemctl", "restart", "kubelet"])
@@ -107,7 +107,7 @@ def _control_plane(places: Places, before: Mapping[str, int], timeout: float) ->
         _do(["systemctl", "is-active", "kubelet"])
     except RenewalError as exc:
         raise RenewalError(
-            "the kubelet does not run, and nothing else would start the API server again. Fix the error in the "
+            "the kubelet is not running, so the API server could not be restarted. Fix the error in the "
             "kubelet journal"
         ) from exc
     restarts.pods(places.bin_dir, RenewalError)
@@ -128,8 +128,10 @@ def _control_plane(places: Places, before: Mapping[str, int], timeout: float) ->
         )
     same = [path for path in before if maker(path) == KUBEADM and new.get(path) == before[path]]
     if same:
-        why = [line for line in said.splitlines() if "can't be renewed" in line] or ["nothing"]
-        raise RenewalError(f"kubeadm has not renewed {', '.join(same)}, and says: {why[0][:300]}")
+        why = [line for line in said.splitlines() if "can't be renewed" in line] or [
+            "no reason given"
+        ]
+        raise RenewalError(f"kubeadm did not renew {', '.join(same)}: {why[0][:300]}")
 
 
 def _kubelet(places: Places, timeout: float) -> None:

@@ -67,7 +67,7 @@ def save(
     _do([*etcdctl, "snapshot", "save", str(snapshot)], timeout)
     keys = (_tried if service else _tried_offline)(snapshot, folder / "tried", bin_dir, timeout)
     if not keys or keys < before * _LEAST:
-        raise SnapshotError(f"the test restore has {keys} keys, and etcd has {before}")
+        raise SnapshotError(f"the test restore has {keys} keys, but the live etcd has {before}")
     cas = {archive.ETCD: Path(env["ETCDCTL_CACERT"]), archive.KUBERNETES: places.kubernetes_ca}
     files = {
         str(path).lstrip("/"): path.read_bytes()

@@ -28,7 +28,7 @@ def until_well(wrong: Callable[[], str | None], timeout: float, error: type[Exce
     until = time.monotonic() + timeout
     while why := wrong():
         if time.monotonic() > until:
-            raise error(f"after {timeout:g} s {why}")
+            raise error(f"timed out after {timeout:g} s: {why}")
         time.sleep(_PAUSE_SECONDS)
 
 
@@ -42,5 +42,7 @@ def api_server_ill(bin_dir: str, kube_config_dir: str, manifest: str) -> str | N
     try:
         do(argv, _SilentError)
     except _SilentError as exc:
-        return f"its API server does not answer at {server} ({last_words('kube-apiserver') or exc})"
+        return (
+            f"the API server does not respond at {server} ({last_words('kube-apiserver') or exc})"
+        )
     return None

@@ -95,7 +95,7 @@ def _ask(config: Any, service: Callable[[str, str], Any], timeout: float) -> tup
     target = f"the Service {namespace}/{name}"
     found = service(namespace, name)
     if found is None:
-        return target, "there is no such Service"
+        return target, "the Service does not exist"
     address = found["spec"].get("clusterIP")
     if not address or address == "None":
         # Whoever has no address of its own is asked elsewhere, which is not looked into.
@@ -117,6 +117,6 @@ def connect(address: str, port: int, name: str, bundle: str | None, timeout: flo
     except socket.timeout:
         return f"no answer within {timeout:g} s"
     except ssl.SSLCertVerificationError as exc:
-        return f"its certificate is not accepted ({exc.verify_message})"
+        return f"its certificate could not be verified ({exc.verify_message})"
     except (OSError, ValueError, binascii.Error) as exc:
         return str(getattr(exc, "strerror", None) or exc)

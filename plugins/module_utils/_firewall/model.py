@@ -81,7 +81,8 @@ def checked(run: Run, *argv: str) -> str:
     if status:
         detail = " ".join((stderr or stdout).split())[-500:].rstrip(".")
         raise FirewallError(
-            f"'{' '.join(argv)}' exited with {status}: {detail}. Correct this on the host, then run the playbook again."
+            f"'{' '.join(argv)}' exited with status {status}: {detail}. Correct this on the host, "
+            "then run the playbook again."
         )
     return stdout
 

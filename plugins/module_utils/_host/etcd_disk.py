@@ -51,13 +51,16 @@ def collect(wants: Mapping[str, Any]) -> dict[str, Any]:
     try:
         free = os.statvfs(str(folder))
         if free.f_bavail * free.f_frsize < _LEAST_FREE_BYTES:
-            return {**nothing, "reason": f"{folder} has hardly any free space"}
+            return {**nothing, "reason": f"{folder} has too little free disk space"}
         with _nameless(folder) as file:
             rounds = measure(lambda block: _write(file, block), enough)
     except OSError as exc:
-        return {**nothing, "reason": f"nothing can be written into {folder}: {exc.strerror}"}
+        return {**nothing, "reason": f"cannot write to {folder}: {exc.strerror}"}
     if not rounds:
-        return {**nothing, "reason": f"{folder} took longer than {_ALL_SECONDS:g} s for one write"}
+        return {
+            **nothing,
+            "reason": f"a single write to {folder} took longer than {_ALL_SECONDS:g} s",
+        }
     return {**nothing, **summary(rounds), "folder": str(folder)}
 
 

@@ -37,7 +37,7 @@ _INSIDE = re.compile(
 def collect(wants: Mapping[str, Any], root: Path = Path("/")) -> dict[str, Any]:
     """See closed(). Rules are read only where the kernel has some, since to ask loads its modules."""
     if os.geteuid() != 0:
-        return _unknown("only root may read the rules")
+        return _unknown("reading the firewall rules requires root")
     modules = text(root / "proc/modules") or ""
     # A kernel that lists no modules has everything built in.
     nft = not modules or "\nnf_tables " in f"\n{modules}"
@@ -79,7 +79,7 @@ def closed(
     """
     if all(printed == "" for printed in rulesets.values()):
         return _unknown(
-            "there may be rules, but neither nft nor iptables-save is there to show them"
+            "the rules cannot be listed because neither nft nor iptables-save is installed"
         )
     found: dict[bool, list[dict[str, Any]]] = {True: [], False: []}
     pods = []

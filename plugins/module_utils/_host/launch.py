@@ -105,12 +105,12 @@ def _run(argv: Sequence[str], text: bytes, password: str | None) -> Answer:
     try:
         result = json.loads(answer[:_MOST_ANSWER])
     except (ValueError, RecursionError):
-        said = clean(complaint[-2000:], password).splitlines() or ["it gave no output"]
+        said = clean(complaint[-2000:], password).splitlines() or ["no output"]
         if process.returncode == -signal.SIGALRM:
             raise LaunchError(f"{TIMEOUT}the collectors did not finish") from None
         if b"Traceback (most recent call last)" in complaint and _COLLECT.encode() in complaint:
             raise LaunchError(f"{CRASH}{said[-1]}") from None
-        raise LaunchError(f"{said[-1]}, and it exited with status {process.returncode}") from None
+        raise LaunchError(f"{said[-1]} (exit status {process.returncode})") from None
     if not isinstance(result, dict):
-        raise LaunchError("its answer is not a dictionary")
+        raise LaunchError("the probe output is not a JSON object")
     return cast("Answer", result)

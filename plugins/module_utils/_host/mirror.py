@@ -131,7 +131,7 @@ def _image(proxies: Mapping[str, str], image: Mapping[str, Any]) -> None:
         return
     # An endpoint that withheld its answer may have the image. Otherwise, a 404 tells more than no connection.
     errors.sort(key=lambda exc: {401: 0, RATE_LIMITED: 0, 404: 1}.get(web.said(exc).status or 0, 2))
-    raise errors[0] if errors else _WrongError("it has no registry")
+    raise errors[0] if errors else _WrongError("no registry endpoint is configured for the image")
 
 
 def _manifest(opened: Any, base: str, name: str, digest: str | None) -> Any:
@@ -163,7 +163,7 @@ def _whole(opened: Any, base: str, manifest: Any, architecture: str) -> None:
     with opened("GET", f"{base}/blobs/{config}", {}) as answer:
         own = _json(answer.read(_MOST_MANIFEST)).get("architecture")
     if own != architecture:
-        raise _WrongError(f"it is for linux/{own}, expected linux/{architecture}")
+        raise _WrongError(f"the image is for linux/{own}, expected linux/{architecture}")
     for layer in manifest["layers"]:
         try:
             with opened("HEAD", f"{base}/blobs/{layer['digest']}", {}) as answer:
@@ -175,4 +175,6 @@ def _whole(opened: Any, base: str, manifest: Any, architecture: str) -> None:
             why = answer.error or f"status {answer.status}"
             raise _WrongError(f"its layer {layer['digest']} is missing ({why})") from exc
         if size != str(layer["size"]):
-            raise _WrongError(f"its layer {layer['digest']} has {size} bytes of {layer['size']}")
+            raise _WrongError(
+                f"its layer {layer['digest']} has {size} bytes, expected {layer['size']}"
+            )

@@ -154,7 +154,10 @@ def probe(
 
     listed = endpoints(registry)
     if not listed:
-        return {"status": None, "error": "the runtime's settings allow no endpoint for it"}
+        return {
+            "status": None,
+            "error": "the container runtime has no usable endpoint for this registry",
+        }
     failures = _until_one_works(ping, listed)
     for endpoint, answer in zip(listed, failures):
         error, ca = answer.error or "", proxies.get("ssl_cert_file")

@@ -50,7 +50,9 @@ def echo(
     sent = _message(nonce) * (size // MESSAGE_BYTES)
     with socket.create_connection((address, port), timeout) as tcp, tcp.makefile("rb") as stream:
         tcp.sendall(sent)
-        return None if stream.read(len(sent)) == sent else "the response is not that of a test pod"
+        return (
+            None if stream.read(len(sent)) == sent else "the response did not come from a test pod"
+        )
 
 
 def burst(address: str, port: int, nonce: bytes, timeout: float) -> str | None:
@@ -114,4 +116,6 @@ def lookup(
     if len(response) < 12 or response[:2] != query[:2]:
         return "the response is not DNS"
     has_address = ipaddress.ip_address(expected).packed in response[len(query) :]
-    return dns.error_in(response) or (None if has_address else "the response has another address")
+    return dns.error_in(response) or (
+        None if has_address else "the response lacks the expected address"
+    )

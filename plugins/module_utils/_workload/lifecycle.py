@@ -105,7 +105,9 @@ def _start(
     if any(pod["state"] == states.RUNNING for pod in pods.values()):
         errors.update(controllers.wait(api, name, expected, request["patience"]))
         for kind, error in errors.items():
-            found["note" if is_policy(error) else "fault"] = f"a new {kind} got no pod: {error}"
+            found["note" if is_policy(error) else "fault"] = (
+                f"no pod was created for a new {kind}: {error}"
+            )
     found["policies"] = list(_policies(api, policies))
     return pods
 

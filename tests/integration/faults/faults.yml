@@ -220,7 +220,7 @@ faults:
       - id: sudo_missing
         severity: block
         message: >-
-          There is no sudo for the user server on this host.
+          The sudo command was not found for the user server on this host.
         fix: >-
           Give the user sudo rights. If sudo then asks for a password, provide it with -K (--ask-become-pass) or in
           ansible_become_password.
@@ -238,8 +238,8 @@ faults:
       - id: sudo_password_required
         severity: block
         message: >-
-          sudo asks the user server for a password and Ansible was given none. The user is also in none of the groups
-          sudo, wheel, admin (but in server), so it probably may not use sudo at all.
+          sudo asks the user server for a password, but no become password is set. The user is in none of the groups
+          sudo, wheel, admin (only in server), and so probably has no sudo rights.
         fix: >-
           Give the user sudo rights. If sudo then asks for a password, provide it with -K (--ask-become-pass) or in
           ansible_become_password.
@@ -256,7 +256,7 @@ faults:
       - id: sudo_password_required
         severity: block
         message: >-
-          sudo asks the user server for a password and Ansible was given none.
+          sudo asks the user server for a password, but no become password is set.
         fix: |-
           Run ansible-playbook with -K (--ask-become-pass), or set ansible_become_password, or allow passwordless sudo.
           To allow passwordless sudo, run on this host as root:
@@ -275,7 +275,7 @@ faults:
       - id: sudo_not_permitted
         severity: block
         message: >-
-          sudo does not let the user server run commands as root: its sudoers file permits only other commands.
+          sudo does not let the user server run commands as root: the sudoers file permits only other commands.
         fix: >-
           Give the user sudo rights. If sudo then asks for a password, provide it with -K (--ask-become-pass) or in
           ansible_become_password.
@@ -297,18 +297,18 @@ faults:
       - id: sudo_password_wrong
         severity: block
         message: >-
-          sudo refuses the become password for the user server.
+          sudo rejected the become password for the user server.
         fix: >-
-          Give the password that server has on this host, or that of root where sudoers has targetpw, as on openSUSE:
-          with -K (--ask-become-pass), or in ansible_become_password for this host.
+          Provide the password of server with -K (--ask-become-pass) or in ansible_become_password for this host. If
+          sudoers sets targetpw, as on openSUSE, provide root's password instead.
         cure: {variables: {ansible_become_password: server}}
   - fault: requiretty
     finds:
       - id: sudo_requires_tty
         severity: block
         message: >-
-          sudo requires a terminal (requiretty in its sudoers file), which Ansible does not have with pipelining, and
-          pipelining is on for this host.
+          sudo requires a terminal (requiretty in its sudoers file), but pipelining is on for this host, so Ansible
+          does not allocate one.
         fix: |-
           Disable requiretty for the user, or set ansible_pipelining to false for this host.
           Run on this host as root:
@@ -319,11 +319,11 @@ faults:
       - id: sudo_slow
         severity: warn
         message: >-
-          One sudo takes ... s on the host itself (wanted: at most 8 s). The host resolves its own name, so it
-          has another cause: PAM modules, accounts on a directory server, or load.
+          Each sudo call takes ... s on the host itself (expected at most 8 s). The host resolves its own name, so
+          the delay has another cause, such as PAM modules, accounts on a directory server, or load.
         fix: |-
-          Find out what sudo waits for.
-          To measure it, run on this host as server:
+          Find out why sudo is slow.
+          To time sudo, run on this host as server:
             time sudo -k true
         cure:
           take: '\n  (time .+)'
@@ -335,11 +335,11 @@ faults:
       - id: hostname_mismatch
         severity: block
         message: >-
-          This host is called 'renamed-server', while the inventory calls it 'slow-sudo'. Kubespray renames it without
-          a line in /etc/hosts, after which every sudo waits for the name servers.
+          The hostname is 'renamed-server', but the inventory name is 'slow-sudo'. Kubespray renames the host
+          without updating /etc/hosts, so every sudo call then waits for DNS.
         fix: >-
-          Run the playbook k8n.cluster.prepare (it writes the line in /etc/hosts first, then the name), or give the
-          host its present name in the inventory.
+          Run the playbook k8n.cluster.prepare (it updates /etc/hosts before it sets the hostname), or use the
+          current hostname as the inventory name.
 
           Run on the control node:
             ansible-playbook k8n.cluster.prepare
@@ -347,8 +347,8 @@ faults:
       - id: hostname_not_in_hosts
         severity: warn
         message: >-
-          The name 'slow-sudo' is not in /etc/hosts; no name server answered in ... s. A host that does not find its
-          own name there asks the name servers at every sudo, and waits for them if they are unreachable.
+          The name 'slow-sudo' is not in /etc/hosts; no name server answered in ... s. Without this entry, every
+          sudo call queries DNS, and stalls if the name servers are unreachable.
         fix: >-
           Run the playbook k8n.cluster.prepare, or add a line with this host's address and 'slow-sudo' to its
           /etc/hosts.
@@ -368,11 +368,11 @@ faults:
       - id: sudo_slow
         severity: warn
         message: >-
-          One sudo takes ... s on the host itself (wanted: at most 8 s). The host does not resolve its own name
+          Each sudo call takes ... s on the host itself (expected at most 8 s). The host does not resolve its own name
           'renamed-server', so sudo waits for the name servers.
         fix: >-
-          Run the playbook k8n.cluster.prepare, which writes this host's own line into /etc/hosts, or add a line with
-          its address and 'renamed-server' to its /etc/hosts.
+          Run the playbook k8n.cluster.prepare, which adds the missing entry, or add a line with the host's
+          address and 'renamed-server' to its /etc/hosts.
 
           Run on the control node:
             ansible-playbook k8n.cluster.prepare
@@ -382,11 +382,11 @@ faults:
       - id: hostname_mismatch
         severity: block
         message: >-
-          This host is called 'old-server', while the inventory calls it 'wrong-hostname'. Kubespray renames it
-          without a line in /etc/hosts, after which every sudo waits for the name servers.
+          The hostname is 'old-server', but the inventory name is 'wrong-hostname'. Kubespray renames
+          the host without updating /etc/hosts, so every sudo call then waits for DNS.
         fix: >-
-          Run the playbook k8n.cluster.prepare (it writes the line in /etc/hosts first, then the name), or give the
-          host its present name in the inventory.
+          Run the playbook k8n.cluster.prepare (it updates /etc/hosts before it sets the hostname), or use the
+          current hostname as the inventory name.
 
           Run on the control node:
             ansible-playbook k8n.cluster.prepare
@@ -396,11 +396,11 @@ faults:
       - id: hostname_fqdn_differs
         severity: warn
         message: >-
-          The full name of 'other-full-name' is 'first.example.org' on this host itself; its first part should be the
-          host's own name. Kubespray writes the full name of each control plane host into the API server's certificate.
+          This host resolves 'other-full-name' to the FQDN 'first.example.org', whose first label does not
+          match the hostname. Kubespray writes the FQDN of each control plane host into the API server's certificate.
         fix: >-
-          Run the playbook k8n.cluster.prepare, or in the line of /etc/hosts with 'other-full-name' put that name, or
-          its full name, first.
+          Run the playbook k8n.cluster.prepare, or make 'other-full-name' or its FQDN the first name in the host's
+          /etc/hosts entry.
 
           Run on the control node:
             ansible-playbook k8n.cluster.prepare
@@ -412,19 +412,19 @@ faults:
       - id: hostname_invalid
         severity: block
         message: >-
-          The inventory calls this host 'invalid_name', which is not a valid host name: it must consist of lower-case
+          The inventory name 'invalid_name' is not a valid host name: it must consist of lower-case
           letters, digits and '-' and begin and end with a letter or digit.
         fix: Rename the host in the inventory, for example to 'invalid-name'.
         cure: {take: "for example to '(.+?)'", rename: \1}
       - id: hostname_mismatch
         severity: block
         message: >-
-          This host is called 'invalidname' and has 'invalid_name' in /etc/hostname, while the inventory calls it
-          'invalid_name'. Kubespray renames it without a line in /etc/hosts, after which every sudo waits for the name
-          servers.
+          The hostname is 'invalidname' ('invalid_name' in /etc/hostname), but the inventory name is
+          'invalid_name'. Kubespray renames the host without updating /etc/hosts, so every sudo call then waits for
+          DNS.
         fix: >-
-          Run the playbook k8n.cluster.prepare (it writes the line in /etc/hosts first, then the name), or give the
-          host its present name in the inventory.
+          Run the playbook k8n.cluster.prepare (it updates /etc/hosts before it sets the hostname), or use the
+          current hostname as the inventory name.
 
           Run on the control node:
             ansible-playbook k8n.cluster.prepare
@@ -445,11 +445,11 @@ faults:
       - id: hostname_mismatch
         severity: block
         message: >-
-          This host is called 'clone', while the inventory calls it '...'. Kubespray renames it without a line in
-          /etc/hosts, after which every sudo waits for the name servers.
+          The hostname is 'clone', but the inventory name is '...'. Kubespray renames the host without
+          updating /etc/hosts, so every sudo call then waits for DNS.
         fix: >-
-          Run the playbook k8n.cluster.prepare (it writes the line in /etc/hosts first, then the name), or give the
-          host its present name in the inventory.
+          Run the playbook k8n.cluster.prepare (it updates /etc/hosts before it sets the hostname), or use the
+          current hostname as the inventory name.
 
           Run on the control node:
             ansible-playbook k8n.cluster.prepare
@@ -1167,12 +1167,12 @@ faults:
       - id: hostname_mismatch
         severity: block
         message: >-
-          This host is called 'an invalid name', while the inventory
-          calls it 'hostile-files'. Kubespray renames it without a line in /etc/hosts, after which every sudo waits
-          for the name servers.
+          The hostname is 'an invalid name', but the inventory
+          name is 'hostile-files'. Kubespray renames the host without updating /etc/hosts, so every sudo call then
+          waits for DNS.
         fix: >-
-          Run the playbook k8n.cluster.prepare (it writes the line in /etc/hosts first, then the name), or give the
-          host its present name in the inventory.
+          Run the playbook k8n.cluster.prepare (it updates /etc/hosts before it sets the hostname), or use the
+          current hostname as the inventory name.
 
           Run on the control node:
             ansible-playbook k8n.cluster.prepare
@@ -1180,7 +1180,7 @@ faults:
       - id: name_server_silent
         severity: warn
         message: >-
-          1 of 2 name servers did not answer: </script><img (it is not an address). DNS lookups are delayed until the
+          1 of 2 name servers did not answer: </script><img (not a valid IP address). DNS lookups are delayed until the
           resolver falls back to a working server.
         fix: >-
           Start these name servers, or configure working ones in the host's network configuration or

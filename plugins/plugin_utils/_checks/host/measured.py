@@ -34,7 +34,9 @@ _UNKNOWN_LOGIN = "LOGIN"
 _NAME = re.compile(r"[^\W][\w.-]{0,252}")
 _UNKNOWN_NAME = "an invalid name"
 # The reasons that _sudo.py gives by itself; any other is what sudo says there.
-_REASON = re.compile(r"it ended with -?[0-9]{1,5}|cannot execute sudo: [A-Z][A-Za-z ]{1,60}")
+_REASON = re.compile(
+    r"sudo exited with status -?[0-9]{1,5}|cannot execute sudo: [A-Z][A-Za-z ]{1,60}"
+)
 
 
 class MeasuredError(Exception):

@@ -247,7 +247,7 @@ def test_a_speed_up_that_is_switched_off_is_off_in_the_audit(
 def test_a_playbook_named_in_the_inventory_is_refused(site: Site) -> None:
     said_then = (
         "- k8n_playbook works only as an extra variable (-e k8n_playbook=...), since Ansible chooses the playbook "
-        "before it reads the inventory. Take it out of the inventory, group_vars or vars of an import."
+        "before it reads the inventory. Remove it from the inventory, group_vars or vars of an import."
     )
     site.write("group_vars/all.yml", "k8n_playbook: reset\n")
     code, said = site.play("k8n.cluster.check_kubespray")
@@ -283,7 +283,7 @@ def test_a_limit_without_a_host_of_the_cluster_is_explained(site: Site) -> None:
     code, said = site.play("k8n.cluster.audit", "--limit", "other")
     assert code == 2
     assert (
-        "- --limit other matches no host of the cluster. Name at least one of them, or leave it out."
+        "- --limit other matches no host of the cluster. Include at least one, or remove --limit."
         in said
     )
 

@@ -98,8 +98,9 @@ def test_mistakes_are_said(folder: Path) -> None:
     code, output = play(folder, "run_batches", k8n_batch_runners=["r1 'x"])
     assert code == 2
     assert (
-        """- k8n_batch_runners has "r1 'x", which is not a valid command: No closing quotation.\n"""
-        f"- {folder} is not a cluster directory, and the runner machines need one. Change to yours, or create one "
+        """- k8n_batch_runners contains "r1 'x", which is not a valid command: No closing quotation.\n"""
+        f"- {folder} is not a cluster directory, and the runner machines need one. Change to your "
+        f"cluster directory, or create one "
         "with k8n.cluster.init.\n"
         f"- {folder}/batches/batches.json cannot be read: No such file or directory. "
     ) in output

@@ -82,7 +82,7 @@ def told(path: Path) -> dict[str, Any]:
 
 def test_the_merged_report_is_that_of_one_run(folder: Path) -> None:
     _code, output = play(folder, "batches", k8n_batch_size=1, k8n_batches_dir="batches")
-    assert f"{TABLE}To run them: {folder}/batches/run.sh\n" in output
+    assert f"{TABLE}To run the batches: {folder}/batches/run.sh\n" in output
     merged = run(folder, str(folder / "batches/run.sh"), "-e", "k8n_report_dir=merged")
     code, _output = play(folder, "preflight", k8n_report_dir="whole")
 
@@ -167,8 +167,8 @@ def test_mistakes_are_said(folder: Path) -> None:
     code, output = play(folder, "batches", k8n_batch_size=0, k8n_batches_dir="a b")
     assert code == 2
     assert (
-        f"k8n_batch_size is 0; it must be a number above 0. k8n_batches_dir is '{folder}/a b'; since --limit gets "
-        "this path, it must be made of letters, digits and _ . / @ % + ~ - only. Choose another directory."
+        f"k8n_batch_size is 0; it must be a number above 0. k8n_batches_dir is '{folder}/a b'; the path is passed "
+        "to --limit, so it must use letters, digits and _ . / @ % + ~ - only. Choose another directory."
     ) in output
     code, output = play(folder, "merge")
     assert code == 2

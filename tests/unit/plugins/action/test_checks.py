@@ -75,8 +75,9 @@ NAMES_WRONG = {
     "lookup": {**NAMES_WELL["lookup"], "canonical": "x.example.org"},
 }
 SLOW_TEXT = (
-    "One sudo takes 3.0 s on the host itself (wanted: at most 2 s). The host resolves its own name, so it has "
-    "another cause: PAM modules, accounts on a directory server, or load. Fix: Find out what sudo waits for. The "
+    "Each sudo call takes 3.0 s on the host itself (expected at most 2 s). The host resolves its own name, so the "
+    "delay has another cause, such as PAM modules, accounts on a directory server, or load. Fix: "
+    "Find out why sudo is slow. The "
     "commands are printed above."
 )
 
@@ -267,7 +268,7 @@ def test_hostname_check(make, args, expected):
         )
     ]
     assert result["failed"] is True
-    assert f"This host is called 'x', while the inventory calls it {expected!r}." in result["msg"]
+    assert f"The hostname is 'x', but the inventory name is {expected!r}." in result["msg"]
     assert result["kernel"] == "x"
     assert result["expected"] == expected
 
@@ -767,10 +768,10 @@ def test_node_probe_can_fail(make):
     result = action.run(None, {"inventory_hostname": "n1"})
 
     assert result["failed"] is True
-    assert result["msg"].startswith("This host is called 'x', while the inventory calls it 'n1'.")
+    assert result["msg"].startswith("The hostname is 'x', but the inventory name is 'n1'.")
     said, fqdn = result["warnings"]
     assert said == "n1 says: from the module"
-    assert fqdn.startswith("n1: The full name of 'n1' is 'x.example.org' on this host itself;")
+    assert fqdn.startswith("n1: This host resolves 'n1' to the FQDN 'x.example.org',")
 
 
 # What a hostile host adds to what its probe returns.

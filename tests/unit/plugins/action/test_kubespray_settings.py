@@ -249,7 +249,7 @@ def test_a_file_of_kubespray_that_cannot_be_read_is_not_a_traceback(tmp_path: Pa
         "download_url_invalid",
         *(each.id for each in downloads.CHECKS + evaluate.CHECKS),
     ]
-    reason = f"{role / 'main.yml'} of Kubespray cannot be read: Input/output error."
+    reason = f"Kubespray's file {role / 'main.yml'} cannot be read: Input/output error."
     assert found["settings"]["unknown"][-2:] == [
         {"id": name, "reason": reason} for name in ("variable_unread", "boolean_as_text")
     ]

@@ -101,10 +101,10 @@ def test_hosts_with_other_connections_and_variables_that_are_wrong(
 
     said = "The network between this host and the others was not tested: "
     assert reasons(found, "c1") == {
-        f"{said}its connection type is containers.podman.podman, and the network test requires ssh."
+        f"{said}its connection type is containers.podman.podman, but the network test requires ssh."
     }
     assert reasons(found, "l1") == {
-        f"{said}its connection type is local, and the network test requires ssh."
+        f"{said}its connection type is local, but the network test requires ssh."
     }
     # In Ansible's own words, which differ by version: 2.18 names the option, 2.19 what is undefined.
     assert re.search("setting: port|'nobody_knows' is undefined", reasons(found, "u1").pop())
@@ -125,7 +125,7 @@ def test_every_mistake_at_once(probe: Callable[..., dict[str, Any]]) -> None:
 
     assert found["failed"] is True
     assert found["msg"] == (
-        "k8n.cluster.peer_probe: probes has nobody, which is not a host of the inventory; neighbours is 0, it must "
+        "k8n.cluster.peer_probe: probes contains nobody, which is not in the inventory; neighbours is 0, it must "
         "be a number above 0; timeout is -2.0, it must be a number above 0; settings.ports[0].port is 0; it must be "
         "a number from 1 to 65535; thresholds.clock_offset_seconds is -1; it must be a number above 0."
     )

@@ -83,7 +83,7 @@ def test_every_mistake_is_said_once_with_its_hosts(play: Play, tmp_path: Path) -
         "- k8n_thresholds is [1]; it must be a dictionary, such as k8n_thresholds: {etcd_fsync_p99_ms: 20}.\n"
         "- k8n_checks: there is no check 'zone_los'; did you mean zone_loss? (on n2)\n"
     ) in output
-    assert '"msg": "2 mistakes in variables of the checks, above."' in output
+    assert '"msg": "2 errors in the check variables, listed above."' in output
     assert "preflight_report" not in output
 
 
@@ -187,7 +187,7 @@ def test_a_folder_that_cannot_be_written_is_said_and_no_failure(play: Play, tmp_
     code, output = play("-e", "k8n_report_dir=file")
     assert code == 0
     assert "The report cannot be written: file: File exists.\n" in output
-    assert "Give -e k8n_report_dir=FOLDER to write it elsewhere.\n" in output
+    assert "To write the report elsewhere, add -e k8n_report_dir=DIRECTORY.\n" in output
 
 
 @pytest.mark.parametrize(

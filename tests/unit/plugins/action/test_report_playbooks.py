@@ -179,8 +179,8 @@ def test_facts_of_a_host_decide_nothing(tmp_path: Path, playbook: str) -> None:
     assert data["thresholds"]["sudo_seconds"] == 2
     said = " ".join(output.split())
     assert (
-        "The facts of node have __k8n_cluster_probe, __k8n_decision, __k8n_preflight and 13 more: these facts are "
-        "ignored. Only the inventory, group_vars and the command line configure the checks."
+        "Ignoring these facts of node: __k8n_cluster_probe, __k8n_decision, __k8n_preflight and 13 more. "
+        "Only the inventory, group_vars and the command line configure the checks."
     ) in said
     assert "203.0.113.66" not in json.dumps(data)
     if playbook == "preflight":

@@ -315,10 +315,10 @@ def test_mistakes_are_one_parser_error(tmp_path: Path, text: str, message: str) 
 @pytest.mark.parametrize(
     ("text", "message"),
     [
-        ("- 10.1.1.1\n", "the file holds a list (['10.1.1.1']); expected a mapping of options"),
+        ("- 10.1.1.1\n", "the file contains a list (['10.1.1.1']); expected a mapping of options"),
         ("nodes: 10.1.1.1\n", "plugin: nothing; expected k8n.cluster.ip_list"),
         ("plugin: other.one\n", "plugin: 'other.one'; expected k8n.cluster.ip_list"),
-        ("", "the file holds nothing; expected a mapping of options"),
+        ("", "the file contains nothing; expected a mapping of options"),
     ],
 )
 def test_a_file_that_is_no_source(tmp_path: Path, text: str, message: str) -> None:

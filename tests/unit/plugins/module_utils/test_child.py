@@ -61,7 +61,7 @@ def test_the_time_counts_from_the_start():
 
 @pytest.mark.parametrize("call", [lambda: 1 / 0, lambda: os._exit(3), object])
 def test_a_call_without_a_result(call, capfd):
-    with pytest.raises(ChildError, match="the call ended without a result"):
+    with pytest.raises(ChildError, match="the child process exited without a result"):
         Child(call).result(5)
 
     assert capfd.readouterr() == ("", "")

@@ -33,7 +33,10 @@ def test_a_command_that_ends() -> None:
 
 def test_a_command_that_does_not_end() -> None:
     result = command("sleep", "5", timeout=0.2)
-    assert (result["rc"], result["stderr"]) == (124, "it was still running after 0.2 seconds")
+    assert (result["rc"], result["stderr"]) == (
+        124,
+        "the command was still running after 0.2 seconds",
+    )
 
 
 def test_a_command_that_is_not_there() -> None:

@@ -106,7 +106,7 @@ ufw route allow from 10.5.0.0/16 comment 'k8n: route allow from 10.5.0.0/16'
 
 
 def test_a_failed_reload_is_repeated(root):
-    with pytest.raises(FirewallError, match="exited with 1: busy"):
+    with pytest.raises(FirewallError, match="exited with status 1: busy"):
         configured(root, "firewalld", {**FIREWALLD_ON, "firewall-cmd": (1, "busy")})
     assert "firewall-cmd --reload" in configured(root, "firewalld", FIREWALLD_ON)[1]
     assert not configured(root, "firewalld", FIREWALLD_ON)[0]["changed"]

@@ -88,8 +88,8 @@ RULE = "must consist of lower-case letters, digits and '-' and begin and end wit
         ("node1\n", f"it {RULE}"),
         ("", f"it {RULE}"),
         ("a..b", f"it {RULE}"),
-        ("a.b_c.d", f"its part 'b_c' {RULE}"),
-        ("a" * 64, "it has 64 characters, at most 63 are allowed"),
+        ("a.b_c.d", f"the label 'b_c' {RULE}"),
+        ("a" * 64, "it has 64 characters, but the maximum is 63"),
     ],
 )
 def test_invalid_names(name, fault):
@@ -140,15 +140,15 @@ def test_all_is_well():
 @pytest.mark.parametrize(
     ("names", "called"),
     [
-        (Names("old", "old"), "This host is called 'old', while"),
-        (Names("old", None), "This host is called 'old' and has no name in /etc/hostname, while"),
+        (Names("old", "old"), "The hostname is 'old', but"),
+        (Names("old", None), "The hostname is 'old' (no name in /etc/hostname), but"),
         (
             Names("node1", "old"),
-            "This host is called 'node1' and has 'old' in /etc/hostname, while",
+            "The hostname is 'node1' ('old' in /etc/hostname), but",
         ),
         (
             Names("node1.example.org", "node1.example.org"),
-            "This host is called 'node1.example.org', while",
+            "The hostname is 'node1.example.org', but",
         ),
     ],
 )
@@ -160,11 +160,11 @@ def test_another_name(names, called):
         problem_of(
             "hostname_mismatch",
             "block",
-            f"{called} the inventory calls it 'node1'. Kubespray renames it without a line in /etc/hosts, after which "
-            "every sudo waits for the name servers.",
+            f"{called} the inventory name is 'node1'. Kubespray renames the host without updating /etc/hosts, so "
+            "every sudo call then waits for DNS.",
             Fix(
-                "Run the playbook k8n.cluster.prepare (it writes the line in /etc/hosts first, then the name), or "
-                "give the host its present name in the inventory.",
+                "Run the playbook k8n.cluster.prepare (it updates /etc/hosts before it sets the hostname), or "
+                "use the current hostname as the inventory name.",
                 [on_control_node("ansible-playbook k8n.cluster.prepare")],
             ),
         )
@@ -174,8 +174,8 @@ def test_another_name(names, called):
 @pytest.mark.parametrize(
     ("lookup", "by", "answer"),
     [
-        (FOUND._replace(seconds=0.04), "dns", "only the name servers know it, which took 0.0 s"),
-        (UNKNOWN, "none", "the name servers do not know it, which took 0.0 s"),
+        (FOUND._replace(seconds=0.04), "dns", "resolving it through DNS took 0.0 s"),
+        (UNKNOWN, "none", "the DNS lookup found no address and took 0.0 s"),
         (SILENT, "none", "no name server answered in 10.0 s"),
     ],
 )
@@ -187,8 +187,8 @@ def test_not_in_the_hosts_file(lookup, by, answer):
         problem_of(
             "hostname_not_in_hosts",
             "warn",
-            f"The name 'node1' is not in /etc/hosts; {answer}. A host that does not find its own name there asks the "
-            "name servers at every sudo, and waits for them if they are unreachable.",
+            f"The name 'node1' is not in /etc/hosts; {answer}. Without this entry, every sudo call queries DNS, and "
+            "stalls if the name servers are unreachable.",
             Fix(
                 "Run the playbook k8n.cluster.prepare, or add a line with this host's address and 'node1' to its "
                 "/etc/hosts.",
@@ -211,11 +211,11 @@ def test_a_full_name_of_another_host(canonical):
         problem_of(
             "hostname_fqdn_differs",
             "warn",
-            f"The full name of 'node1' is {shown!r} on this host itself; its first part should be the host's own "
-            "name. Kubespray writes the full name of each control plane host into the API server's certificate.",
+            f"This host resolves 'node1' to the FQDN {shown!r}, whose first label does not match the "
+            "hostname. Kubespray writes the FQDN of each control plane host into the API server's certificate.",
             Fix(
-                "Run the playbook k8n.cluster.prepare, or in the line of /etc/hosts with 'node1' put that name, or "
-                "its full name, first.",
+                "Run the playbook k8n.cluster.prepare, or make 'node1' or its FQDN the first name in the host's "
+                "/etc/hosts entry.",
                 [on_control_node("ansible-playbook k8n.cluster.prepare")],
             ),
         )
@@ -241,8 +241,7 @@ def test_an_invalid_name_in_the_inventory():
         {
             "id": "hostname_invalid",
             "severity": "block",
-            "message": "The inventory calls this host 'Node_1', which is not a valid host name: "
-            f"it {RULE}.",
+            "message": f"The inventory name 'Node_1' is not a valid host name: it {RULE}.",
             "fix": "Rename the host in the inventory, for example to 'node-1'.",
         }
     ]

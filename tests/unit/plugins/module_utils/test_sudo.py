@@ -19,24 +19,24 @@ from ansible_collections.k8n.cluster.plugins.module_utils._sudo_run import PROMP
 # Recorded on Debian 13 with sudo 1.9.16p2 and sudo-rs 0.2.5, prompts removed; the last ones are
 # from the sources of sudo and sudo-rs.
 RECORDED = [
-    ("sudo: a password is required", "password_required", "it asks for a password"),
-    ("server is not in the sudoers file.", "not_permitted", "its sudoers file does not name it"),
+    ("sudo: a password is required", "password_required", "sudo requires a password"),
+    ("server is not in the sudoers file.", "not_permitted", "the user is not in the sudoers file"),
     (
         "Sorry, try again.\nsudo: no password was provided\nsudo: 1 incorrect password attempt",
         "password_wrong",
         "the password is wrong",
     ),
-    ("sudo: sorry, you must have a tty to run sudo", "requires_tty", "it wants a terminal"),
+    ("sudo: sorry, you must have a tty to run sudo", "requires_tty", "sudo requires a terminal"),
     (
         "sudo: unable to resolve host renamed-server: Temporary failure in name resolution\n"
         "sudo: a password is required",
         "password_required",
-        "it asks for a password",
+        "sudo requires a password",
     ),
     (
         "sudo-rs: interactive authentication is required",
         "password_required",
-        "it asks for a password",
+        "sudo requires a password",
     ),
     (
         "[sudo: ] Password:\nsudo: Authentication failed, try again.\n[sudo: ] Password:\n"
@@ -47,12 +47,12 @@ RECORDED = [
     (
         "sudo-rs: I'm sorry server. I'm afraid I can't do that",
         "not_permitted",
-        "its sudoers file does not name it",
+        "the user is not in the sudoers file",
     ),
     (
         "Sorry, user server is not allowed to execute '/usr/bin/true' as root on node1.",
         "not_permitted",
-        "its sudoers file permits only other commands",
+        "the sudoers file permits only other commands",
     ),
     (
         "sudo: /usr/bin/sudo must be owned by uid 0 and have the setuid bit set",
@@ -64,7 +64,7 @@ RECORDED = [
         "not_permitted",
         "sudo: Account or password is expired, reset your password and try again",
     ),
-    ("", "not_permitted", "it ended with 1"),
+    ("", "not_permitted", "sudo exited with status 1"),
 ]
 
 
@@ -149,7 +149,7 @@ def test_password_ok():
 def test_password_required():
     sudo = Recording(lambda password, tty: ASKS, refusal_seconds=0.02)
 
-    expected = Finding("password_required", [0.02], "it asks for a password")
+    expected = Finding("password_required", [0.02], "sudo requires a password")
     assert probe(sudo, None, 3, 30) == expected
     assert sudo.calls == [(None, False)]
 
@@ -170,16 +170,16 @@ def test_a_login_without_sudo_is_found_out_with_its_password():
 
     finding = probe(sudo, "secret", 3, 30)
 
-    assert finding == Finding("not_permitted", [0.01], "its sudoers file does not name it")
+    assert finding == Finding("not_permitted", [0.01], "the user is not in the sudoers file")
 
 
 @pytest.mark.parametrize(
     ("behind", "password", "seconds", "reason", "with_tty"),
     [
         (lambda password: OK, None, [0.3] * 3, "", "passwordless"),
-        (lambda password: ASKS, None, [0.01], "it asks for a password", "password_required"),
+        (lambda password: ASKS, None, [0.01], "sudo requires a password", "password_required"),
         (lambda password: OK if password else ASKS, "pw", [0.3] * 3, "", "password_ok"),
-        (lambda password: NO_TTY, None, [0.01], "it wants a terminal", "requires_tty"),
+        (lambda password: NO_TTY, None, [0.01], "sudo requires a terminal", "requires_tty"),
     ],
 )
 def test_requiretty_is_looked_behind(behind, password, seconds, reason, with_tty):

@@ -25,7 +25,7 @@ MEMBER = Login("server", ["server", "sudo"])
 STRANGER = Login("server", ["server"])
 PREPARE = "Run the playbook k8n.cluster.prepare"
 NAME_FIX = Fix(
-    f"{PREPARE}, which writes this host's own line into /etc/hosts, or add a line with its address and 'renamed' to "
+    f"{PREPARE}, which adds the missing entry, or add a line with the host's address and 'renamed' to "
     "its /etc/hosts.",
     [on_control_node("ansible-playbook k8n.cluster.prepare")],
 )
@@ -88,7 +88,7 @@ def test_no_sudo_was_run():
             "password_required",
             MEMBER,
             "sudo_password_required",
-            "sudo asks the user server for a password and Ansible was given none.",
+            "sudo asks the user server for a password, but no become password is set.",
             Fix(
                 "Run ansible-playbook with -K (--ask-become-pass), or set ansible_become_password, or allow "
                 "passwordless sudo.",
@@ -105,17 +105,17 @@ def test_no_sudo_was_run():
             "password_required",
             STRANGER,
             "sudo_password_required",
-            "sudo asks the user server for a password and Ansible was given none. The user is also in none of the "
-            "groups sudo, wheel, admin (but in server), so it probably may not use sudo at all.",
+            "sudo asks the user server for a password, but no become password is set. The user is in none of the "
+            "groups sudo, wheel, admin (only in server), and so probably has no sudo rights.",
             grant("usermod -aG sudo server"),
         ),
         (
             "password_wrong",
             MEMBER,
             "sudo_password_wrong",
-            "sudo refuses the become password for the user server.",
-            "Give the password that server has on this host, or that of root where sudoers has targetpw, as on "
-            "openSUSE: with -K (--ask-become-pass), or in ansible_become_password for this host.",
+            "sudo rejected the become password for the user server.",
+            "Provide the password of server with -K (--ask-become-pass) or in ansible_become_password for this "
+            "host. If sudoers sets targetpw, as on openSUSE, provide root's password instead.",
         ),
         (
             "not_permitted",
@@ -152,7 +152,7 @@ def test_no_sudo_was_run():
             "sudo_missing",
             MEMBER,
             "sudo_missing",
-            "There is no sudo for the user server on this host.",
+            "The sudo command was not found for the user server on this host.",
             grant(
                 "apt-get install sudo || dnf install sudo || zypper install sudo",
                 "usermod -aG sudo server",
@@ -174,8 +174,8 @@ def test_requiretty_with_pipelining():
     assert values["status"] == "requires_tty"
     assert only(problems) == block(
         "sudo_requires_tty",
-        "sudo requires a terminal (requiretty in its sudoers file), which Ansible does not have with pipelining, and "
-        "pipelining is on for this host.",
+        "sudo requires a terminal (requiretty in its sudoers file), but pipelining is on for this host, so Ansible "
+        "does not allocate one.",
         Fix(
             "Disable requiretty for the user, or set ansible_pipelining to false for this host.",
             [on_host("echo 'Defaults:server !requiretty' | EDITOR='tee -a' visudo")],
@@ -204,7 +204,7 @@ def test_timed_out():
     assert values["hostname_resolves"] is False
     assert only(problems) == block(
         "sudo_timed_out",
-        "sudo was still running after 30 s (measured on the host, so it is not the network). The host does not "
+        "sudo was still running after 30 s (measured on the host, so network latency is excluded). The host does not "
         "resolve its own name 'renamed', so sudo waits for the name servers.",
         NAME_FIX,
     )
@@ -232,7 +232,7 @@ def test_slow_because_of_the_name():
 
     assert only(problems) == block(
         "sudo_slow",
-        "One sudo takes 20.0 s on the host itself (wanted: at most 2 s), and the connection's timeout is 10 s: "
+        "Each sudo call takes 20.0 s on the host itself (expected at most 2 s), and the connection's timeout is 10 s: "
         "Ansible will stop with 'Timeout (12s) waiting for privilege escalation prompt'. The host does not resolve "
         "its own name 'renamed', so sudo waits for the name servers.",
         NAME_FIX,
@@ -244,11 +244,11 @@ def test_slow_for_another_reason():
 
     assert only(problems) == warn(
         "sudo_slow",
-        "One sudo takes 3.0 s on the host itself (wanted: at most 2 s). The host resolves its own name, so it has "
-        "another cause: PAM modules, accounts on a directory server, or load.",
+        "Each sudo call takes 3.0 s on the host itself (expected at most 2 s). The host resolves its own name, so the "
+        "delay has another cause, such as PAM modules, accounts on a directory server, or load.",
         Fix(
-            "Find out what sudo waits for.",
-            [on_host("time sudo -k true", user="server", purpose="To measure it")],
+            "Find out why sudo is slow.",
+            [on_host("time sudo -k true", user="server", purpose="To time sudo")],
         ),
     )
 
@@ -280,12 +280,12 @@ def test_no_password():
     [
         (
             "[sudo: k8n-cluster-password:] Password:",
-            "'[sudo: PROMPT] Password:', which is that of sudo-rs,",
-            "or set ansible_become_exe: sudo.ws for this host where that is installed (Ubuntu has it beside sudo-rs), ",
+            "'[sudo: PROMPT] Password:', set by sudo-rs.",
+            "or set ansible_become_exe: sudo.ws for this host if sudo.ws is installed (Ubuntu ships it with sudo-rs), ",
         ),
         (
             "Verification code:",
-            "'Verification code:', which is that of PAM or its own settings,",
+            "'Verification code:', set by PAM or the sudo configuration.",
             "",
         ),
     ],
@@ -295,9 +295,9 @@ def test_a_prompt_that_ansible_does_not_know(asked, whose, exe):
 
     assert problem == block(
         "sudo_prompt_unknown",
-        f"sudo asks the user server for the password with {whose} and this ansible-core waits for its own PROMPT at "
-        "the start of a line: every become ends with 'Timeout waiting for privilege escalation prompt', though the "
-        "password is right.",
+        f"The sudo password prompt for the user server is {whose} This ansible-core expects its own PROMPT at "
+        "the start of a line, so become fails with 'Timeout waiting for privilege escalation prompt', even with "
+        "the correct password.",
         Fix(
             f"Allow passwordless sudo, {exe or 'or '}{'or ' if exe else ''}use an ansible-core that recognizes this "
             "prompt.",

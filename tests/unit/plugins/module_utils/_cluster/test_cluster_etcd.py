@@ -194,7 +194,7 @@ def test_an_answer_of_another_form_is_no_answer(places, answer):
     found = etcd.collect(places(answer, answer, answer), 10.0)
 
     assert found["status"] is found["members"] is found["health"] is None
-    assert set(found["errors"].values()) == {"its answer has an unknown form"}
+    assert set(found["errors"].values()) == {"the response has an unexpected format"}
 
 
 def test_no_etcd_is_set_up(places, tmp_path):
@@ -246,7 +246,7 @@ def test_an_etcdctl_that_hangs_is_ended(places, tmp_path):
     (tmp_path / "etcdctl").write_text("#!/bin/sh\nexec sleep 60\n", encoding="utf-8")
 
     assert set(etcd.collect(there, 0.5)["errors"].values()) == {
-        "it was still running after 2 seconds"
+        "the command was still running after 2 seconds"
     }
 
 

@@ -272,7 +272,7 @@ def test_a_list_without_end_is_given_up(monkeypatch):
 
     monkeypatch.setattr(ask, "ask", page)
 
-    with pytest.raises(ask.AskError, match="the list was not complete within 60 s"):
+    with pytest.raises(ask.AskError, match="the list request did not finish within 60 s"):
         ask.ask_pages([], "/api/v1/nodes", lambda item: item, 10.0)
     assert clock[0] == 63.0
 
@@ -303,7 +303,7 @@ def test_an_answer_of_another_form_is_no_answer(places, answer):
     assert found["version"] == "v1.35.4"
     nothing = ("nodes", "pods", "daemonsets", "dns_policies")
     assert all(found[name] is None for name in nothing)
-    assert found["errors"] == dict.fromkeys(nothing, "its answer has an unknown form")
+    assert found["errors"] == dict.fromkeys(nothing, "the response has an unexpected format")
 
 
 def test_nothing_is_installed(tmp_path):

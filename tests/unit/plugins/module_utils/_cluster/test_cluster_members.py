@@ -132,8 +132,9 @@ def test_an_api_server_gets_the_members_and_nothing_else(host, tmp_path):
 @pytest.mark.parametrize(
     ("texts", "why"),
     [
-        ({"crictl": "echo old"}, "after 0 s the kubelet has not started its API server again"),
-        ({"kubectl": "echo refused >&2; exit 1"}, r"after 0 s its API server does not answer at https://10\.0\.1\.11"),
+        ({"crictl": "echo old"}, "timed out after 0 s: the kubelet has not restarted the API server"),
+        ({"kubectl": "echo refused >&2; exit 1"},
+         r"after 0 s: the API server does not respond at https://10\.0\.1\.11"),
         ({"kubeadm": "echo 'no config' >&2; exit 3"}, "kubeadm init phase .* exited with status 3: no config"),
     ],
 )  # fmt: skip

@@ -103,7 +103,7 @@ def test_no_second_etcd_starts_beside_one_that_runs(member, tmp_path):
     with pytest.raises(recovery.RecoveryError):
         made.empty()
     assert refusal(made, None, tmp_path).startswith(
-        "a member of the old etcd still runs at https://b:2379. "
+        "an old etcd member is still running at https://b:2379. "
     )
 
 
@@ -113,6 +113,6 @@ def test_a_full_disk_leaves_the_data_in_its_place(member, tmp_path):
 
 
 def test_a_member_keeps_its_data_where_the_others_do_not_answer(member, tmp_path):
-    with pytest.raises(recovery.RecoveryError, match=r"^the other members do not answer: "):
+    with pytest.raises(recovery.RecoveryError, match=r"^the other etcd members do not respond: "):
         member().leave()
     assert databases(tmp_path) == {"member": OLD}

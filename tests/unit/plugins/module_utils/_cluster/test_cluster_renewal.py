@@ -124,7 +124,7 @@ def test_nothing_restarts_where_the_authority_is_elsewhere(host, tmp_path):
     with pytest.raises(renewal.RenewalError) as caught:
         renewal.renew(places, 30, 5)
     assert str(caught.value) == (
-        f"kubeadm has not renewed {tmp_path}/config/admin.conf, {tmp_path}/ssl/apiserver.crt, and says: Detected "
+        f"kubeadm did not renew {tmp_path}/config/admin.conf, {tmp_path}/ssl/apiserver.crt: Detected "
         "external ca, certificate for serving the Kubernetes API can't be renewed"
     )
     assert [line.split()[0] for line in ran(tmp_path)] == ["systemctl", "crictl", "kubeadm"]
@@ -135,9 +135,10 @@ def test_nothing_restarts_where_the_authority_is_elsewhere(host, tmp_path):
     [
         (
             {"kubectl": "echo 'connection refused' >&2; exit 1"},
-            r"after 0 s its API server does not answer at https://10\.0\.1\.11:6443 \(.*connection refused\)",
+            r"after 0 s: the API server does not respond at https://10\.0\.1\.11:6443 \(.*connection refused\)",
         ),
-        ({"kubeadm": "echo 'no config' >&2; exit 3"}, r"'.*kubeadm certs renew all .*' exited with status 3: no config"),
+        ({"kubeadm": "echo 'no config' >&2; exit 3"},
+         r"'.*kubeadm certs renew all .*' exited with status 3: no config"),
     ],
 )  # fmt: skip
 def test_what_does_not_come_back_is_said(host, given, why):
@@ -152,7 +153,7 @@ def test_ended_members_of_kubeadms_etcd_are_renewed_before_any_api_server_can_an
     """Each needs the others, and the playbook goes on to them only where this one does not fail."""
     places = host(kubectl="exit 1")
     (tmp_path / "config" / "manifests" / "etcd.yaml").touch()
-    with pytest.raises(renewal.RenewalError, match="does not answer"):
+    with pytest.raises(renewal.RenewalError, match="does not respond"):
         renewal.renew(places, 5, 0)
     later = time.time() + 20 * 86400
     monkeypatch.setattr(time, "time", lambda: later)
@@ -160,7 +161,7 @@ def test_ended_members_of_kubeadms_etcd_are_renewed_before_any_api_server_can_an
 
     # That of the kubelet alone keeps no member from another.
     (tmp_path / "pki" / "kubelet.crt").write_text(pems[10].read_text())
-    with pytest.raises(renewal.RenewalError, match="does not answer"):
+    with pytest.raises(renewal.RenewalError, match="does not respond"):
         renewal.renew(places, 30, 0)
 
 
@@ -183,7 +184,7 @@ def test_what_was_renewed_is_put_to_use_beside_what_could_not_be(host, tmp_path,
     places = host(kubeadm=f"cp {{new}} {{config}}/admin.conf; {EXTERNAL}")
     with pytest.raises(
         renewal.RenewalError,
-        match=r"^kubeadm has not renewed \S+/apiserver.crt, and says: Detected",
+        match=r"^kubeadm did not renew \S+/apiserver.crt: Detected",
     ):
         renewal.renew(places, 30, 5)
     assert ran(tmp_path)[-1] == "crictl rmp -f a b"
@@ -203,7 +204,7 @@ def test_roots_copy_of_an_earlier_login_is_known(host, tmp_path, pems):
 
 def test_no_api_server_is_stopped_that_no_kubelet_would_start_again(host, tmp_path):
     places = host(systemctl="echo activating; exit 3")
-    with pytest.raises(renewal.RenewalError, match=r"^the kubelet does not run, and nothing else"):
+    with pytest.raises(renewal.RenewalError, match=r"^the kubelet is not running, so the API"):
         renewal.renew(places, 30, 5)
     assert ran(tmp_path) == ["systemctl is-active kubelet"]
 
@@ -228,7 +229,8 @@ def test_what_still_has_the_old_certificates_is_said_with_what_to_do(host, tmp_p
         renewal.renew(places, 30, 0)
     stop = f"'{tmp_path}/bin/crictl rmp -f a b'"
     assert str(caught.value) == (
-        f"after 0 s {stop} exited with status 1: deadline. The running containers still use the old certificates, and a "
+        f"timed out after 0 s: {stop} exited with status 1: deadline. "
+        "The running containers still use the old certificates, and a "
         f"later run will not restart them: on this host run {stop}"
     )
 
@@ -252,7 +254,7 @@ def test_a_kubelet_gets_a_new_login_behind_its_link(host, tmp_path, pems, monkey
     monkeypatch.setattr(time, "time", lambda: later)
     assert renewal.is_locked_out(places)
     with pytest.raises(
-        renewal.RenewalError, match="the kubeconfig has no certificate with its key"
+        renewal.RenewalError, match="the kubeconfig lacks a client certificate or key"
     ):
         renewal.let_in(places, "")
 

@@ -117,7 +117,7 @@ def test_a_webhook_whose_service_is_gone():
                 "kind": "kinds",
                 "configuration": "guard",
                 "target": "the Service guard/hook",
-                "error": "there is no such Service",
+                "error": "the Service does not exist",
                 "rules": ["CREATE of pods, pods.apps"],
             }
         ],
@@ -157,7 +157,7 @@ def test_a_webhook_that_does_not_answer_as_it_must(secure, certificate):
         "caBundle": base64.b64encode(other).decode(),
     }
     (found,) = silent(client)["found"]
-    assert found["error"].startswith("its certificate is not accepted (")
+    assert found["error"].startswith("its certificate could not be verified (")
     (found,) = silent({**client, "caBundle": "?"})["found"]
     assert found["error"]
 

@@ -86,9 +86,12 @@ def test_an_etcd_that_still_reads_its_database_is_waited_for(host, tmp_path):
 @pytest.mark.parametrize(
     ("given", "why"),
     [
-        ({"restored": 89}, "the test restore has 89 keys, and etcd has 100"),
-        ({"restored": 0}, "the test restore has 0 keys, and etcd has 100"),
-        ({"save": "echo 'Error: no space' >&2; exit 5"}, "etcdctl exited with status 5: Error: no space"),
+        ({"restored": 89}, "the test restore has 89 keys, but the live etcd has 100"),
+        ({"restored": 0}, "the test restore has 0 keys, but the live etcd has 100"),
+        (
+            {"save": "echo 'Error: no space' >&2; exit 5"},
+            "etcdctl exited with status 5: Error: no space",
+        ),
     ],
 )
 def test_what_cannot_be_relied_on_is_none(host, given, why):

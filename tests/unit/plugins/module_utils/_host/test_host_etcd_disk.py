@@ -129,7 +129,7 @@ def test_where_nothing_can_be_written(tmp_path, monkeypatch):
 
     assert etcd_disk.collect(wants) == {
         **NOTHING,
-        "reason": f"nothing can be written into {tmp_path}: Read-only file system",
+        "reason": f"cannot write to {tmp_path}: Read-only file system",
     }
 
 
@@ -139,4 +139,4 @@ def test_where_there_is_no_room(tmp_path, monkeypatch):
     monkeypatch.setattr(etcd_disk, "measure", lambda *_arguments: pytest.fail("it was measured"))
 
     found = etcd_disk.collect({"etcd_member": True, "directories": {"etcd": str(tmp_path)}})
-    assert found["reason"] == f"{tmp_path} has hardly any free space"
+    assert found["reason"] == f"{tmp_path} has too little free disk space"

@@ -409,7 +409,7 @@ def test_what_cannot_be_read_is_not_known():
         "reason": "the nftables command failed or its output is invalid",
     }
     assert firewall.closed({"nftables": "", "iptables": ""}, PORTS, ["eth0"])["reason"] == (
-        "there may be rules, but neither nft nor iptables-save is there to show them"
+        "the rules cannot be listed because neither nft nor iptables-save is installed"
     )
 
 
@@ -454,7 +454,7 @@ def test_only_root_may_read_them(monkeypatch, tmp_path):
         "closed": None,
         "perhaps": None,
         "pods": None,
-        "reason": "only root may read the rules",
+        "reason": "reading the firewall rules requires root",
     }
 
 

@@ -103,12 +103,12 @@ def test_a_sudo_that_does_not_let_python_run_leaves_the_login(fake_sudo, text):
 @pytest.mark.parametrize(
     ("script", "reason"),
     [
-        ("echo 'x\033[31m secret' >&2; exit 3", "x[31m ********, and it exited with status 3"),
-        ("exit 4", "it gave no output, and it exited with status 4"),
-        ("cat > /dev/null; echo '[]'", "its answer is not a dictionary"),
+        ("echo 'x\033[31m secret' >&2; exit 3", "x[31m ******** (exit status 3)"),
+        ("exit 4", "no output (exit status 4)"),
+        ("cat > /dev/null; echo '[]'", "the probe output is not a JSON object"),
         (
             "head -c 300000 /dev/zero | tr '\\0' '['",
-            "it gave no output, and it exited with status 0",
+            "no output (exit status 0)",
         ),
         ("sleep 60", "Timeout on the host: the collectors did not finish in 0.5 s"),
     ],

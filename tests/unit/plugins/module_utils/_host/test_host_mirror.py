@@ -147,7 +147,7 @@ def test_half_a_layer(server):
     path = next(path for path, body in WHOLE.items() if body == b"pause amd64 1")
     server.place[path] = b"pause"
     layer = path.rpartition("/")[2]
-    assert look(server) == [("/pause:3.10", f"its layer {layer} has 5 bytes of 13")]
+    assert look(server) == [("/pause:3.10", f"its layer {layer} has 5 bytes, expected 13")]
 
 
 def test_an_image_for_other_machines(server):

@@ -24,7 +24,7 @@ def test_a_stream_is_echoed_only_with_the_nonce():
     echo.start()
 
     assert clients.echo(HERE, port, NONCE, 60, clients.STREAM_BYTES) is None
-    assert clients.echo(HERE, port, b"x" * 16, 60) == "the response is not that of a test pod"
+    assert clients.echo(HERE, port, b"x" * 16, 60) == "the response did not come from a test pod"
 
 
 @pytest.mark.parametrize("over_tcp", [False, True])
@@ -33,7 +33,7 @@ def test_a_stream_is_echoed_only_with_the_nonce():
     [
         ("10.233.0.9", 0, "10.233.0.9", None),
         ("fd85::9", 0, "fd85::9", None),
-        ("10.233.0.9", 0, "10.233.0.8", "the response has another address"),
+        ("10.233.0.9", 0, "10.233.0.8", "the response lacks the expected address"),
         ("10.233.0.9", 3, "10.233.0.9", "NXDOMAIN"),
     ],
 )

@@ -145,7 +145,11 @@ def test_every_workload_controller_must_create_its_pod(kind, owner, error, key):
 
     found = create(api)
 
-    assert found[key] == found["fault"] + found["note"] == f"a new {kind} got no pod: {error}"
+    assert (
+        found[key]
+        == found["fault"] + found["note"]
+        == f"no pod was created for a new {kind}: {error}"
+    )
 
 
 def test_without_a_node_port_the_rest_is_tested():

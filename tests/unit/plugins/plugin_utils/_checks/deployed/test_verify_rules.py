@@ -52,7 +52,7 @@ def test_a_webhook_that_refuses_everything(cluster):
         "kind": "validatingwebhookconfigurations",
         "configuration": "guard",
         "target": "the Service guard/webhook",
-        "error": "there is no such Service",
+        "error": "the Service does not exist",
     }
     cluster.found["n1"]["kubernetes"]["webhooks"] = {
         "count": 3,
@@ -66,7 +66,8 @@ def test_a_webhook_that_refuses_everything(cluster):
             block(
                 "webhook_silent",
                 "The validatingwebhookconfiguration guard must approve every CREATE of pods, * of *, but the Service "
-                "guard/webhook is not responding: there is no such Service. The API server rejects all such requests.",
+                "guard/webhook is not responding: the Service does not exist. The API server "
+                "rejects all such requests.",
                 Fix(
                     "Restore the service behind the webhook if you can. Deleting the configuration admits these "
                     "requests unchecked.",

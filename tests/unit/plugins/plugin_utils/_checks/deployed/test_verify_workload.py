@@ -162,7 +162,7 @@ def test_a_cluster_wide_policy_excuses_only_what_it_can_cause(fails, expected):
 
 
 def test_a_broken_controller_blocks_although_traffic_passes():
-    test = Simulation(cluster_of(3), fault="a new Job got no pod: timeout")
+    test = Simulation(cluster_of(3), fault="no pod was created for a new Job: timeout")
 
     assert severities(test.verify()) == {(CLUSTER, "workload_not_created"): "block"}
 

@@ -77,8 +77,10 @@ def test_from_where_on_it_blocks_is_a_threshold_too():
 
 
 def test_not_measured():
-    assert judged(p99_ms=None, reason="/var/lib has hardly any free space") == [
-        Unknown("etcd_disk_slow", "The disk was not measured: /var/lib has hardly any free space.")
+    assert judged(p99_ms=None, reason="/var/lib has too little free disk space") == [
+        Unknown(
+            "etcd_disk_slow", "The disk was not measured: /var/lib has too little free disk space."
+        )
     ]
     assert list(
         etcd_disk.judge(FOUND, Host("n1", frozenset({"kube_node"}), thresholds=THRESHOLDS))

@@ -284,11 +284,12 @@ def test_text_from_the_host_never_enters_a_command(key):
 
 
 def test_not_known_and_not_wanted():
-    found = {"closed": None, "perhaps": None, "reason": "only root may read the rules"}
+    found = {"closed": None, "perhaps": None, "reason": "reading the firewall rules requires root"}
 
     assert list(firewall.judge(found, node())) == [
         Unknown(
-            "firewall_active", "The firewall's rules are not known: only root may read the rules."
+            "firewall_active",
+            "The firewall's rules are not known: reading the firewall rules requires root.",
         )
     ]
     assert list(firewall.judge(found, Host("n1", frozenset()))) == [
