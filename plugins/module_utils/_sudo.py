@@ -39,9 +39,9 @@ _SAYINGS = {
     "I'm afraid I can't do that": ("not_permitted", "the user is not in the sudoers file"),
     "is not allowed to": (
         "not_permitted",
-        "the sudoers file permits only other commands",
+        "sudoers does not permit Ansible's commands",
     ),
-    "may not run": ("not_permitted", "the sudoers file permits only other commands"),
+    "may not run": ("not_permitted", "sudoers does not permit Ansible's commands"),
     "Sorry, try again": ("password_wrong", "the password is wrong"),
     "failed, try again": ("password_wrong", "the password is wrong"),
     "ncorrect password attempt": ("password_wrong", "the password is wrong"),

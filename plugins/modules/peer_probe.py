@@ -79,7 +79,7 @@ options:
     default: 20
   fail:
     description:
-      - Whether a blocking problem makes the task fail. If V(false), problems are only returned.
+      - Whether a blocking problem makes the task fail. If V(false), the task only returns the problems.
     type: bool
     default: true
 """

@@ -68,5 +68,5 @@ class AddressMistakes:
     def report(self) -> None:
         for place, messages in self._found.items():
             more = len(messages) - 1
-            rest = f" ({more} more in this entry)" if more else ""
+            rest = f" ({more} more like it in this entry)" if more else ""
             self._mistakes.add(place, messages[0] + rest)

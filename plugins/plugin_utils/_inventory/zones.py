@@ -109,7 +109,9 @@ def read_zones(value: object, mistakes: Mistakes) -> Zones:
             try:
                 network = _read_network(item)
                 if networks.setdefault(network, name) != name:
-                    raise EntryError(f"{network} is in zone {networks[network]} too; keep one")
+                    raise EntryError(
+                        f"{network} is also in zone {networks[network]}; list it in only one zone"
+                    )
             except EntryError as e:
                 mistakes.add(f"zones, {name}", str(e))
     return Zones(networks, valid=len(mistakes) == before)

@@ -66,7 +66,7 @@ def obstacle(drain: Mapping[str, Any]) -> Refusal | None:
         names = ",".join(map(word, [*drain.get("accepted", ()), *forbidden]))
         return (
             f"PodDisruptionBudgets block the eviction of its pods: {some(forbidden)}.",
-            f"{MORE_PODS} If a controller relaxes these budgets during a drain, accept them: -e "
+            f"{MORE_PODS} If a controller relaxes these budgets during a drain, proceed with: -e "
             f"{ACCEPT_BUDGETS}={names}",
         )
     return None

@@ -275,7 +275,7 @@ faults:
       - id: sudo_not_permitted
         severity: block
         message: >-
-          sudo does not let the user server run commands as root: the sudoers file permits only other commands.
+          sudo does not let the user server run commands as root: sudoers does not permit Ansible's commands.
         fix: >-
           Give the user sudo rights. If sudo then asks for a password, provide it with -K (--ask-become-pass) or in
           ansible_become_password.

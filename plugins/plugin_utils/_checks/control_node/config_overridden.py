@@ -46,7 +46,7 @@ def overridden(
 def check_overridden(path: Path, overrides: Iterable[Mapping[str, str]]) -> list[Problem]:
     """One problem for all keys of the file that do not count, except what a session sets on purpose."""
     texts = [
-        f"[{override['section']}] {override['key']} by {override['variable']}"
+        f"{override['variable']} overrides [{override['section']}] {override['key']}"
         for override in overrides
         if override["variable"] not in _FOR_ENVIRONMENT
     ]

@@ -60,7 +60,7 @@ class _Facts(NamedTuple):
         for key in keys:
             value = value.get(key)
             if value is None:
-                raise _NotKnownError(f"The host did not report {' '.join(keys)}.")
+                raise _NotKnownError(f"The host's probe result has no value for {'.'.join(keys)}.")
         return value
 
     def names(self) -> list[str]:

@@ -88,7 +88,7 @@ def missing_checksums(values: Values) -> Iterator[Problem]:
         if each.version.lstrip("v") in each.known:
             fix = f"Remove the leading v. Set {each.variable}: {each.version.lstrip('v')}."
         elif each.override:
-            fix += f" To keep {each.version}, set {each.override} to sha256:DIGEST of the file."
+            fix += f" To keep {each.version}, set {each.override} to the file's checksum, as sha256:DIGEST."
         yield block(
             "checksum_missing",
             f"{each.variable} is {each.version}, but this Kubespray has no checksum for that version. Kubespray "

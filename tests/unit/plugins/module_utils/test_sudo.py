@@ -52,7 +52,7 @@ RECORDED = [
     (
         "Sorry, user server is not allowed to execute '/usr/bin/true' as root on node1.",
         "not_permitted",
-        "the sudoers file permits only other commands",
+        "sudoers does not permit Ansible's commands",
     ),
     (
         "sudo: /usr/bin/sudo must be owned by uid 0 and have the setuid bit set",

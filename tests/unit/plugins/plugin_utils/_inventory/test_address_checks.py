@@ -67,7 +67,7 @@ def test_overlapping_ranges_are_one_mistake() -> None:
     assert find_duplicates(nodes("10.1.1.1-9", "10.1.1.5-20"), mistakes) == {9, 10, 11, 12, 13}
     assert found(mistakes) == (
         "item 2: 10.1.1.5 is already the address of the host at item 1; keep one of the two"
-        " (4 more in this entry)",
+        " (4 more like it in this entry)",
     )
 
 
@@ -94,7 +94,7 @@ def test_hosts_in_no_zone() -> None:
     assert locate(hosts, zones({"a": "10.1.0.0/16"}), mistakes) == ["a", "", "", ""]
     assert found(mistakes) == (
         "item 2: 10.2.1.1 is outside all networks listed in zones; add its network to a zone"
-        " (2 more in this entry)",
+        " (2 more like it in this entry)",
     )
 
 

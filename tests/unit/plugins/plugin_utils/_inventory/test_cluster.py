@@ -325,7 +325,7 @@ def test_all_excluded(build: Build) -> None:
 def test_ipv6_without_octets(build: Build) -> None:
     assert refusal(build, nodes="2001:db8::1-2001:db8::3", naming="n{octet4}") == (
         "nodes, word 1: 2001:db8::1 is IPv6, so the naming pattern cannot use its octets; use {ip} in the pattern "
-        "or give the host a name (2 more in this entry)",
+        "or give the host a name (2 more like it in this entry)",
     )
 
 

@@ -49,7 +49,7 @@ def test_address_mistakes_are_reported_once_for_each_entry() -> None:
     with pytest.raises(IpListError) as caught:
         mistakes.raise_if_any()
     assert caught.value.mistakes == (
-        "nodes, item 1: 10.1.1.1 is bad (2 more in this entry)",
+        "nodes, item 1: 10.1.1.1 is bad (2 more like it in this entry)",
         "nodes, item 2: 10.1.1.4 is bad",
     )
 

@@ -97,7 +97,7 @@ def test_edges(network: str, edges: list[str]) -> None:
         ),
         (
             {"a": "10.1.1.0/24", "b": "10.1.1.0/24"},
-            ["zones, b: 10.1.1.0/24 is in zone a too; keep one"],
+            ["zones, b: 10.1.1.0/24 is also in zone a; list it in only one zone"],
         ),
     ],
 )

@@ -350,7 +350,7 @@ def test_no_upgrade_begins_where_a_drain_would_fail_or_is_not_known() -> None:
             f"{second} cannot be drained: PodDisruptionBudgets block the eviction of its pods: default/web. The "
             "drain would time out.",
             "Scale up the affected workloads, or allow one disruption, then plan again. If a controller relaxes "
-            "these budgets during a drain, accept them: -e k8n_accept_budgets=default/web",
+            "these budgets during a drain, proceed with: -e k8n_accept_budgets=default/web",
         ),
         (f"Cannot predict the effects of draining {last}.", messages.VERIFY),
     )

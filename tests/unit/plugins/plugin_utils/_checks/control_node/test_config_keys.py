@@ -299,8 +299,8 @@ def test_environment_variables_that_override_the_file(tmp_path: Path) -> None:
     assert config_overridden.check_overridden(Path("/x/ansible.cfg"), found) == [
         warn(
             "config_overridden",
-            "Environment variables override settings in /x/ansible.cfg: [defaults] forks by ANSIBLE_FORKS, "
-            "[ssh_connection] ssh_args by ANSIBLE_SSH_ARGS.",
+            "Environment variables override settings in /x/ansible.cfg: ANSIBLE_FORKS overrides [defaults] forks, "
+            "ANSIBLE_SSH_ARGS overrides [ssh_connection] ssh_args.",
             "Unset these variables, or remove the keys from the file, so that each setting has one source.",
         )
     ]
