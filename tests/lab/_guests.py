@@ -36,6 +36,21 @@ FOR_KUBERNETES = (
     "--privileged", "--cgroupns=private",
     "--volume", "/var/lib/containerd", "--volume", "/var/lib/kubelet", "--volume", "/var/lib/etcd",
 )  # fmt: skip
+# With cgroup v1, guests would share systemd's hierarchy, which podman bind-mounts, and those that the machine has not mounted.
+# A guest's shutdown would then remove cgroups of the others, and each kubelet would keep trying to.
+CGROUP_V1_INIT = """\
+cd /sys/fs/cgroup
+if [ -e systemd/release_agent ]; then umount --lazy systemd; fi
+for controllers in net_cls,net_prio perf_event hugetlb; do
+  if [ ! -e "${controllers%,*}" ] && mount -t cgroup -o "$controllers" cgroup /mnt; then
+    own=/mnt/k8n-$(uname -n)
+    mkdir -p "$own" && echo $$ > "$own/cgroup.procs"
+    umount /mnt
+  fi
+done
+cd /
+exec unshare --cgroup /sbin/init
+"""
 # Read where Kubespray's containerd_extra_args imports it, which only a machine without CAP_SYS_RESOURCE needs.
 CONTAINERD_CONF = """\
 mkdir -p /etc/containerd/conf.d
@@ -132,9 +147,10 @@ def boot(lab: Lab, guest: Guest, image: str, public_key: str) -> str:
     """Start one guest, wait for its sshd and return its known_hosts line."""
     name = lab.container(guest)
     rights = FOR_KUBERNETES if guest.kubernetes else ("--cap-add", "SYS_ADMIN,NET_ADMIN,NET_RAW")
+    init = ("sh", "-c", CGROUP_V1_INIT) if guest.kubernetes and _cgroup_v1() else ("/sbin/init",)
     podman(
         "run", "-d", "--name", name, "--hostname", guest.name, "--label", f"k8n.lab={lab.name}",
-        "--systemd=always", *rights, "--network", "none", image, "/sbin/init",
+        "--systemd=always", *rights, "--network", "none", image, *init,
     )  # fmt: skip
     _started(lab, guest)
     scripts = [_first_boot(lab, guest, public_key)]
