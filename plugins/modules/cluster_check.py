@@ -118,7 +118,7 @@ hosts:
           severity: block
           message: "This host's etcd member is not responding (etcd.service is inactive):
             Failed to get the status of endpoint
-            https://127.0.0.1:2379 (context deadline exceeded). 2 of 3 members answer, 2 must: no other may fail."
+            https://127.0.0.1:2379 (context deadline exceeded). 2 of 3 members respond, quorum is 2: no other may fail."
           fix: |-
             Start etcd.
             Run on this host as root:

@@ -272,7 +272,7 @@ def test_a_lost_control_plane_is_no_plan_and_what_is_left_is_said(directory: Pat
     for playbook in ("plan.yml", "apply.yml"):
         found = run(directory, playbook)
         assert found.returncode == 2, found.stdout
-        assert f"REFUSED: Lost or down: {lost}. etcd: 2 of 3 members answer" in found.stdout
+        assert f"REFUSED: Lost or down: {lost}. etcd: 2 of 3 members respond" in found.stdout
         assert f"RECOVERY, only if a host or its data is permanently lost: {lost}" in found.stdout
         newest = f"{directory}/.k8n/snapshots/2026-01-02T00-00-00Z.tar.gz"
         assert f" and {newest}.\n" in found.stdout
