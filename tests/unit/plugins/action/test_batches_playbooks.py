@@ -31,8 +31,12 @@ HOSTS: dict[str, Any] = {
             "ansible_connection": "local",
             "ansible_become": False,
             "ansible_python_interpreter": sys.executable,
-            # They depend on what else this machine does: one says how long a look-up took.
-            "k8n_checks": {"etcd_disk_slow": "off", "hostname_not_in_hosts": "off"},
+            # They depend on what else this machine does: two report how long a lookup took.
+            "k8n_checks": {
+                "etcd_disk_slow": "off",
+                "hostname_not_in_hosts": "off",
+                "name_server_slow": "off",
+            },
         },
         "children": {
             "kube_control_plane": {"hosts": {"cp": {"k8n_zone": "attic"}}},
