@@ -240,7 +240,7 @@ def test_an_unknown_ansible_is_left_as_it_is(monkeypatch: pytest.MonkeyPatch) ->
     assert dict(vars(_jinja_bits.AnsibleEnvironment)) == before
     assert not hasattr(_engine.TemplateEngine, "__deepcopy__")
     assert warnings == [
-        "The callback k8n.cluster.compiled_templates does not know ansible-core 2.99.0 and does nothing:"
+        "The callback k8n.cluster.compiled_templates does not support ansible-core 2.99.0 and is disabled:"
         " ansible._internal._templating._jinja_bits:_TemplateCompileContext,"
         " ansible._internal._templating._lazy_containers:_LazyValue changed."
         " The run is slower; its results are the same."
