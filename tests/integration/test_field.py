@@ -287,7 +287,7 @@ def test_what_kubespray_refuses_whatever_is_waived(tmp_path: Path, kubespray: Pa
         (
             "init",
             ("-e", "k8n_dir=p", "-e", "k8n_nodes=10.0.0.1 10.0.0.2 10.0.0.3"),
-            "Write it with commas instead of spaces, -e k8n_nodes=10.0.0.1,10.0.0.2,10.0.0.3.",
+            "Pass the value with commas instead of spaces, -e k8n_nodes=10.0.0.1,10.0.0.2,10.0.0.3.",
         ),
     ],
 )

@@ -40,7 +40,7 @@ def test_a_folder_that_is_no_bundle_and_no_place_for_the_variables(tmp_path: Pat
         bundle_serve_group_vars=f"{folder}/offline_place.yml",
     )
     assert f"There is no bundle in '{tmp_path}': it has no manifest.json." in said
-    assert f"There is no folder {folder} for Kubespray's variables" in said
+    assert f"There is no directory {folder} for Kubespray's variables" in said
 
 
 def test_no_login_gets_into_a_bundle(tmp_path: Path) -> None:
