@@ -195,11 +195,11 @@ def test_mistakes_in_the_keys_as_this_core_knows_them(
         ),
         (
             "config_section_unknown",
-            f": {section} [conection]: its keys have no effect (pipelining).",
+            f": {section} [conection], so its keys have no effect (pipelining).",
         ): "Rename the section to [connection].",
         (
             "config_section_unknown",
-            f": {section} [ara]: its keys have no effect (api_client).",
+            f": {section} [ara], so its keys have no effect (api_client).",
         ): "Remove the section, or install the plugin that uses it.",
     }
 
