@@ -7,8 +7,8 @@ kube_network_plugin: kube-router
 kube_router_extra_args: [--enable-overlay=false]
 # Otherwise a pod cannot reach itself through a Service, which verify and the tests expect.
 kube_router_support_hairpin_mode: true
-# kube-proxy runs in nftables mode. The role kubernetes/node would only load nf_tables for it, which fails in a container
-# without /proc/modules or /lib/modules.
+# kube-proxy runs in nftables mode. The role kubernetes/node would only load nf_tables for it, which fails in a
+# container without /proc/modules or /lib/modules.
 kube_proxy_mode: "{{ 'iptables' if (role_path | default('')).endswith('kubernetes/node') else 'nftables' }}"
 etcd_deployment_type: kubeadm
 kube_encrypt_secret_data: true

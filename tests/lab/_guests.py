@@ -36,8 +36,8 @@ FOR_KUBERNETES = (
     "--privileged", "--cgroupns=private",
     "--volume", "/var/lib/containerd", "--volume", "/var/lib/kubelet", "--volume", "/var/lib/etcd",
 )  # fmt: skip
-# With cgroup v1, guests would share systemd's hierarchy, which podman bind-mounts, and those that the machine has not mounted.
-# A guest's shutdown would then remove cgroups of the others, and each kubelet would keep trying to.
+# With cgroup v1, guests would share systemd's hierarchy, which podman bind-mounts, and those that the machine has not
+# mounted. A guest's shutdown would then remove cgroups of the others, and each kubelet would keep trying to.
 CGROUP_V1_INIT = """\
 cd /sys/fs/cgroup
 if [ -e systemd/release_agent ]; then umount --lazy systemd; fi

@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import json
+from types import MappingProxyType
 
 import pytest
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.refused import RefusedError
@@ -18,8 +19,10 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.restore imp
 )
 
 CA = {"kubernetes": "ours"}
-BLANK = {"control_plane": False, "etcd": False, "fingerprints": {}, "free_bytes": 2**40}
-WORKER = {**BLANK, "fingerprints": CA}
+BLANK = MappingProxyType(
+    {"control_plane": False, "etcd": False, "fingerprints": {}, "free_bytes": 2**40}
+)
+WORKER = MappingProxyType({**BLANK, "fingerprints": CA})
 INSTALLED = {**WORKER, "control_plane": True, "etcd": True}
 SETTINGS = {"cluster_name": "prod", "kubernetes": "1.35.4"}
 SNAPSHOT = {
