@@ -31,7 +31,9 @@ def calico_pools(
     if {found(probed, host, "kubeadm", "ran") for host in control_plane} != {False}:
         return
     subnets = {each.network.version: each for each in wanted.read(network) if each.what == "pod"}
-    for pool in filter(None, map(wanted.parse, found(network, "calico_pools") or ())):
+    for pool in map(wanted.parse, found(network, "calico_pools") or ()):
+        if pool is None:
+            continue
         pods = subnets.get(pool.version)
         if pods and pool != pods.network and not wanted.holds(pods.network, pool):
             yield block(
