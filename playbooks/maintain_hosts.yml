@@ -132,6 +132,7 @@
   hosts: "{{ _k8n_maintain.settle | default('all:!all', true) }}"
   gather_facts: false
   become: true
+  # This play only waits. The next one probes again, and its results count.
   ignore_errors: true
   ignore_unreachable: true
   strategy: linear

@@ -75,6 +75,7 @@
   any_errors_fatal: true
   strategy: linear
   tasks:
+    # The systemd module fails on a blank host, which has no such unit.
     - name: Stop the kubelet if it is installed
       ansible.builtin.command:
         argv: [systemctl, stop, kubelet]  # noqa: command-instead-of-module
@@ -87,6 +88,7 @@
   any_errors_fatal: true
   strategy: linear
   tasks:
+    # The systemd module fails on a blank host, which has no such unit.
     - name: Restart the kubelet if it is installed
       ansible.builtin.command:
         argv: [systemctl, restart, kubelet]  # noqa: command-instead-of-module

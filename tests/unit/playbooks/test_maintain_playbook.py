@@ -15,7 +15,7 @@ from ansible_collections.k8n.cluster.tests.unit import apart
 
 # It starts Ansible 14 times, which takes a minute, so `make test` skips this file.
 pytestmark = pytest.mark.skipif(
-    not os.environ.get("K8N_MAINTAIN_SMOKE"), reason="K8N_MAINTAIN_SMOKE is not set."
+    not os.environ.get("K8N_MAINTAIN_SMOKE"), reason="Slow; set K8N_MAINTAIN_SMOKE=1."
 )
 MOCK = """
 from pathlib import Path

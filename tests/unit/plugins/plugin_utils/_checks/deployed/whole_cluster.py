@@ -152,4 +152,4 @@ def whole() -> Cluster:
 def lose(cluster: Cluster, host: str) -> None:
     """Nothing is known of the host any more."""
     del cluster.found[host]  # type: ignore[attr-defined]  # it is a dict here
-    cluster.unseen[host] = "the host could not be queried."  # type: ignore[index]  # likewise
+    cluster.unseen[host] = "the host could not be queried."  # type: ignore[index]  # it is a dict here
