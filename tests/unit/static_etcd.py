@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import json
+import os
 import re
 import shutil
 import socket
@@ -63,9 +64,10 @@ class Host:
     def kubelet(self, etcd: Path, done: threading.Event) -> None:
         """Run etcd while its manifest exists."""
         while not done.wait(0.2):
-            if not self.manifest.exists():
+            try:
+                flags = re.findall(r"- (--\S+)", self.manifest.read_text())
+            except FileNotFoundError:
                 continue
-            flags = re.findall(r"- (--\S+)", self.manifest.read_text())
             (self.root / "running").touch()
             with (self.root / "log").open("a") as log, subprocess.Popen(
                 [etcd, *flags], stderr=log
@@ -79,7 +81,9 @@ class Host:
 @contextmanager
 def cluster(root: Path, binaries: Path, count: int) -> Iterator[list[Host]]:
     """Members n1, n2 and so on, with their inventory in root/hosts.json."""
-    hosts = [Host(root / f"n{number}", f"127.58.0.{number}") for number in range(1, count + 1)]
+    # The ports are fixed, and `make test` runs the unit tests twice in parallel.
+    network = f"127.{os.getpid() // 256 % 250 + 1}.{os.getpid() % 256}"
+    hosts = [Host(root / f"n{number}", f"{network}.{number}") for number in range(1, count + 1)]
     _certificates(root / "ssl", ["127.0.0.1", *(host.address for host in hosts)])
     urls = [f"{host.root.name}=https://{host.address}:2380" for host in hosts]
     for host in hosts:

@@ -229,6 +229,12 @@ class Member:
         return output([*self._etcdctl(), *words], _ASK_SECONDS, name, RecoveryError)
 
     def _members(self) -> list[dict[str, Any]]:
+        """Retried, since the request fails during a leader election or a disk stall."""
+        members: list[dict[str, Any]] = []
+        self._until(lambda: members.extend(self._list_members()))
+        return members
+
+    def _list_members(self) -> list[dict[str, Any]]:
         try:
             return etcd.members(ask([*self._etcdctl(), "member", "list"], _ASK_SECONDS))
         except (AskError, AttributeError, KeyError, TypeError, ValueError) as exc:

@@ -44,8 +44,7 @@ def run(root, playbook, code=0, **variables):
     given = {"k8n_snapshot_dir": "kept", "_k8n_archive": "{{ bin_dir }}/../upload", **variables}
     arguments = ["-i", "hosts.json", f"k8n.cluster.{playbook}", "-e", json.dumps(given)]
     done = apart.ansible(root, "playbook", *arguments, ANSIBLE_PIPELINING="1")
-    print(done.stdout)
-    assert done.returncode == code
+    assert done.returncode == code, done.stdout[-2000:]
     return done.stdout
 
 

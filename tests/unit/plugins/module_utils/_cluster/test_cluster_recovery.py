@@ -33,9 +33,9 @@ def member(programs, tmp_path):
         f"ETCDCTL_CACERT={tmp_path}/ca.pem\nETCDCTL_CERT=x\n"
     )
 
-    def make(**texts):
+    def make(timeout=60, **texts):
         folder = programs(**{"etcdctl": "false", "etcdutl": RESTORES, "systemctl": "", **texts})
-        return recovery.Member(etcd.Places(f"{folder}/etcdctl", str(tmp_path / "env")), 60)
+        return recovery.Member(etcd.Places(f"{folder}/etcdctl", str(tmp_path / "env")), timeout)
 
     return make
 
@@ -113,6 +113,13 @@ def test_a_full_disk_leaves_the_data_in_its_place(member, tmp_path):
 
 
 def test_a_member_keeps_its_data_where_the_others_do_not_answer(member, tmp_path):
-    with pytest.raises(recovery.RecoveryError, match=r"^the other etcd members do not respond: "):
-        member().leave()
+    with pytest.raises(recovery.RecoveryError, match="the other etcd members do not respond: "):
+        member(timeout=0).leave()
     assert databases(tmp_path) == {"member": OLD}
+
+
+def test_a_leader_election_does_not_stop_the_recovery(member, tmp_path):
+    listed = '{"members": [{"ID": 2, "name": "etcd2", "peerURLs": ["https://b:2380"]}]}'
+    asked = tmp_path / "asked"
+    assert member(etcdctl=f"[ -e {asked} ] || {{ : >{asked}; exit 1; }}; echo '{listed}'").leave()
+    assert databases(tmp_path) == {"member.before": OLD}
