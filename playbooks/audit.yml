@@ -44,6 +44,7 @@
       vars:
         _k8n_kept: {commands: __k8n_commands}
         _k8n_measured: __k8n_commands
+        _k8n_unmeasured: __k8n_plan
         _k8n_started: ""
 
 # For all hosts, since Kubespray's first play is on all, and asks for the variable there. A batch decides nothing.

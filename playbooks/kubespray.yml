@@ -66,17 +66,12 @@
   strategy: linear
   tags: [always]
   vars:
+    # Registered by the guard above.
+    __k8n_kubeadm: {}
     _k8n_without_network: >-
       {{ ansible_play_hosts | map('extract', hostvars) | selectattr('__k8n_kubeadm.without_network', 'defined')
          | selectattr('__k8n_kubeadm.without_network') | map(attribute='inventory_hostname') | list }}
   tasks:
-    - name: Check how far kubeadm init got
-      k8n.cluster.kubeadm_state:
-        bin_dir: "{{ bin_dir | default(omit) }}"
-        kube_config_dir: "{{ kube_config_dir | default(omit) }}"
-        kube_cert_dir: "{{ kube_cert_dir | default(kube_config_dir | default('/etc/kubernetes') ~ '/ssl') }}"
-      register: __k8n_kubeadm
-
     # Kubespray would not run it again, and fail later at the hosts that are to join. Without --skip-phases kubeadm
     # empties /var/lib/etcd below a member that Kubespray runs.
     - name: Stop if kubeadm init was interrupted
@@ -157,6 +152,32 @@
       run_once: true
       no_log: true
 
+# For all hosts or none: the download role lists the images of the workers on a control plane host.
+- name: Skip the downloads if all hosts have them
+  hosts: >-
+    {{ 'k8s_cluster:kube_control_plane:kube_node:etcd:calico_rr'
+       if k8n_playbook | default('cluster') in ['cluster', 'scale', 'upgrade_cluster'] else 'all:!all' }}
+  gather_facts: false
+  become: true
+  # If a host cannot be checked, Kubespray downloads as usual.
+  ignore_errors: true
+  ignore_unreachable: true
+  strategy: linear
+  tags: [download]
+  tasks:
+    - name: Check the downloaded files and images
+      k8n.cluster.download_probe:
+      register: __k8n_downloads
+
+    - name: Set skip_downloads
+      ansible.builtin.set_fact:
+        skip_downloads: true
+        __k8n_downloads_skipped: true
+      when: >-
+        ansible_play_hosts_all | map('extract', hostvars) | selectattr('__k8n_downloads.complete', 'defined')
+        | selectattr('__k8n_downloads.complete') | list | length == ansible_play_hosts_all | length
+      run_once: true
+
 # Resolved before anything runs: where Kubespray is not usable this names check_kubespray, which has then stopped the
 # run above.
 - name: Run Kubespray
@@ -164,3 +185,21 @@
   vars:
     ignore_assert_errors: "{{ __k8n_ignore_assert_errors }}"
     __k8n_ignore_assert_errors: false
+
+- name: Enable the downloads again for later plays
+  hosts: >-
+    {{ 'k8s_cluster:kube_control_plane:kube_node:etcd:calico_rr'
+       if k8n_playbook | default('cluster') in ['cluster', 'scale', 'upgrade_cluster'] else 'all:!all' }}
+  gather_facts: false
+  become: false
+  strategy: linear
+  tags: [download]
+  vars:
+    __k8n_downloads_skipped: false
+  tasks:
+    - name: Reset skip_downloads
+      ansible.builtin.set_fact:
+        skip_downloads: false
+        __k8n_downloads_skipped: false
+      when: __k8n_downloads_skipped
+      run_once: true

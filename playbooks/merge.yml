@@ -105,6 +105,7 @@
       ansible.builtin.import_tasks: tasks/decide.yml
       vars:
         _k8n_measured: __k8n_parts.commands
+        _k8n_unmeasured: ""
 
 - name: Check that all batches are complete
   hosts: localhost

@@ -36,12 +36,16 @@ class ActionModule(ControllerAction):
     spec: ClassVar = {
         "playbook": {"type": "str"},
         "measured": {"type": "raw", "default": {}},
+        "before": {"type": "str", "default": ""},
     }
     results_of_hosts = ("measured",)
 
     sees_facts = True
 
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+        before = task_vars.get(arguments["before"])
+        if isinstance(before, dict) and "gates" in before and before.get("requests") == {}:
+            return {key: before[key] for key in ("kubespray_version", "gates", "requests")}
         variables = self._task.get_variable_manager()
         # The same few hundred templates for each host.
         if _is_on("compiled_templates"):

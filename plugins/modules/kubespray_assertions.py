@@ -35,6 +35,13 @@ options:
       - Pass a dictionary keyed by host, or the name of the variable registered on the play's hosts.
     type: raw
     default: {}
+  before:
+    description:
+      - The registered name of the first call's result. If that call requested no commands, its result is returned
+        without loading Kubespray again.
+    type: str
+    default: ""
+    version_added: 0.2.0
 """
 
 EXAMPLES = r"""

@@ -19,7 +19,7 @@ PREFIX = "k8n_"
 # The table in docs/reference.md says what each is for; of these that are not in it, ip_list sets the first two.
 KNOWN = frozenset(
     {
-        "k8n_accept_budgets", "k8n_confirm", "k8n_own_variables", "k8n_repair",
+        "k8n_accept_budgets", "k8n_confirm", "k8n_full_run", "k8n_own_variables", "k8n_repair",
         "k8n_adopt", "k8n_allow_even_etcd", "k8n_apply", "k8n_ara", "k8n_batch", "k8n_batch_playbook",
         "k8n_batch_runners", "k8n_batch_size", "k8n_batches_dir", "k8n_between", "k8n_bundle", "k8n_bundle_machines",
         "k8n_checks", "k8n_control_plane", "k8n_dir", "k8n_etcd", "k8n_etcd_pin", "k8n_fetch_kubeconfig", "k8n_hosts",

@@ -35,12 +35,14 @@ _GIVEN = re.compile(r"^([A-Za-z_]\w*)\s*:", re.MULTILINE)
 _DOWNLOAD = re.compile(r"^  (\w+)\s*:", re.MULTILINE)
 _COMMENT = re.compile(r"^\s*#.*$", re.MULTILINE)
 _ROLE = re.compile(r"\brole:\s*[\"']?([\w/-]+)")
+_HOSTVARS = re.compile(r"\bhostvars\b(?:[^}\n]|\n\s*\|)*")
 _MADE = re.compile(r"/addons/([\w-]+)")
 # All roles have its defaults.
 _SHARED = re.compile(r"kubespray[_-]defaults")
 _ENGINE, _ADDONS, _CONTROL_PLANE = "container-engine", "kubernetes-apps", "kubernetes/control-plane"
 # These find all that they need on a live cluster; but one add-on asks what calico's own role has found out.
-_ALONE = (_ENGINE, "kubernetes/node", _ADDONS)
+_PER_HOST = (_ENGINE, "kubernetes/node", "kubernetes/node-label", "kubernetes/node-taint")
+_ALONE = (*_PER_HOST, _ADDONS, _CONTROL_PLANE)
 _NOT_ALONE = ("kubernetes-apps/policy_controller",)
 # It fetches what other roles install, and changes nothing else.
 _FETCHES = "download"
@@ -50,11 +52,13 @@ class Reach(NamedTuple):
     """What of cluster.yml brings a changed variable to a live cluster.
 
     tags are None where only the whole does, and none where nothing there reads the variable. upgrades: kubeadm writes
-    it into the static pods, which Kubespray lets it do only with upgrade_cluster_setup.
+    it into the static pods, which Kubespray lets it do only with upgrade_cluster_setup. per_host: a host's
+    value affects only that host.
     """
 
     tags: frozenset[str] | None
     upgrades: bool
+    per_host: bool = False
 
 
 class _Text(NamedTuple):
@@ -71,72 +75,94 @@ class Roles:
 
     def __init__(self, root: Path) -> None:
         """Raises KubesprayError where a file cannot be read."""
-        self._root = root
+        self.root = root
         self._texts: list[_Text] = []
         # By variable: the words that it is made of, and the roles that give it a value of their own.
         self._made_of: dict[str, set[str]] = {}
         self._given_by: dict[str, set[str]] = {}
         # The tags of each place where the playbook runs a role.
         self._places: dict[str, set[frozenset[str]]] = {}
+        # The same in run order, each with the words of its conditions and parameters.
+        self.order: list[tuple[str, frozenset[str], frozenset[str]]] = []
+        self._read_by_other_hosts: set[str] = set()
         for path in sorted((root / "roles").rglob("*")):
             # What an editor has left, such as .main.yml.swp, need not be a text.
             if path.name.startswith("."):
                 continue
             role, kind = _part(path.relative_to(root / "roles").parts)
             if kind in _READ and path.is_file():
-                words = _words(collection.text(root, path))
+                words = words_of(self._read(path))
                 self._texts.append(_Text(role, words, path if kind in _RUN else None))
             elif kind in _GIVE and path.is_file():
-                self._give(role, _COMMENT.sub("", collection.text(root, path)))
+                self._give(role, _COMMENT.sub("", self._read(path)))
         self._plays(root / "playbooks" / _PLAYBOOK, frozenset())
+
+    def _read(self, path: Path) -> str:
+        text = collection.text(self.root, path)
+        self._read_by_other_hosts |= words_of(" ".join(_HOSTVARS.findall(text)))
+        return text
 
     def _give(self, role: str, text: str) -> None:
         for name, block in _blocks(_GIVEN, text):
             parts = _blocks(_DOWNLOAD, block) if name == "downloads" else [("", block)]
             for part, content in parts:
                 whole = f"{name}.{part}" if part else name
-                self._made_of.setdefault(whole, set()).update(_words(content))
+                self._made_of.setdefault(whole, set()).update(words_of(content))
             if not _SHARED.fullmatch(role):
                 self._given_by.setdefault(name, set()).add(role)
 
     def _plays(self, path: Path, above: frozenset[str]) -> None:
-        for play in self._yaml(path):
-            tags = above | _listed(play.get("tags"))
+        for play in self.load(path):
+            tags = above | tag_set(play.get("tags"))
             if "import_playbook" in play:
                 self._plays(path.parent / str(play["import_playbook"]), tags)
             self._entries(play.get("roles"), tags)
             rest = {key: value for key, value in play.items() if key not in ("name", "roles")}
-            self._texts.append(_Text("", _words(str(rest))))
+            self._texts.append(_Text("", words_of(str(rest))))
 
     def _entries(self, entries: Iterable[Any] | None, above: frozenset[str]) -> None:
         """The roles of a play, or those that a role depends on."""
         for each in entries or ():
             entry = each if isinstance(each, Mapping) else {"role": each}
             role = str(entry.get("role") or entry.get("name"))
-            tags = above | _listed(entry.get("tags"))
+            tags = above | tag_set(entry.get("tags"))
             self._places.setdefault(role, set()).add(tags)
             rest = {key: value for key, value in entry.items() if key not in ("role", "tags")}
-            self._texts.append(_Text(role, _words(str(rest)), condition=True))
-            meta = self._root / "roles" / role / "meta" / "main.yml"
+            self._texts.append(_Text(role, words_of(str(rest)), condition=True))
+            meta = self.root / "roles" / role / "meta" / "main.yml"
             if meta.is_file():
-                self._entries(self._yaml(meta).get("dependencies"), tags)
+                self._entries(self.load(meta).get("dependencies"), tags)
+            self.order.append((role, tags, words_of(str(rest))))
 
-    def _yaml(self, path: Path) -> Any:
+    def load(self, path: Path) -> Any:
         try:
-            return yaml.load(collection.text(self._root, path), Loader=Loader) or {}
+            return yaml.load(collection.text(self.root, path), Loader=Loader) or {}
         except yaml.YAMLError as exc:
             raise collection.unreadable(path, exc) from exc
 
     @cached_property
     def _named(self) -> frozenset[str]:
         """The roles that any playbook names."""
-        books = (self._root / "playbooks").glob("*.yml")
+        books = (self.root / "playbooks").glob("*.yml")
         return frozenset(
-            role for path in books for role in _ROLE.findall(collection.text(self._root, path))
+            role for path in books for role in _ROLE.findall(collection.text(self.root, path))
         )
 
     def readers(self, variable: str) -> set[str]:
         """The roles that read it, or what is made of it; "" stands for a play."""
+        return self.trace(variable)[0]
+
+    def sources(self, names: Iterable[str]) -> set[str]:
+        """These names and all that their defaults are computed from."""
+        found: set[str] = set()
+        new = set(names)
+        while new:
+            found |= new
+            new = {word for name in new for word in self._made_of.get(name, ())} - found
+        return found
+
+    def trace(self, variable: str) -> tuple[set[str], set[str]]:
+        """Its readers, and the variables that depend on it, itself included."""
         found: set[str] = set()
         seen: set[str] = set()
         new = {variable}
@@ -147,17 +173,19 @@ class Roles:
                 if text.words & new:
                     found.add(text.role)
                     if text.tasks and self._place(text.role):
-                        more |= set(_set_by(self._yaml(text.tasks), new))
+                        more |= set(_set_by(self.load(text.tasks), new))
             # A template may put the name together of parts.
             found |= {role for name in new for role in self._given_by.get(name, ())}
             new = more - seen
-        return found
+        return found, seen
 
     def reach(self, variable: str) -> Reach:
         """What brings it to a live cluster."""
         tags: set[str] = set()
         whole = upgrades = False
-        for role in self.readers(variable):
+        readers, names = self.trace(variable)
+        per_host = not names & self._read_by_other_hosts
+        for role in readers:
             place = self._place(role)
             if place is None:
                 # It is of another playbook, or included in a way that is not known.
@@ -168,8 +196,9 @@ class Roles:
                 upgrades = upgrades or role == _CONTROL_PLANE
                 alone = _is_below(role, _ALONE) and not _is_below(role, _NOT_ALONE)
                 whole = whole or None in needed or not alone
+                per_host = per_host and _is_below(role, _PER_HOST)
                 tags |= {tag for tag in needed if tag}
-        return Reach(None if whole else frozenset(tags), upgrades)
+        return Reach(None if whole else frozenset(tags), upgrades, per_host and not whole)
 
     def _place(self, role: str) -> str | None:
         """The role that the playbook names: itself, or the one above it, which includes it."""
@@ -194,11 +223,11 @@ class Roles:
         """The add-on that it switches, and the folders with what that has made; None where it switches none."""
         for text in self._texts:
             if text.condition and variable in text.words and _is_below(text.role, (_ADDONS,)):
-                tasks = (self._root / "roles" / text.role / "tasks").rglob("*.y*ml")
+                tasks = (self.root / "roles" / text.role / "tasks").rglob("*.y*ml")
                 made = {
                     name
                     for path in tasks
-                    for name in _MADE.findall(collection.text(self._root, path))
+                    for name in _MADE.findall(collection.text(self.root, path))
                 }
                 return text.role.rpartition("/")[2], sorted(made)
         return None
@@ -216,11 +245,11 @@ def _is_below(role: str, folders: Iterable[str]) -> bool:
     return any(role == folder or role.startswith(f"{folder}/") for folder in folders)
 
 
-def _words(text: str) -> frozenset[str]:
+def words_of(text: str) -> frozenset[str]:
     return frozenset(_WORD.findall(text))
 
 
-def _listed(value: object) -> frozenset[str]:
+def tag_set(value: object) -> frozenset[str]:
     return frozenset(map(str, value if isinstance(value, list) else [value] if value else []))
 
 
@@ -237,7 +266,7 @@ def _set_by(tasks: Any, names: set[str], above: bool = False) -> Iterator[str]:
     for task in tasks if isinstance(tasks, list) else ():
         parts = ("block", "rescue", "always")
         rest = {key: value for key, value in task.items() if key not in parts}
-        reads = above or bool(_words(str(rest)) & names)
+        reads = above or bool(words_of(str(rest)) & names)
         if reads:
             yield from sets(rest)
         for part in parts:

@@ -15,8 +15,9 @@ from typing import NamedTuple
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix
 
 from .._checks.commands import playbook
-from .._checks.deployed.drift import Difference
+from .._checks.deployed.drift import Difference, Settings
 from .._kubespray.reach import Reach, Roles
+from .._kubespray.selection import CRIO_FACTS, IMMUTABLE_OS_FACTS, Selection
 from .._kubespray.settings.chosen import Digests
 from .._kubespray.settings.history import History
 from .._kubespray.settings.recorded import STATE
@@ -32,6 +33,7 @@ class Changes(NamedTuple):
 
     drifted are hosts that are no longer what was deployed. refused is what no run of Kubespray does. compared is
     whether it is known what was set before. repair is the drift by host, if the user requested its repair.
+    full_run is whether the user requested all of Kubespray.
     """
 
     reached: Mapping[str, Reach]
@@ -40,6 +42,7 @@ class Changes(NamedTuple):
     refused: tuple[Refusal, ...]
     compared: bool = True
     repair: Mapping[str, Sequence[Difference]] | None = None
+    full_run: bool = False
 
 
 NOTHING = Changes({}, {}, (), ())
@@ -74,20 +77,36 @@ def _off(
     return addon if addon and chosen.values(hosts[0]).flag(name) is False else None
 
 
-def find(chosen: History, before: Digests, drifted: Sequence[str]) -> Changes:
+def unset_facts(live: Mapping[str, Settings]) -> frozenset[str]:
+    """Conditional facts of Kubespray that the kubelet configuration on the hosts rules out."""
+    files = [(path, values) for places in live.values() for path, values in places.items()]
+    environments = [values for path, values in files if path.endswith("/kubelet.env")]
+    sockets = [
+        values.get("containerRuntimeEndpoint", "") for path, values in files if path.endswith("/kubelet-config.yaml")
+    ]
+    found: set[str] = set()
+    if environments and not any("KUBELET_VOLUME_PLUGIN" in each for each in environments):
+        found |= IMMUTABLE_OS_FACTS
+    if sockets and all("containerd" in each or "dockerd" in each for each in sockets):
+        found |= CRIO_FACTS
+    return frozenset(found)
+
+
+def find(chosen: History, before: Digests, drifted: Sequence[str], unset: frozenset[str] = frozenset()) -> Changes:
     """What is set otherwise than before; drifted are hosts that are no longer what was deployed."""
     changed = chosen.changed(before)
     if not changed:
         return NOTHING
     # Which reads all of Kubespray's files.
     roles = Roles(chosen.root)
+    selection = Selection(roles, unset)
     reached: dict[str, Reach] = {}
     refused = []
     for name, hosts in [*changed.items()]:
         if addon := _off(name, hosts, chosen, roles):
             config = str(chosen.values(hosts[0]).text("kube_config_dir"))
             refused.append(_stays(name, *addon, config))
-        elif (reach := roles.reach(name)).tags != frozenset():
+        elif (reach := selection.reach(name)).tags != frozenset():
             reached[name] = reach
         else:
             # Only another playbook reads it, so it is no difference to the cluster.

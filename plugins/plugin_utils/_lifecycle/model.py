@@ -18,7 +18,7 @@ from typing import Any, NamedTuple
 from .._files.state.store import DIRECTORY, StateFile, deleting
 from . import kinds
 from .messages import Refusal
-from .step import Step
+from .step import OPTIONAL, Step
 
 
 class Plan(NamedTuple):
@@ -31,7 +31,7 @@ class Plan(NamedTuple):
 
     def text(self) -> str:
         """What is kept of it on disk."""
-        steps = [{"what": step.what, **vars(step)} for step in self.steps]
+        steps = [_dump_step(step) for step in self.steps]
         return STATE.dumps({**self._asdict(), "steps": steps})
 
     def left_of(self, saved: Plan) -> Plan | None:
@@ -42,10 +42,17 @@ class Plan(NamedTuple):
         return self._replace(steps=steps) if fits else None
 
 
+def _dump_step(step: Step) -> dict[str, Any]:
+    optional = {each.name for each in fields(step) if each.metadata == OPTIONAL}
+    return {"what": step.what, **{name: value for name, value in vars(step).items() if value or name not in optional}}
+
+
 def _parse_step(data: Mapping[str, Any]) -> Step:
     values = {**data}
     kind = kinds.named(values.pop("what"))
     for each in fields(kind):
+        if each.metadata == OPTIONAL and each.name not in values:
+            continue
         # A default must not stand in for a missing value: it would change what runs.
         value = values[each.name]
         if str(each.type).startswith("tuple"):

@@ -18,6 +18,7 @@ from .._ansible.refused import RefusedError
 from .._text.outside import is_word, show
 
 CONFIRM, REPAIR, ACCEPT_BUDGETS = "k8n_confirm", "k8n_repair", "k8n_accept_budgets"
+FULL_RUN = "k8n_full_run"
 
 
 class Options(NamedTuple):
@@ -26,6 +27,7 @@ class Options(NamedTuple):
     confirmed: tuple[str, ...] = ()
     repair: bool = False
     budgets: tuple[str, ...] = ()
+    full_run: bool = False
 
     def arguments(self) -> str:
         """The same, to append to a command."""
@@ -33,23 +35,27 @@ class Options(NamedTuple):
             CONFIRM: ",".join(self.confirmed),
             REPAIR: "true" if self.repair else "",
             ACCEPT_BUDGETS: ",".join(self.budgets),
+            FULL_RUN: "true" if self.full_run else "",
         }
         return "".join(f" -e {name}={value}" for name, value in given.items() if value)
 
 
 def read(extra: Mapping[str, Any], variables: Mapping[str, Any]) -> Options:
     """Only extra variables confirm or repair: in group_vars they would apply to every run. Raises RefusedError."""
-    try:
-        repair = boolean(extra.get(REPAIR, False))
-    except TypeError as exc:
-        raise RefusedError(
-            "", f"{REPAIR} is {show(extra[REPAIR])}; expected true or false."
-        ) from exc
     return Options(
         _names(extra, CONFIRM, "VARIABLE"),
-        repair,
+        flag(extra, REPAIR),
         _names(variables, ACCEPT_BUDGETS, "NAMESPACE/NAME"),
+        flag(variables, FULL_RUN),
     )
+
+
+def flag(variables: Mapping[str, Any], name: str) -> bool:
+    """False unless it is set. Raises RefusedError."""
+    try:
+        return bool(boolean(variables.get(name, False)))
+    except TypeError as exc:
+        raise RefusedError("", f"{name} is {show(variables[name])}; expected true or false.") from exc
 
 
 def _names(variables: Mapping[str, Any], variable: str, form: str) -> tuple[str, ...]:

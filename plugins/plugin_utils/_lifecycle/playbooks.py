@@ -14,6 +14,8 @@ import json
 Command = list[str]
 KUBESPRAY, SNAPSHOT = "k8n.cluster.kubespray", "k8n.cluster.snapshot"
 PREPARE, PREFLIGHT = "k8n.cluster.prepare", "k8n.cluster.preflight"
+# Preflight, and in the same run Kubespray, or the facts that a later run with --limit needs.
+RECONFIGURE, PREFLIGHT_WITH_FACTS = "k8n.cluster.reconfigure", "k8n.cluster.preflight_with_facts"
 VERIFY, ADOPT = CHECKS = ("k8n.cluster.verify", "k8n.cluster.adopt")
 # Kubespray's tags for what sends each node's kubelet to the API servers.
 BALANCERS = "haproxy,nginx"

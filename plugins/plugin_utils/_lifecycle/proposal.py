@@ -98,11 +98,11 @@ def propose(
     findings = health.evaluate(cluster, lost, drifted, wishes.levels, host_checks)
     given = options.read(load_extra_vars(loader), Settled(hostvars[next(iter(cluster.hosts))]))
     settings = _settings(
-        task, loader, folder, cluster, [*drifted], wanted.settings, arguments["states"]
+        task, loader, folder, cluster, [*drifted], wanted.settings, arguments
     )
     upgrades = is_upgrade(record, wanted)
     offered = None if upgrades else repair.step(drifted)
-    changed = settings.changed._replace(repair=drifted if given.repair else None)
+    changed = settings.changed._replace(repair=drifted if given.repair else None, full_run=given.full_run)
     found = (
         _blocking(arguments["differences"]),
         _drains(cluster, arguments["forecast"], hostvars, given.budgets, upgrades),
@@ -196,7 +196,7 @@ def _settings(
     cluster: Cluster,
     drifted: Sequence[str],
     others: Iterable[str],
-    states: Mapping[str, Any],
+    arguments: Mapping[str, Any],
 ) -> SettingsDiff:
     before = recorded.STATE.read(folder)
     try:
@@ -204,10 +204,11 @@ def _settings(
         if found is None:
             return SettingsDiff({}, changes.NOTHING)
         history = History(found, before, recorded.KEY.read(folder))
-        risks = guard.of_task(task, loader, cluster.control_plane, states, history)
+        risks = guard.of_task(task, loader, cluster.control_plane, arguments["states"], history)
         if before is None:
             return SettingsDiff(found.digests, changes.NOTHING._replace(compared=False), risks)
-        changed = changes.find(history, before.hosts, drifted)
+        unset = changes.unset_facts(drift.said(arguments["probes"]))
+        changed = changes.find(history, before.hosts, drifted, unset)
         lines = [
             line for name, hosts in changed.hosts.items() for line in history.describe(name, hosts)
         ]

@@ -21,6 +21,9 @@ from .context import PlanContext, RecoveryContext, RunContext, UpgradeContext
 from .messages import Refusal
 from .playbooks import AFTER_STEP, KUBESPRAY, SNAPSHOT, Command, extra_vars, limit
 
+# Metadata of a field that released plans lack. It is saved only if set, and its default runs what they ran.
+OPTIONAL = {"optional": True}
+
 
 @dataclass(frozen=True)
 class Step(ABC):
@@ -135,6 +138,11 @@ class Step(ABC):
     def configures_cluster(self) -> bool:
         """Whether its playbook is one of Kubespray's for all hosts."""
         return self.playbook in ("cluster", "upgrade_cluster")
+
+    @property
+    def limited_to(self) -> tuple[str, ...]:
+        """The --limit of Kubespray's playbook."""
+        return () if self.configures_cluster else self.hosts
 
     @property
     def is_whole_run(self) -> bool:

@@ -52,7 +52,7 @@ def lines(
     for number, step in enumerate(plan.steps, 1):
         yield f"\n{number}. {step.title}"
         variables = f" -e '{json.dumps(step.variables)}'" if step.variables else ""
-        limit = "" if step.configures_cluster else f" --limit {','.join(step.hosts)}"
+        limit = f" --limit {','.join(step.limited_to)}" if step.limited_to else ""
         tags = f" --tags {step.tags}" if step.tags else ""
         yield (
             f"   k8n.cluster.{step.playbook}"

@@ -25,7 +25,7 @@ from .values import Values
 # The variable that a download's address stands in.
 _VARIABLE = re.compile(r"\{\{\s*(\w+)\s*\}\}")
 # What kubeadm pulls on its own, beside what Kubespray lists.
-_KUBEADM_IMAGES = ("kube-apiserver", "kube-controller-manager", "kube-scheduler", "kube-proxy")
+KUBEADM_IMAGES = ("kube-apiserver", "kube-controller-manager", "kube-scheduler", "kube-proxy")
 # What is said of them where the others have their name in that list.
 KUBEADM = "kubeadm"
 
@@ -148,7 +148,7 @@ def _images(values: Values, pulls: Sequence[_Pull]) -> list[dict[str, Any]]:
     # A registry that bundle_serve did not fill has to have them, too.
     repository, version = values.text("kubeadm_image_repo"), values.text("kube_version")
     if images.registry(repository) and version and not values.flag("skip_downloads"):
-        for name in _KUBEADM_IMAGES:
+        for name in KUBEADM_IMAGES:
             image = f"{repository}/{name}:v{version}"
             found.setdefault(image, {"name": image, "what": KUBEADM, "digest": None})
     return list(found.values())
@@ -156,7 +156,7 @@ def _images(values: Values, pulls: Sequence[_Pull]) -> list[dict[str, Any]]:
 
 def _registries(values: Values, pulls: Sequence[_Pull]) -> list[dict[str, Any]]:
     by_host: dict[str, list[tuple[_Pull, reference.Reference]]] = {}
-    first, repository = _KUBEADM_IMAGES[0], values.text("kubeadm_image_repo") or ""
+    first, repository = KUBEADM_IMAGES[0], values.text("kubeadm_image_repo") or ""
     for pull in [*pulls, _Pull(first, f"{repository}/{first}", ["kube_control_plane"])]:
         if image := reference.parse(pull.name):
             by_host.setdefault(image.registry, []).append((pull, image))

@@ -19,7 +19,7 @@ from ..._text.words import some
 from .. import playbooks
 from ..context import PlanContext, RunContext
 from ..messages import CONTROL_PLANE_RUNS, FIX_TASK, NODES_GUIDE, WHOLE_RUN, Refusal
-from ..playbooks import AFTER_STEP, FACTS, PREFLIGHT, PREPARE, Command, limit
+from ..playbooks import AFTER_STEP, PREFLIGHT_WITH_FACTS, PREPARE, Command, limit
 from ..step import Planned, Step
 from ._nodes import NodeStep
 
@@ -113,7 +113,7 @@ class Add(NodeStep):
         if self.is_whole_run:
             yield from self._deploy()
         else:
-            yield from ([PREPARE, *limit(*self.hosts)], [PREFLIGHT], FACTS)
+            yield from ([PREPARE, *limit(*self.hosts)], [PREFLIGHT_WITH_FACTS])
             yield from (self._kubespray(*self.hosts), [playbooks.VERIFY, *AFTER_STEP])
 
     def advice(self) -> str:

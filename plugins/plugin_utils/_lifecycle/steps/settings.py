@@ -9,34 +9,60 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Mapping, Sequence
-from dataclasses import replace
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, field, replace
 
 from ..._kubespray.reach import Reach
+from ..._kubespray.selection import DOWNLOAD, FACTS
 from ..._live.cluster import Cluster
 from ..._text.words import some
 from .. import playbooks
-from ..changes import UPGRADE_SETUP, come_too
+from ..changes import UPGRADE_SETUP, Changes, come_too
 from ..context import PlanContext, RunContext
 from ..messages import SETTINGS_KEPT, WHOLE_RUN
-from ..playbooks import AFTER_DEPLOY, KUBESPRAY, PREFLIGHT, Command
-from ..step import Step
+from ..options import FULL_RUN
+from ..playbooks import AFTER_DEPLOY, KUBESPRAY, PREFLIGHT_WITH_FACTS, RECONFIGURE, Command, extra_vars, limit
+from ..step import OPTIONAL, Step
+from ._upgrading import VARIABLES
 
-_ENGINE, _NODE = "container-engine", "node"
-# What a run by tags needs besides: what Kubespray's own tasks find out of the hosts, and the files that roles install,
-# which may be gone from the hosts' /tmp. Only the container engine fetches its own.
-_FACTS, _FILES = "facts", "download"
+_CONTROL_PLANE = "control-plane"
+_KUBELET = "The kubelet restarts if its configuration changes; pods keep running."
+_BALANCER = "The API load balancers on the nodes restart if their configuration changes."
 _EFFECTS = {
-    _ENGINE: "The container engine restarts if its configuration changes; containers keep running, except with Docker.",
-    _NODE: "The kubelet restarts if its configuration changes; pods keep running.",
+    "container-engine": (
+        "The container engine restarts if its configuration changes; containers keep running, except with Docker."
+    ),
+    "node": _KUBELET,
+    "kubelet": _KUBELET,
+    "haproxy": _BALANCER,
+    "nginx": _BALANCER,
+    "kube-vip": "kube-vip restarts if its configuration changes.",
+    "node-label": "Node labels are added or updated, never removed.",
+    "node-taint": "Node taints are added or updated, never removed. A NoExecute taint evicts pods.",
 }
 _WITH_ETCD_PODS = "An etcd snapshot is taken first. Kubespray runs on all hosts, and may restart all etcd pods at once."
 _ADDONS = "Add-on pods are replaced if their manifests change."
+_ROLLING = (
+    "Before that run, and after an etcd snapshot, upgrade_cluster.yml restarts the control plane one host at a time, "
+    "without draining nodes. The other API servers stay available. kube-proxy restarts afterwards."
+)
+# API servers that disagree on these cannot read each other's Secrets, or share one endpoint.
+_NOT_ROLLING = ("kube_encrypt", "kube_apiserver_port")
+_ONLY_CONTROL_PLANE = ("--tags", f"client,{_CONTROL_PLANE},{DOWNLOAD},{FACTS}")
+_WITHOUT_DRAINS = ("--skip-tags", "post-upgrade,pre-upgrade,system-upgrade")
+# Linux limits one argument to 128 KiB.
+_MAX_LIMIT_BYTES = 100_000
 
 
+@dataclass(frozen=True)
 class Settings(Step):
+    """limited: Kubespray runs only on its hosts. rolling: the control plane goes first, one host at a time."""
+
     what = "settings"
     heading = "Apply the settings {}"
+
+    limited: bool = field(default=False, metadata=OPTIONAL)
+    rolling: bool = field(default=False, metadata=OPTIONAL)
 
     @classmethod
     def amend(cls, steps: list[Step], context: PlanContext) -> list[Step]:
@@ -53,13 +79,17 @@ class Settings(Step):
             if come := [name for name in changes.reached if name not in left]:
                 made[whole] = replace(made[whole], effects=(*made[whole].effects, come_too(come)))
         if left:
-            hosts = {host: None for name in left for host in changes.hosts[name]}
-            made.append(_step(left, hosts, changes.drifted, cluster))
+            made.append(_step(left, changes, cluster))
         return made
 
     @property
     def kind(self) -> str:
-        return self.heading.format(f"by {self.tags or 'a whole run'}")
+        first = "a rolling restart and " if self.rolling else ""
+        return self.heading.format(f"by {first}{self.tags or 'a whole run'}")
+
+    @property
+    def limited_to(self) -> tuple[str, ...]:
+        return self.hosts if self.limited else ()
 
     @property
     def title(self) -> str:
@@ -67,47 +97,69 @@ class Settings(Step):
 
     def left_of(self, saved: Step) -> Step | None:
         """An interrupted run with tags looks like drift, but the saved tags are still enough."""
-        interrupted = replace(self, tags=saved.tags, effects=saved.effects) == saved
+        interrupted = saved == replace(self, tags=saved.tags, limited=bool(saved.limited_to), effects=saved.effects)
         return super().left_of(saved) or (saved if interrupted else None)
 
     def commands(self, context: RunContext) -> Iterator[Command]:
-        if self.is_whole_run:
+        tags = ["--tags", self.tags] if self.tags else []
+        # Tags are planned only without drift, so everything on the hosts is then Kubespray's.
+        verify = [playbooks.VERIFY, *AFTER_DEPLOY]
+        if self.rolling:
+            # First, because the handlers of cluster.yml would restart all API servers for a changed file.
+            part = _ONLY_CONTROL_PLANE if tags else _WITHOUT_DRAINS
+            yield self._snapshot()
+            yield [RECONFIGURE, *part, *extra_vars(k8n_playbook="upgrade_cluster", **VARIABLES)]
+            yield [KUBESPRAY, *tags, *extra_vars(**self.variables)]
+            yield [*verify, *extra_vars(**{UPGRADE_SETUP: True})]
+        elif self.is_whole_run:
             yield from self._deploy()
+        elif self.limited:
+            yield from ([PREFLIGHT_WITH_FACTS], [KUBESPRAY, *tags, *limit(*self.hosts)], verify)
         else:
-            yield from ([PREFLIGHT], [KUBESPRAY, "--tags", self.tags])
-            # Tags are planned only without drift, so everything on the hosts is now Kubespray's.
-            yield [playbooks.VERIFY, *AFTER_DEPLOY]
+            yield from ([RECONFIGURE, *tags], verify)
 
     def advice(self) -> str:
         return SETTINGS_KEPT
 
 
-def _step(
-    reached: Mapping[str, Reach], hosts: Collection[str], drifted: Sequence[str], cluster: Cluster
-) -> Step:
-    step = Settings(tuple(hosts), "cluster", {}, {}, settings=tuple(reached))
-    tags = [reach.tags for reach in reached.values()]
-    if None in tags:
-        if any(reach.upgrades for reach in reached.values()):
-            # Other than upgrade_cluster.yml, cluster.yml does not take one host after another.
-            at_once = " on all its hosts at once" if len(cluster.control_plane) > 1 else ""
-            restarts = (
-                f"The control plane restarts{at_once}, and the API is down for a few seconds. The step sets "
-                f"{UPGRADE_SETUP} so that Kubespray reconfigures it."
-            )
-            first = _WITH_ETCD_PODS if cluster.etcd_state.in_pods else WHOLE_RUN
-            return replace(step, variables={UPGRADE_SETUP: True}, effects=(first, restarts))
-        return replace(step, effects=(WHOLE_RUN,))
-    if drifted:
+def _step(reached: Mapping[str, Reach], changes: Changes, cluster: Cluster) -> Step:
+    hosts = tuple({host: None for name in reached for host in changes.hosts[name]})
+    # Among the variables, so that a plan saved without it does not approve a run with it.
+    variables = {FULL_RUN: True} if changes.full_run else {}
+    step = Settings(hosts, "cluster", variables, settings=tuple(reached))
+    tags = {tag for reach in reached.values() for tag in reach.tags or ()}
+    others = tags - {*_EFFECTS, FACTS, DOWNLOAD, _CONTROL_PLANE}
+    if any(reach.upgrades for reach in reached.values()):
+        if len(cluster.control_plane) == 1 or any(name.startswith(_NOT_ROLLING) for name in reached):
+            return _at_once(step, cluster)
+        step = replace(step, rolling=True, variables={**variables, UPGRADE_SETUP: False}, effects=(_ROLLING,))
+        # kubeadm points kube-proxy at the first control plane host. The first run has done the downloads.
+        tags = (tags - {_CONTROL_PLANE, DOWNLOAD}) | {FACTS, "kube-proxy"}
+    if changes.full_run or any(reach.tags is None for reach in reached.values()):
+        return replace(step, effects=(WHOLE_RUN, *step.effects))
+    if changes.drifted:
         # What a part of it leaves as it is would be taken for Kubespray's.
         why = (
-            f"A full Kubespray run is needed because of configuration drift on {some(drifted)}. k8n.cluster.verify "
-            "shows the details."
+            f"A full Kubespray run is needed because of configuration drift on {some(changes.drifted)}. "
+            "k8n.cluster.verify shows the details."
         )
-        return replace(step, effects=(WHOLE_RUN, why))
-    needed = frozenset(tag for each in tags for tag in each or ())
-    effects = [_EFFECTS[tag] for tag in (_ENGINE, _NODE) if tag in needed]
-    if needed - {_ENGINE, _NODE}:
+        return replace(step, effects=(WHOLE_RUN, *step.effects, why))
+    effects = [*step.effects, *{text: None for tag, text in _EFFECTS.items() if tag in tags}]
+    if others:
         effects.append(_ADDONS)
-    besides = {_FACTS} if needed <= {_ENGINE} else {_FACTS, _FILES}
-    return replace(step, tags=",".join(sorted(needed | besides)), effects=tuple(effects))
+    limited = (
+        all(reach.per_host for reach in reached.values())
+        and not {*cluster.node_of} <= {*hosts}
+        and len(",".join(hosts)) < _MAX_LIMIT_BYTES
+    )
+    return replace(step, tags=",".join(sorted(tags)), limited=limited, effects=tuple(effects))
+
+
+def _at_once(step: Settings, cluster: Cluster) -> Step:
+    where = " on all its hosts at once" if len(cluster.control_plane) > 1 else ""
+    restarts = (
+        f"The control plane restarts{where}, and the API is down for a few seconds. The step sets "
+        f"{UPGRADE_SETUP} so that Kubespray reconfigures it."
+    )
+    first = _WITH_ETCD_PODS if cluster.etcd_state.in_pods else WHOLE_RUN
+    return replace(step, variables={**step.variables, UPGRADE_SETUP: True}, effects=(first, restarts))

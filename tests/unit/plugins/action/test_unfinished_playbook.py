@@ -20,6 +20,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._progress.run import _
 from ansible_collections.k8n.cluster.tests.unit import apart, real_kubespray
 
 NAME = "Recover from an interrupted control plane installation"
+GUARD = "Guard against settings that break stored data or API access"
 OF_KUBELET = "Recover from an interrupted kubelet installation"
 WAIT = "Wait for new control plane nodes to be Ready"
 SECONDARY = "roles/kubernetes/control-plane/tasks/kubeadm-secondary.yml"
@@ -47,7 +48,7 @@ def run(
 ) -> tuple[int, str]:
     """Our play with these answers of the hosts, and behind it Kubespray's wait for two Ready nodes."""
     play = own_play(NAME)
-    asks, *rest = play["tasks"]
+    asks, rest = own_play(GUARD)["tasks"][0], play["tasks"]
     assert asks.keys() >= {_KNOWS_OF_NETWORK, "register"}
     answer = {
         "name": asks["name"],

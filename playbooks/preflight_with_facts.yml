@@ -1,0 +1,20 @@
+---
+# SPDX-FileCopyrightText: 2026 k8n contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+- name: Check the hosts
+  ansible.builtin.import_playbook: k8n.cluster.preflight
+
+# What Kubespray's facts.yml caches, without its checks: the run with --limit repeats those.
+- name: Cache the facts that Kubespray needs of hosts outside --limit
+  hosts: k8s_cluster:kube_control_plane:kube_node:etcd:calico_rr
+  gather_facts: false
+  any_errors_fatal: true
+  strategy: linear
+  tasks:
+    - name: Gather the facts that Kubespray gathers
+      ansible.builtin.setup:
+        gather_subset: ["!all", network, hardware]
+
+    - name: Compute the node addresses
+      ansible.builtin.include_role:
+        name: kubernetes_sigs.kubespray.network_facts

@@ -1,0 +1,41 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Check whether a host already has Kubespray's downloads."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import ControllerAction
+from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import collection
+from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings import host_downloads
+from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings.variables import KubesprayVariables
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import options
+from ansible_collections.k8n.cluster.plugins.plugin_utils._ssh.module_failure import one_line
+
+
+class ActionModule(ControllerAction):
+    """Glue: plugin_utils/_kubespray/settings/host_downloads to the module of the same name."""
+
+    _requires_connection = True
+
+    def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+        full_run = self._templar.template(task_vars.get(options.FULL_RUN, False))
+        if options.flag({options.FULL_RUN: full_run}, options.FULL_RUN):
+            return {"complete": False, "reason": f"{options.FULL_RUN} is set"}
+        root = collection.find()
+        if root is None:
+            return {"complete": False, "reason": "Kubespray is not installed"}
+        try:
+            variables = KubesprayVariables(
+                root, self._task.get_variable_manager(), self._loader, self._task.get_play().vars
+            )
+            expected = host_downloads.expected(variables.of_host(task_vars["inventory_hostname"]))
+        except (collection.KubesprayError, host_downloads.UnverifiableError) as exc:
+            return {"complete": False, "reason": str(exc)}
+        result = self._execute_module("k8n.cluster.download_probe", {"expected": expected}, task_vars=task_vars)
+        if result.get("complete") is True:
+            return {"complete": True, "reason": ""}
+        return {"complete": False, "reason": one_line(str(result.get("reason") or result.get("msg")))}

@@ -1,0 +1,70 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""Compare the files and images on this host with those that Kubespray would download."""
+
+from __future__ import annotations
+
+import hashlib
+import os
+import tarfile
+from pathlib import Path
+from typing import IO, Any, Mapping
+
+from .._commands import CommandTimeoutError
+from .._host import reference
+from . import images
+
+_TIMEOUT_SECONDS = 30.0
+
+
+def first_missing(expected: Mapping[str, Any]) -> str | None:
+    """The first file or image that is absent, different or unreadable."""
+    for file in expected["files"]:
+        try:
+            intact = _is_intact(Path(file["path"]), file["checksum"], file["extracted"])
+        except (OSError, EOFError, tarfile.TarError):
+            intact = False
+        if not intact:
+            return str(file["path"])
+    try:
+        names = images.names(expected["crictl"], _TIMEOUT_SECONDS) if expected["images"] else {}
+    except CommandTimeoutError:
+        names = {}
+    present = {str(reference.parse(name)) for name in names}
+    return next((name for name in expected["images"] if name not in present), None)
+
+
+def _is_intact(path: Path, checksum: str, extracted: bool) -> bool:
+    # The default is under /tmp, and the download role would take the directory from any other owner.
+    if any(each.stat().st_uid != os.geteuid() or each.stat().st_mode & 0o002 for each in (path, path.parent)):
+        return False
+    algorithm, digest = checksum.split(":")
+    return _matches(path, algorithm, digest) and (not extracted or _is_extracted(path))
+
+
+def _is_extracted(path: Path) -> bool:
+    with tarfile.open(path) as archive:
+        for member in archive:
+            content = archive.extractfile(member) if member.isfile() else None
+            if content and not _matches(path.parent / member.name, "sha256", _digest(content, "sha256")):
+                return False
+    return True
+
+
+def _matches(path: Path, algorithm: str, digest: str) -> bool:
+    if not path.is_file():
+        return False
+    with path.open("rb") as file:
+        return _digest(file, algorithm) == digest
+
+
+def _digest(file: IO[bytes], algorithm: str) -> str:
+    digest = hashlib.new(algorithm)
+    while chunk := file.read(2**20):
+        digest.update(chunk)
+    return digest.hexdigest()

@@ -1,0 +1,123 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""Narrow the tags of whole roles to those of tasks, and add the tags that these tasks depend on."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from collections.abc import Set as AbstractSet
+from functools import cached_property
+
+from . import collection
+from .reach import Reach, Roles, words_of
+from .tagged_tasks import Reader, Task
+
+FACTS, DOWNLOAD = "facts", "download"
+# Tasks also depend on each other through files, which no variable shows. In these roles a tag covers a whole component.
+_DIVISIBLE = ("kubernetes/node", "kubernetes-apps/ansible")
+_DOWNLOADED = ("downloads.", "local_release_dir")
+# It downloads its own files.
+_ENGINE = "container-engine"
+_BOOTSTRAP = "bootstrap_os"
+# Each download sets the first two again. The last is true only if the same run has replaced certificates.
+_TRANSIENT = {"download_force_cache", "file_path_cached", "etcd_secret_changed"}
+# Set only on hosts with a read-only /usr, such as Flatcar and Fedora CoreOS.
+IMMUTABLE_OS_FACTS = frozenset({"bin_dir", "is_fedora_coreos", "kubelet_flexvolumes_plugins_dir", "usr"})
+CRIO_FACTS = frozenset({"crio_status_command"})
+
+
+class Selection:
+    """unset are facts that Kubespray is known not to set on this cluster's hosts."""
+
+    def __init__(self, roles: Roles, unset: AbstractSet[str] = frozenset()) -> None:
+        self._roles, self._unset = roles, unset | _TRANSIENT
+
+    @cached_property
+    def _tasks(self) -> list[Task]:
+        return [*Reader(self._roles).tasks()]
+
+    def reach(self, variable: str) -> Reach:
+        """As Roles.reach, with tags that are enough for a run. Raises KubesprayError."""
+        wide = self._roles.reach(variable)
+        if not wide.tags:
+            return wide
+        readers, names = self._roles.trace(variable)
+        tags = {each for tag in wide.tags for each in self._divide(tag, readers, names) or {tag}}
+        needs_facts = any(self._missing(tags))
+        # The tag facts selects the OS variables of bootstrap_os, but not the task that detects the OS.
+        if needs_facts and any(
+            task.role == _BOOTSTRAP or not task.runs_with({FACTS})
+            for _name, task in self._missing(tags, {FACTS})
+        ):
+            return Reach(None, wide.upgrades)
+        words = {word for number in self._selected(tags) for word in self._tasks[number].words}
+        if tags != {_ENGINE} and any(word.startswith(_DOWNLOADED) for word in words | names):
+            tags.add(DOWNLOAD)
+        return wide._replace(tags=frozenset(tags | {FACTS} if needs_facts else tags))
+
+    def _selected(self, tags: AbstractSet[str]) -> set[int]:
+        """Without the tasks that always run."""
+        return {
+            number
+            for number, task in enumerate(self._tasks)
+            if task.tags & tags and "always" not in task.tags and task.runs_with(tags)
+        }
+
+    def _divide(self, tag: str, readers: set[str], names: set[str]) -> set[str]:
+        """Tags that run a part of this tag's tasks, including all that read these names. Empty if there are none."""
+        whole = self._selected({tag})
+        roles = readers & {role for role, tags, _words in self._roles.order if tag in tags}
+        if not roles <= {*_DIVISIBLE} or any(self._handlers(role) & names for role in roles):
+            return set()
+        # The tag kubelet also checks that the user kube exists.
+        allowed = whole | {number for number, task in enumerate(self._tasks) if task.role == "adduser"}
+        found: set[str] = set()
+        for task in (self._tasks[number] for number in sorted(whole)):
+            if task.role in roles and _reads(task, names):
+                names = names | task.facts | ({task.register} - {""})
+                parts = {each: self._selected({each}) for each in task.tags - {FACTS} if task.runs_with({each})}
+                smaller = [(len(part), each) for each, part in parts.items() if part <= allowed and whole - part]
+                if not smaller:
+                    return set()
+                # The component's tag, not that of one of its tasks.
+                found.add(max(smaller)[1])
+        return found
+
+    def _handlers(self, role: str) -> frozenset[str]:
+        root = self._roles.root
+        paths = (root / "roles" / role / "handlers").glob("*.y*ml")
+        return words_of("\n".join(collection.text(root, path) for path in paths))
+
+    def _missing(self, tags: AbstractSet[str], also: AbstractSet[str] = frozenset()) -> Iterator[tuple[str, Task]]:
+        """Each variable that the tasks of tags and also read, with an earlier task outside tags that sets it."""
+        selected = self._selected(tags | also)
+        setters: dict[str, list[Task]] = {}
+        for number, task in enumerate(self._tasks):
+            # Even a skipped task overwrites its registered result.
+            setters[task.register] = [task]
+            if number in selected and task.role != _BOOTSTRAP:
+                for name in (self._roles.sources(task.words) & setters.keys()) - self._unset:
+                    # Tasks that only compute facts need some value, not the one of a full run.
+                    if not task.runs_with(tags) and (
+                        name in task.facts or any(each.runs_with(also) for each in setters[name])
+                    ):
+                        continue
+                    for setter in setters[name]:
+                        # Results have names such as "usr", which occur in any text.
+                        if not setter.runs_with(tags) and ("_" in name or setter.role == task.role):
+                            yield name, setter
+            for name in task.facts:
+                setters.setdefault(name, []).append(task)
+
+
+def _reads(task: Task, names: set[str]) -> bool:
+    if task.words & names:
+        return True
+    # lookup('vars', ...) builds a name from parts.
+    parts = {part for word in task.words for part in word.split("_")}
+    return "vars" in task.words and any({*name.split("_")} <= parts for name in names)

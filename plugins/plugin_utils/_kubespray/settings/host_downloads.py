@@ -1,0 +1,91 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""The files and images that Kubespray's download role leaves on one host."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from typing import Any
+
+from ansible_collections.k8n.cluster.plugins.module_utils._host import reference
+
+from .downloads import KUBEADM_IMAGES
+from .values import Values
+
+# With these, the role is off, does more than fill the host, or runs again after a reboot.
+_OVERRIDES = ("skip_downloads", "download_always_pull", "download_force_cache", "download_run_once", "system_upgrade")
+_CHECKSUM = re.compile(r"sha(?:256|384|512):[0-9a-f]+")
+
+
+class UnverifiableError(Exception):
+    """No probe can prove that the role is unnecessary."""
+
+
+def expected(values: Values) -> dict[str, Any]:
+    """The option of download_probe. It has no URL, which may hold a password. Raises UnverifiableError."""
+    for name in _OVERRIDES:
+        if values.flag(name):
+            raise UnverifiableError(f"{name} is set")
+    listed, defaults = values.raw("downloads"), values.raw("download_defaults")
+    if not isinstance(listed, Mapping) or not all(isinstance(each, Mapping) for each in (defaults, *listed.values())):
+        raise UnverifiableError("downloads is not a literal dictionary")
+    groups, bin_dir = set(values.raw("group_names")), values.text("bin_dir")
+    files, images = [], _kubeadm_images(values, groups)
+    for name, own in listed.items():
+        entry = {**defaults, **own}
+        if not _flag(values, name, entry, "enabled") or not groups & set(_value(values, name, entry, "groups")):
+            continue
+        if _flag(values, name, entry, "container"):
+            digest = values.evaluate(entry.get("sha256"))
+            version = f"@sha256:{digest}" if digest else f":{_value(values, name, entry, 'tag')}"
+            images.append(f"{_value(values, name, entry, 'repo')}{version}")
+            continue
+        files.append(_file(values, name, entry))
+        # On the control plane, the download role also installs it.
+        if name == "kubeadm" and "kube_control_plane" in groups:
+            files.append({**files[-1], "path": f"{bin_dir}/kubeadm"})
+    if values.flag("download_container") is False:
+        images = []
+    return {
+        "files": files,
+        "images": [str(reference.parse(each) or each) for each in images],
+        "crictl": f"{bin_dir}/crictl",
+    }
+
+
+def _kubeadm_images(values: Values, groups: set[str]) -> list[str]:
+    """Workers need only kube-proxy, and scale.yml pulls no others there."""
+    if values.flag("skip_kubeadm_images") or "k8s_cluster" not in groups:
+        return []
+    names = KUBEADM_IMAGES if "kube_control_plane" in groups else ("kube-proxy",)
+    return [f"{values.text('kubeadm_image_repo')}/{name}:v{values.text('kube_version')}" for name in names]
+
+
+def _file(values: Values, name: str, entry: Mapping[str, Any]) -> dict[str, Any]:
+    checksum = str(values.evaluate(entry.get("checksum"))).strip().lower()
+    if not _CHECKSUM.fullmatch(checksum):
+        raise UnverifiableError(f"downloads.{name} has no SHA-2 checksum")
+    if entry.get("unarchive_extra_opts"):
+        raise UnverifiableError(f"downloads.{name} is extracted with extra options")
+    return {
+        "path": str(_value(values, name, entry, "dest")),
+        "checksum": checksum,
+        "extracted": _flag(values, name, entry, "unarchive"),
+    }
+
+
+def _value(values: Values, name: str, entry: Mapping[str, Any], key: str) -> Any:
+    if (value := values.evaluate(entry.get(key))) is None:
+        raise UnverifiableError(f"downloads.{name}.{key} cannot be evaluated")
+    return value
+
+
+def _flag(values: Values, name: str, entry: Mapping[str, Any], key: str) -> bool:
+    """Not parsed as a boolean: in Kubespray's conditions, the string "false" is true."""
+    return bool(_value(values, name, entry, key))
