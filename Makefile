@@ -70,5 +70,5 @@ e2e-online: setup ## four machines with internet to Ready nodes; tests/e2e/READM
 vm: setup ## preflight, prepare, firewalls and reboots on a Debian VM; needs qemu-system-x86
 	@.venv/bin/nox -s vm
 
-bench: setup ## speed of the inventory plugin, the audit, preflight and Kubespray with 20 hosts, as ratios (hours)
-	@.venv/bin/nox -s bench
+bench: setup ## three changes on three hosts against plain Kubespray; BENCH="checks many" selects the long runs
+	@.venv/bin/nox -s bench -- $(BENCH)

@@ -429,12 +429,28 @@ def execution_environment(session: nox.Session) -> None:
 
 @nox.session(venv_backend="none", default=False)
 def bench(session: nox.Session) -> None:
-    """The speed of the inventory plugin, audit, preflight, its batches and Kubespray, each as ratios in one run."""
+    """Benchmarks, each as ratios in one run: changes (the default), checks or many."""
     many = "kubespray/bench.py many many-far --rounds 1"
-    for command in (
-        "ip_list.py", "audit.py", "progress.py", "preflight.py", "batches.py", "control_node/bench.py",
-        "verify.py", f"{many} --only bde", f"{many} --only bd --release v2.32.0",
-    ):  # fmt: skip
+    suites = {
+        "changes": ["kubespray/changes.py"],
+        "checks": [
+            "ip_list.py",
+            "audit.py",
+            "progress.py",
+            "preflight.py",
+            "batches.py",
+            "verify.py",
+        ],
+        "many": [
+            "control_node/bench.py",
+            f"{many} --only bde",
+            f"{many} --only bd --release v2.32.0",
+        ],
+    }
+    names = session.posargs or ["changes"]
+    if unknown := [name for name in names if name not in suites]:
+        session.error(f"Unknown benchmark {unknown[0]}; expected one of {', '.join(suites)}.")
+    for command in (each for name in names for each in suites[name]):
         session.run(
             str(ROOT / ".venv/bin/python"), *f"tests/bench/{command}".split(),
             env=ansible_environment(), external=True,

@@ -11,7 +11,9 @@ from typing import Any
 from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import ControllerAction
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import collection
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings import host_downloads
-from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings.variables import KubesprayVariables
+from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings.variables import (
+    KubesprayVariables,
+)
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import options
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ssh.module_failure import one_line
 
@@ -35,7 +37,12 @@ class ActionModule(ControllerAction):
             expected = host_downloads.expected(variables.of_host(task_vars["inventory_hostname"]))
         except (collection.KubesprayError, host_downloads.UnverifiableError) as exc:
             return {"complete": False, "reason": str(exc)}
-        result = self._execute_module("k8n.cluster.download_probe", {"expected": expected}, task_vars=task_vars)
+        result = self._execute_module(
+            "k8n.cluster.download_probe", {"expected": expected}, task_vars=task_vars
+        )
         if result.get("complete") is True:
             return {"complete": True, "reason": ""}
-        return {"complete": False, "reason": one_line(str(result.get("reason") or result.get("msg")))}
+        return {
+            "complete": False,
+            "reason": one_line(str(result.get("reason") or result.get("msg"))),
+        }

@@ -54,7 +54,11 @@ def main() -> None:
     """Look for what the action plugin has listed."""
     module = AnsibleModule(argument_spec={"expected": {"type": "dict"}}, supports_check_mode=True)
     missing = first_missing(module.params["expected"])
-    module.exit_json(changed=False, complete=missing is None, reason=f"{missing} is missing or differs" if missing else "")
+    module.exit_json(
+        changed=False,
+        complete=missing is None,
+        reason=f"{missing} is missing or differs" if missing else "",
+    )
 
 
 if __name__ == "__main__":

@@ -21,6 +21,7 @@ IN_TURN = (
     "test_renew_and_reset.py",
     "test_three_hosts.py",
     "test_workload.py",
+    "test_narrow_runs.py",
     "test_imported.py",
     "test_broken.py",
     # Leaves the fourth host in the place of the third.
@@ -31,6 +32,7 @@ IN_TURN = (
     "test_grows.py",
     "test_upgrade_three.py",
     "test_maintain.py",
+    "test_rolling_settings.py",
     "test_recovery.py",
     # Leaves encryption at rest enabled.
     "test_restore.py",

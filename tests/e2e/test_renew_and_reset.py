@@ -54,9 +54,9 @@ def began(cluster: LabCluster) -> dict[str, str]:
 @pytest.mark.parametrize(
     ("name", "text", "tags", "restarts", "proof"),
     [
-        ("kubelet_max_pods", "kubelet_max_pods: 99", "download,facts,node", {"kubelet"}, PODS),
+        ("kubelet_max_pods", "kubelet_max_pods: 99", "download,kubelet", {"kubelet"}, PODS),
         ("containerd_registries_mirrors", MIRRORS, "container-engine,facts", set(), PULL),
-        ("registry_enabled", "registry_enabled: true", "download,facts,registry", set(), REGISTRY),
+        ("registry_enabled", "registry_enabled: true", "download,registry", set(), REGISTRY),
     ],
     ids=["kubelet", "mirror", "addon"],
 )

@@ -102,7 +102,9 @@ def test_a_second_run_restarts_nothing_and_changes_only_what_kubespray_always_do
     assert since(cluster, "etcd", "containerd") == began
     assert started(cluster) == pods
     assert "VERIFY: 3 of 3 hosts without findings." in again.output
-    assert total_off(again.output) < 0.2
+    assert not [each for each in again.results if "/download_container.yml" in each.place]
+    # The total drops once the downloads are known to be skipped.
+    assert total_off(again.output.partition("Prepare for etcd install")[2]) < 0.2
     assert_hosts(cluster)
     assert_web(cluster)
 

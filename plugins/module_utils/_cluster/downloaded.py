@@ -41,7 +41,10 @@ def first_missing(expected: Mapping[str, Any]) -> str | None:
 
 def _is_intact(path: Path, checksum: str, extracted: bool) -> bool:
     # The default is under /tmp, and the download role would take the directory from any other owner.
-    if any(each.stat().st_uid != os.geteuid() or each.stat().st_mode & 0o002 for each in (path, path.parent)):
+    if any(
+        each.stat().st_uid != os.geteuid() or each.stat().st_mode & 0o002
+        for each in (path, path.parent)
+    ):
         return False
     algorithm, digest = checksum.split(":")
     return _matches(path, algorithm, digest) and (not extracted or _is_extracted(path))
@@ -51,7 +54,9 @@ def _is_extracted(path: Path) -> bool:
     with tarfile.open(path) as archive:
         for member in archive:
             content = archive.extractfile(member) if member.isfile() else None
-            if content and not _matches(path.parent / member.name, "sha256", _digest(content, "sha256")):
+            if content and not _matches(
+                path.parent / member.name, "sha256", _digest(content, "sha256")
+            ):
                 return False
     return True
 

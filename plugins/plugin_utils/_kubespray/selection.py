@@ -27,7 +27,9 @@ _BOOTSTRAP = "bootstrap_os"
 # Each download sets the first two again. The last is true only if the same run has replaced certificates.
 _TRANSIENT = {"download_force_cache", "file_path_cached", "etcd_secret_changed"}
 # Set only on hosts with a read-only /usr, such as Flatcar and Fedora CoreOS.
-IMMUTABLE_OS_FACTS = frozenset({"bin_dir", "is_fedora_coreos", "kubelet_flexvolumes_plugins_dir", "usr"})
+IMMUTABLE_OS_FACTS = frozenset(
+    {"bin_dir", "is_fedora_coreos", "kubelet_flexvolumes_plugins_dir", "usr"}
+)
 CRIO_FACTS = frozenset({"crio_status_command"})
 
 
@@ -75,13 +77,23 @@ class Selection:
         if not roles <= {*_DIVISIBLE} or any(self._handlers(role) & names for role in roles):
             return set()
         # The tag kubelet also checks that the user kube exists.
-        allowed = whole | {number for number, task in enumerate(self._tasks) if task.role == "adduser"}
+        allowed = whole | {
+            number for number, task in enumerate(self._tasks) if task.role == "adduser"
+        }
         found: set[str] = set()
         for task in (self._tasks[number] for number in sorted(whole)):
             if task.role in roles and _reads(task, names):
                 names = names | task.facts | ({task.register} - {""})
-                parts = {each: self._selected({each}) for each in task.tags - {FACTS} if task.runs_with({each})}
-                smaller = [(len(part), each) for each, part in parts.items() if part <= allowed and whole - part]
+                parts = {
+                    each: self._selected({each})
+                    for each in task.tags - {FACTS}
+                    if task.runs_with({each})
+                }
+                smaller = [
+                    (len(part), each)
+                    for each, part in parts.items()
+                    if part <= allowed and whole - part
+                ]
                 if not smaller:
                     return set()
                 # The component's tag, not that of one of its tasks.
@@ -93,7 +105,9 @@ class Selection:
         paths = (root / "roles" / role / "handlers").glob("*.y*ml")
         return words_of("\n".join(collection.text(root, path) for path in paths))
 
-    def _missing(self, tags: AbstractSet[str], also: AbstractSet[str] = frozenset()) -> Iterator[tuple[str, Task]]:
+    def _missing(
+        self, tags: AbstractSet[str], also: AbstractSet[str] = frozenset()
+    ) -> Iterator[tuple[str, Task]]:
         """Each variable that the tasks of tags and also read, with an earlier task outside tags that sets it."""
         selected = self._selected(tags | also)
         setters: dict[str, list[Task]] = {}
@@ -112,7 +126,8 @@ class Selection:
                         if not setter.runs_with(tags) and ("_" in name or setter.role == task.role):
                             yield name, setter
             for name in task.facts:
-                setters.setdefault(name, []).append(task)
+                earlier = [each for each in setters.get(name, ()) if each.source != task.source]
+                setters[name] = [*earlier, task]
 
 
 def _reads(task: Task, names: set[str]) -> bool:

@@ -37,6 +37,8 @@ class Task(NamedTuple):
     gates: tuple[frozenset[str], ...] = ()
     facts: frozenset[str] = frozenset()
     register: str = ""
+    # Equal for each place that runs the same task of a file.
+    source: tuple[str, str] = ("", "")
 
     def runs_with(self, tags: AbstractSet[str]) -> bool:
         """Whether --tags selects it."""
@@ -67,16 +69,23 @@ class Reader:
     def _entries(self, entries: Any, parent: Task, stack: tuple[Path, ...]) -> Iterator[Task]:
         for each in entries if isinstance(entries, list) else ():
             entry = {key.removeprefix("ansible.builtin."): value for key, value in each.items()}
-            text = str([value for key, value in entry.items() if key not in (*_BLOCKS, "name", "tags")])
+            text = str(
+                [value for key, value in entry.items() if key not in (*_BLOCKS, "name", "tags")]
+            )
             task = parent._replace(
+                source=(str(stack[-1]), text),
                 tags=parent.tags | tag_set(entry.get("tags")),
-                words=parent.words | words_of(text.replace("\\n", " ")) | self._templates(parent.role, entry, text),
+                words=parent.words
+                | words_of(text.replace("\\n", " "))
+                | self._templates(parent.role, entry, text),
             )
             if "block" in entry:
                 for part in _BLOCKS:
                     yield from self._entries(entry.get(part), task, stack)
             elif action := next((name for name in _INCLUDES if name in entry), None):
-                options = entry[action] if isinstance(entry[action], Mapping) else {"file": entry[action]}
+                options = (
+                    entry[action] if isinstance(entry[action], Mapping) else {"file": entry[action]}
+                )
                 if action.startswith("include"):
                     yield task
                     applied = tag_set(options.get("apply", {}).get("tags"))
@@ -88,9 +97,13 @@ class Reader:
                 register = str(entry.get("register", ""))
                 yield task._replace(facts=frozenset(sets(entry) - {register}), register=register)
 
-    def _included(self, options: Mapping[str, Any], parent: Task, stack: tuple[Path, ...]) -> Iterator[Task]:
+    def _included(
+        self, options: Mapping[str, Any], parent: Task, stack: tuple[Path, ...]
+    ) -> Iterator[Task]:
         if name := options.get("file"):
-            paths = _matching(stack[-1].parent, name) or _matching(self._directory / parent.role / "tasks", name)
+            paths = _matching(stack[-1].parent, name) or _matching(
+                self._directory / parent.role / "tasks", name
+            )
             for path in paths:
                 yield from self._file(path, parent, stack)
             return
@@ -118,7 +131,9 @@ class Reader:
 
     def _with_vars(self, task: Task) -> Task:
         paths = _matching(self._directory / task.role / "vars", "*.y*ml")
-        names = frozenset(name for path in paths if path.stem != "main" for name in self._load(path))
+        names = frozenset(
+            name for path in paths if path.stem != "main" for name in self._load(path)
+        )
         if not any(path.stem.startswith(("redhat", "uniontech")) for path in paths):
             task = task._replace(words=task.words - _RED_HAT_FACTS)
         return task._replace(facts=names)
@@ -126,4 +141,8 @@ class Reader:
 
 def _matching(directory: Path, name: str) -> list[Path]:
     paths = directory.glob(_EXPRESSION.sub("*", name).lstrip("/"))
-    return sorted(path.resolve() if path.is_file() else path for path in paths if not path.name.startswith("."))
+    return sorted(
+        path.resolve() if path.is_file() else path
+        for path in paths
+        if not path.name.startswith(".")
+    )

@@ -82,7 +82,9 @@ def unset_facts(live: Mapping[str, Settings]) -> frozenset[str]:
     files = [(path, values) for places in live.values() for path, values in places.items()]
     environments = [values for path, values in files if path.endswith("/kubelet.env")]
     sockets = [
-        values.get("containerRuntimeEndpoint", "") for path, values in files if path.endswith("/kubelet-config.yaml")
+        values.get("containerRuntimeEndpoint", "")
+        for path, values in files
+        if path.endswith("/kubelet-config.yaml")
     ]
     found: set[str] = set()
     if environments and not any("KUBELET_VOLUME_PLUGIN" in each for each in environments):
@@ -92,7 +94,9 @@ def unset_facts(live: Mapping[str, Settings]) -> frozenset[str]:
     return frozenset(found)
 
 
-def find(chosen: History, before: Digests, drifted: Sequence[str], unset: frozenset[str] = frozenset()) -> Changes:
+def find(
+    chosen: History, before: Digests, drifted: Sequence[str], unset: frozenset[str] = frozenset()
+) -> Changes:
     """What is set otherwise than before; drifted are hosts that are no longer what was deployed."""
     changed = chosen.changed(before)
     if not changed:

@@ -44,7 +44,10 @@ class Plan(NamedTuple):
 
 def _dump_step(step: Step) -> dict[str, Any]:
     optional = {each.name for each in fields(step) if each.metadata == OPTIONAL}
-    return {"what": step.what, **{name: value for name, value in vars(step).items() if value or name not in optional}}
+    return {
+        "what": step.what,
+        **{name: value for name, value in vars(step).items() if value or name not in optional},
+    }
 
 
 def _parse_step(data: Mapping[str, Any]) -> Step:

@@ -55,7 +55,9 @@ def flag(variables: Mapping[str, Any], name: str) -> bool:
     try:
         return bool(boolean(variables.get(name, False)))
     except TypeError as exc:
-        raise RefusedError("", f"{name} is {show(variables[name])}; expected true or false.") from exc
+        raise RefusedError(
+            "", f"{name} is {show(variables[name])}; expected true or false."
+        ) from exc
 
 
 def _names(variables: Mapping[str, Any], variable: str, form: str) -> tuple[str, ...]:

@@ -97,12 +97,12 @@ def propose(
     drifted = drift.changed(baseline, arguments["probes"])
     findings = health.evaluate(cluster, lost, drifted, wishes.levels, host_checks)
     given = options.read(load_extra_vars(loader), Settled(hostvars[next(iter(cluster.hosts))]))
-    settings = _settings(
-        task, loader, folder, cluster, [*drifted], wanted.settings, arguments
-    )
+    settings = _settings(task, loader, folder, cluster, [*drifted], wanted.settings, arguments)
     upgrades = is_upgrade(record, wanted)
     offered = None if upgrades else repair.step(drifted)
-    changed = settings.changed._replace(repair=drifted if given.repair else None, full_run=given.full_run)
+    changed = settings.changed._replace(
+        repair=drifted if given.repair else None, full_run=given.full_run
+    )
     found = (
         _blocking(arguments["differences"]),
         _drains(cluster, arguments["forecast"], hostvars, given.budgets, upgrades),

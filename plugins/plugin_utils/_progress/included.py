@@ -29,3 +29,9 @@ INCLUDED = {
     "Handle upgrades to control plane components first to maintain backwards compat.": 90,
     "Finally handle worker upgrades, based on given batch size": 79,
 }
+# With skip_downloads, only the container engine's tasks remain.
+WITHOUT_DOWNLOADS = {
+    "Prepare for etcd install": 79,
+    "Target only workers to get kubelet installed and checking in on any new nodes(engine)": 107,
+    "Prepare nodes for upgrade": 0,
+}

@@ -19,7 +19,7 @@ from .._text.lines import short
 from . import line, quiet, resume, summary, timings
 from .command import GENERATED, STEP
 from .count import Count, chosen, tasks_of
-from .included import INCLUDED
+from .included import INCLUDED, WITHOUT_DOWNLOADS
 from .masking import masked
 from .report import Report, has_rescue, once
 from .state import State
@@ -179,6 +179,15 @@ class Run:
             self._report.message(result, host)
         if result._task.action == _SUMMARY:
             self._summary = str(result._result.get("text", ""))
+        if (
+            result._task.action == "ansible.builtin.set_fact"
+            and result._task.args.get("skip_downloads") is True
+        ):
+            self.count.likely = {
+                index: min(likely, WITHOUT_DOWNLOADS.get(play.get_name().strip(), likely))
+                for index, play in enumerate(self._plays)
+                if (likely := self.count.likely.get(index))
+            }
 
     def skipped(self, result: Any) -> None:
         """A task does not apply to a host."""

@@ -59,9 +59,17 @@ class Bench:
     """A cluster's directory, and one more folder for each of the other settings."""
 
     def __init__(
-        self, cluster: LabCluster, folder: Path, kubespray: Path, release: str = ""
+        self,
+        cluster: LabCluster,
+        folder: Path,
+        kubespray: Path,
+        release: str = "",
+        whole: bool = False,
     ) -> None:
-        """kubespray is the installed one, release the one that the cluster's directory has in its place."""
+        """kubespray is the installed one, release the one that the cluster's directory has in its place.
+
+        Unless whole is set, cluster.yml stops after etcd.
+        """
         if release:
             kubespray = cluster.directory / CURRENT / "collections" / KUBESPRAY
         self.cluster, self.folder = cluster, folder
@@ -78,7 +86,8 @@ class Bench:
         # The same file, cut off: everything before is Kubespray's own.
         before, cut, _rest = plays.read_text(encoding="utf-8").partition(f"- name: {NEXT_PLAY}\n")
         assert cut, f"{plays} has no play {NEXT_PLAY!r} any more"
-        plays.write_text(before, encoding="utf-8")
+        if not whole:
+            plays.write_text(before, encoding="utf-8")
         # For all settings alike: those of init find the hosts' keys by themselves.
         login = yaml.safe_load((cluster.state / "vars.yml").read_text(encoding="utf-8"))
         file = cluster.directory / "group_vars" / "k8s_cluster" / "z-login.yml"
@@ -143,15 +152,19 @@ class Bench:
             wall = time.monotonic() - began
             log.seek(0)
             said = log.read().decode(errors="replace")
-        for socket in sockets.iterdir():
-            subprocess.run(
-                ["ssh", "-o", f"ControlPath={socket}", "-O", "exit", "any"],
-                check=False, capture_output=True,
-            )  # fmt: skip
+        self.disconnect()
         if status:
             sys.exit(f"({settings}) {' '.join(arguments)} failed:\n{said[-5000:]}")
         counts = json.loads(counted.read_text(encoding="utf-8"))
         return Cost(wall, usage.ru_utime + usage.ru_stime, counts)
+
+    def disconnect(self) -> None:
+        """Close the SSH connections that earlier runs left open."""
+        for socket in (self.folder / "cp").iterdir():
+            subprocess.run(
+                ["ssh", "-o", f"ControlPath={socket}", "-O", "exit", "any"],
+                check=False, capture_output=True,
+            )  # fmt: skip
 
     def _earlier(self) -> Path:
         """A path of collections with this one as it was at EARLIER."""

@@ -82,10 +82,10 @@ def test_playbooks_that_change_the_cluster_require_the_lock_and_release_it(name:
 
 
 def test_kubespray_runs_after_its_audit_and_with_what_that_has_decided() -> None:
-    first, *_between, last = imports("kubespray")
+    first, *_between, last, _reset = imports("kubespray")
     assert first == "k8n.cluster.audit"
     assert "lookup('k8n.cluster.kubespray_playbook', k8n_playbook | default('cluster'))" in last
-    assert entries("kubespray")[-1]["vars"] == {
+    assert entries("kubespray")[-2]["vars"] == {
         "ignore_assert_errors": "{{ __k8n_ignore_assert_errors }}",
         "__k8n_ignore_assert_errors": False,
     }

@@ -19,7 +19,13 @@ from .downloads import KUBEADM_IMAGES
 from .values import Values
 
 # With these, the role is off, does more than fill the host, or runs again after a reboot.
-_OVERRIDES = ("skip_downloads", "download_always_pull", "download_force_cache", "download_run_once", "system_upgrade")
+_OVERRIDES = (
+    "skip_downloads",
+    "download_always_pull",
+    "download_force_cache",
+    "download_run_once",
+    "system_upgrade",
+)
 _CHECKSUM = re.compile(r"sha(?:256|384|512):[0-9a-f]+")
 
 
@@ -33,13 +39,17 @@ def expected(values: Values) -> dict[str, Any]:
         if values.flag(name):
             raise UnverifiableError(f"{name} is set")
     listed, defaults = values.raw("downloads"), values.raw("download_defaults")
-    if not isinstance(listed, Mapping) or not all(isinstance(each, Mapping) for each in (defaults, *listed.values())):
+    if not isinstance(listed, Mapping) or not all(
+        isinstance(each, Mapping) for each in (defaults, *listed.values())
+    ):
         raise UnverifiableError("downloads is not a literal dictionary")
     groups, bin_dir = set(values.raw("group_names")), values.text("bin_dir")
     files, images = [], _kubeadm_images(values, groups)
     for name, own in listed.items():
         entry = {**defaults, **own}
-        if not _flag(values, name, entry, "enabled") or not groups & set(_value(values, name, entry, "groups")):
+        if not _flag(values, name, entry, "enabled") or not groups & set(
+            _value(values, name, entry, "groups")
+        ):
             continue
         if _flag(values, name, entry, "container"):
             digest = values.evaluate(entry.get("sha256"))
@@ -64,7 +74,10 @@ def _kubeadm_images(values: Values, groups: set[str]) -> list[str]:
     if values.flag("skip_kubeadm_images") or "k8s_cluster" not in groups:
         return []
     names = KUBEADM_IMAGES if "kube_control_plane" in groups else ("kube-proxy",)
-    return [f"{values.text('kubeadm_image_repo')}/{name}:v{values.text('kube_version')}" for name in names]
+    return [
+        f"{values.text('kubeadm_image_repo')}/{name}:v{values.text('kube_version')}"
+        for name in names
+    ]
 
 
 def _file(values: Values, name: str, entry: Mapping[str, Any]) -> dict[str, Any]:

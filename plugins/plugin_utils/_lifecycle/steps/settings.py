@@ -21,7 +21,15 @@ from ..changes import UPGRADE_SETUP, Changes, come_too
 from ..context import PlanContext, RunContext
 from ..messages import SETTINGS_KEPT, WHOLE_RUN
 from ..options import FULL_RUN
-from ..playbooks import AFTER_DEPLOY, KUBESPRAY, PREFLIGHT_WITH_FACTS, RECONFIGURE, Command, extra_vars, limit
+from ..playbooks import (
+    AFTER_DEPLOY,
+    KUBESPRAY,
+    PREFLIGHT_WITH_FACTS,
+    RECONFIGURE,
+    Command,
+    extra_vars,
+    limit,
+)
 from ..step import OPTIONAL, Step
 from ._upgrading import VARIABLES
 
@@ -97,7 +105,9 @@ class Settings(Step):
 
     def left_of(self, saved: Step) -> Step | None:
         """An interrupted run with tags looks like drift, but the saved tags are still enough."""
-        interrupted = saved == replace(self, tags=saved.tags, limited=bool(saved.limited_to), effects=saved.effects)
+        interrupted = saved == replace(
+            self, tags=saved.tags, limited=bool(saved.limited_to), effects=saved.effects
+        )
         return super().left_of(saved) or (saved if interrupted else None)
 
     def commands(self, context: RunContext) -> Iterator[Command]:
@@ -130,9 +140,13 @@ def _step(reached: Mapping[str, Reach], changes: Changes, cluster: Cluster) -> S
     tags = {tag for reach in reached.values() for tag in reach.tags or ()}
     others = tags - {*_EFFECTS, FACTS, DOWNLOAD, _CONTROL_PLANE}
     if any(reach.upgrades for reach in reached.values()):
-        if len(cluster.control_plane) == 1 or any(name.startswith(_NOT_ROLLING) for name in reached):
+        if len(cluster.control_plane) == 1 or any(
+            name.startswith(_NOT_ROLLING) for name in reached
+        ):
             return _at_once(step, cluster)
-        step = replace(step, rolling=True, variables={**variables, UPGRADE_SETUP: False}, effects=(_ROLLING,))
+        step = replace(
+            step, rolling=True, variables={**variables, UPGRADE_SETUP: False}, effects=(_ROLLING,)
+        )
         # kubeadm points kube-proxy at the first control plane host. The first run has done the downloads.
         tags = (tags - {_CONTROL_PLANE, DOWNLOAD}) | {FACTS, "kube-proxy"}
     if changes.full_run or any(reach.tags is None for reach in reached.values()):
@@ -162,4 +176,6 @@ def _at_once(step: Settings, cluster: Cluster) -> Step:
         f"{UPGRADE_SETUP} so that Kubespray reconfigures it."
     )
     first = _WITH_ETCD_PODS if cluster.etcd_state.in_pods else WHOLE_RUN
-    return replace(step, variables={**step.variables, UPGRADE_SETUP: True}, effects=(first, restarts))
+    return replace(
+        step, variables={**step.variables, UPGRADE_SETUP: True}, effects=(first, restarts)
+    )

@@ -240,7 +240,7 @@ def test_a_changed_setting_is_planned(directory: Path) -> None:
     planned = run(directory, "plan.yml")
     assert planned.returncode == 0, planned.stdout
     assert (
-        "1. Apply the settings kubelet_max_pods\n   Kubespray's cluster.yml --tags download,facts,node\n"
+        "1. Apply the settings kubelet_max_pods\n   Kubespray's cluster.yml --tags node\n"
         in planned.stdout
     )
     assert "kubelet_max_pods: default 110 -> 99 (set in group_vars/all.yml)" in planned.stdout

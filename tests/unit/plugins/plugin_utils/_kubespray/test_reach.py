@@ -108,11 +108,11 @@ def roles(tmp_path: Path) -> Roles:
     ],
 )  # fmt: skip
 def test_who_reads_it_runs(roles: Roles, variable: str, tags: set[str] | None) -> None:
-    assert roles.reach(variable) == Reach(None if tags is None else frozenset(tags), False)
+    assert roles.reach(variable)[:2] == (None if tags is None else frozenset(tags), False)
 
 
 def test_static_pods_are_written_again_only_in_an_upgrade(roles: Roles) -> None:
-    assert roles.reach("kube_feature_gates") == Reach(None, True)
+    assert roles.reach("kube_feature_gates") == Reach(frozenset({"control-plane", "node"}), True)
 
 
 def test_an_addon_is_known_by_the_condition_of_its_role(roles: Roles) -> None:
@@ -143,14 +143,14 @@ def real() -> Roles:
         ("drain_timeout", set()),
         # It makes folders on the hosts.
         ("local_volume_provisioner_enabled", None),
-        ("node_labels", None),
+        ("node_labels", {"node-label"}),
         ("ntp_enabled", None),
         ("calico_mtu", None),
         ("http_proxy", None),
     ],
 )  # fmt: skip
 def test_in_the_real_one(variable: str, tags: set[str] | None) -> None:
-    assert real().reach(variable) == Reach(None if tags is None else frozenset(tags), False)
+    assert real().reach(variable)[:2] == (None if tags is None else frozenset(tags), False)
 
 
 @needs_kubespray
@@ -158,7 +158,7 @@ def test_in_the_real_one(variable: str, tags: set[str] | None) -> None:
     "variable", ["kube_feature_gates", "kube_kubeadm_apiserver_extra_args", "kube_apiserver_port"]
 )
 def test_the_real_control_plane_needs_an_upgrade(variable: str) -> None:
-    assert real().reach(variable) == Reach(None, True)
+    assert real().reach(variable).upgrades
 
 
 @needs_kubespray
@@ -170,7 +170,7 @@ def test_what_runs_alone_asks_for_no_fact_that_others_set() -> None:
     for name, files in catalog.read(ROOT).setters.items():
         others = {file for file in files if not file.startswith(in_any_case)}
         for text in real()._texts:
-            alone = reach._is_below(text.role, reach._ALONE)
+            alone = reach._is_below(text.role, {*reach._ALONE} - {reach._CONTROL_PLANE})
             own = any(file.startswith(f"roles/{text.role}/") for file in files)
             # Registered results have names such as "usr", which are words of anything.
             if alone and others and not own and "_" in name and name in text.words:

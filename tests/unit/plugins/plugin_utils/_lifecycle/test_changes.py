@@ -24,6 +24,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import (
     text,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.commands import commands
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.steps.settings import _step
 from recorded_cluster import HOSTS, NEW, cluster, planned
 
 FILES = {
@@ -39,7 +40,7 @@ FILES = {
     "playbooks/reset.yml": "- {hosts: all, roles: [{role: reset}]}",
     "roles/container-engine/templates/x.j2": "{{ mirrors }}",
     "roles/kubernetes/node/templates/x.j2": "{{ max_pods }} {{ feature_gates }}",
-    "roles/kubernetes/control-plane/templates/x.j2": "{{ feature_gates }}",
+    "roles/kubernetes/control-plane/templates/x.j2": "{{ feature_gates }} {{ kube_encrypt_secret_data }}",
     "roles/network_plugin/templates/x.j2": "{{ mtu }}",
     "roles/reset/tasks/main.yml": "- command: '{{ flush }}'",
     "roles/kubernetes-apps/meta/main.yml": """
@@ -114,14 +115,13 @@ def test_the_smallest_part_runs_on_all_hosts(root: Path, tmp_path: Path) -> None
     assert list(text.lines(made, {}))[:6] == [
         "PLAN: 1 step. Nothing was changed.",
         "\n1. Apply the settings mirrors, max_pods, registry_on",
-        "   Kubespray's cluster.yml --tags container-engine,download,facts,node,registry",
+        "   Kubespray's cluster.yml --tags container-engine,node,registry",
         f"   {ENGINE}",
         f"   {KUBELET}",
         "   Add-on pods are replaced if their manifests change.",
     ]
     assert commands(step, ["a.yml"], tmp_path) == [
-        ["k8n.cluster.preflight"],
-        ["k8n.cluster.kubespray", "--tags", step.tags],
+        ["k8n.cluster.reconfigure", "--tags", step.tags],
         ["k8n.cluster.verify", "-e", '{"k8n_verify_after_deploy": true}'],
     ]
     assert model.read(made.text()) == made
@@ -193,12 +193,12 @@ def test_settings_come_with_a_whole_run_that_is_planned_anyway(root: Path) -> No
         f"Add the control plane host {NEW}", "Apply the settings feature_gates"
     ]  # fmt: skip
     assert saved.steps[0].effects[-1] == "The same run applies the changed settings: mtu, max_pods."
-    # cluster.yml does not take one after another.
-    at_once = "The control plane restarts on all its hosts at once, and the API is down for a few seconds."
-    assert at_once in saved.steps[1].effects[1]
+    assert saved.steps[1].rolling
     # Interrupted after that.
     written = changes.to_record(now, before.digests, True)
-    left = planned(cluster(), changed=changes.find(now, written, ()))
+    left = planned(inventory, changed=changes.find(now, written, ()))
+    # The recorded cluster does not gain the host.
+    left = left._replace(steps=left.steps[1:])
     assert len(left.steps) == 1
     assert left.left_of(model.read(saved.text())) == left
 
@@ -207,7 +207,81 @@ def test_a_step_without_a_whole_run_brings_no_setting(root: Path) -> None:
     changed = found(set_to(root, max_pods=2), set_to(root))
     added, applied = planned(cluster([*HOSTS, NEW]), changed=changed).steps
     assert (added.playbook, len(added.effects)) == ("scale", 1)
-    assert (applied.settings, applied.tags) == (("max_pods",), "download,facts,node")
+    assert (applied.settings, applied.tags) == (("max_pods",), "node")
+
+
+def test_only_hosts_with_another_value_run(root, tmp_path):
+    changed = found(set_to(root, max_pods=2), set_to(root))
+    made = planned(cluster(), changed=changed._replace(hosts={"max_pods": [HEAD]}))
+    assert f"   Kubespray's cluster.yml --limit {HEAD} --tags node" in text.lines(made, {})
+    assert commands(model.read(made.text()).steps[0], [], tmp_path)[:2] == [
+        ["k8n.cluster.preflight_with_facts"],
+        ["k8n.cluster.kubespray", "--tags", "node", "--limit", HEAD],
+    ]
+    assert (
+        not planned(cluster(), changed=changed._replace(hosts={"max_pods": HOSTS})).steps[0].limited
+    )
+
+
+def test_a_forced_full_run_does_not_resume_a_narrow_plan(root):
+    changed = found(set_to(root, max_pods=2), set_to(root))
+    full = planned(cluster(), changed=changed._replace(full_run=True))
+    assert full.steps[0].is_whole_run
+    assert full.left_of(planned(cluster(), changed=changed)) is None
+
+
+def with_two_api_servers(root, **settings):
+    inventory = cluster([*HOSTS, NEW])
+    head = replace(inventory.hosts[NEW], groups=frozenset({"kube_control_plane", "k8s_cluster"}))
+    inventory = replace(inventory, hosts={**inventory.hosts, NEW: head})
+    changed = found(set_to(root, **settings), set_to(root))
+    return _step(changed.reached, changed, inventory)
+
+
+@pytest.mark.parametrize(
+    ("more", "first", "second"),
+    [
+        (
+            {},
+            ["--tags", "client,control-plane,download,facts"],
+            ["--tags", "facts,kube-proxy,node"],
+        ),
+        ({"mtu": 1}, ["--skip-tags", "post-upgrade,pre-upgrade,system-upgrade"], []),
+    ],
+)
+def test_api_servers_restart_in_turn(root, tmp_path, more, first, second):
+    snapshot, roll, rest, verify = commands(
+        with_two_api_servers(root, feature_gates=1, **more), [], tmp_path
+    )
+    assert snapshot == ["k8n.cluster.snapshot"]
+    assert roll[:3] == ["k8n.cluster.reconfigure", *first]
+    assert '"k8n_playbook": "upgrade_cluster"' in roll[-1]
+    assert rest == ["k8n.cluster.kubespray", *second, "-e", '{"upgrade_cluster_setup": false}']
+    # Otherwise the setting is not recorded.
+    assert verify[-1] == '{"upgrade_cluster_setup": true}'
+
+
+def test_encryption_reaches_all_api_servers_together(root):
+    step = with_two_api_servers(root, kube_encrypt_secret_data=True)
+    assert (step.rolling, step.variables) == (False, {"upgrade_cluster_setup": True})
+    assert "on all its hosts at once" in step.effects[1]
+
+
+@pytest.mark.parametrize(
+    ("environment", "socket", "unset"),
+    [
+        ({}, "containerd.sock", {"bin_dir", "crio_status_command"}),
+        ({"KUBELET_VOLUME_PLUGIN": "x"}, "containerd.sock", {"crio_status_command"}),
+        ({}, "crio.sock", {"bin_dir"}),
+    ],
+)
+def test_the_kubelet_files_rule_facts_out(environment, socket, unset):
+    files = {
+        "/k/kubelet.env": environment,
+        "/k/kubelet-config.yaml": {"containerRuntimeEndpoint": socket},
+    }
+    assert changes.unset_facts({"a": files}) & {"bin_dir", "crio_status_command"} == unset
+    assert not changes.unset_facts({})
 
 
 def after(now: Chosen, before: Chosen | None, installed: bool = True) -> dict[str, str]:

@@ -28,6 +28,20 @@ def reworded(title):
     return title.replace("Tell all hosts that etcd is", "Set the etcd endpoints on all hosts to")
 
 
+def merged(runs):
+    """Preflight now shares a run with the command that followed it."""
+    if ["k8n.cluster.preflight"] not in runs:
+        return runs
+    at = runs.index(["k8n.cluster.preflight"])
+    options = runs[at + 1][1:]
+    both = (
+        ["k8n.cluster.reconfigure", *options]
+        if "--tags" in options
+        else ["k8n.cluster.preflight_with_facts"]
+    )
+    return [*runs[:at], both, *runs[at + 2 :]]
+
+
 @dataclass(frozen=True)
 class Reboot(Step):
     what = "reboot"
@@ -82,7 +96,10 @@ def test_a_released_plan_loads_and_runs_the_same_commands(case):
     assert json.loads(saved.text()) == json.loads(case["file"])
     assert [
         [step.title, step.kind, commands(step, ["hosts.ini"], Path("prod"))] for step in saved.steps
-    ] == [[reworded(title), *rest] for title, *rest in case["steps"]]
+    ] == [
+        [reworded(title), kind, merged(runs) if kind.startswith(("Add", "Apply")) else runs]
+        for title, kind, runs in case["steps"]
+    ]
 
 
 @pytest.mark.parametrize(

@@ -1,0 +1,120 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Time three operations, checks included, against Kubespray with its own ansible.cfg.
+
+As root; see tests/bench/README.md.
+"""
+
+from __future__ import annotations
+
+import sys
+import tempfile
+from contextlib import ExitStack
+from pathlib import Path
+
+from runs import PLAYBOOK, Bench, set_up
+
+# runs has put tests/e2e on the path.
+# isort: split
+import _closed
+import _measured
+import _place
+from _cluster import ADOPT, APPLY, DEPLOY, PLAN, LabCluster, well
+from _kubernetes import assert_ready
+
+ADDRESSES = ["10.123.1.11", "10.123.1.12", "10.123.1.13"]
+
+
+def timed(bench: Bench, *command: str) -> float:
+    """The seconds of a command of this collection, with new connections. Prints those of its plays."""
+    bench.disconnect()
+    ran = bench.cluster.run(*command)
+    well(ran)
+    bench.disconnect()
+    for play, seconds in _measured.plays(ran).items():
+        print(f"{seconds:5} s  {play}", flush=True)
+    return ran.seconds
+
+
+def applied(bench: Bench) -> float:
+    """apply plans again, so its time includes one plan."""
+    assert "PLAN: 1 step." in well(bench.cluster.run(*PLAN))
+    return timed(bench, *APPLY)
+
+
+def worker(bench: Bench) -> tuple[float, float]:
+    cluster = bench.cluster
+    cluster.listed(ADDRESSES[:2])
+    ours = applied(bench)
+    cluster.listed(ADDRESSES)
+    limit = ["--limit", [*cluster.hosts][-1]]
+    # Not timed: Kubespray expects a prepared host.
+    bench.run("d", ["k8n.cluster.prepare", *limit])
+    runs = (["kubernetes_sigs.kubespray.facts"], ["kubernetes_sigs.kubespray.scale", *limit])
+    baseline = sum(bench.run("b", ["-b", *run]).wall for run in runs)
+    assert_ready(cluster)
+    # cluster.yml pulls more images than scale.yml, which would slow the next baseline.
+    bench.run("d", ["-b", PLAYBOOK, "--tags", "download"])
+    well(cluster.run(*ADOPT))
+    nothing = cluster.run(*APPLY)
+    assert "PLAN: nothing to do." in well(nothing)
+    print(f"apply with nothing to do, three hosts: {nothing.seconds:.1f} s")
+    return ours, baseline
+
+
+def deploy_again(bench: Bench) -> tuple[float, float]:
+    return timed(bench, *DEPLOY), bench.run("b", ["-b", PLAYBOOK]).wall
+
+
+def kubelet_setting(bench: Bench) -> tuple[float, float]:
+    settings = bench.cluster.directory / "group_vars" / "k8s_cluster" / "zz-bench.yml"
+    settings.write_text("kubelet_max_pods: 99\n", encoding="utf-8")
+    ours = applied(bench)
+    assert_max_pods(bench.cluster, 99)
+    settings.write_text("kubelet_max_pods: 98\n", encoding="utf-8")
+    baseline = bench.run("b", ["-b", PLAYBOOK, "--tags", "download,facts,node"]).wall
+    assert_max_pods(bench.cluster, 98)
+    return ours, baseline
+
+
+def assert_max_pods(cluster: LabCluster, count: int) -> None:
+    for host in cluster.hosts:
+        cluster.said(host, f"sudo grep -x 'maxPods: {count}' /etc/kubernetes/kubelet-config.yaml")
+
+
+# With their target ratios. Each starts from the cluster that the previous one leaves.
+OPERATIONS = (
+    ("one more worker", worker, 0.65),
+    ("deploy again, nothing changed", deploy_again, 0.5),
+    ("one kubelet setting", kubelet_setting, 0.35),
+)
+
+
+def main() -> int:
+    """Print the table. Returns 1 if a target is missed."""
+    kubespray = set_up()
+    rows = ["| operation | seconds | baseline | ratio | target |", "|---|---|---|---|---|"]
+    missed = []
+    with ExitStack() as stack:
+        folder = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="k8n-")))
+        hosts = LabCluster(folder, "bench-changes", ADDRESSES)
+        cluster = _closed.cluster(stack, _place.make(print), kubespray, hosts, {})
+        bench = Bench(cluster, folder, kubespray, whole=True)
+        cluster.listed(ADDRESSES[:1])
+        well(cluster.run(*DEPLOY))
+        for name, measure, target in OPERATIONS:
+            ours, baseline = measure(bench)
+            rows.append(
+                f"| {name} | {ours:.0f} | {baseline:.0f} | {ours / baseline:.2f} | {target} |"
+            )
+            print(rows[-1], flush=True)
+            if ours / baseline > target:
+                missed.append(name)
+    print("", *rows, *(f"Target missed: {name}" for name in missed), sep="\n")
+    return int(bool(missed))
+
+
+if __name__ == "__main__":
+    sys.exit(main())

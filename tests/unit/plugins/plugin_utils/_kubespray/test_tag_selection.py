@@ -1,0 +1,104 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The tags that a setting needs: in a small tree, and in the real Kubespray."""
+
+from __future__ import annotations
+
+from functools import cache
+
+import pytest
+import yaml
+from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.reach import Roles
+from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.selection import (
+    CRIO_FACTS,
+    IMMUTABLE_OS_FACTS,
+    Selection,
+)
+from ansible_collections.k8n.cluster.tests.unit.real_kubespray import ROOT, needs_kubespray
+
+NODE = "roles/kubernetes/node"
+MAIN, TEMPLATE = f"{NODE}/tasks/main.yml", f"{NODE}/templates/kubelet.v1.j2"
+TASKS = "- command: modprobe\n- {import_tasks: kubelet.yml, tags: kubelet}\n"
+FILES = {
+    "playbooks/cluster.yml": "- {hosts: all, roles: [{role: first, tags: first}, {role: kubernetes/node, tags: node}]}",
+    "roles/first/tasks/main.yml": "[{set_fact: {a_fact: 1}, tags: facts}, {command: id, register: a_result}]",
+    MAIN: TASKS,
+    f"{NODE}/tasks/kubelet.yml": "- {template: {src: 'kubelet.{{ api }}.j2'}, register: was_written}",
+    f"{NODE}/defaults/main.yml": "derived: '{{ a_fact }}'",
+    TEMPLATE: "{{ max_pods }}",
+}
+
+
+def reach(root, changed):
+    for name, text in {**FILES, **changed}.items():
+        (root / name).parent.mkdir(parents=True, exist_ok=True)
+        (root / name).write_text(text)
+    return Selection(Roles(root)).reach("max_pods")
+
+
+@pytest.mark.parametrize(
+    ("changed", "tags"),
+    [
+        ({}, {"kubelet"}),
+        ({TEMPLATE: "{{ max_pods }} {{ derived }}"}, {"facts", "kubelet"}),
+        ({TEMPLATE: "{{ max_pods }} {{ a_result }}"}, None),
+        ({TEMPLATE: "{{ max_pods }} {{ downloads.kubelet.dest }}"}, {"download", "kubelet"}),
+        ({MAIN: TASKS.replace("import_", "include_")}, {"node"}),
+        ({MAIN: TASKS + "- {command: reload, when: was_written.changed}"}, {"node"}),
+        ({f"{NODE}/handlers/main.yml": "- command: '{{ max_pods }}'"}, {"node"}),
+        ({"roles/first/tasks/main.yml": "- {command: reboot, tags: kubelet}"}, {"node"}),
+    ],
+)
+def test_doubt_widens_the_run(tmp_path, changed, tags):
+    assert reach(tmp_path, changed).tags == tags
+
+
+def test_a_value_that_other_hosts_read_gets_no_limit(tmp_path):
+    assert reach(tmp_path, {}).per_host
+    assert not reach(tmp_path, {TEMPLATE: "{{ hostvars[other]['max_pods'] }}"}).per_host
+
+
+@cache
+def real():
+    return Selection(Roles(ROOT), CRIO_FACTS | IMMUTABLE_OS_FACTS)
+
+
+@needs_kubespray
+@pytest.mark.parametrize(
+    ("variable", "tags", "per_host"),
+    [
+        ("kubelet_logfiles_max_nr", "download,kubelet", True),
+        ("system_memory_reserved", "download,kubelet", True),
+        ("containerd_registries_mirrors", "container-engine,facts", True),
+        ("loadbalancer_apiserver_keepalive_timeout", "haproxy,nginx", True),
+        ("node_taints", "node-taint", True),
+        ("dns_memory_limit", "coredns,etcd_metrics", False),
+        ("helm_enabled", "download,facts,helm,kubelet-csr-approver", False),
+        ("registry_enabled", "download,registry", False),
+        ("kube_feature_gates", "control-plane,download,facts,kubelet", False),
+    ],
+)
+def test_the_real_tags(variable, tags, per_host):
+    found = real().reach(variable)
+    assert (",".join(sorted(found.tags)), found.per_host) == (tags, per_host)
+
+
+@needs_kubespray
+def test_unknown_hosts_get_the_full_run():
+    assert Selection(Roles(ROOT)).reach("kubelet_max_pods").tags is None
+
+
+@needs_kubespray
+def test_the_upgrade_playbook_still_rolls_and_tags_its_drains():
+    plays = yaml.safe_load((ROOT / "playbooks/upgrade_cluster.yml").read_text())
+    roles = [(play, role) for play in plays for role in play.get("roles", ())]
+    ((play, role),) = [each for each in roles if each[1]["role"] == "kubernetes/control-plane"]
+    assert (play["serial"], role["tags"], role["upgrade_cluster_setup"]) == (
+        1,
+        "control-plane",
+        True,
+    )
+    drains = {role["tags"] for _play, role in roles if role["role"].startswith("upgrade/")}
+    assert drains == {"pre-upgrade", "post-upgrade", "system-upgrade"}
