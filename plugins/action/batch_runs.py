@@ -6,16 +6,10 @@
 
 from __future__ import annotations
 
-import importlib.util
-import os
-import sys
 from pathlib import Path
 from typing import Any, ClassVar
 
 from ansible import constants as C
-from ansible import context
-from ansible.utils.vars import load_extra_vars
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, on_control_node
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.refused import RefusedError
 from ansible_collections.k8n.cluster.plugins.plugin_utils._cluster_dir import record
 from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import (
@@ -24,23 +18,16 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action imp
     say,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import collection
-from ansible_collections.k8n.cluster.plugins.plugin_utils._report import batches, payload, runners
+from ansible_collections.k8n.cluster.plugins.plugin_utils._report import (
+    batches,
+    inherited,
+    payload,
+    runners,
+)
 from ansible_collections.k8n.cluster.plugins.plugin_utils._text.lines import counted
 from ansible_collections.k8n.cluster.plugins.plugin_utils._text.words import MistakesError
 
 _OWN = "k8n.cluster"
-# The options of the command line that say how hosts are reached, and the settings that say the same there.
-_OPTIONS = {
-    "become": "ANSIBLE_BECOME",
-    "become_method": "ANSIBLE_BECOME_METHOD",
-    "become_user": "ANSIBLE_BECOME_USER",
-    "connection": "ANSIBLE_TRANSPORT",
-    "forks": "ANSIBLE_FORKS",
-    "remote_user": "ANSIBLE_REMOTE_USER",
-    "ssh_common_args": "ANSIBLE_SSH_COMMON_ARGS",
-    "ssh_extra_args": "ANSIBLE_SSH_EXTRA_ARGS",
-    "timeout": "ANSIBLE_TIMEOUT",
-}
 
 
 class ActionModule(ControllerAction):
@@ -92,54 +79,14 @@ class ActionModule(ControllerAction):
         return {"changed": True, "without_report": len(said)}
 
     def _given(self, with_cache: bool) -> payload.Given:
-        options = context.CLIARGS
-        key = options.get("private_key_file")
-        settings = {
-            # ansible-runner would switch it off.
-            "ANSIBLE_HOST_KEY_CHECKING": C.config.get_config_value("HOST_KEY_CHECKING"),
-            **{name: options.get(option) or None for option, name in _OPTIONS.items()},
-        }
-        if with_cache:
-            # What ansible.cfg says of it goes with that file.
-            settings |= {
-                name: value
-                for name, value in os.environ.items()
-                if name.startswith("ANSIBLE_CACHE_")
-            }
-        secrets = {
-            "ANSIBLE_CONNECTION_PASSWORD_FILE": self._play_context.password,
-            "ANSIBLE_BECOME_PASSWORD_FILE": self._play_context.become_pass,
-        }
-        return payload.Given(
-            load_extra_vars(self._loader),
-            {name: str(value) for name, value in settings.items() if value is not None},
-            {name: str(value) for name, value in secrets.items() if value},
-            [(name, secret.bytes) for name, secret in self._loader._vault.secrets or ()],
-            Path(key).expanduser().read_bytes() if key else None,
-        )
+        # What ansible.cfg says of the cache goes with that file.
+        prefixes = ("ANSIBLE_CACHE_",) if with_cache else ()
+        play = self._play_context
+        return inherited.given(self._loader, play.password, play.become_pass, prefixes)
 
 
 def _mistakes(machines: list[str], here: Path) -> list[str]:
-    found = []
-    if not machines:
-        found.append(
-            "k8n_batch_runners is empty. List the runner machines, such as -e "
-            "k8n_batch_runners=admin@10.9.0.1,admin@10.9.0.2."
-        )
-    for machine in machines:
-        try:
-            runners.command(machine)
-        except ValueError as exc:
-            found.append(
-                f"k8n_batch_runners contains {machine!r}, which is not a valid command: {exc}."
-            )
-    if importlib.util.find_spec("ansible_runner") is None:
-        found.append(
-            Fix(
-                "ansible-runner is not installed on the control node.",
-                [on_control_node([sys.executable, "-m", "pip", "install", "ansible-runner"])],
-            )
-        )
+    found = runners.mistakes(machines)
     if not ((here / record.FILE).is_file() and (here / payload.CONFIG).is_file()):
         found.append(
             f"{here} is not a cluster directory, and the runner machines need one. Change to your cluster "

@@ -12,6 +12,7 @@ from typing import Any, ClassVar
 from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import ControllerAction
 from ansible_collections.k8n.cluster.plugins.plugin_utils._execution import runs
 from ansible_collections.k8n.cluster.plugins.plugin_utils._execution.parent import Parent
+from ansible_collections.k8n.cluster.plugins.plugin_utils._runners import remote
 
 
 class ActionModule(ControllerAction):
@@ -23,4 +24,6 @@ class ActionModule(ControllerAction):
         if not arguments["path"]:
             return {"steps": [], "rc": 0}
         path = Path(arguments["path"]).absolute()
-        return runs.steps(Parent(self._loader, self._task), path, self._task.check_mode)
+        parent = Parent(self._loader, self._task)
+        runners = remote.of_task(parent, self._task, self._loader, task_vars, path.parent.parent)
+        return runs.steps(parent, path, self._task.check_mode, runners)

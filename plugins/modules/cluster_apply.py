@@ -15,6 +15,7 @@ description:
   - It neither validates the plan nor locks the cluster. The playbook C(k8n.cluster.apply) does both first.
   - A child run inherits the options and passwords of this run and the C(vars) of the play, and its output is live.
     It stops if this run is interrupted or killed.
+  - If C(k8n_batch_runners) is an extra variable or a variable of the play, those machines add and upgrade the workers.
 extends_documentation_fragment:
   - k8n.cluster.attributes
   - k8n.cluster.building_block

@@ -39,6 +39,7 @@ ROOMS = {
     "the way to another Kubespray; `steps` one file per step kind",
     "_execution": "child runs of Ansible: what they inherit, their terminal and signals; `lock` the cluster lock",
     "_report": "preflight's report: model, terminal, HTML, JUnit, files",
+    "_runners": "worker batches of `apply` on other machines: waves, fencing, what a runner receives",
 }
 # The loose files, which rooms do not import: what actions derive from.
 BASE = "bases of the actions"

@@ -12,6 +12,7 @@ from __future__ import annotations
 import os
 import select
 import signal
+from collections.abc import Callable
 from functools import partial
 
 from ansible.utils.display import Display
@@ -25,6 +26,11 @@ class StoppedError(Exception):
 
 def run(command: supervisor.Command) -> int:
     """Its exit status. Raises StoppedError, after the command has stopped."""
+    return supervised(partial(supervisor.supervise, command))
+
+
+def supervised(work: Callable[[int, int, int], int]) -> int:
+    """The same for a function that takes main, lifeline and output, as supervisor.supervise does."""
     main = processes.main_pid()
     if not processes.is_alive(main):
         raise StoppedError
@@ -44,7 +50,7 @@ def run(command: supervisor.Command) -> int:
         with processes.Group(supervisor.GROUP) as children:
             children.join()
             pid = processes.detach(
-                partial(supervisor.supervise, command, main, watched, output),
+                partial(work, main, watched, output),
                 (*streams.STANDARD, watched, output, children.descriptor),
             )
         code = _wait(pid, lines, main, received)

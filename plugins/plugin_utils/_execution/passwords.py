@@ -29,20 +29,24 @@ OPTIONS = (
 )
 
 
-def handed_over(loader: Any, directory: Path) -> Command:
-    """What to add to the child's command. Works only in a task."""
+def typed() -> dict[str, Any]:
+    """The passwords from prompts and password files. Works only in a task."""
     # In the action's own copy, the variables of its host have replaced the passwords that were typed.
     worker: Any = multiprocessing.current_process()
-    typed = {
+    return {
         "connection": worker._play_context.password,
         "become": worker._play_context.become_pass,
     }
+
+
+def handed_over(loader: Any, directory: Path) -> Command:
+    """What to add to the child's command. Works only in a task."""
     # ansible.cfg can ask for a prompt, too.
     environment = {
         f"ANSIBLE_{name.upper()}": "false" for name in _PROMPTS if context.CLIARGS.get(name)
     }
     argv, pipes, identities = [], {}, []
-    for kind, password in typed.items():
+    for kind, password in typed().items():
         if password:
             path = directory / kind
             pipes[path] = password if isinstance(password, bytes) else password.encode()

@@ -22,6 +22,7 @@ from .._ansible.refused import RefusedError
 from .._cluster_dir import up
 from .._files.state.store import DIRECTORY, StateError
 from .._lifecycle import model, run
+from .._lifecycle.distributed import Runners
 from .._progress.command import STEP, TYPED
 from . import fix_options, streams
 from .child import StoppedError
@@ -31,7 +32,9 @@ from .parent import Parent
 INTERRUPTED = "Interrupted. To resume, run the same command again."
 
 
-def steps(parent: Parent, path: Path, check_mode: bool = False) -> dict[str, Any]:
+def steps(
+    parent: Parent, path: Path, check_mode: bool = False, runners: Runners | None = None
+) -> dict[str, Any]:
     """Run the plan that is saved at path."""
     directory = path.parent.parent
     try:
@@ -53,7 +56,7 @@ def steps(parent: Parent, path: Path, check_mode: bool = False) -> dict[str, Any
         streams.say(fix_options.added(text))
 
     try:
-        code = run.run(plan, list(context.CLIARGS["inventory"]), directory, call, say)
+        code = run.run(plan, list(context.CLIARGS["inventory"]), directory, call, say, runners)
     except StoppedError as exc:
         raise RefusedError("", INTERRUPTED, **result) from exc
     if code:
@@ -76,12 +79,12 @@ def caller(
         STEP: "1",
         fix_options.INHERITED: fix_options.of_run(),
         **holder.shared(),
-        **(_fact_cache(directory) if cache_facts else {}),
+        **(fact_cache(directory) if cache_facts else {}),
     }
     return lambda arguments: parent.run([*command, *arguments], arguments[0], environment)
 
 
-def _fact_cache(directory: Path) -> dict[str, str]:
+def fact_cache(directory: Path) -> dict[str, str]:
     """Kubespray needs the facts of hosts outside a limit. They include root's environment, so keep them private."""
     if C.CACHE_PLUGIN not in ("memory", "ansible.builtin.memory"):
         return {}

@@ -73,12 +73,12 @@ def _words(value: object) -> set[str]:
         value = list(value.values())
     if isinstance(value, (list, tuple)):
         return set().union(*map(_words, value))
-    if isinstance(value, str) and _TEMPLATE.search(value) and _is_trusted(value):
+    if isinstance(value, str) and _TEMPLATE.search(value) and is_trusted(value):
         return set(re.findall(r"\w+", value))
     return set()
 
 
-def _is_trusted(text: str) -> bool:
+def is_trusted(text: str) -> bool:
     if hasattr(template, "is_trusted_as_template"):
         return bool(template.is_trusted_as_template(text))
     return not hasattr(text, "__UNSAFE__")
@@ -96,6 +96,6 @@ def _node(value: object) -> yaml.Node:
     if isinstance(value, (list, tuple, set)):
         return yaml.SequenceNode("tag:yaml.org,2002:seq", list(map(_node, value)))
     scalar: Any = yaml.compose(yaml.dump(value, Dumper=AnsibleDumper), yaml.SafeLoader)
-    if isinstance(value, str) and _TEMPLATE.search(scalar.value) and not _is_trusted(value):
+    if isinstance(value, str) and _TEMPLATE.search(scalar.value) and not is_trusted(value):
         return yaml.ScalarNode("!unsafe", scalar.value)
     return yaml.ScalarNode(scalar.tag, scalar.value, style=scalar.style)

@@ -9,7 +9,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from pathlib import Path
 
 from .._kubespray.collection import COLLECTION
@@ -31,7 +31,11 @@ def commands(
 
     checked is whether an earlier step has looked at the hosts for the same change of etcd.
     """
-    runs = step.commands(RunContext(inventories, folder, checked))
+    return with_checks(step, step.commands(RunContext(inventories, folder, checked)), folder)
+
+
+def with_checks(step: Step, runs: Iterable[list[str]], folder: Path) -> list[list[str]]:
+    """The runs, with the final check as the step needs it."""
     fetch = step.outdates_kubeconfig and (folder / "artifacts" / "admin.conf").exists()
     again = extra_vars(k8n_fetch_kubeconfig=True) if fetch else []
     return [

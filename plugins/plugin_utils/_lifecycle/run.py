@@ -21,7 +21,8 @@ from .._checks.deployed.model import PLAN
 from .._files import private_file
 from .._files.state.store import DIRECTORY, StateError, StateFile, deleting
 from .._text.fixes import extended
-from .commands import commands
+from .commands import commands, with_checks
+from .distributed import OnRunners, Runners, divide
 from .model import STATE, Plan
 from .playbooks import CHECKS
 from .step import Step
@@ -70,6 +71,7 @@ def run(
     folder: Path,
     call: Callable[[Sequence[str]], int],
     say: Callable[[str], None],
+    runners: Runners | None = None,
 ) -> int:
     """Do it; call runs ansible-playbook with these arguments. Stops at the first run that fails, with its status."""
     for number, step in enumerate(plan.steps, 1):
@@ -78,8 +80,12 @@ def run(
         for path, content in step.files().items():
             private_file.write(folder / path, content)
         checked = any(before.members for before in plan.steps[: number - 1])
-        for arguments in commands(step, inventories, folder, checked):
-            if code := call(arguments):
+        local = commands(step, inventories, folder, checked)
+        divided = with_checks(step, divide(step, local, runners.groups), folder) if runners else []
+        work = next((each for each in divided if isinstance(each, OnRunners)), None)
+        send = runners.prepare(work) if runners and work else None
+        for arguments in divided if send else local:
+            if code := send() if send and arguments is work else call(arguments):
                 for cleanup in step.cleanup(arguments):
                     call(cleanup)
                 say(

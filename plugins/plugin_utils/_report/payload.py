@@ -92,6 +92,11 @@ def write(
     # init writes the path of known_hosts as a whole, and there it is another one.
     config = (here / CONFIG).read_text(encoding="utf-8")
     private_file.write(project / CONFIG, config.replace(f"{here}/", ""))
+    complete(root, collections, given)
+
+
+def complete(root: Path, collections: Iterable[Path], given: Given) -> None:
+    """Add what every payload has beside its project. Raises OSError."""
     for path in collections:
         copy = root / "collections" / "ansible_collections" / path.parent.name / path.name
         shutil.copytree(path, copy, ignore=_NO_CODE)

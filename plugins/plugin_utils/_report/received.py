@@ -38,11 +38,17 @@ class Received(NamedTuple):
     why: str
 
 
-def receive(stream: IO[bytes], names: Iterable[str], at: Callable[[str], None]) -> Received:
+def receive(
+    stream: IO[bytes],
+    names: Iterable[str],
+    at: Callable[[str], None],
+    heard: Callable[[], None] = lambda: None,
+) -> Received:
     """Read until the end, and take files of these names only; at is told each task that begins. Raises OSError."""
     files: dict[str, bytes] = {}
     why = "the connection was closed"
     while line := stream.readline(_MOST_BYTES):
+        heard()
         try:
             said = json.loads(line)
             if "eof" in said:

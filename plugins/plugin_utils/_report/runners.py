@@ -9,16 +9,25 @@
 
 from __future__ import annotations
 
+import contextlib
+import importlib.util
+import os
 import shlex
+import signal
 import subprocess
+import sys
 import tempfile
+import threading
 import time
 from collections import deque
 from collections.abc import Callable, Sequence
 from concurrent.futures import FIRST_COMPLETED, Future, ThreadPoolExecutor, wait
 from datetime import datetime, timezone
+from functools import partial
 from pathlib import Path
 from typing import BinaryIO, NamedTuple, cast
+
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, on_control_node
 
 from .._ansible.settings import FILE_CACHES
 from .._files import private_file
@@ -42,7 +51,7 @@ _SSH = [
 ]
 _RUNNER = ("ansible-runner", "worker")
 # What ansible-runner leaves of a run that has ended, whatever came of it; and what Ansible has said in it.
-_STATUS, _SAID = "rc", "stdout"
+STATUS, OUTPUT = "rc", "stdout"
 # The statuses of a run that would have another end elsewhere. Where a machine shuts down, ansible-runner still tells.
 _LOST = {
     b"127": f"{PROGRAM} was not found",
@@ -67,6 +76,29 @@ def command(runner: str) -> list[str]:
     if not words:
         raise ValueError("it is empty")
     return words if len(words) > 1 else [*_SSH, *words, *_RUNNER]
+
+
+def mistakes(machines: Sequence[str]) -> list[str]:
+    """Why no batch can be sent to these runners."""
+    found = []
+    if not machines:
+        found.append(
+            "k8n_batch_runners is empty. List the runner machines, such as -e "
+            "k8n_batch_runners=admin@10.9.0.1,admin@10.9.0.2."
+        )
+    for machine in machines:
+        try:
+            command(machine)
+        except ValueError as exc:
+            found.append(f"k8n_batch_runners has {machine!r}, which is not a valid command: {exc}.")
+    if importlib.util.find_spec("ansible_runner") is None:
+        found.append(
+            Fix(
+                "ansible-runner is not installed on the control node.",
+                [on_control_node([sys.executable, "-m", "pip", "install", "ansible-runner"])],
+            )
+        )
+    return found
 
 
 def shares_facts(plugin: str, connection: str, here: Path) -> bool:
@@ -135,10 +167,12 @@ def share(
     run: Callable[[str, Job], str],
     doing: Callable[[Job], str],
     tell: Callable[[str], None],
+    repeat: bool = True,
 ) -> list[Job]:
     """Have each batch run by whichever machine is free; returns those that are left when no machine is.
 
-    run returns why the machine is lost, "" if it is not; doing says what a batch is at.
+    run returns why the machine is lost, "" if it is not; doing says what a batch is at. Without repeat, a lost
+    batch is left to the caller.
     """
     free, left = deque(runners), deque(batches)
     running: dict[Future[str], tuple[str, Job]] = {}
@@ -150,10 +184,13 @@ def share(
                 running[pool.submit(run, runner, job)] = runner, job
             for future in wait(running, _TELL_SECONDS, FIRST_COMPLETED).done:
                 runner, job = running.pop(future)
-                if why := future.result():
+                why = future.result()
+                if why and not repeat:
                     tell(
-                        f"LOST: {runner}: {why.rstrip('.')}. Its batch {job.number} is queued again."
+                        f"LOST: {runner}: {why.rstrip('.')}. Its batch {job.number} is unfinished."
                     )
+                elif why:
+                    tell(f"LOST: {runner}: {why.rstrip('.')}. Its batch {job.number} is queued again.")
                     # To the end: if it is what ends the machines, the others have run.
                     left.append(job)
                 else:
@@ -181,51 +218,95 @@ class Sender:
         """Run a batch there. Returns why the machine is lost, "" if it is not."""
         path = report(self._folder, job)
         path.unlink(missing_ok=True)
-        with tempfile.TemporaryFile() as errors:
-            try:
-                files, why = self._send(command(runner), job, path.name, errors)
-                if status := files.pop(_STATUS, b""):
-                    if path.name in files:
-                        files[path.name] = answers.arrived(
-                            files[path.name], datetime.now(timezone.utc)
-                        )
-                    for name, content in files.items():
-                        private_file.write(path.parent / name, content)
-                    return _LOST.get(status.strip(), "")
-            # Its connection ends at any moment.
-            except OSError as exc:
-                why = str(exc)
-            errors.seek(0)
-            said = errors.read()[-_MOST_SAID:].decode("utf-8", "replace").split("\n")
-        return next((line.strip() for line in reversed(said) if line.strip()), why)
+        at = partial(self._tasks.__setitem__, job.number)
+        files, why = send(runner, self._root, job, at, (path.name,))
+        files.pop(STATUS, None)
+        if path.name in files:
+            files[path.name] = answers.arrived(files[path.name], datetime.now(timezone.utc))
+        try:
+            for name, content in files.items():
+                private_file.write(path.parent / name, content)
+        except OSError as exc:
+            return str(exc)
+        return why
 
-    def _send(self, argv: Sequence[str], job: Job, name: str, errors: BinaryIO) -> Received:
-        import ansible_runner
 
-        def at(task: str) -> None:
-            self._tasks[job.number] = task
+class GiveUp:
+    """Ends the connection to a runner after so many seconds without output, or when stopped is set."""
 
-        found = Received({}, "")
-        with subprocess.Popen(
-            argv, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=errors
-        ) as process:
-            to_it, from_it = cast("BinaryIO", process.stdin), cast("BinaryIO", process.stdout)
-            try:
-                ansible_runner.run(
-                    streamer="transmit",
-                    _output=to_it,
-                    private_data_dir=str(self._root),
-                    ident=payload.IDENT,
-                    playbook=job.playbook,
-                    cmdline=shlex.join(job.options),
-                    # With jsonfile ansible-runner keeps the facts in the run's own folder, whatever else is set.
-                    fact_cache_type="" if needs_facts(job.playbook) else "jsonfile",
-                    # All batches share that folder, into which it would write the command line.
-                    suppress_env_files=True,
-                )
-                to_it.close()
-                found = receive(from_it, (_STATUS, _SAID, name), at)
-            finally:
-                if _STATUS not in found.files:
-                    process.kill()
-        return found
+    def __init__(self, seconds: float, stopped: threading.Event) -> None:
+        self._seconds, self._stopped = seconds, stopped
+        self.why = ""
+        self.heard()
+
+    def heard(self) -> None:
+        self._deadline = time.monotonic() + self._seconds
+
+    def watch(self, process: subprocess.Popen[bytes]) -> None:
+        """process leads a process group."""
+        while process.returncode is None:
+            stopped = self._stopped.wait(1)
+            if process.returncode is None and (stopped or time.monotonic() > self._deadline):
+                self.why = "interrupted" if stopped else f"no output for {self._seconds} s"
+                with contextlib.suppress(OSError):
+                    os.killpg(process.pid, signal.SIGKILL)
+                return
+
+
+def send(
+    runner: str,
+    root: Path,
+    job: Job,
+    at: Callable[[str], None],
+    names: Sequence[str] = (),
+    give_up: GiveUp | None = None,
+) -> Received:
+    """Run a batch with the payload in root. Returns STATUS, OUTPUT, the named files, and why the runner is lost."""
+    with tempfile.TemporaryFile() as errors:
+        try:
+            with subprocess.Popen(
+                command(runner),
+                stdin=subprocess.PIPE,
+                stdout=subprocess.PIPE,
+                stderr=errors,
+                start_new_session=bool(give_up),
+            ) as process:
+                files: dict[str, bytes] = {}
+                if give_up:
+                    threading.Thread(target=give_up.watch, args=(process,), daemon=True).start()
+                try:
+                    _transmit(cast("BinaryIO", process.stdin), root, job)
+                    heard = give_up.heard if give_up else lambda: None
+                    files, why = receive(
+                        cast("BinaryIO", process.stdout), (STATUS, OUTPUT, *names), at, heard
+                    )
+                finally:
+                    if STATUS not in files:
+                        process.kill()
+            if status := files.get(STATUS):
+                return Received(files, _LOST.get(status.strip(), ""))
+        # Its connection ends at any moment.
+        except OSError as exc:
+            why = str(exc)
+        errors.seek(0)
+        said = errors.read()[-_MOST_SAID:].decode("utf-8", "replace").split("\n")
+    last = next((line.strip() for line in reversed(said) if line.strip()), why)
+    return Received({}, give_up.why if give_up and give_up.why else last)
+
+
+def _transmit(stream: BinaryIO, root: Path, job: Job) -> None:
+    import ansible_runner
+
+    ansible_runner.run(
+        streamer="transmit",
+        _output=stream,
+        private_data_dir=str(root),
+        ident=payload.IDENT,
+        playbook=job.playbook,
+        cmdline=shlex.join(job.options),
+        # With jsonfile ansible-runner keeps the facts in the run's own folder, whatever else is set.
+        fact_cache_type="" if needs_facts(job.playbook) else "jsonfile",
+        # All batches share that folder, into which it would write the command line.
+        suppress_env_files=True,
+    )
+    stream.close()

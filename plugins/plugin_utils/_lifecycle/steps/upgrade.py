@@ -9,7 +9,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
 from ..._inventory.quorum import losses
 from ..._kubespray import versions
@@ -23,6 +23,9 @@ from .upgrade_etcd import UpgradeEtcd
 # Without etcd the controller manager ends, and its next one leads half a minute after etcd is back. Kubespray drains
 # at once: nobody would take the evicted pods out of their Services.
 _PAUSE = {"upgrade_node_pause_seconds": 60}
+_KUBE_PROXY = [KUBESPRAY, "--tags", "facts,kube-proxy"]
+# As Kubespray sets it for that run: the control plane has its new settings, too.
+_ADOPT = [playbooks.ADOPT, *extra_vars(**AFTER_FULL_RUN, upgrade_cluster_setup=True)]
 
 
 class Upgrade(Upgrading):
@@ -71,9 +74,17 @@ class Upgrade(Upgrading):
     def commands(self, context: RunContext) -> Iterator[Command]:
         yield from (self._snapshot(), self._kubespray())
         if self.control_plane:
-            yield [KUBESPRAY, "--tags", "facts,kube-proxy"]
-        # As Kubespray sets it for that run: the control plane has its new settings, too.
-        yield [playbooks.ADOPT, *extra_vars(**AFTER_FULL_RUN, upgrade_cluster_setup=True)]
+            yield _KUBE_PROXY
+        yield _ADOPT
+
+    def around_workers(
+        self, workers: Command, others: Sequence[str], control_plane: Sequence[str]
+    ) -> Iterator[Command]:
+        """The same upgrade, with a separate command for the workers."""
+        yield from (self._snapshot(), playbooks.FACTS, self._kubespray(*others))
+        # Otherwise the first batches would race to replace the ConfigMap that kubeadm has just reset.
+        yield [*_KUBE_PROXY, *playbooks.limit(*control_plane)]
+        yield from (workers, _ADOPT)
 
     def cleanup(self, failed: Command) -> Iterator[Command]:
         # A later run of Kubespray uncordons only the nodes that it cordoned itself.

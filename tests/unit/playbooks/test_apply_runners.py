@@ -1,0 +1,166 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""apply with the real ansible-playbook and ansible-runner. Hosts, ssh, sudo, Kubernetes and Kubespray are mocks."""
+
+from __future__ import annotations
+
+import json
+import os
+import shlex
+import shutil
+import signal
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+from ansible.parsing.vault import VaultLib, VaultSecret
+from ansible_collections.k8n.cluster.tests.unit import apart
+from ansible_collections.k8n.cluster.tests.unit.playbooks.test_execution import SECONDS, STEP, until
+
+pytestmark = pytest.mark.slow
+
+OWN = "collections/ansible_collections/k8n/cluster"
+ROLES = "collections/ansible_collections/kubernetes_sigs/kubespray/roles"
+FACTS = "- {hosts: cp, gather_facts: false, tasks: [set_fact: {main_ip: ip-cp, cacheable: true}]}"
+# The first attempt on w1 blocks until it is fenced, and then tries one more command.
+KUBESPRAY = """\
+- hosts: all
+  gather_facts: false
+  tasks:
+    - when: k8n_playbook == 'scale'
+      block:
+        - raw: >-
+            echo begin >>log; if rm block; then
+            until [ -e .ansible/k8n-fence/*.revoked ]; do sleep 0.2; done; sleep 1; fi; echo end >>log
+        - raw: echo {{ registry_password }} {{ note }} {{ hostvars.cp.main_ip }} {{ kubeadm_certificate_key[:2] }} >>log
+"""
+FILES = {
+    "hosts": "[kube_control_plane]\ncp\n[etcd]\ncp\n[kube_node]\nw1\nw2\nold ansible_become_password=WITHHELD\n",
+    "ansible.cfg": "[defaults]\ninventory=hosts\nvault_password_file=password\ninternal_poll_interval=0.05\n",
+    "password": "WITHHELD",
+    "credentials/token": "WITHHELD",
+    "group_vars/all/plain.yml": "note: \"{{ lookup('env', 'NOTE') }}\"\nregistry_password: '{{ vault_registry }}'",
+    "apply.yml": "- {hosts: localhost, gather_facts: false, tasks: [k8n.cluster.cluster_apply: path=.k8n/plan.json]}",
+    "bin/ssh": '#!/bin/sh\nshift $(($# - 2)); cd "ROOT/nodes/$1" || exit 255; HOME=$PWD exec sh -c "$2"',
+    "bin/sudo": '#!/bin/sh\nshift $(($# - 1)); exec sh -c "$1"',
+    "bin/kubectl": "#!/bin/sh\nprintf 'node=%s,True,\\n' cp old",
+    "bin/kubeadm": f"#!/bin/sh\necho {'5e' * 32}",
+    "nodes/cp/log": "",
+    "nodes/w1/block": "",
+    "nodes/w2/log": "",
+    f"{ROLES}/kubespray_defaults/defaults/main.yml": (
+        "bin_dir: ROOT/bin\netcd_deployment_type: kubeadm\nkube_network_plugin: flannel\nkube_encrypt_token: x"
+    ),
+    f"{ROLES}/download/tasks/main.yml": "- debug: msg={{ registry_password }}{{ note }}",
+    f"{OWN}/playbooks/kubespray.yml": KUBESPRAY,
+    **{f"{OWN}/playbooks/{path.name}": FACTS for path in apart.CHECKOUT.glob("playbooks/pre*.yml")},
+}
+
+
+@pytest.fixture
+def root(tmp_path):
+    step = {**STEP, "what": "add", "hosts": ["w1", "w2"], "playbook": "scale"}
+    plan = {"version": 1, "steps": [step], "refused": [], "etcd": "", "digest": ""}
+    vault = VaultLib().encrypt(
+        "{vault_registry: needed, kube_encrypt_token: WITHHELD}", VaultSecret(b"WITHHELD")
+    )
+    more = {".k8n/plan.json": json.dumps(plan), "group_vars/all/vault.yml": vault.decode()}
+    for name, text in {**FILES, **more}.items():
+        (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
+        (tmp_path / name).write_text(text.replace("ROOT", str(tmp_path)))
+        (tmp_path / name).chmod(0o700 if name.startswith("bin/") else 0o600)
+    for name in ("plugins", "meta"):
+        (tmp_path / OWN / name).symlink_to(apart.CHECKOUT / name)
+    return tmp_path
+
+
+def search_path(root):
+    return f"{root}/bin:{Path(sys.executable).parent}:{os.environ['PATH']}"
+
+
+def worker(root, name):
+    """In its own session, so that it keeps running when the control node ends its connection."""
+    site = [each for each in sys.path if (Path(each) / "ansible_runner").is_dir()]
+    return shlex.join(
+        ["setsid", "-w", "env", "-i", f"HOME={root}/home", f"PATH={search_path(root)}", f"PYTHONPATH={site[0]}",
+         sys.executable, "-m", "ansible_runner", "worker", "--private-data-dir", str(root / name)]
+    )  # fmt: skip
+
+
+def cut_off(root, then):
+    """A runner that reaches the hosts, but whose output never arrives."""
+    script = f"exec 3<&0; {worker(root, 'r1')} <&3 >r1.out 2>&1 & {then}"
+    return shlex.join(["sh", "-c", script])
+
+
+def start(root, *runners):
+    extra = json.dumps({"k8n_batch_runners": runners})
+    with (root / "output").open("w") as output:
+        return subprocess.Popen(
+            [sys.executable, "-m", "ansible", "playbook", "apply.yml", "-e", extra],
+            cwd=root, env=apart.environment(root, PATH=search_path(root), NOTE="{{6*7}}"), stdin=subprocess.DEVNULL,
+            stdout=output, stderr=subprocess.STDOUT, start_new_session=True,
+        )  # fmt: skip
+
+
+def log(root, host):
+    return (root / "nodes" / host / "log").read_text().splitlines()
+
+
+def assert_fenced(root):
+    until(lambda: '"eof"' in (root / "r1.out").read_text())
+    assert "This batch is fenced" in (root / "r1/artifacts/batch/stdout").read_text()
+    until(lambda: not [*root.glob("nodes/*/.ansible/k8n-fence/*")])
+
+
+ATTEMPT = ["begin", "end", "needed {{6*7}} ip-cp 5e"]
+
+
+def test_a_runner_that_is_cut_off_is_fenced_before_its_batch_runs_again(root):
+    lost = cut_off(root, "while [ -e nodes/w1/block ] && kill -0 $!; do sleep 0.2; done")
+    code = start(root, lost, worker(root, "r2")).wait(SECONDS)
+    output = (root / "output").read_text()
+    assert code == 0, output
+    assert "Planned again from the live cluster: w1 is not registered." in output
+    assert_fenced(root)
+    assert (log(root, "w1"), log(root, "w2")) == (["begin", "end", *ATTEMPT], ATTEMPT)
+    received = [path for path in (root / "r1").rglob("*") if path.is_file()]
+    assert [path for path in received if b"WITHHELD" in path.read_bytes()] == []
+    assert "5e5e" not in output
+
+
+def test_batches_are_fenced_if_apply_is_killed(root):
+    process = start(root, cut_off(root, "wait"))
+    until(lambda: process.poll() is not None or not (root / "nodes/w1/block").exists())
+    assert process.poll() is None, (root / "output").read_text()
+    os.killpg(process.pid, signal.SIGKILL)
+    process.wait()
+    assert_fenced(root)
+    assert log(root, "w1") == ["begin", "end"]
+
+
+@pytest.mark.skipif(
+    not (shutil.which("receptor") and shutil.which("receptorctl")),
+    reason="Receptor is not installed. On Debian 13: apt install receptor python3-receptorctl",
+)
+def test_a_batch_runs_over_receptor(root):
+    (root / "nodes/w1/block").unlink()
+    command, parameters = worker(root, "r1").split(" ", 1)
+    config = [
+        {"node": {"id": "r1", "datadir": str(root / "receptor")}},
+        {"local-only": None},
+        {"control-service": {"service": "control", "filename": "r.sock"}},
+        {"work-command": {"worktype": "ansible-runner", "command": command, "params": parameters}},
+    ]
+    (root / "receptor.yml").write_text(json.dumps(config))
+    with subprocess.Popen(["receptor", "--config", "receptor.yml"], cwd=root) as node:
+        try:
+            until(lambda: node.poll() is not None or (root / "r.sock").exists())
+            runner = "receptorctl --socket r.sock work submit -f --rm --node r1 -p - ansible-runner"
+            assert start(root, runner).wait(SECONDS) == 0, (root / "output").read_text()
+        finally:
+            node.terminate()
+    assert log(root, "w1") == log(root, "w2") == ATTEMPT

@@ -1,0 +1,143 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Waves of batches against a mock cluster and mock runners."""
+
+from __future__ import annotations
+
+import random
+
+import pytest
+from ansible_collections.k8n.cluster.plugins.plugin_utils._execution.lock.lease import HostError
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.distributed import (
+    OnRunners,
+    divide,
+)
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.steps.add import Add
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.steps.upgrade import Upgrade
+from ansible_collections.k8n.cluster.plugins.plugin_utils._runners import rollout, waves
+from ansible_collections.k8n.cluster.plugins.plugin_utils._runners.options import Options
+
+WORKERS = [f"w{number}" for number in range(9)]
+
+
+class Mock:
+    first, shared = "cp", ("cp",)
+
+    def __init__(self, logs):
+        self.live = dict.fromkeys(["cp", *WORKERS], waves.READY)
+        self.logs, self.extra, self.output, self.finished = logs, {}, [], []
+        self.unreachable, self.unavailable = set(), []
+
+    def states(self):
+        self.unavailable.append({host for host in self.live if self.live[host] != waves.READY})
+        return dict(self.live)
+
+    def join_variables(self):
+        return {}
+
+    def execute(self, host, _script):
+        if host in self.unreachable:
+            raise HostError("no route")
+
+    def write(self, root, _reached, extra, _ssh):
+        self.extra[root] = extra
+
+    def send(self, runner, root, job, _at, give_up):
+        hosts = job.options[-1].split(",")
+        self.unavailable[-1].update(hosts)
+        if runner == "rack":
+            self.unreachable.update(hosts)
+        if runner in ("lost", "rack"):
+            self.live[hosts[0]] = waves.CORDONED
+            return {}, "connection closed"
+        if runner == "fails":
+            return {"rc": b"2", "stdout": b"fatal: no space\n" + b"recap\n" * 50}, ""
+        if self.extra[root].get("upgrade_node_always_cordon"):
+            self.live.update(dict.fromkeys(hosts, waves.READY))
+        self.finished.extend(hosts)
+        return {"rc": b"0"}, ""
+
+    def run(self, runners, limits=(), size=100):
+        work = OnRunners(WORKERS, {}, bool(limits))
+        return rollout.Rollout(
+            work, Options(runners, size), limits, (), self, self, self.logs, self.output.append
+        ).run()
+
+
+@pytest.fixture
+def mock(tmp_path, monkeypatch):
+    made = Mock(tmp_path)
+    monkeypatch.setattr(rollout.runners, "send", made.send)
+    monkeypatch.setattr(rollout, "WAIT_SECONDS", 0)
+    return made
+
+
+@pytest.mark.parametrize("seed", range(12))
+def test_the_limit_holds_across_runners_and_losses(mock, seed):
+    chance = random.Random(seed)
+    limit = chance.randint(1, 6)
+    runners = [*chance.choices(["lost", "good"], k=3), "good"]
+    assert mock.run(runners, [limit], chance.randint(1, 4)) == 0
+    assert sorted(mock.finished) == WORKERS
+    assert max(map(len, mock.unavailable)) <= limit
+    assert {*mock.live.values()} == {waves.READY}
+
+
+def test_serial_can_be_a_list(mock):
+    assert mock.run(["good"] * 2, waves.limits([1, "50%"], 9)) == 0
+    assert [*map(len, mock.unavailable)] == [1, 4, 4]
+    with pytest.raises(ValueError, match="expected a number"):
+        waves.limits("half", 9)
+
+
+def test_a_node_that_someone_else_cordoned_counts_and_is_left_alone(mock):
+    mock.live["w3"] = waves.CORDONED
+    assert mock.run(["good"] * 2, [2]) == rollout.HALTED
+    assert {*WORKERS} - {*mock.finished} == {"w3"}
+    assert max(map(len, mock.unavailable)) == 2
+    assert "w3 is cordoned" in mock.output[-1]
+
+
+@pytest.mark.parametrize(
+    ("runners", "code", "message"),
+    [
+        (["rack", "good"], rollout.HALTED, "- w0: no route"),
+        (["fails", "good"], rollout.FAILED, "fatal: no space\nBatch 1 failed"),
+        (["lost"], rollout.FAILED, "No runner is left for w0"),
+    ],
+)
+def test_no_further_wave_starts(mock, runners, code, message):
+    assert mock.run(runners, size=1) == code
+    assert len(mock.unavailable) == 1
+    assert message in "\n".join(mock.output)
+
+
+def test_a_batch_does_not_start_without_its_token(mock):
+    mock.unreachable.add("cp")
+    assert (mock.run(["good"]), mock.finished) == (rollout.HALTED, [])
+
+
+def test_a_lost_join_is_not_repeated_on_an_unhealthy_cluster(mock):
+    mock.live["cp"] = waves.NOT_READY
+    assert mock.run(["lost", "good"]) == rollout.HALTED
+    assert mock.output[-1] == "No batch can start: cp is not Ready."
+
+
+def test_states_are_read_by_node_name():
+    output = "banner\r\nnode=a.lan,True,\r\nnode=b,True,true\nnode=c,Unknown,true\n"
+    found = waves.states(output, {"a": "a.lan", "b": "b", "c": "c", "d": "d"})
+    assert [*found.values()] == [waves.READY, waves.CORDONED, waves.NOT_READY, waves.ABSENT]
+
+
+def test_control_plane_and_etcd_hosts_stay_with_the_control_node():
+    groups = {"kube_control_plane": ["a"], "etcd": ["a", "b"], "kube_node": ["a", "b", "c"]}
+    step = Upgrade((), "upgrade_cluster")
+    _snapshot, _facts, local, proxy, work, _adopt = divide(step, [], groups)
+    assert local[1:3] == ["--limit", "a,b"]
+    assert proxy[1:] == ["--tags", "facts,kube-proxy", "--limit", "a"]
+    assert (work.hosts, work.drains) == (["c"], True)
+    assert [*step.cleanup(work)] == [["k8n.cluster.uncordon"]]
+    assert not divide(step, [], {**groups, "kube_node": ["b"]})
+    assert not divide(Add(("a",), "cluster"), [], groups)
