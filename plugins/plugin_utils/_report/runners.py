@@ -190,7 +190,9 @@ def share(
                         f"LOST: {runner}: {why.rstrip('.')}. Its batch {job.number} is unfinished."
                     )
                 elif why:
-                    tell(f"LOST: {runner}: {why.rstrip('.')}. Its batch {job.number} is queued again.")
+                    tell(
+                        f"LOST: {runner}: {why.rstrip('.')}. Its batch {job.number} is queued again."
+                    )
                     # To the end: if it is what ends the machines, the others have run.
                     left.append(job)
                 else:

@@ -100,7 +100,7 @@ class Cluster:
 
     def join_variables(self) -> dict[str, object]:
         """Extra variables for a wave. No batch may be running. Raises HostError."""
-        found: dict[str, object] = {"_k8n_certificates_provided": True}
+        found: dict[str, object] = {}
         if self._needs_key:
             output = self._run(
                 "kubeadm", "init", "phase", "upload-certs", "--upload-certs",

@@ -16,15 +16,15 @@ from .._kubespray.settings.values import Values
 from .._report import runners
 from .._text.outside import show
 
-RUNNERS = "k8n_batch_runners"
+RUNNERS, _SIZE = "k8n_batch_runners", "k8n_batch_size"
+_DEFAULT_SIZE = 100
 
 
 class Options(NamedTuple):
-    """size is in hosts per batch; timeout in seconds without output, after which a runner is lost."""
+    """size is in hosts per batch."""
 
     runners: list[str]
-    size: int = 100
-    timeout: int = 900
+    size: int
 
 
 def read(values: Values) -> Options:
@@ -37,14 +37,11 @@ def read(values: Values) -> Options:
         mistakes = [
             f"{RUNNERS} is {show(values.raw(RUNNERS))}; expected a list of SSH destinations or commands."
         ]
-    numbers = {}
-    for field, name in (("size", "k8n_batch_size"), ("timeout", "k8n_runner_timeout")):
-        if values.raw(name) is not None:
-            numbers[field] = values.number(name) or 0
-            if numbers[field] < 1:
-                mistakes.append(f"{name} is {show(values.raw(name))}; expected a number above 0.")
+    size = _DEFAULT_SIZE if values.raw(_SIZE) is None else values.number(_SIZE) or 0
+    if size < 1:
+        mistakes.append(f"{_SIZE} is {show(values.raw(_SIZE))}; expected a number above 0.")
     if mistakes:
         raise RefusedError(
             "\n".join(f"- {each}" for each in mistakes), "No step has run: fix the errors above."
         )
-    return Options(names, **numbers)
+    return Options(names, size)

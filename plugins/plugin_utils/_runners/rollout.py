@@ -33,6 +33,8 @@ from .package import INVENTORY, Package
 # After FAILED nothing runs on the hosts, and the step may clean up. After HALTED it must leave the nodes as they are.
 FAILED, HALTED = 2, 3
 WAIT_SECONDS, POLL_SECONDS = 300, 5
+# Receptor does not report a dead node, and a slow download prints nothing.
+SILENCE_SECONDS = 900
 _LAST_LINES = 20
 
 
@@ -145,7 +147,7 @@ class Rollout:
                     Path(root),
                     job,
                     partial(self._tasks.__setitem__, job.number),
-                    give_up=runners.GiveUp(self.options.timeout, self.stopped),
+                    give_up=runners.GiveUp(SILENCE_SECONDS, self.stopped),
                 )
         finally:
             self._tasks[job.number] = "fencing: waiting for its last commands"

@@ -26,6 +26,9 @@ from .._text.outside import is_vaulted
 
 KEY_FILES = ("ansible_private_key_file", "ansible_ssh_private_key_file")
 CERTIFICATE_KEY = "kubeadm_certificate_key"
+# playbooks/kubespray.yml uploads the certificates if the first control plane host has this. A runner must not: the
+# control node does it for the whole wave. Kubespray itself reads only the worker's value.
+_STARTS_UPLOAD = "etcd_deployment_type"
 # A role that is not listed counts as running on workers.
 _NOT_ON_WORKERS = re.compile(
     r"roles/(kubernetes/(control-plane|client)/|kubernetes-apps/(?!policy_controller/)|recover_|remove|reset/)"
@@ -84,7 +87,7 @@ class Variables:
         self.extra = {
             name: value
             for name, value in _common([*self._hosts.values()]).items()
-            if name in extra and name not in KEY_FILES
+            if name in extra and name not in (*KEY_FILES, _STARTS_UPLOAD)
         }
 
     def inventory(
@@ -102,6 +105,8 @@ class Variables:
             }
             for host, variables in self._hosts.items()
         }
+        for host in groups.get("kube_control_plane", ())[:1]:
+            hosts[host].pop(_STARTS_UPLOAD, None)
         found: dict[str, Any] = {"all": {"hosts": hosts}}
         for group, members in groups.items():
             if group != "ungrouped":

@@ -16,6 +16,7 @@ import sys
 from pathlib import Path
 
 import pytest
+import yaml
 from ansible.parsing.vault import VaultLib, VaultSecret
 from ansible_collections.k8n.cluster.tests.unit import apart
 from ansible_collections.k8n.cluster.tests.unit.playbooks.test_execution import SECONDS, STEP, until
@@ -37,9 +38,12 @@ KUBESPRAY = """\
             until [ -e .ansible/k8n-fence/*.revoked ]; do sleep 0.2; done; sleep 1; fi; echo end >>log
         - raw: echo {{ registry_password }} {{ note }} {{ hostvars.cp.main_ip }} {{ kubeadm_certificate_key[:2] }} >>log
 """
+PLAYS = yaml.safe_load((apart.CHECKOUT / "playbooks/kubespray.yml").read_text())
+UPLOAD = yaml.safe_dump([play for play in PLAYS if play.get("tags") == ["kubeadm"]])
 FILES = {
     "hosts": "[kube_control_plane]\ncp\n[etcd]\ncp\n[kube_node]\nw1\nw2\nold ansible_become_password=WITHHELD\n",
     "ansible.cfg": "[defaults]\ninventory=hosts\nvault_password_file=password\ninternal_poll_interval=0.05\n",
+    "group_vars/all/etcd.yml": "etcd_deployment_type: kubeadm\nbin_dir: ROOT/bin",
     "password": "WITHHELD",
     "credentials/token": "WITHHELD",
     "group_vars/all/plain.yml": "note: \"{{ lookup('env', 'NOTE') }}\"\nregistry_password: '{{ vault_registry }}'",
@@ -47,15 +51,15 @@ FILES = {
     "bin/ssh": '#!/bin/sh\nshift $(($# - 2)); cd "ROOT/nodes/$1" || exit 255; HOME=$PWD exec sh -c "$2"',
     "bin/sudo": '#!/bin/sh\nshift $(($# - 1)); exec sh -c "$1"',
     "bin/kubectl": "#!/bin/sh\nprintf 'node=%s,True,\\n' cp old",
-    "bin/kubeadm": f"#!/bin/sh\necho {'5e' * 32}",
+    "bin/kubeadm": f"#!/bin/sh\necho upload >>log; echo {'5e' * 32}",
     "nodes/cp/log": "",
     "nodes/w1/block": "",
     "nodes/w2/log": "",
     f"{ROLES}/kubespray_defaults/defaults/main.yml": (
-        "bin_dir: ROOT/bin\netcd_deployment_type: kubeadm\nkube_network_plugin: flannel\nkube_encrypt_token: x"
+        "bin_dir: ROOT/bin\nkube_network_plugin: flannel\nkube_encrypt_token: x"
     ),
     f"{ROLES}/download/tasks/main.yml": "- debug: msg={{ registry_password }}{{ note }}",
-    f"{OWN}/playbooks/kubespray.yml": KUBESPRAY,
+    f"{OWN}/playbooks/kubespray.yml": UPLOAD + KUBESPRAY,
     **{f"{OWN}/playbooks/{path.name}": FACTS for path in apart.CHECKOUT.glob("playbooks/pre*.yml")},
 }
 
@@ -129,6 +133,7 @@ def test_a_runner_that_is_cut_off_is_fenced_before_its_batch_runs_again(root):
     assert (log(root, "w1"), log(root, "w2")) == (["begin", "end", *ATTEMPT], ATTEMPT)
     received = [path for path in (root / "r1").rglob("*") if path.is_file()]
     assert [path for path in received if b"WITHHELD" in path.read_bytes()] == []
+    assert log(root, "cp") == ["upload"] * 2, "one for each wave"
     assert "5e5e" not in output
 
 

@@ -80,7 +80,7 @@ def test_the_certificate_key_is_only_for_workers_that_use_etcd():
         ("k8n_batch_runners", {"a": 1}),
         ("k8n_batch_runners", "a,,b"),
         ("k8n_batch_size", "many"),
-        ("k8n_runner_timeout", 0),
+        ("k8n_batch_size", 0),
     ],
 )
 def test_bad_options_are_refused(name, value):
