@@ -20,8 +20,8 @@ import pytest
 from _cluster import APPLY, DEPLOY, NO_DOWNLOADS, PLAN, ROOT, LabCluster, Ran, well
 from _kubernetes import kubectl, ready
 
-NODES = [f"10.107.71.{number}" for number in range(11, 16)]
-RUNNERS = ["10.107.71.21", "10.107.71.22"]
+NODES = [f"10.107.83.{number}" for number in range(11, 16)]
+RUNNERS = ["10.107.83.21", "10.107.83.22"]
 FIRST, *WORKERS = map(_runners.name, NODES)
 TARGET = 0.4
 

@@ -16,8 +16,8 @@ from _kubernetes import KUBECTL
 from _place import Place
 from _upgrade import OLD, VARIABLES, assert_upgraded, install
 
-NODES = ["10.107.72.11", "10.107.72.12", "10.107.72.13"]
-RUNNERS = ["10.107.72.21", "10.107.72.22"]
+NODES = ["10.107.84.11", "10.107.84.12", "10.107.84.13"]
+RUNNERS = ["10.107.84.21", "10.107.84.22"]
 FIRST, *WORKERS = map(_runners.name, NODES)
 
 

@@ -7,9 +7,11 @@
 from __future__ import annotations
 
 import random
+from types import SimpleNamespace
 
 import pytest
 from ansible_collections.k8n.cluster.plugins.plugin_utils._execution.lock.lease import HostError
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import model, run
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.distributed import (
     OnRunners,
     divide,
@@ -141,3 +143,13 @@ def test_control_plane_and_etcd_hosts_stay_with_the_control_node():
     assert [*step.cleanup(work)] == [["k8n.cluster.uncordon"]]
     assert not divide(step, [], {**groups, "kube_node": ["b"]})
     assert not divide(Add(("a",), "cluster"), [], groups)
+
+
+@pytest.mark.parametrize(("send", "code"), [(lambda: 2, 2), (None, 7)])
+def test_scale_runs_locally_only_if_the_runners_decline(tmp_path, send, code):
+    plan = model.Plan((Add(("a",), "scale"),), (), "", "")
+    runners = SimpleNamespace(groups={}, prepare=lambda _work: send)
+    assert (
+        run.run(plan, [], tmp_path, lambda words: 7 * ("scale" in words[-1]), print, runners)
+        == code
+    )
