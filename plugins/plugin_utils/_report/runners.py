@@ -90,7 +90,9 @@ def mistakes(machines: Sequence[str]) -> list[str]:
         try:
             command(machine)
         except ValueError as exc:
-            found.append(f"k8n_batch_runners has {machine!r}, which is not a valid command: {exc}.")
+            found.append(
+                f"k8n_batch_runners contains {machine!r}, which is not a valid command: {exc}."
+            )
     if importlib.util.find_spec("ansible_runner") is None:
         found.append(
             Fix(
