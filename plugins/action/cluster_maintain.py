@@ -64,6 +64,7 @@ class ActionModule(ControllerAction):
             partial(survey.read, task_vars["groups"], task_vars["hostvars"]),
             lambda text: streams.say(fix_options.added(text)),
         )
+        started = False
         try:
             plan = roll.prepare()
             hosts = [host for batch in plan.batches() for host in batch]
@@ -71,9 +72,10 @@ class ActionModule(ControllerAction):
                 asks = hosts and not streams.in_runner()
                 if asks and terminal.agreed(display, "Start the maintenance?", False) is False:
                     raise RefusedError("", "Cancelled. Nothing changed.")
+                started = True
                 hosts = roll.execute(plan)
         except (StoppedError, terminal.StoppedError) as exc:
-            raise RefusedError("", runs.INTERRUPTED) from exc
+            raise RefusedError("", runs.INTERRUPTED, changed=started) from exc
         return {"changed": bool(hosts), "hosts": hosts}
 
     def _request(self, parent: Parent, task_vars: Mapping[str, Any]) -> Request:

@@ -181,6 +181,7 @@ def test_a_failed_step_stops_the_playbook_and_releases_the_lock(site):
     assert "STOPPED in step 1 of 2" in output
     assert "STEP 2" not in output
     assert "TO GO ON" not in output
+    assert "nothing changed" not in output.partition("STOPPED in step")[2]
     assert site.log() == ["on"]
     until(lambda: not site.locks())
 
