@@ -17,7 +17,8 @@
   gather_facts: false
   become: true
   vars:
-    _k8n_folder: "/var/tmp/k8n-etcd-{{ __k8n_store.name }}"
+    # The staging path is unique, even if two runs start in the same second.
+    _k8n_folder: "/var/tmp/k8n-etcd-{{ __k8n_store.name }}-{{ (__k8n_store.staging | hash('sha256'))[:8] }}"
   tasks:
     - name: Check the inventory
       k8n.cluster.inventory_check:
