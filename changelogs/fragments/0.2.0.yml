@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 release_summary: >-
   Adds a workload test, rolling maintenance, disaster recovery and faster changes, and corrects checks on many setups.
-  To update the collection and a cluster directory, see ``docs/install.md``.
+  To update the collection and a cluster directory, see ``docs/upgrade.md``.
 major_changes:
   - verify - tests the pod network, Services and DNS with a temporary pod on every node, also after ``deploy``,
     ``adopt`` and ``apply``. ``k8n_verify_workload=false`` or ``--check`` keeps verify read-only.
