@@ -20,6 +20,7 @@ from .._host import reference
 from . import images
 
 _TIMEOUT_SECONDS = 30.0
+_CHUNK_BYTES = 2**20
 
 
 def first_missing(expected: Mapping[str, Any]) -> str | None:
@@ -54,22 +55,26 @@ def _is_extracted(path: Path) -> bool:
     with tarfile.open(path) as archive:
         for member in archive:
             content = archive.extractfile(member) if member.isfile() else None
-            if content and not _matches(
-                path.parent / member.name, "sha256", _digest(content, "sha256")
-            ):
+            if content and not _equals(path.parent / member.name, content):
                 return False
     return True
+
+
+def _equals(path: Path, content: IO[bytes]) -> bool:
+    if not path.is_file():
+        return False
+    with path.open("rb") as file:
+        while chunk := content.read(_CHUNK_BYTES):
+            if file.read(len(chunk)) != chunk:
+                return False
+        return not file.read(1)
 
 
 def _matches(path: Path, algorithm: str, digest: str) -> bool:
     if not path.is_file():
         return False
+    found = hashlib.new(algorithm)
     with path.open("rb") as file:
-        return _digest(file, algorithm) == digest
-
-
-def _digest(file: IO[bytes], algorithm: str) -> str:
-    digest = hashlib.new(algorithm)
-    while chunk := file.read(2**20):
-        digest.update(chunk)
-    return digest.hexdigest()
+        while chunk := file.read(_CHUNK_BYTES):
+            found.update(chunk)
+    return found.hexdigest() == digest

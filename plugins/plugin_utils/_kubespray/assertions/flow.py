@@ -46,6 +46,9 @@ class Reader:
         self.variables = variable_manager
         self.loader = loader
         self.inventory = inventory
+        # read() walks the plays several times. Tasks hash by identity.
+        self._expanded: dict[tuple[Play, Task, str], list[Any]] = {}
+        self._reads: dict[tuple[Play, Task], set[str]] = {}
 
     def read(self, root: Path, playbook: str, play_vars: Mapping[str, Any]) -> Flow:
         """Read a playbook of the Kubespray in root; play_vars are those of the import that it is going to run under.
@@ -145,9 +148,12 @@ class Reader:
         for target in targets:
             if not _is_there(flow.catalog.root, include, target):
                 continue  # such as the role of kube_network_plugin: none, which no host comes to
+            key = part.play, include, target
+            if key not in self._expanded:
+                self._expanded[key] = self._expand(*key)
             yield from self._steps(
                 part,
-                self._expand(part.play, include, target),
+                self._expanded[key],
                 (*guards, Guard(include, target)),
                 flow,
                 wanted,
@@ -210,11 +216,17 @@ class Reader:
                         continue
                     read.add(id(step))
                     grown = True
-                    variables = self.variables.get_vars(
-                        play=part.play, host=next(iter(part.hosts), None), task=step.task
-                    )
-                    relevant |= names.closure(templates(step), variables)
+                    relevant |= self._read_by(part, step)
         return relevant
+
+    def _read_by(self, part: PlayFlow, step: Step) -> set[str]:
+        key = part.play, step.task
+        if key not in self._reads:
+            variables = self.variables.get_vars(
+                play=part.play, host=next(iter(part.hosts), None), task=step.task
+            )
+            self._reads[key] = names.closure(templates(step), variables)
+        return self._reads[key]
 
     @staticmethod
     def _place(root: Path, task: Task) -> Place:
