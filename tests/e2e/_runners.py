@@ -20,7 +20,13 @@ from threading import Event
 from _cluster import LabCluster
 
 _PACKAGES = ("ansible-core", "ansible-runner", "jmespath", "netaddr")
-_COLLECTIONS = ("ansible", "community/general", "community/crypto", "kubernetes/core")
+_COLLECTIONS = (
+    "ansible",
+    "community/general",
+    "community/crypto",
+    "community/docker",
+    "kubernetes/core",
+)
 _HEAD = "#!/bin/bash\nexport LC_ALL=C.UTF-8 TMPDIR=/opt/runner PYTHONPATH=/opt/runner\n"
 _PROGRAMS = {
     "ansible-runner": 'exec python3 -m ansible_runner "$@"',

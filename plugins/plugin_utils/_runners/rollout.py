@@ -177,6 +177,8 @@ class Rollout:
         lines = [line for line in output.decode(errors="replace").splitlines() if line]
         failures = [n for n, line in enumerate(lines, 1) if line.startswith(("fatal:", "failed:"))]
         shown = lines[: max(failures, default=None)][-_LAST_LINES:]
+        if any("on the control node" in line for line in shown):
+            shown.append("In this output, the control node is the runner of the batch.")
         self.say("\n".join([*shown, f"Batch {number} failed. Its full output is in {log}"]))
 
 
