@@ -43,11 +43,6 @@ def cluster(closed: Callable[..., LabCluster]) -> LabCluster:
     return made
 
 
-@pytest.fixture(scope="module")
-def measured() -> dict[str, float]:
-    return {}
-
-
 def plan_blank_workers(cluster: LabCluster) -> None:
     """Replacing the containers is faster than remove_node.yml, and leaves no downloads behind."""
     if WORKERS[0] in cluster.hosts:
@@ -78,14 +73,12 @@ def join(cluster: LabCluster, *options: str) -> tuple[Ran, float]:
     return ran, seconds
 
 
-def test_workers_join_although_a_runner_is_killed(
-    cluster: LabCluster, measured: dict[str, float]
-) -> None:
+def test_workers_join_although_a_runner_is_killed(cluster: LabCluster) -> None:
     plan_blank_workers(cluster)
     with _runners.killed(
         cluster, RUNNERS[0], WORKERS[0], "test -e /etc/systemd/system/kubelet.service"
     ):
-        # The second runner gets batches of one and of two hosts, which separates fixed from per-host CPU.
+        # The second runner gets two batches at once.
         ran = join(cluster, *_runners.option(cluster, [*RUNNERS, RUNNERS[1]]))[0]
     cluster.lab("on", _runners.name(RUNNERS[0]))
     batches = _runners.batch_cpu(cluster, RUNNERS[1])
@@ -94,18 +87,20 @@ def test_workers_join_although_a_runner_is_killed(
     assert {*batches} == {*WORKERS[:2], ",".join(WORKERS[2:])}
     for host in cluster.hosts:
         assert cluster.said(host, "ls .ansible/k8n-fence") == ""
-    measured["w"] = batches[",".join(WORKERS[2:])] - batches[WORKERS[1]]
-    measured["f"] = batches[WORKERS[1]] - measured["w"]
 
 
-def test_control_node_cpu(cluster: LabCluster, measured: dict[str, float]) -> None:
+def test_control_node_cpu(cluster: LabCluster) -> None:
     plan_blank_workers(cluster)
     ran, remote = join(cluster, *_runners.option(cluster, RUNNERS))
     assert (ran.output.count("\nBATCH "), ran.output.count("LOST: ")) == (2, 0)
+    (two,) = _runners.batch_cpu(cluster, RUNNERS[1]).values()
     plan_blank_workers(cluster)
     local = join(cluster)[1]
-    measured.update(local=local, with_runners=remote, ratio=remote / local, c=remote / len(WORKERS))
-    for hosts in (1000, 5000) if "w" in measured else ():
+    # The local run includes one batch of four workers.
+    per_worker = (local - remote - two) / 2
+    measured = {"local": local, "with_runners": remote, "ratio": remote / local}
+    measured.update(c=remote / len(WORKERS), w=per_worker, f=two - 2 * per_worker)
+    for hosts in (1000, 5000):
         batch = measured["f"] + 100 * measured["w"]
         measured[f"{hosts} workers: control node"] = hosts * measured["c"]
         measured[f"{hosts} workers: each of 10 runners"] = math.ceil(hosts / 100 / 10) * batch
