@@ -72,10 +72,10 @@ class Selection:
 
     def _divide(self, tag: str, readers: set[str], names: set[str]) -> set[str]:
         """Tags that run a part of this tag's tasks, including all that read these names. Empty if there are none."""
-        whole = self._selected({tag})
         roles = readers & {role for role, tags, _words in self._roles.order if tag in tags}
         if not roles <= {*_DIVISIBLE} or any(self._handlers(role) & names for role in roles):
             return set()
+        whole = self._selected({tag})
         # The tag kubelet also checks that the user kube exists.
         allowed = whole | {
             number for number, task in enumerate(self._tasks) if task.role == "adduser"

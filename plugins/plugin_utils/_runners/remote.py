@@ -151,7 +151,7 @@ def _supervise(
     except OSError as exc:
         say(f"Cannot run the batches: {exc}.")
     except Exception:
-        # This process has no stderr.
+        # This process has no stderr, so any unexpected error would be lost.
         say(traceback.format_exc())
         raise
     return rollout.HALTED
