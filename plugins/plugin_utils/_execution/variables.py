@@ -22,7 +22,7 @@ from ansible import template
 from ansible.parsing.yaml.dumper import AnsibleDumper
 
 _INTERNAL = ("_k8n_", "__k8n_")
-_TEMPLATE = re.compile(r"\{[{%#]|^#jinja2:")
+TEMPLATE = re.compile(r"\{[{%#]|^#jinja2:")
 
 
 def of_import(task: Any) -> dict[str, Any]:
@@ -73,7 +73,7 @@ def _words(value: object) -> set[str]:
         value = list(value.values())
     if isinstance(value, (list, tuple)):
         return set().union(*map(_words, value))
-    if isinstance(value, str) and _TEMPLATE.search(value) and is_trusted(value):
+    if isinstance(value, str) and TEMPLATE.search(value) and is_trusted(value):
         return set(re.findall(r"\w+", value))
     return set()
 
@@ -96,6 +96,6 @@ def _node(value: object) -> yaml.Node:
     if isinstance(value, (list, tuple, set)):
         return yaml.SequenceNode("tag:yaml.org,2002:seq", list(map(_node, value)))
     scalar: Any = yaml.compose(yaml.dump(value, Dumper=AnsibleDumper), yaml.SafeLoader)
-    if isinstance(value, str) and _TEMPLATE.search(scalar.value) and not is_trusted(value):
+    if isinstance(value, str) and TEMPLATE.search(scalar.value) and not is_trusted(value):
         return yaml.ScalarNode("!unsafe", scalar.value)
     return yaml.ScalarNode(scalar.tag, scalar.value, style=scalar.style)

@@ -17,7 +17,7 @@ from typing import Any
 from ansible import constants as C
 
 from .._ansible.templates import ERRORS
-from .._execution.variables import is_trusted
+from .._execution.variables import TEMPLATE, is_trusted
 from .._kubespray import variable_names
 from .._kubespray.settings.chosen import is_secret
 from .._kubespray.settings.values import Values
@@ -36,7 +36,6 @@ _NOT_ON_WORKERS = re.compile(
 )
 _DEFINITION = re.compile(r"^(\w+):", re.MULTILINE)
 _COMMENT = re.compile(r"^\s*#[^{\n]*$", re.MULTILINE)
-_TEMPLATE = re.compile(r"\{[{%#]")
 _LOOKUP = re.compile(r"\b(lookup|query|q)\s*\(")
 _NEVER = {
     *C.INTERNAL_STATIC_VARS, "vars", "ansible_check_mode", "k8n_batch_runners", "k8n_snapshot_identity",
@@ -148,7 +147,7 @@ def _portable(name: str, value: Any, values: Values | None, referenced: set[str]
             value, values = str(value), None
         except ERRORS as exc:
             raise UnsupportedError(f"{name} cannot be decrypted") from exc
-    if not isinstance(value, str) or not _TEMPLATE.search(value):
+    if not isinstance(value, str) or not TEMPLATE.search(value):
         return value
     if values is None or not is_trusted(value):
         return {"__ansible_unsafe": value}

@@ -10,6 +10,7 @@ import threading
 
 import pytest
 from ansible.parsing.dataloader import DataLoader
+from ansible.utils.unsafe_proxy import wrap_var
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.refused import RefusedError
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.templates import trusted
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings.values import Values
@@ -45,6 +46,13 @@ def test_only_needed_variables_and_the_credentials_of_reached_hosts_are_sent():
         "a": {"ansible_become_password": "A", "ansible_private_key_file": "A.PEM"},
         "b": {},
     }
+
+
+def test_a_template_with_custom_delimiters_keeps_its_variables_and_its_trust():
+    text = "#jinja2:variable_start_string:'[%',variable_end_string:'%]'\n[% mirror %]"
+    given = values(url=trusted(text), note=wrap_var(text), mirror="m")
+    needed = variables.Variables({"a": given}, ["url", "note", "mirror"], {"url", "note"})
+    assert needed.extra == {"url": text, "note": {"__ansible_unsafe": text}, "mirror": "m"}
 
 
 @real_kubespray.needs_kubespray
