@@ -8,7 +8,7 @@ TOOLS := .cache/tools
 LINK := .cache/alone/ansible_collections/k8n/cluster
 RUN := env -u PYTHONDONTWRITEBYTECODE PATH="$(CURDIR)/$(TOOLS)/bin:$$PATH" PYTHONPATH="$(CURDIR)/.cache/alone"
 
-help: ## show this
+help: ## list the targets
 	@grep -E '^[a-z0-9-]+:.*##' $(MAKEFILE_LIST) | sed 's/:.*## /\t/' | expand -t 12
 
 tools:
@@ -39,32 +39,32 @@ format: tools ## sort imports and format the Python code
 docs: tools ## regenerate the generated documentation
 	@$(RUN) python docs/generate.py
 
-setup: ## system packages, .venv, Kubespray
+setup: ## install the system packages, .venv and Kubespray
 	@tests/setup.sh
 
-demo: setup ## real SSH hosts with three mistakes, fixed, then Kubespray to Ready nodes (8 minutes, the first time 22)
+demo: setup ## fix three misconfigured SSH hosts and deploy a cluster on them
 	@.venv/bin/python tests/demo/demo.py
 
-demo-down: setup ## remove everything that demo made
+demo-down: setup ## remove the demo's hosts and files
 	@.venv/bin/python tests/demo/demo.py --down
 
-test: setup ## what CI runs: lint, types, units, sanity, molecule, integration, one host to Ready (36 minutes, longer the first time)
+test: setup ## the CI suite: lint, types, unit, sanity, Molecule and integration tests, and a one-host deployment
 	@.venv/bin/nox
 
-test-all: setup ## test, units and sanity on every ansible-core, every Kubespray
+test-all: setup ## test, then all unit and sanity tests on every ansible-core, and the audit on every Kubespray
 	@.venv/bin/nox
 	@.venv/bin/nox -k 'units or sanity or gates'
 
-e2e: setup ## addresses to Ready nodes by the real Kubespray, in a closed place; interrupted, and broken for verify (70 minutes)
+e2e: setup ## air-gapped deployments, interrupted runs and fault injection
 	@.venv/bin/nox -s e2e -- -m first_day
 
-e2e-all: setup ## e2e, and the later days: growing, upgrades, recovery, the bundle, the next Kubespray (about four hours)
+e2e-all: setup ## e2e, plus scaling, upgrades, recovery and bundles
 	@.venv/bin/nox -s e2e
 
-e2e-one: setup ## one host to Ready (five minutes, the first time fifteen)
+e2e-one: setup ## deploy a cluster on one host
 	@.venv/bin/nox -s e2e-one
 
-e2e-online: setup ## four machines with internet to Ready nodes; tests/e2e/README.md says how they are named
+e2e-online: setup ## deploy on four machines with internet access; see tests/e2e/README.md
 	@.venv/bin/nox -s "e2e-online(kubespray='v2.31.0')"
 
 vm: setup ## preflight, prepare, firewalls and reboots on a Debian VM; needs qemu-system-x86

@@ -5,7 +5,7 @@
 - name: Configure SSH access to the hosts
   ansible.builtin.import_playbook: k8n.cluster.reach
 
-- name: Forecast the drains
+- name: Predict the effects of draining the nodes
   hosts: "{{ _k8n_maintain.forecast | default('all:!all', true) }}"
   gather_facts: false
   become: true
@@ -28,7 +28,7 @@
         report_to: "{{ _k8n_maintain.report_to }}"
       run_once: true
 
-- name: Drain and do the work
+- name: Drain the node and run the maintenance tasks
   hosts: "{{ _k8n_maintain.work | default('all:!all', true) }}"
   gather_facts: false
   become: true
@@ -75,7 +75,7 @@
       when: _k8n_host.tasks | length > 0
 
 # A play of its own: it follows the handlers of included roles, and a task file may use end_host.
-- name: Decide on the reboot
+- name: Determine whether to reboot
   hosts: "{{ _k8n_maintain.work | default('all:!all', true) }}"
   gather_facts: false
   become: true
@@ -84,7 +84,7 @@
   vars: *variables
   tasks:
     - &system
-      name: Read whether a reboot is required
+      name: Check whether a reboot is required
       k8n.cluster.maintenance_probe:
       timeout: 300
       register: __k8n_system
@@ -140,7 +140,7 @@
     _k8n_maintain: {}
     _k8n_wait: "{{ __k8n_wanted.run.verify_wait_seconds | default(120, true) }}"
   tasks:
-    - name: Probe the hosts until they settle
+    - name: Wait for the hosts to become healthy
       ansible.builtin.import_tasks: tasks/ask.yml
 
 - name: Inspect the cluster

@@ -5,7 +5,7 @@
   ansible.builtin.import_playbook: k8n.cluster.preflight
 
 # What Kubespray's facts.yml caches, without its checks: the run with --limit repeats those.
-- name: Cache the facts that Kubespray needs of hosts outside --limit
+- name: Cache host facts for later runs with --limit
   hosts: k8s_cluster:kube_control_plane:kube_node:etcd:calico_rr
   gather_facts: false
   any_errors_fatal: true

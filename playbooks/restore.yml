@@ -44,7 +44,7 @@
   ignore_unreachable: true
   strategy: linear
   tasks:
-    - name: Read what is installed
+    - name: Detect the installed etcd and control plane
       k8n.cluster.restore_probe:
         kube_config_dir: "{{ kube_config_dir | default(omit) }}"
         kube_cert_dir: "{{ kube_cert_dir | default(kube_config_dir | default('/etc/kubernetes') ~ '/ssl') }}"

@@ -51,7 +51,7 @@
       when: _k8n_by_kubeadm | bool or 'etcd' in group_names
 
 # Kubespray cannot start a blank member that the others still remember.
-- name: Retire the remaining etcd members
+- name: Stop the remaining etcd members and move their data aside
   hosts: "{{ (k8n_rebuild | default({})).empty | default('all:!all', true) }}"
   gather_facts: false
   become: true

@@ -102,7 +102,7 @@
   ansible.builtin.fail:
     msg: >-
       The cluster is unhealthy or differs from the inventory: {{ __k8n_verified.blocking }}
-      problem{{ '' if __k8n_verified.blocking == 1 else 's' }} to fix; the table above says where and how.
+      problem{{ '' if __k8n_verified.blocking == 1 else 's' }} to fix. See the findings and fixes above.
   when: __k8n_verified.blocking | int > 0
   run_once: true
   any_errors_fatal: true

@@ -94,7 +94,7 @@
   ansible.builtin.fail:
     msg: >-
       {{ __k8n_preflight.blocking }} problem{{ '' if __k8n_preflight.blocking == 1 else 's' }} to fix before
-      Kubespray may start; the table above says where and how. k8n.cluster.deploy applies the fixes of
+      Kubespray may start. See the findings and fixes above. k8n.cluster.deploy applies the fixes of
       k8n.cluster.prepare automatically.
   when: __k8n_preflight.blocking | int > 0
   run_once: true

@@ -54,7 +54,7 @@ class ActionModule(ControllerAction):
         except kubeconfig.KubeconfigError as exc:
             raise RefusedError(
                 Fix(
-                    "To replace admin.conf, move it away first.",
+                    "To regenerate admin.conf, rename the existing file first.",
                     [on_host("kubeadm init phase kubeconfig admin", str(host), purpose="Then")],
                 ),
                 f"The administrator's kubeconfig of {host} differs from kubeadm's format, so it was not saved: "

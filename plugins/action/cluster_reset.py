@@ -36,7 +36,7 @@ class ActionModule(ControllerAction):
             raise RefusedError(
                 "",
                 "A reset covers the whole cluster: remove --limit. To remove one host, take it out of the inventory "
-                "and run k8n.cluster.plan. Nothing was done.",
+                "and run k8n.cluster.plan. Nothing was changed.",
             )
         hosts = groups.hosts(task_vars["groups"])
         folder = Path(str(task_vars["hostvars"][hosts[0]]["inventory_dir"]))

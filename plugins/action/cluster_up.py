@@ -50,7 +50,7 @@ class ActionModule(ControllerAction):
         try:
             return self._decided(arguments)
         except terminal.StoppedError as exc:
-            raise RefusedError("", "Interrupted at a prompt. Nothing was done.") from exc
+            raise RefusedError("", "Interrupted at a prompt. Nothing was changed.") from exc
 
     def _decided(self, arguments: dict[str, Any]) -> dict[str, Any]:
         options = context.CLIARGS
@@ -72,7 +72,8 @@ class ActionModule(ControllerAction):
         if mistakes:
             raise RefusedError(
                 bulleted(mistakes),
-                f"Cannot create the cluster; {counted(len(mistakes), 'error')} to fix, listed above. Nothing was done.",
+                f"Cannot create the cluster; {counted(len(mistakes), 'error')} to fix, listed above. "
+                "Nothing was changed.",
             )
         if needed is None:
             needed = self._install(path)

@@ -48,7 +48,7 @@ class ActionModule(ControllerAction):
             # The plan has just found its name free.
             raise RefusedError(
                 "",
-                f"Another run has just created {exc.filename}. Wait for it to finish, and run this again.",
+                f"Another run has just created {exc.filename}. Wait for it to finish, then run the playbook again.",
             ) from exc
         except OSError as exc:
             raise RefusedError("", f"{exc.filename or release}: {exc.strerror}.") from exc

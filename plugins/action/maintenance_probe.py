@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Read whether a host needs a reboot."""
+"""Check whether a host needs a reboot."""
 
 from __future__ import annotations
 

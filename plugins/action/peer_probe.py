@@ -115,7 +115,7 @@ def _checked(
         if name not in hosts
     ]
     mistakes += [
-        f"{name} is {arguments[name]}, it must be a number above 0"
+        f"{name} is {arguments[name]}; it must be a number above 0"
         for name in ("neighbours", "timeout")
         if not 0 < arguments[name] < float("inf")
     ]

@@ -139,7 +139,10 @@ class ActionModule(ControllerAction):
     def _write(self, report: model.Report, dest: str | None) -> tuple[dict[str, str], str]:
         """The files by kind, and what the last line says of them."""
         if dest is None and not Path(_MARK).is_dir():
-            return {}, "For the whole report as HTML, JSON and JUnit: -e k8n_report_dir=reports"
+            return (
+                {},
+                "To save the full report as HTML, JSON and JUnit, add: -e k8n_report_dir=reports",
+            )
         if self._play_context.check_mode:
             return {}, "No report is written in check mode."
         folder = Path(dest or _REPORTS)
@@ -151,7 +154,7 @@ class ActionModule(ControllerAction):
                 C.COLOR_WARN,
             )
             return {}, "To write the report elsewhere, add -e k8n_report_dir=DIRECTORY."
-        return written, f"The whole report: {written['html']}"
+        return written, f"Full report: {written['html']}"
 
 
 # What of the results of quorum and kubespray_settings is theirs, not Ansible's.

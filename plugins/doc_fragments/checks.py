@@ -171,7 +171,7 @@ options:
     description:
       - Whether a problem of severity V(block) makes the task fail. The other problems then become
         warnings of the task.
-      - If V(false), the task only returns the problems.
+      - If V(false), the task returns the problems without failing.
     type: bool
     default: true
 """

@@ -117,8 +117,8 @@ options:
         one.
       - Each host gets its zone name as C(k8n_zone).
       - A host cannot have the first or last address of its zone's network (for IPv6, the first). If V(10.10.1.0) or
-        V(10.10.1.255) is a host, specify the actual, larger network. Without zones, a range that crosses such an
-        address includes it.
+        V(10.10.1.255) is a host, specify the actual, larger network. If no zones are set, a range can include
+        these addresses.
     type: dict
     default: {}
   workers:

@@ -251,8 +251,8 @@ def _cause(runs: SudoRuns) -> tuple[str, str]:
             ),
         )
     return (
-        "The host resolves its own name, so the delay has another cause, such as PAM modules, accounts on a "
-        "directory server, or load",
+        "The host resolves its own name, so the delay has another cause, such as PAM modules, LDAP account "
+        "lookups or high load",
         Fix(
             "Find out why sudo is slow.",
             [on_host("time sudo -k true", user=runs.login.user, purpose="To time sudo")],

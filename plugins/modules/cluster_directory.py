@@ -71,7 +71,7 @@ options:
     type: dict
     default: {}
   goes_on:
-    description: Whether the same run connects to the hosts next. If V(true), the next steps are not printed.
+    description: Whether later tasks of this run connect to the hosts. If V(true), the next steps are not printed.
     type: bool
     default: false
 """

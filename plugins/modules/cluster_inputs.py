@@ -54,8 +54,8 @@ options:
     default: false
   goes_on:
     description:
-      - Whether the same run connects to the hosts next. If V(true), omitting existing inventory hosts from O(nodes)
-        is an error instead of a warning.
+      - Whether later tasks of this run connect to the hosts. If V(true), omitting existing inventory hosts from
+        O(nodes) is an error instead of a warning.
     type: bool
     default: false
   control_plane:

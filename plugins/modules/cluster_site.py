@@ -12,7 +12,7 @@ author:
   - The k8n maintainers (@k8n)
 description:
   - Runs C(site.yml) as a child run with the directory's C(ansible.cfg) and inventory, and with the Ansible that
-    C(k8n.cluster.controller) installed there, if any. Like a command, it reports a change whenever it runs.
+    C(k8n.cluster.controller) installed there, if any. It always reports a change.
   - A child run inherits the options and passwords of this run and the C(vars) of the play, and its output is live.
     It stops if this run is interrupted or killed.
 extends_documentation_fragment:

@@ -21,7 +21,7 @@ options:
   path:
     description:
       - The cluster directory. A relative path is resolved from the working directory of ansible-playbook.
-      - Defaults to the working directory if it is a cluster directory, otherwise to C(./cluster).
+      - Defaults to C(./cluster), unless the working directory is already a cluster directory.
     type: str
     default: ""
   nodes:

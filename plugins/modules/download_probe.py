@@ -20,7 +20,7 @@ extends_documentation_fragment:
   - k8n.cluster.building_block
 options:
   expected:
-    description: The files and images to look for. The action plugin fills it in.
+    description: The files and images to look for. The action plugin sets this option.
     type: dict
 seealso:
   - module: k8n.cluster.mirror_check
@@ -35,7 +35,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 complete:
-  description: Whether all files and images are proven to be on the host.
+  description: Whether all files and images were verified on the host.
   returned: success
   type: bool
   sample: false

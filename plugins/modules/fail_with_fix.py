@@ -34,7 +34,7 @@ options:
       current user on the control node.
     type: str
   purpose:
-    description: The start of the heading above the commands, such as V(To read the log).
+    description: The purpose of the commands, shown in their heading, such as V(To read the log).
     type: str
 """
 

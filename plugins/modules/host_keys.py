@@ -66,7 +66,7 @@ options:
     description: A file with keys to add, in the format of known_hosts.
     type: path
   goes_on:
-    description: Whether the same run connects to the hosts next. If V(true), the module fails if any host has no
+    description: Whether later tasks of this run connect to the hosts. If V(true), the module fails if any host has no
       known key.
     type: bool
     default: false

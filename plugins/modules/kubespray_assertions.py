@@ -37,8 +37,8 @@ options:
     default: {}
   before:
     description:
-      - The registered name of the first call's result. If that call requested no commands, its result is returned
-        without loading Kubespray again.
+      - The name of the variable that holds the first call's result. If that call requested no commands, its result is
+        returned without loading Kubespray again.
     type: str
     default: ""
     version_added: 0.2.0

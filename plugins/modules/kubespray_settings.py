@@ -333,10 +333,10 @@ ports:
       type: str
       choices: [tcp, udp]
     "on":
-      description: The group whose hosts listen.
+      description: The inventory group whose hosts listen on the port.
       type: str
     not_on:
-      description: A group whose hosts do not listen even if they are in the C(on) group, or V(null).
+      description: An inventory group to exclude from the C(on) group, or V(null).
       type: str
     address:
       description: The bind address, or the host variable that holds it. V(null) stands for all addresses.
@@ -410,7 +410,7 @@ downloads:
           type: list
           elements: str
         optional_on:
-          description: The groups that need it only for optional images.
+          description: The groups that use this registry only for optional images.
           type: list
           elements: str
           version_added: 0.2.0
@@ -532,10 +532,10 @@ api_endpoint:
   version_added: 0.2.0
   contains:
     load_balancer:
-      description: Whether they use C(loadbalancer_apiserver).
+      description: Whether the nodes use C(loadbalancer_apiserver).
       type: bool
     host:
-      description: The name or address that they connect to.
+      description: The name or address that the nodes connect to.
       type: str
     address:
       description: The address in C(loadbalancer_apiserver).
@@ -569,13 +569,13 @@ dns:
       description: Whether Kubespray configures the hosts' resolver.
       type: bool
     keeps_host_servers:
-      description: Whether it keeps the hosts' own DNS servers.
+      description: Whether Kubespray keeps the hosts' existing DNS servers.
       type: bool
     disables_stub:
-      description: Whether it turns off the stub listener of systemd-resolved.
+      description: Whether Kubespray disables the stub listener of systemd-resolved.
       type: bool
     nameservers:
-      description: The servers that it adds to the hosts' resolver.
+      description: The DNS servers that Kubespray adds to the hosts' resolver.
       type: list
       elements: str
     upstream:
@@ -587,7 +587,7 @@ dns:
       type: list
       elements: str
 prerequisites:
-  description: What the settings assume about each host.
+  description: The host prerequisites of the current settings.
   type: list
   elements: dict
   returned: always

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: maintenance_probe
-short_description: Read whether a host needs a reboot (building block)
+short_description: Check whether a host needs a reboot (building block)
 version_added: 0.2.0
 author:
   - The k8n maintainers (@k8n)
@@ -19,7 +19,7 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Read whether a reboot is required
+- name: Check whether a reboot is required
   k8n.cluster.maintenance_probe:
   become: true
   register: system
@@ -27,7 +27,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 boot:
-  description: A value that changes with each reboot, also in a container.
+  description: A value that changes with each reboot, even in a container.
   returned: success
   type: str
 boot_id:

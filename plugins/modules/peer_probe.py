@@ -79,7 +79,7 @@ options:
     default: 20
   fail:
     description:
-      - Whether a blocking problem makes the task fail. If V(false), the task only returns the problems.
+      - Whether a blocking problem makes the task fail. If V(false), the task returns the problems without failing.
     type: bool
     default: true
 """

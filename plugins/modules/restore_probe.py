@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: restore_probe
-short_description: Read what is installed on a host before a restore (building block)
+short_description: Detect the installed components before a restore (building block)
 version_added: 0.2.0
 author:
   - The k8n maintainers (@k8n)
@@ -29,7 +29,7 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Read what is installed
+- name: Detect the installed etcd and control plane
   k8n.cluster.restore_probe:
   become: true
   register: probe

@@ -12,7 +12,7 @@ version_added: 0.2.0
 author:
   - The k8n maintainers (@k8n)
 description:
-  - The control node's part of C(k8n.cluster.snapshot) and of a restore. It contacts no host.
+  - Manages snapshot files for C(k8n.cluster.snapshot) and for restores. It contacts no host.
   - Reads the variables C(k8n_snapshot_dir), C(k8n_snapshots_kept), C(k8n_snapshot_recipients) and
     C(k8n_snapshot_identity). Encryption requires C(age).
 extends_documentation_fragment:

@@ -23,8 +23,8 @@ extends_documentation_fragment:
   - k8n.cluster.checks.sudo
   - k8n.cluster.checks.control
 notes:
-  - A sudo process that exceeds O(timeout) runs as root, so the SSH user cannot kill it. It is left detached and exits
-    when its wait ends.
+  - A sudo process that exceeds O(timeout) runs as root, so the SSH user cannot kill it. The process stays in the
+    background until it finishes.
   - Group membership is fixed when the session starts. After adding the user to a group, run C(meta=reset_connection)
     before this check.
   - The module payload contains the become password, so it is piped to Python even if C(pipelining) is off, and a

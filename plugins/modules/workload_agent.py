@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: workload_agent
-short_description: Run the host's part of the workload test (building block)
+short_description: Run a workload test step on a host (building block)
 version_added: 0.2.0
 author:
   - The k8n maintainers (@k8n)

@@ -6,16 +6,16 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: workload_test
-short_description: Run one step of the workload test of verify (building block)
+short_description: Run one step of the workload test (building block)
 version_added: 0.2.0
 author:
   - The k8n maintainers (@k8n)
 description:
   - A building block of the playbook C(k8n.cluster.verify). The steps start a pod on every node, send traffic from
     inside the pods' network, and delete the pods again. M(k8n.cluster.cluster_check) evaluates the results.
-  - A step does not fail because of what it finds, and reports no change, because the test leaves nothing behind.
+  - Findings do not fail the task. It reports no change, because the test leaves nothing behind.
   - Requires C(become). In check mode nothing is created.
-  - Options that take the result of an earlier step also take the name under which it was registered.
+  - Pass the result of an earlier step either directly or as the name of its registered variable.
 extends_documentation_fragment:
   - k8n.cluster.attributes
   - k8n.cluster.building_block
@@ -92,7 +92,7 @@ api_host:
   type: str
   sample: node1
 reference:
-  description: The control plane host that takes part although C(--limit) excludes it, otherwise V(null).
+  description: The control plane host outside C(--limit) that is used as a test peer, or V(null) if none is.
   returned: for O(step=plan)
   type: str
   sample: node1
@@ -102,7 +102,7 @@ timeout:
   type: int
   sample: 203
 probes:
-  description: The last round of each probe.
+  description: The results of each probe's last attempt.
   returned: for O(step=probe) and O(step=reference)
   type: list
   elements: dict

@@ -67,7 +67,7 @@ def _too_small(options: Mapping[str, Any], values: Mapping[str, Any], place: str
         if "options" in option:
             mistakes += _too_small(option["options"], value, f"{place}{name}.")
         elif option["type"] in ("int", "float") and not (value > 0 and math.isfinite(value)):
-            mistakes.append(f"{place}{name} is {value}, it must be a number above 0")
+            mistakes.append(f"{place}{name} is {value}; it must be a number above 0")
     return mistakes
 
 

@@ -38,8 +38,11 @@ LAB = [sys.executable, str(ROOT / "tests" / "lab" / "lab.py")]
 SPEC = HERE / "lab.yml"
 # The mistakes in lab.yml: host, what is wrong there, and the id by which preflight must name it.
 MISTAKES = {
-    "node-10-77-1-12": ("a login without sudo", "sudo_password_required"),
-    "node-10-77-2-11": ("a renamed host whose sudo waits for a silent name server", "sudo_slow"),
+    "node-10-77-1-12": ("an SSH user without sudo", "sudo_password_required"),
+    "node-10-77-2-11": (
+        "a renamed host whose sudo waits for an unresponsive name server",
+        "sudo_slow",
+    ),
     "node-10-77-3-11": ("a wrong hostname", "hostname_mismatch"),
 }
 # Kubespray's failing task where there is no way out: everything before it has run.
@@ -118,9 +121,7 @@ def stage(first_download: bool) -> Stage:
     if missing:
         print(f"{missing}\nWithout it this demo ends at Kubespray's first download.")
         return earlier
-    title(
-        "The programs and images of a cluster, from their sources: 10 to 20 minutes once, then kept"
-    )
+    title("Building the cluster's binaries and images: 10 to 20 minutes, then cached")
     began = time.monotonic()
     place = _place.make(
         lambda text: print(f"  {time.monotonic() - began:4.0f} s  {text}", flush=True)
@@ -175,7 +176,7 @@ def serve() -> None:
     (WORK / SERVERS).write_text(str(process.pid))
     while SERVING not in (WORK / "servers.log").read_text(encoding="utf-8").splitlines():
         if process.poll() is not None:
-            raise DemoError(f"What the hosts download from has ended: see {WORK / 'servers.log'}.")
+            raise DemoError(f"The download servers exited: see {WORK / 'servers.log'}.")
         time.sleep(0.2)
 
 
@@ -189,13 +190,13 @@ def stop_servers() -> None:
 
 def expect(run: Run, code: int, what: str) -> None:
     if run.code != code:
-        raise DemoError(f"{what}: ansible-playbook ended with {run.code}, expected was {code}.")
+        raise DemoError(f"{what}: ansible-playbook exited with status {run.code}; expected {code}.")
 
 
 def demo(chosen: Stage) -> str:
     """Everything in order; returns the honest last lines."""
     up(chosen)
-    title("1. preflight: every problem on every host, in one table; it has to end with FAILED")
+    title("1. preflight: every problem on every host, in one table; this run is expected to fail")
     first = playbook("preflight")
     expect(first, 2, "preflight on broken hosts")
     for host, (mistake, problem) in MISTAKES.items():
@@ -237,7 +238,7 @@ def nodes(chosen: Stage) -> str:
     return (
         f"The three mistakes were named by preflight and fixed by prepare; Kubespray installed the cluster, and it "
         f"passed the workload test of verify.\n\n$ kubectl get nodes\n{listed}\n"
-        f"The kubeconfig is {kubeconfig} (an administrator's login, mode 0600). To try next:\n"
+        f"The kubeconfig is {kubeconfig} (admin credentials, mode 0600). To try next:\n"
         f"  export KUBECONFIG={kubeconfig}\n"
         f"  .demo/kubectl get pods --all-namespaces --output wide\n"
         f"  cd .demo && ../.venv/bin/ansible-playbook k8n.cluster.verify -b"
@@ -272,8 +273,8 @@ def verdict(run: Run) -> str:
     if not FIRST_DOWNLOAD.search(tasks[-1]):
         raise DemoError(text + "That is not the first download, where it has to stop here.")
     return text + (
-        "That is its first download: the lab's hosts have no way out, on purpose. "
-        "On machines with internet the same command goes on from here; that has not been run in this demo."
+        "That is its first download: the lab's hosts deliberately have no internet access. "
+        "On machines with internet access, the same command continues; that has not been run in this demo."
     )
 
 
@@ -300,7 +301,7 @@ def main() -> int:
     ) as exc:  # fmt: skip
         print(f"\nThe demo failed: {exc}", file=sys.stderr)
         return 1
-    title("How far it went")
+    title("Result")
     print(text)
     print("The hosts are still up; `make demo-down` removes them and all that the demo made.")
     return 0

@@ -83,7 +83,7 @@ def test_workers_join_although_a_runner_is_killed(cluster: LabCluster) -> None:
     cluster.lab("on", _runners.name(RUNNERS[0]))
     batches = _runners.batch_cpu(cluster, RUNNERS[1])
     assert ran.output.count("LOST: ") == 1
-    assert f"Planned again from the live cluster: {WORKERS[0]} is " in ran.output
+    assert f"Batch replanned from the current node states: {WORKERS[0]} is " in ran.output
     assert {*batches} == {*WORKERS[:2], ",".join(WORKERS[2:])}
     for host in cluster.hosts:
         assert cluster.said(host, "ls .ansible/k8n-fence") == ""

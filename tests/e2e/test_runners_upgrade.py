@@ -36,6 +36,6 @@ def test_the_cordoned_node_is_finished_first(
     cordoned = f"{KUBECTL} --request-timeout=5s get node {WORKERS[0]} | grep SchedulingDisabled"
     with _runners.killed(cluster, RUNNERS[0], FIRST, cordoned):
         output = well(cluster.run(*APPLY, *_runners.option(cluster, RUNNERS)))
-    assert f"Planned again from the live cluster: {WORKERS[0]} is cordoned." in output
+    assert f"Batch replanned from the current node states: {WORKERS[0]} is cordoned." in output
     assert re.findall(r"^BATCH .*: (.*)$", output, re.MULTILINE) == [WORKERS[0], *WORKERS]
     assert_upgraded(cluster, place)

@@ -252,7 +252,7 @@ def test_a_failure_in_the_middle_leaves_everything_as_it_was(
         directory, kubespray_version=str(small), controller_wheelhouse=str(tmp_path / "wheels")
     )
     assert failed.code == 2
-    assert "Nothing is changed: the incomplete installation was removed (" in failed.output
+    assert "Nothing was changed: the incomplete installation was removed (" in failed.output
     assert 'It failed at the task \\"Install the packages\\"; see the error above.' in failed.output
     assert "No matching distribution found for ansible-core==2.18.19" in failed.output
     assert "Traceback" not in failed.output
@@ -323,7 +323,7 @@ def test_an_upgrade_in_place_and_the_way_back(
     back = controller(directory, kubespray_version=old)
     assert changed(back) == 1
     assert current(directory) == first
-    assert "Make the venv" not in back.tasks()
+    assert "Create the virtual environment" not in back.tasks()
     assert changed(controller(directory, kubespray_version=old)) == 0
 
     # The installed collection is the one that Ansible finds now.

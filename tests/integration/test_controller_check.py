@@ -107,7 +107,7 @@ def test_a_good_configuration_is_not_worth_a_word(cluster: Path) -> None:
     assert re.match(r"\d{2,} passed, \d+ unknown\.\n", rest)
     assert (
         rest.splitlines()[-1]
-        == "For the whole report as HTML, JSON and JUnit: -e k8n_report_dir=reports"
+        == "To save the full report as HTML, JSON and JUnit, add: -e k8n_report_dir=reports"
     )
     assert not (cluster / "reports").exists()
 

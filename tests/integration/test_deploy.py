@@ -64,10 +64,13 @@ def test_prepare_left_every_host_with_its_name_and_a_quick_sudo(demo: Ran, host:
 @pytest.mark.usefixtures("kubespray")
 def test_kubesprays_own_plays_ran_up_to_the_first_download(demo: Ran) -> None:
     assert "Kubespray's own plays ran on the five hosts:" in demo.output
-    assert "That is its first download: the lab's hosts have no way out, on purpose." in demo.output
+    assert (
+        "That is its first download: the lab's hosts deliberately have no internet access."
+        in demo.output
+    )
     # Its checks were on, and passed.
     assert "validate_inventory : Stop if even number of etcd hosts" in demo.output
-    assert "Kubespray runs with all of its checks on." in demo.output
+    assert "Kubespray runs with all of its checks enabled." in demo.output
 
 
 CHECK = "Check that Kubespray can run and the waivers are valid"
@@ -91,8 +94,8 @@ AUDIT = [
         ),
         (
             '{"ignore_assert_errors": true}',
-            "-e ignore_assert_errors=True would switch off every one of Kubespray's checks, not only those that fail "
-            "here. Remove this option; nothing fails on this cluster.",
+            "-e ignore_assert_errors=True would disable all of Kubespray's checks, not only the failing "
+            "ones. Remove this option; nothing fails on this cluster.",
         ),
     ],
 )
@@ -249,7 +252,7 @@ def test_an_unreachable_host_is_a_row_and_the_others_are_checked(tmp_path: Path)
     assert "PREFLIGHT: 5 of 6 hosts without findings. Found: 1 blocking." in ran.output
     assert re.search(r"^node-10-77-3-99  block      1  unreachable: ", ran.output, re.M)
     assert (
-        "1 problem to fix before Kubespray may start; the table above says where and how."
+        "1 problem to fix before Kubespray may start. See the findings and fixes above."
         in ran.output
     )
 

@@ -270,17 +270,17 @@ def test_what_kubespray_refuses_whatever_is_waived(tmp_path: Path, kubespray: Pa
         (
             "preflight",
             ("-e", "k8n_betwen=false"),
-            "k8n_betwen: nothing reads this variable; did you mean k8n_between?",
+            "k8n_betwen: this is not a k8n.cluster variable; did you mean k8n_between?",
         ),
         (
             "verify",
             ("-e", "k8n_betwen=false"),
-            "k8n_betwen: nothing reads this variable; did you mean k8n_between?",
+            "k8n_betwen: this is not a k8n.cluster variable; did you mean k8n_between?",
         ),
         (
             "check_kubespray",
             ("-e", "k8n_waiver=x"),
-            "k8n_waiver: nothing reads this variable; did you mean k8n_waivers?",
+            "k8n_waiver: this is not a k8n.cluster variable; did you mean k8n_waivers?",
         ),
         ("init", ("-e", "k8n_dir=p", "-e", "k8n_node=10.0.0.1"), "did you mean k8n_nodes?"),
         ("controller", ("-e", "k8n_dir=p", "-e", "k8n_araa=1"), "did you mean k8n_ara?"),

@@ -198,7 +198,7 @@ def test_the_quorum_says_what_each_zone_takes_with_it(opened: Open) -> None:
     page = opened(SAMPLE["cluster"]())
     section = page.locator("#quorum")
     assert section.locator("p").all_inner_texts() == [
-        "2 etcd members, a majority of 2: no loss is survived. 2 etcd members are an even number.",
+        "2 etcd members, quorum is 2: none may fail. 2 etcd members are an even number.",
         "Better placement on the same hosts: etcd: [cp-1]",
     ]
     rows = [row.locator("th, td").all_inner_texts() for row in section.locator("tbody tr").all()]

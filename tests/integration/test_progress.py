@@ -98,7 +98,7 @@ Full log: DIR/logs/TIME-site.log
 TO GO ON, fix the error above, then run:
   ansible-playbook site.yml -f 1 -e db_password=HIDDEN
   HIDDEN hides a value that may be a secret: replace it with the real value.
-  It is the same command: it starts from the beginning, and completed work is
+  This command runs the playbook again from the start, and completed work is
   kept if the playbook is idempotent. --start-at-task and --limit are left out:
   they are safe only if no task depends on another host or on an earlier task's
   result.
@@ -347,8 +347,8 @@ def test_questions_and_ctrl_c(folder: Path) -> None:
         "INTERRUPTED after 0:00, at task 4 of 4, 3 changes on 3 hosts.\n\n"
         "Full log: DIR/logs/TIME-site.log\n\n"
         "TO GO ON, run:\n  ansible-playbook site.yml\n"
-        "  It is the same command: it starts from the beginning, and completed work is kept if the playbook\n"
-        "  is idempotent. --start-at-task and --limit are left out: they are safe only if no task depends on\n"
+        "  This command runs the playbook again from the start, and completed work is kept if the playbook is\n"
+        "  idempotent. --start-at-task and --limit are left out: they are safe only if no task depends on\n"
         "  another host or on an earlier task's result."
     )
 

@@ -375,7 +375,7 @@ def test_hosts_that_were_lost_one_after_another_are_no_success(cluster: Path) ->
     }
     # The only check that needs no host.
     assert said(cluster, "passed") == {"(cluster)": {"state_unreadable": ""}}
-    assert "3 problems to fix; the table above says where and how." in ran.output
+    assert "3 problems to fix. See the findings and fixes above." in ran.output
 
 
 @pytest.mark.usefixtures("whole")

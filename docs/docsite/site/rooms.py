@@ -23,20 +23,17 @@ TABLE = re.compile(r"(?<=<!-- rooms -->\n).*?(?=<!-- their picture -->\n)", re.D
 
 # From the lowest up: each room imports only from those before it. This is the one place that says so.
 ROOMS = {
-    "_text": "what a person reads: values from outside made fit to be shown, terminal lines, did-you-mean, no secrets",
-    "_files": "files for their owner only, folders that nobody else writes to",
-    "_inventory": "addresses to nodes: sources, names, zones, placement, groups, roles, etcd's quorum",
+    "_text": "terminal text, escaping of untrusted values, suggestions and secret masking",
+    "_files": "private files and directories; `state` the state files, `snapshots` stored snapshots",
+    "_inventory": "address lists, names, zones, placement, groups, roles and etcd quorum",
     "_live": "the typed state of a live cluster, shared by the checks and the planner: nodes, API servers, etcd",
-    "_ssh": "connection, channel, latency, become, interpreter, what a module returned, why a host is unreachable",
-    "_ansible": "Ansible itself: a task's variables, registered results, templates, settings, two shortcuts",
-    "_progress": "the callback's state, lines and known causes",
-    "_kubespray": "the installed collection and its versions; `settings` what its variables ask for, `assertions` "
-    "what its own say before it runs, `installation` how it gets there, `bundle` all that it downloads in one folder",
-    "_cluster_dir": "what init writes, and what a run leaves there",
-    "_checks": "what a check is, all of them, their levels; the judges in `host`, `between_hosts`, `control_node`, "
-    "`etcd`, `settings`, `deployed`; `audit` what becomes of Kubespray's assertions: waivers and the decision",
-    "_lifecycle": "a live cluster against its inventory: what differs, the steps that bring them together, their runs; "
-    "the way to another Kubespray; `steps` one file per step kind",
+    "_ssh": "connections, latency, become, interpreter discovery, module results and connection errors",
+    "_ansible": "task variables, registered results, templates, settings and the speed callbacks",
+    "_progress": "the progress callback and its known failure causes",
+    "_kubespray": "the installed Kubespray: its `settings`, `assertions`, `installation` and offline `bundle`",
+    "_cluster_dir": "the files of a cluster directory",
+    "_checks": "the check registry, severity levels and all evaluators; `audit` applies waivers to assertions",
+    "_lifecycle": "planning and applying changes, upgrades, maintenance and restore; `steps` one file per step kind",
     "_execution": "child runs of Ansible: what they inherit, their terminal and signals; `lock` the cluster lock",
     "_report": "preflight's report: model, terminal, HTML, JUnit, files",
     "_runners": "worker batches of `apply` on other machines: waves, fencing, what a runner receives",
@@ -53,7 +50,7 @@ _HEAD = """\
   SPDX-FileCopyrightText: 2026 k8n contributors
   {tag}: GPL-3.0-or-later
   -->
-  <title id="t">The rooms of plugin_utils</title>
+  <title id="t">The packages of plugin_utils</title>
   <desc id="d">{description}</desc>
   <defs>
     <marker id="a" viewBox="0 0 10 10" refX="9" refY="5" markerWidth="7" markerHeight="7" orient="auto">
@@ -266,7 +263,7 @@ def _box(name: str, x: float, y: float) -> Iterator[str]:
 def table() -> str:
     """The rooms for CONTRIBUTING.md."""
     rows = [f"| `{name}` | {text} |" for name, text in ROOMS.items()]
-    return "\n".join(["", "| room | holds |", "|---|---|", *rows, "", ""])
+    return "\n".join(["", "| Package | Contents |", "|---|---|", *rows, "", ""])
 
 
 if __name__ == "__main__":

@@ -9,6 +9,6 @@
 
 from __future__ import annotations
 
-NOT_RUN = "No module ran on the host."
+NOT_RUN = "Ansible could not run a module on the host."
 NO_SETTINGS = "The requirements of this Kubespray configuration are unknown."
 NOT_READ = "The host did not report this information."

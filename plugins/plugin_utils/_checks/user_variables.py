@@ -95,7 +95,7 @@ def _where(hosts: list[str], everywhere: int) -> str:
 def _cure(name: str) -> str:
     hint = did_you_mean(name, sorted(KNOWN))
     return (
-        f"nothing reads this variable{hint}"
+        f"this is not a k8n.cluster variable{hint}"
         if hint
-        else f"nothing reads this variable; remove it, or give it a name that does not begin with {PREFIX}."
+        else f"this is not a k8n.cluster variable; remove it, or give it a name that does not begin with {PREFIX}."
     )

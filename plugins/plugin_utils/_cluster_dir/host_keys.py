@@ -254,6 +254,6 @@ def _refusal(known_hosts: Path, target: Target, known: Key, shown: Key) -> str:
     return (
         f"{target.name} ({target.address}) presents a changed SSH host key: {shown.kind} {shown.fingerprint}, and "
         f"{known_hosts} has {known.kind} {known.fingerprint}. If you are sure that the host was reinstalled, remove "
-        "the old key and run this again."
+        "the old key and run the playbook again."
         + Fix("", [on_control_node(["ssh-keygen", "-R", target.known_as, "-f", str(known_hosts)])])
     )

@@ -83,7 +83,7 @@ def plan(
         try:
             step = _step(directory, path, after, written.get(path))
         except OSError as exc:
-            mistakes.append(f"{exc.filename}: {exc.strerror}. Move it out of the way.")
+            mistakes.append(f"{exc.filename}: {exc.strerror}. Move or rename it.")
             continue
         if path in overwrite and step.kind == KEEP:
             if step.why == _LINK:

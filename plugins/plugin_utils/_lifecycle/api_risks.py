@@ -78,7 +78,7 @@ def find(live: Mapping[str, Any], values: Values) -> Iterator[Risk]:
         if flags.get(flag) and flag not in extra and is_off(values, variable):
             yield Risk(
                 variable,
-                f"it is off or no longer set, and the live API server has --{flag}",
+                f"it is disabled or unset, but the live API server has --{flag}",
                 UNREADABLE if flag == _ENCRYPTION else LOCKED_OUT,
             )
     if flags.get(_ENCRYPTION) and _ENCRYPTION not in extra and values.get(SWITCHES[_ENCRYPTION]):
@@ -91,7 +91,7 @@ def find(live: Mapping[str, Any], values: Values) -> Iterator[Risk]:
             yield Risk(
                 SWITCHES[new],
                 f"--{new} would replace --{old}",
-                "Access then depends on that file alone.",
+                "Only the configuration file would then control access.",
             )
     for flag, variable, wanted in _wanted(flags, values):
         if flag in extra:

@@ -102,7 +102,8 @@ def _sentences(step: Step) -> Iterator[str]:
         yield new.trouble
     if new.kubernetes.missing:
         etcd = (
-            " Then run this again: the etcd version, and whether it can be rolled back, depend on the Kubernetes "
+            " Then run upgrade_path again: the etcd version, and whether it can be rolled back, "
+            "depend on the Kubernetes "
             "version."
             if not versions.minor(new.etcd)
             else ""
@@ -111,7 +112,7 @@ def _sentences(step: Step) -> Iterator[str]:
     if changes.plugin:
         yield (
             f"The network plugin {changes.plugin} is no longer in Kubespray, which has no playbook to replace it on a "
-            "live cluster: this cluster cannot take this step."
+            "live cluster: this cluster cannot upgrade to this release."
         )
     if len({versions.minor(old.etcd), versions.minor(new.etcd)} - {()}) > 1:
         yield _etcd(old, new)

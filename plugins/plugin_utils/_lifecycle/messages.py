@@ -27,8 +27,8 @@ WHOLE_RUN = (
 )
 NODES_GUIDE = "Kubespray's docs/operations/nodes.md"
 FIX_TASK = "Fix the error of the failed task above."
-SETTINGS_KEPT = f"Components that already have the new settings keep them. {FIX_TASK}"
+SETTINGS_KEPT = f"The new settings may be only partly applied. {FIX_TASK}"
 ETCD_RUNS = f"etcd keeps running with its current members. {FIX_TASK}"
-CONTROL_PLANE_RUNS = f"Running components keep running. {FIX_TASK}"
+CONTROL_PLANE_RUNS = f"Components that were already started keep running. {FIX_TASK}"
 MOUNT = "If the data disk is just unmounted, mount it instead."
 DATA_KEPT = "Nothing is deleted: each member's current data is kept in its data directory as member.before-TIME."

@@ -68,7 +68,7 @@ def _parse(data: Mapping[str, Any]) -> Plan:
     return Plan(steps, tuple(map(tuple, data["refused"])), data["etcd"], data["digest"])
 
 
-STATE = StateFile(DIRECTORY / "plan.json", 1, _parse, deleting("Delete it and plan again."))
+STATE = StateFile(DIRECTORY / "plan.json", 1, _parse, deleting("Delete the file and plan again."))
 
 
 def read(text: str) -> Plan:

@@ -215,7 +215,7 @@ def _etcd_untold(cluster: Cluster) -> Iterator[Refusal]:
     for what, hosts in untold.items():
         if hosts:
             yield (
-                f"etcd on {some(hosts)} did not report {what}, which the upgrade needs to check.",
+                f"etcd on {some(hosts)} did not report {what}, so the upgrade cannot be validated.",
                 Fix(
                     "etcd may have been busy: plan again. If this persists, check the etcd log.",
                     [journal("etcd", host) for host in hosts],

@@ -19,7 +19,7 @@ from .._text.outside import show
 from .._text.words import some
 
 VARIABLE = "k8n_reset"
-_NOTHING = "Nothing was done."
+_NOTHING = "Nothing was changed."
 _STOPPED = f"Stopped. {_NOTHING}"
 _MOST = 20
 

@@ -16,7 +16,9 @@ from .._files.state.store import DIRECTORY, StateFile, deleting
 from .health import Health
 from .model import Plan
 
-STATE = StateFile(DIRECTORY / "plan-result.json", 1, dict, deleting("Delete it and plan again."))
+STATE = StateFile(
+    DIRECTORY / "plan-result.json", 1, dict, deleting("Delete the file and plan again.")
+)
 
 
 def of(plan: Plan, health: Health, settings: Sequence[str]) -> dict[str, Any]:

@@ -52,7 +52,7 @@ class Review:
             self._report(folder, summary)
             raise RefusedError(
                 Fix("The saved plan is out of date.", [on_control_node(PLAN)]),
-                f"{stale} Nothing was done. Plan again, and review the new plan.",
+                f"{stale} Nothing was changed. Plan again, and review the new plan.",
                 **summary,
             )
         made = left
@@ -61,7 +61,7 @@ class Review:
         self._report(folder, summary)
         if made.refused and not made.steps:
             raise RefusedError(
-                "", "Nothing was done. See REFUSED above for the reasons.", **summary
+                "", "Nothing was changed. See REFUSED above for the reasons.", **summary
             )
         if go and saved is None:
             _ask(self.display)
@@ -124,5 +124,5 @@ def _ask(display: Any) -> None:
     if not agreed:
         said = "No saved plan, and no terminal to confirm one" if agreed is None else "Stopped"
         raise RefusedError(
-            "", f"{said}. Nothing was done. Run k8n.cluster.plan first, then k8n.cluster.apply."
+            "", f"{said}. Nothing was changed. Run k8n.cluster.plan first, then k8n.cluster.apply."
         )

@@ -96,7 +96,7 @@ def offer(plan: Plan, repair: Step | None) -> Iterator[str]:
     """How to request a repair that the plan does not have."""
     if repair and repair.title not in (step.title for step in plan.steps):
         when = (
-            "After all other steps and refusals are resolved"
+            "After you apply the other steps and resolve the refused changes"
             if plan.steps or plan.refused
             else "To request it"
         )

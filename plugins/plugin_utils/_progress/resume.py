@@ -146,12 +146,12 @@ def _whole(failed: Failed, kubespray: bool) -> list[str]:
     """Why the whole playbook runs again."""
     if not kubespray:
         return [
-            "It is the same command: it starts from the beginning, and completed work is kept if the playbook is "
+            "This command runs the playbook again from the start, and completed work is kept if the playbook is "
             "idempotent. --start-at-task and --limit are left out: they are safe only if no task depends on another "
             "host or on an earlier task's result."
         ]
     reasons = [
-        "It is the same command: it starts from the beginning and changes only what still needs changing.",
+        "This reruns the playbook from the beginning and applies only the remaining changes.",
         "--start-at-task is not safe here: Kubespray's tasks depend on the results of earlier ones.",
     ]
     if failed.hosts and failed.others:

@@ -69,7 +69,11 @@ def _parse(data: Mapping[str, Any]) -> tuple[str, list[tuple[list[str], list[str
 
 
 STATE = StateFile(
-    Path(PLAN), 1, _parse, deleting("Delete it, then run k8n.cluster.batches again."), oldest=0
+    Path(PLAN),
+    1,
+    _parse,
+    deleting("Delete the file, then run k8n.cluster.batches again."),
+    oldest=0,
 )
 
 

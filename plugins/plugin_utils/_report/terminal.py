@@ -163,7 +163,7 @@ def _footer(report: Report) -> Iterator[str]:
     for reason, told in ordered[:_MOST_REASONS]:
         ids = some(dict.fromkeys(name for name, _host in told), _NAMED_CHECKS)
         hosts = compact(list(dict.fromkeys(host for _name, host in told)), _PARTS_IN_A_CELL)
-        yield f"Unknown on {hosts}: {ids}. {reason}."
+        yield f"Unknown on {hosts}: {ids}. Reason: {reason}."
     if len(ordered) > _MOST_REASONS:
         yield f"... and {len(ordered) - _MOST_REASONS} more reasons."
     if off:

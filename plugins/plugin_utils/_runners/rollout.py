@@ -66,7 +66,7 @@ class Rollout:
         limits = [*self.limits]
         while pending := [host for host in self.work.hosts if host not in self._done]:
             if not self._runners:
-                self.say(f"No runner is left for {some(pending)}.")
+                self.say(f"No runner machine is available for {some(pending)}.")
                 return FAILED
             if not (wave := self._plan(pending, limits[0] if limits else 0)):
                 return HALTED
@@ -89,7 +89,9 @@ class Rollout:
                 )
                 if wave.hosts:
                     if again := [host for host in wave.hosts if host in self._lost]:
-                        self.say(f"Planned again from the live cluster: {_states(again, live)}.")
+                        self.say(
+                            f"Batch replanned from the current node states: {_states(again, live)}."
+                        )
                     return wave.hosts, self.cluster.join_variables()
                 reason = _states(wave.waits_for, live)
                 if self.work.drains:
@@ -178,7 +180,9 @@ class Rollout:
         failures = [n for n, line in enumerate(lines, 1) if line.startswith(("fatal:", "failed:"))]
         shown = lines[: max(failures, default=None)][-_LAST_LINES:]
         if any("on the control node" in line for line in shown):
-            shown.append("In this output, the control node is the runner of the batch.")
+            shown.append(
+                "In this output, 'control node' means the runner machine that ran the batch."
+            )
         self.say("\n".join([*shown, f"Batch {number} failed. Its full output is in {log}"]))
 
 

@@ -58,7 +58,7 @@ class Shell:
             if (value := values.get(name)) is not None
         }
         if self._connection(host).get_option("ssh_executable") != "ssh":
-            raise UnsupportedError(f"{host} has its own ssh_executable, which fencing replaces")
+            raise UnsupportedError(f"{host} sets ssh_executable, which runners do not support")
 
     def _connection(self, host: str) -> Any:
         connection = connection_loader.get("ssh", PlayContext())

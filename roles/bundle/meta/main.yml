@@ -3,7 +3,7 @@
 ---
 galaxy_info:
   author: k8n contributors
-  description: All that a cluster needs in a place without internet, in one folder
+  description: Create a bundle for an air-gapped installation
   license: GPL-3.0-or-later
   min_ansible_version: "2.17"
   platforms:

@@ -3,7 +3,7 @@
 ---
 galaxy_info:
   author: k8n contributors
-  description: A web server and a registry for a place without internet
+  description: Serve a bundle in an air-gapped environment
   license: GPL-3.0-or-later
   min_ansible_version: "2.17"
   platforms:

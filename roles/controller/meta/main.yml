@@ -3,7 +3,7 @@
 ---
 galaxy_info:
   author: k8n contributors
-  description: What a Kubespray runs with, in a cluster directory
+  description: Install Kubespray and its dependencies into a cluster directory
   license: GPL-3.0-or-later
   min_ansible_version: "2.17"
   platforms:

@@ -74,7 +74,7 @@
     - name: Report the failure and the rollback
       ansible.builtin.fail:
         msg: >-
-          Nothing is changed: the incomplete installation was removed
+          Nothing was changed: the incomplete installation was removed
           ({{ __controller_removed.removed | default([]) | join(', ') | default('nothing', true) }}). It failed at the
           task "{{ ansible_failed_task.name }}"; see the error above.
           {{ _controller_index if ansible_failed_task.name == 'Install the packages' else '' }}

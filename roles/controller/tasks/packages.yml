@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Make the venv
+- name: Create the virtual environment
   ansible.builtin.command:
     argv:
       - "{{ __controller_python.python }}"

@@ -7,7 +7,7 @@
     dest: "{{ __controller_plan.directory }}/activate"
     mode: "0644"
 
-- name: Make this installation the current one
+- name: Point the current link to this installation
   ansible.builtin.file:
     src: "{{ _controller_release | basename }}"
     dest: "{{ _controller_home }}/current"

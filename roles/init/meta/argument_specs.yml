@@ -134,7 +134,7 @@ argument_specs:
         version_added: 0.1.0
       init_goes_on:
         description:
-          - Whether the same run connects to the hosts next, as C(k8n.cluster.up) does.
+          - Whether later tasks of this run connect to the hosts, as C(k8n.cluster.up) does.
           - If V(true), the role fails if a host key is unknown or O(init_nodes) omits hosts of the existing
             inventory, and it does not print the next steps.
         type: bool

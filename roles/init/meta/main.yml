@@ -3,7 +3,7 @@
 ---
 galaxy_info:
   author: k8n contributors
-  description: Make the directory of a Kubespray cluster from a list of addresses
+  description: Create a cluster directory from a list of IP addresses
   license: GPL-3.0-or-later
   min_ansible_version: "2.17"
   platforms:

@@ -45,8 +45,8 @@
       ansible.builtin.fail:
         msg: >-
           Kubespray {{ __init_inputs.kubespray_version }} could not be fetched from
-          {{ __init_inputs.kubespray_repository }}. Nothing was written. Give kubespray_version=PATH of a checkout, or
-          k8n_kubespray_source=URL or path of a repository that has this tag or branch.
+          {{ __init_inputs.kubespray_repository }}. Nothing was written. Set kubespray_version to the path of a
+          checkout, or k8n_kubespray_source to a repository that has this tag or branch.
 
 - name: Verify the fetched Kubespray commit
   ansible.builtin.assert:

@@ -7,12 +7,12 @@
 
 - name: Confirm sudo
   block:
-    - name: Become root with the sudo just granted
+    - name: Become root with the new sudo access
       become: true
       ansible.builtin.raw: "true"
       changed_when: false
   rescue:
-    - name: Explain the missing password
+    - name: Report that sudo needs a password
       ansible.builtin.fail:
         msg: >-
           The SSH user '{{ __prepare_host.login }}' was granted sudo, but it could not become root with the

@@ -42,7 +42,7 @@
         _prepare_file: access.yml
         _prepare_via: "{{ _prepare_route }}"
 
-    - name: Confirm the sudo just granted
+    - name: Verify the new sudo access
       ansible.builtin.include_tasks: confirm.yml
       when:
         - _prepare_route in ['su', 'root_login']

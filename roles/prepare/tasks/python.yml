@@ -28,7 +28,7 @@
     esac
     [ "$({{ _prepare_find_python }})" ] || {
         echo Installed, but Ansible finds no Python 3.8 or later at {{ _prepare_pythons | join(', ') | quote }}: \
-            install one by hand, or correct ansible_python_interpreter
+            install Python manually, or correct ansible_python_interpreter
         exit 1
     }
   args:

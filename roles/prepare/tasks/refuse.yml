@@ -19,33 +19,33 @@
          and inventory_hostname is not match('^' ~ _prepare_address_regex ~ '\Z') }}
     _prepare_mistakes: |
       {% if (prepare_hosts_line | bool or prepare_hostname | bool) and not _prepare_name_is_valid | bool %}
-      The inventory name '{{ inventory_hostname }}' cannot be a hostname: at most 64 characters, {# -#}
-      lower case letters, digits, dashes and dots, and no address. Rename the host in the inventory, or set both {# -#}
-      prepare_hosts_line and prepare_hostname to false.
+      The inventory name '{{ inventory_hostname }}' is not a valid hostname. It must have at most 64 {# -#}
+      lowercase letters, digits, dashes and dots, and must not be an IP address. Rename the host in the {# -#}
+      inventory, or set both prepare_hosts_line and prepare_hostname to false.
       {% endif %}
       {% if prepare_hosts_line | bool and (not _prepare_addresses
             or _prepare_addresses | reject('match', '^' ~ _prepare_address_regex ~ '\Z') | length > 0) %}
-      The line in /etc/hosts needs an address, but ip, access_ip and ansible_host say {# -#}
+      The /etc/hosts entry needs an IP address from ip, access_ip or ansible_host; found {# -#}
       '{{ _prepare_addresses | join("', '") }}'. Set ip to the address by which the other nodes reach {# -#}
       this host, or set prepare_hosts_line to false.
       {% endif %}
       {% if not prepare_python | bool and not __prepare_host.python %}
-      There is no Python 3.8 or later and prepare_python is false. Set it to true or install one.
+      The host has no Python 3.8 or later, and prepare_python is false. Set it to true, or install Python.
       {% elif not __prepare_host.python and not __prepare_host.packages %}
-      There is no Python 3.8 or later, and {{ __prepare_host.os }} has none of the package managers that could {# -#}
-      install it (apt-get, dnf, yum, zypper). Install one by hand; on Flatcar and Fedora CoreOS Kubespray does {# -#}
-      it. For Flatcar, set ansible_python_interpreter: /opt/bin/python.
+      The host has no Python 3.8 or later, and {{ __prepare_host.os }} has no supported package manager {# -#}
+      (apt-get, dnf, yum, zypper). Install Python manually. On Flatcar and Fedora CoreOS, Kubespray can {# -#}
+      install it. For Flatcar, set ansible_python_interpreter: /opt/bin/python.
       {% endif %}
       {% if (prepare_sshd_max_sessions is not none or prepare_sshd_max_startups is not none)
             and not __prepare_host.sshd_folder %}
-      There is no folder /etc/ssh/sshd_config.d on {{ __prepare_host.os }}. Leave prepare_sshd_max_sessions and {# -#}
-      prepare_sshd_max_startups unset, and write MaxSessions and MaxStartups into /etc/ssh/sshd_config by hand.
+      /etc/ssh/sshd_config.d is missing on {{ __prepare_host.os }}. Leave prepare_sshd_max_sessions and {# -#}
+      prepare_sshd_max_startups unset, and set MaxSessions and MaxStartups in /etc/ssh/sshd_config manually.
       {% endif %}
       {% if _prepare_route == 'none' %}
-      The SSH user '{{ __prepare_host.login }}' (groups {{ __prepare_host.groups }}) cannot become root, {# -#}
-      Ansible says: {{ _prepare_become_failure }}. If it has sudo with a password, give that with -K or {# -#}
-      ansible_become_password. If it has none, set prepare_grant_via to su (with prepare_su_password) {# -#}
-      or to root_login (with prepare_root_private_key_file or prepare_root_password) {# -#}
+      The SSH user '{{ __prepare_host.login }}' (groups {{ __prepare_host.groups }}) cannot become root: {# -#}
+      {{ _prepare_become_failure }}. If sudo needs a password, pass it with -K or {# -#}
+      ansible_become_password. If the user has no sudo rights, set prepare_grant_via to su (with {# -#}
+      prepare_su_password) or to root_login (with prepare_root_private_key_file or prepare_root_password) {# -#}
       and leave prepare_sudo true.
       {% endif %}
       {% if _prepare_route == 'su' and not prepare_su_password %}
@@ -53,8 +53,8 @@
       {% endif %}
       {% if _prepare_route in ['su', 'root_login'] and not prepare_passwordless_sudo | bool
             and 'Missing sudo password' in _prepare_become_failure %}
-      The SSH user '{{ __prepare_host.login }}' can be granted sudo, but sudo would ask for its password, which {# -#}
-      this run does not know. Give it with -K or ansible_become_password, or set prepare_passwordless_sudo to true.
+      The SSH user '{{ __prepare_host.login }}' can be granted sudo, but sudo would ask for a password, and {# -#}
+      none is set. Pass it with -K or ansible_become_password, or set prepare_passwordless_sudo to true.
       {% endif %}
       {% if prepare_sshd_max_sessions is not none and prepare_sshd_max_sessions | int < 1 %}
       prepare_sshd_max_sessions is '{{ prepare_sshd_max_sessions }}'; expected a number of at least 1.
@@ -62,7 +62,7 @@
       {% if prepare_sshd_max_startups is not none
             and prepare_sshd_max_startups | string is not match('^[0-9]+(:[0-9]+:[0-9]+)?$') %}
       prepare_sshd_max_startups is '{{ prepare_sshd_max_startups }}'; expected a number, {# -#}
-      or three as in 100:30:200.
+      or start:rate:full, such as 100:30:200.
       {% endif %}
     _prepare_become_failure: >-
       {{ __prepare_become.stdout | default('') | trim or __prepare_become.msg | default('become failed') }}

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 # In both files: of several MaxSessions the first counts, of several MaxStartups the last (OpenSSH 9.2 and 10.0).
-- name: Set the limits of sshd
+- name: Set the sshd connection limits
   become: true
   ansible.builtin.copy:
     content: |

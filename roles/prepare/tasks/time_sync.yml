@@ -37,7 +37,7 @@
     - name: Report that no time service could be set up
       ansible.builtin.debug:
         msg: >-
-          {{ __prepare_host.os }} was left without a time service that works: {{ _prepare_reason | trim('.') }}.
-          Install and start one by hand, such as chrony.
+          {{ __prepare_host.os }} has no working time service: {{ _prepare_reason | trim('.') }}.
+          Install and start one manually, such as chrony.
       vars:
         _prepare_reason: "{{ ansible_failed_result.msg | default('none could be set up') }}"

@@ -90,7 +90,7 @@ faults:
         severity: warn
         message: >-
           sshd allows 1 sessions per connection (MaxSessions) on few-sessions. Kubespray delegates tasks there from
-          up to 8 Ansible workers at once. Each extra session is refused and needs a new connection.
+          up to 8 Ansible workers at once. sshd refuses sessions above the limit, which forces new connections.
         fix: |-
           Raise MaxSessions.
           Run on the control node:
@@ -320,7 +320,7 @@ faults:
         severity: warn
         message: >-
           Each sudo call takes ... s on the host itself (expected at most 8 s). The host resolves its own name, so
-          the delay has another cause, such as PAM modules, accounts on a directory server, or load.
+          the delay has another cause, such as PAM modules, LDAP account lookups or high load.
         fix: |-
           Find out why sudo is slow.
           To time sudo, run on this host as server:
@@ -886,7 +886,7 @@ faults:
         severity: warn
         message: >-
           An earlier run stopped after kubeadm and before the network plugin was installed: /etc/cni/net.d is empty.
-          Kubespray by itself would first wait for Ready nodes, and nodes are not Ready without the plugin.
+          Running Kubespray directly would time out, because it waits for Ready nodes before it installs the plugin.
         fix: >-
           Nothing to do: k8n.cluster.deploy and k8n.cluster.kubespray skip that wait.
         cure: {none: "there is nothing to do, as it says."}
@@ -1095,7 +1095,8 @@ faults:
         severity: block
         message: >-
           The pod network 10.233.64.0/18 (kube_pods_subnet) overlaps with 10.233.64.0/20, which has a route on
-          pod-network-routed: packets for pods would follow that route. The network must be unused.
+          pod-network-routed: packets for pods would follow that route. Cluster subnets must not overlap existing
+          networks.
         fix: >-
           Set kube_pods_subnet to a network that is unused in your environment, before the first deployment.
         cure: {settings: {kube_pods_subnet: 10.234.0.0/18}}
@@ -1193,7 +1194,7 @@ faults:
       memory_low: The host did not report this information.
       swap_on: The host did not report this information.
       mac_duplicate: The host did not report the MAC address.
-      mtu_path: No UDP packet of any size came back from ....
+      mtu_path: The MTU test received no UDP replies from ....
 # Checks that no lab host can be made to fail, why, and where they are tested instead: with values that were written by
 # hand, or with what a real system said where recorded names the test of that.
 seams:

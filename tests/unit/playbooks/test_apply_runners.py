@@ -128,7 +128,7 @@ def test_a_runner_that_is_cut_off_is_fenced_before_its_batch_runs_again(root):
     code = start(root, lost, worker(root, "r2")).wait(SECONDS)
     output = (root / "output").read_text()
     assert code == 0, output
-    assert "Planned again from the live cluster: w1 is not registered." in output
+    assert "Batch replanned from the current node states: w1 is not registered." in output
     assert_fenced(root)
     assert (log(root, "w1"), log(root, "w2")) == (["begin", "end", *ATTEMPT], ATTEMPT)
     received = [path for path in (root / "r1").rglob("*") if path.is_file()]

@@ -33,6 +33,6 @@ def test_a_system_without_a_time_service_that_can_be_installed(tmp_path: Path) -
     (tmp_path / "site.yml").write_text(json.dumps([play]))
     done = apart.ansible(tmp_path, "playbook", "site.yml")
     assert done.returncode == 0, done.stdout
-    assert "other 1 was left without a time service that works: Could not find" in done.stdout
-    assert 'package manager. Install and start one by hand, such as chrony."' in done.stdout
+    assert "other 1 has no working time service: Could not find" in done.stdout
+    assert 'package manager. Install and start one manually, such as chrony."' in done.stdout
     assert "and goes on" in done.stdout

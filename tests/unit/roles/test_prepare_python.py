@@ -102,8 +102,8 @@ def test_a_system_that_only_kubespray_brings_a_python_to(tmp_path: Path) -> None
     (tmp_path / "site.yml").write_text(json.dumps([play]))
     done = apart.ansible(tmp_path, "playbook", "site.yml")
     assert (
-        "There is no Python 3.8 or later, and flatcar 4081.2.0 has none of the package managers that could install it "
-        "(apt-get, dnf, yum, zypper). Install one by hand; on Flatcar and Fedora CoreOS Kubespray does it. "
+        "The host has no Python 3.8 or later, and flatcar 4081.2.0 has no supported package manager (apt-get, dnf, "
+        "yum, zypper). Install Python manually. On Flatcar and Fedora CoreOS, Kubespray can install it. "
         "For Flatcar, set ansible_python_interpreter: /opt/bin/python.\n"
         "For Flatcar or Fedora CoreOS, run on the control node:\n"
         "  ansible-playbook kubernetes_sigs.kubespray.facts -b\n"

@@ -146,10 +146,10 @@ def switch_given(given: object, decision: Decision) -> str:
     if isinstance(given, str) and given:
         text += (
             f"is the string '{given}', not a boolean. Kubespray tests it with `when: not ignore_assert_errors`, and "
-            "any non-empty string is true there: every one of its checks would be off."
+            "any non-empty string counts as true, so all its checks would be disabled."
         )
     elif given is True:
-        text += "would switch off every one of Kubespray's checks, not only those that fail here."
+        text += "would disable all of Kubespray's checks, not only the failing ones."
     else:
         text += "would override k8n_waivers."
     return f"{text} Remove this option; {_instead(decision)}."
@@ -159,7 +159,7 @@ def _instead(decision: Decision) -> str:
     if decision.unseen:
         return "first fix the failures in the report above"
     if decision.blocking:
-        return "the waivers for exactly this cluster's failures are shown above"
+        return "use the waivers shown above to skip only the failing checks"
     if decision.accepted:
         ours = {"k8n_checks" if each.hosts else "k8n_waivers" for _gate, each in decision.accepted}
         return (

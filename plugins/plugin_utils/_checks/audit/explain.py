@@ -217,5 +217,5 @@ def words(gate_id: str) -> Words:
     """The words for an assertion; those for any where it has none of its own."""
     return _WORDS.get(gate_id) or Words(
         "Kubespray stops unless the condition above is true.",
-        "Change the variables above, or the host, to meet the condition.",
+        "Change the variables above or the host configuration so that the condition is true.",
     )

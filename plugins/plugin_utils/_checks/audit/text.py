@@ -132,13 +132,13 @@ def _end(decision: Decision, refused: bool) -> str:
             )
         return f"{text} Correct {them} as described above, or waive {them} by name in k8n_waivers."
     if refused:
-        return "Kubespray does not start; the reason is below."
+        return "Kubespray was not started; see the error below."
     if decision.accepted:
         return (
             "Kubespray runs with ignore_assert_errors: true, which switches off all of its checks; only the checks "
             "listed above would have failed."
         )
-    return "Kubespray runs with all of its checks on."
+    return "Kubespray runs with all of its checks enabled."
 
 
 def _faults(gates: Iterable[Gate]) -> list[list[Gate]]:

@@ -176,8 +176,8 @@ def _shared_addresses(nodes: Mapping[str, Node]) -> Iterator[tuple[str, Finding]
         is_default = not access and any(name not in nodes[host].variables for host in hosts)
         problem = block(
             "ip_duplicate",
-            f"Kubespray would use {address} as the {name} of {len(hosts)} hosts ({some(hosts)}), so traffic for one "
-            "would reach another."
+            f"Kubespray would use {address} as the {name} of {len(hosts)} hosts ({some(hosts)}), so traffic would "
+            "reach the wrong host."
             + (f" Without {name}, it uses the address of the default route." if is_default else ""),
             f"Set {name} for each of these hosts in the inventory to a unique address that the other nodes can reach.",
         )

@@ -59,15 +59,13 @@ def load_balancer(
         return
     elif all(endpoints.get(host) for host in control_plane):
         reason = "and no keepalived in the cluster manages its address"
-        fix += (
-            " If another machine brings the address up once an API server runs, waive this check."
-        )
+        fix += " If the load balancer's address only becomes active after an API server starts, waive this check."
     else:
         return
     problem = block(
         ENDPOINT,
         f"This host cannot reach the API load balancer (loadbalancer_apiserver), {reason}. kubeadm and the kubelet "
-        "connect to it.",
+        "need this endpoint.",
         fix,
     )
     for host, each in endpoints.items():

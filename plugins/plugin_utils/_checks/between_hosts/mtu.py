@@ -67,7 +67,7 @@ def _of_host(
         yield Skipped("mtu_path", "No other host was available for the MTU test.")
         return
     if not any(mtu.largest for mtu in paths.values()):
-        yield Unknown("mtu_path", f"No UDP packet of any size came back from {some(paths)}.")
+        yield Unknown("mtu_path", f"The MTU test received no UDP replies from {some(paths)}.")
         return
     short = {
         target: mtu

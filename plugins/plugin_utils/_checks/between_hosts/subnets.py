@@ -197,12 +197,12 @@ def _overlap(conflict: _Conflict, hosts: list[str]) -> Problem:
         return warn(
             wanted.check,
             f"{named} is part of {found}, which has a route {on}: machines with those addresses cannot be reached "
-            "from the cluster. The network must be unused.",
+            "from the cluster. Cluster subnets must not overlap existing networks.",
             fix,
         )
     return block(
         wanted.check,
         f"{named} overlaps with {found}, which has a route {on}: packets for {wanted.what}s would follow that route. "
-        "The network must be unused.",
+        "Cluster subnets must not overlap existing networks.",
         fix,
     )

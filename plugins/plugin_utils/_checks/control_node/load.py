@@ -213,8 +213,8 @@ def _sessions(
         yield warn(
             "sshd_max_sessions",
             f"sshd allows {least} sessions per connection (MaxSessions) on {some(short)}. Kubespray delegates tasks "
-            f"there from up to {workers} Ansible workers at once. Each extra session is refused and needs a new "
-            "connection.",
+            f"there from up to {workers} Ansible workers at once. sshd refuses sessions above the limit, which "
+            "forces new connections.",
             f"Raise MaxSessions{fewer(least)}.",
             [prepare(f"prepare_sshd_max_sessions={workers}")],
         )

@@ -66,7 +66,7 @@ def _kubespray(path: Path | None, core_version: str, values: dict[str, Any]) -> 
         script = collection.own_installation()
         fix = (
             Fix(
-                "Activate the installation in this directory.",
+                "Activate the Kubespray installation in this directory.",
                 [on_control_node([".", str(script)], purpose="In each new shell")],
             )
             if script

@@ -89,7 +89,7 @@ _FIXES = {
         "Deploy again: Kubespray issues new etcd certificates in every run, unless force_etcd_cert_refresh is false.",
         [playbook("deploy")],
     ),
-    OTHER: "Neither Kubespray nor Kubernetes issued this certificate. Renew it with the tool that did.",
+    OTHER: "Neither Kubespray nor Kubernetes issued this certificate. Renew it with the tool that issued it.",
 }
 
 

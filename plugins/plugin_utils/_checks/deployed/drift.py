@@ -119,7 +119,8 @@ def problem(differences: Sequence[Difference]) -> Problem:
     return warn(
         _ID,
         message,
-        "Revert the change or keep it. To keep it, first set it in group_vars, or the next deploy reverts it.",
+        "Revert the change or keep it. To keep the change, add it to group_vars first; "
+        "otherwise the next deploy reverts it.",
         [
             playbook("deploy", *(_PODS if pods else ()), purpose="To revert it"),
             playbook("adopt", purpose="To keep it"),

@@ -83,7 +83,7 @@ def _why_lost(result: object, host: str, address: str) -> Problem:
     if not isinstance(result, Mapping):
         return block(
             "probe_failed",
-            "Kubespray did not finish here: this host failed or became unreachable earlier in this run, or was "
+            "Kubespray did not finish: this host failed or became unreachable earlier in this run, or was "
             "stopped when another host failed. Its current state is unknown.",
             "Fix the error of the failed task above, and run k8n.cluster.deploy again.",
         )

@@ -85,7 +85,7 @@ def _host(
         units = [word(each["unit"]) for each in stopped]
         yield block(
             _ENGINE,
-            f"No container can be started or stopped here: {listed(map(_state, stopped))}.",
+            f"This host cannot start or stop containers: {listed(map(_state, stopped))}.",
             "Start the container runtime. If it stops again, check its log.",
             [on_host(["systemctl", "start", *units]), journal(units[0])],
         )

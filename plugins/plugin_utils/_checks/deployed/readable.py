@@ -72,7 +72,7 @@ def _unread(
         # These hosts are outside --limit, or have a blocking finding of their own.
         yield (
             CLUSTER,
-            Unknown(check, "no host with access to this information responded in this run."),
+            Unknown(check, "none of the hosts that this check queries responded."),
         )
     elif unread := [key for key in needed if all(part[key] is None for part in parts.values())]:
         (host, part), *_others = parts.items()

@@ -61,8 +61,8 @@ def _webhooks(cluster: Cluster, found: Mapping[str, Any]) -> Iterator[Finding]:
             _WEBHOOK,
             f"The {one} {configuration} must approve every {listed(rules, 3)}, but {webhooks[0]['target']} is not "
             f"responding: {webhooks[0]['error']}. The API server rejects all such requests.",
-            "Restore the service behind the webhook if you can. Deleting the configuration admits these requests "
-            "unchecked.",
+            "Restore the service behind the webhook if you can. If you delete the webhook configuration, these "
+            "requests bypass the webhook.",
             [view.on_admin(cluster, delete, "Otherwise")],
         )
 

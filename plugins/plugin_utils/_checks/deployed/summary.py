@@ -67,7 +67,7 @@ def text(
     ]
     if not kubectl:
         lines.append(
-            f"This machine has no kubectl; root on {host} has one and needs no KUBECONFIG."
+            f"This machine has no kubectl; root on {host} can run kubectl without setting KUBECONFIG."
         )
     return "\n".join(lines)
 

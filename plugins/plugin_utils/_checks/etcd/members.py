@@ -128,7 +128,7 @@ def summary(quorum: Quorum, explained_by: Waiver | None) -> str:
     if quorum.fatal_zones:
         text += f" The loss of the zone {' or '.join(quorum.fatal_zones)} stops etcd."
     elif UNKNOWN not in quorum.zones:
-        text += " It survives the loss of any zone."
+        text += " etcd survives the loss of any zone."
     if quorum.even and explained_by is not None:
         until = f" until {explained_by.until}" if explained_by.until else ""
         reason = f": {explained_by.reason}" if explained_by.reason else ""

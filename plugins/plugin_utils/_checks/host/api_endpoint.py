@@ -42,7 +42,7 @@ def _not_tested(host: Host) -> Finding | None:
     if not (endpoint["host"] and endpoint["port"]):
         return Unknown(_ID, "loadbalancer_apiserver is invalid or depends on facts.")
     if endpoint["host"] == endpoint["virtual_ip"] and not address(endpoint["host"]):
-        return Skipped(_ID, "kube-vip manages the name of the API endpoint.")
+        return Skipped(_ID, "kube-vip manages the DNS name of the API endpoint.")
     return None
 
 
@@ -62,14 +62,14 @@ def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
                 _ID,
                 f"kube_vip_address ({endpoint['virtual_ip']}) already answers, although the first control plane host "
                 "is not installed yet. Another machine may be using it.",
-                "Unless a host of this cluster holds that address, choose an unused one.",
+                "If that machine is not part of this cluster, set kube_vip_address to an unused address.",
             )
         else:
             yield Skipped(_ID, "kube-vip brings up the address of the API endpoint.")
     elif state == "unreachable":
         yield block(
             _ID,
-            f"{balancer} is unreachable: {error}. kubeadm and the kubelet connect to it.",
+            f"{balancer} is unreachable: {error}. kubeadm and the kubelet need this endpoint.",
             "Start the load balancer, or correct its address, the routes and the firewall. Kubespray does not install "
             "it.",
         )
@@ -77,7 +77,7 @@ def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
         # between_hosts/first_install.py blocks unless a host of the cluster will bring the address up.
         yield warn(
             _ID,
-            f"{balancer} is unreachable: {error}. That is harmless only if the address is assigned after an API "
+            f"{balancer} is unreachable: {error}. Ignore this only if the address is assigned after an API "
             "server starts.",
             "Check the address in loadbalancer_apiserver and the load balancer's health check.",
         )
@@ -91,7 +91,8 @@ def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
         # Some load balancers refuse or drop connections while they have no healthy backend.
         yield warn(
             _ID,
-            f"{balancer} did not accept a connection: {error}. That is harmless only if it is waiting for a backend.",
+            f"{balancer} did not accept a connection: {error}. "
+            "Ignore this only if the load balancer refuses connections until an API server is running.",
             "Check that the load balancer listens on that port and that no firewall blocks it.",
         )
 

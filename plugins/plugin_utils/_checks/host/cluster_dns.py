@@ -135,7 +135,8 @@ def _forwarding(
         return
     if dns["upstream"] is None:
         yield Unknown(
-            _FORWARDING, "upstream_dns_servers depends on facts or on an undefined variable."
+            _FORWARDING,
+            "upstream_dns_servers cannot be evaluated because it uses host facts or an undefined variable.",
         )
     if dns["upstream"] != []:
         return

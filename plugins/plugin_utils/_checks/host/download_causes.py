@@ -37,7 +37,10 @@ def fix(failure: Mapping[str, Any], other_trust: str = "") -> str:
     if "expired" in error or "not yet valid" in error:
         return "Check the host's clock. If it is correct, renew the server's certificate."
     if "mismatch" in error:
-        return "Add this name or address to the subjectAltName of the server's certificate, or use one that it lists."
+        return (
+            "Add this name or address to the subjectAltName of the server's certificate, "
+            "or use a name from the certificate."
+        )
     return f"{TRUST_STORE} {other_trust}".strip()
 
 

@@ -138,7 +138,7 @@ def _fix(tool: str, dropped: Sequence[_Dropped]) -> Fix:
                 lines += firewall_commands.for_pods(place, flow)
     text = "Allow this traffic in the host's firewall."
     if tool in (UFW, FIREWALLD):
-        text += f" To have prepare and deploy do that, set prepare_firewall to {tool}."
+        text += f" To add these rules automatically in prepare and deploy, set prepare_firewall to {tool}."
     fix = firewall_commands.fix(text, by_place, lines)
     if tool == UFW and any("-user-" in each.by for each in dropped):
         listing = "ufw status numbered"

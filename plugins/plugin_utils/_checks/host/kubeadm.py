@@ -119,7 +119,8 @@ def _broken_off(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
         yield warn(
             _NETWORK,
             "An earlier run stopped after kubeadm and before the network plugin was installed: /etc/cni/net.d is "
-            "empty. Kubespray by itself would first wait for Ready nodes, and nodes are not Ready without the plugin.",
+            "empty. Running Kubespray directly would time out, "
+            "because it waits for Ready nodes before it installs the plugin.",
             "Nothing to do: k8n.cluster.deploy and k8n.cluster.kubespray skip that wait.",
         )
     if not host.is_control_plane:

@@ -112,7 +112,9 @@ def _matches(patterns: list[str], texts: list[str]) -> bool:
 
 def _interface(value: str, facts: _Facts) -> str:
     if "$(" in value:
-        raise _NotKnownError(f"{value} is expanded in the pod.")
+        raise _NotKnownError(
+            f"{value} cannot be checked because it is expanded only inside the pod."
+        )
     return facts.lacks(facts.get("interfaces", value) or value in facts.addresses())
 
 
@@ -311,7 +313,10 @@ def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
 
 def _apply(kind: _Kind, variable: str, value: str | None, facts: _Facts) -> Iterator[Finding]:
     if value is None:
-        yield Unknown(kind.check, f"{variable} depends on facts or on an undefined variable.")
+        yield Unknown(
+            kind.check,
+            f"{variable} cannot be evaluated because it uses host facts or an undefined variable.",
+        )
         return
     try:
         if found := kind.violated(value, facts):

@@ -54,6 +54,8 @@ def _apply(check: str, rule: Rule, variables: Variables) -> Iterator[Finding]:
             message, fix = (_PLACEHOLDER.sub(shown, text) for text in (rule.message, rule.fix))
             yield problem_of(check, rule.severity, message, fix)
     except UnresolvedError as exc:
-        yield Unknown(check, f"{exc} depends on facts or on an undefined variable.")
+        yield Unknown(
+            check, f"{exc} cannot be evaluated because it uses host facts or an undefined variable."
+        )
     except OutsideError as exc:
         yield Unknown(check, f"A variable has {exc}.")

@@ -88,7 +88,7 @@ def _subnets(stack: str, suffix: str, bits: int) -> Iterator[Rule]:
             and (outer := v.network(pods))
             and not (inner.overlaps(outer) and inner.prefixlen >= outer.prefixlen)
         ),
-        f"{pool} (<{pool}>) is not within {pods} (<{pods}>). Kubespray accepts that only if the pool already exists.",
+        f"{pool} (<{pool}>) is not within {pods} (<{pods}>). Kubespray refuses to create such a pool.",
         f"Set {pool}: <{pods}>. If Calico already has this pool, keep the value instead.",
         # between_hosts/first_install.py blocks if the cluster is new.
         "warn",

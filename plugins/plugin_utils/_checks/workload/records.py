@@ -77,7 +77,7 @@ def read(cluster: Cluster, results: Mapping[str, Any]) -> Workload:
             nodes[host] = Outcome(result["state"], result["reason"])
         elif result == {}:
             nodes[host] = Outcome(
-                states.DISABLED, "the batch was run by a release without the workload test"
+                states.DISABLED, "the batch ran with an older k8n.cluster that has no workload test"
             )
         else:
             nodes[host] = Outcome(states.INTERRUPTED, why_failed(result))

@@ -46,7 +46,7 @@ def evaluate(workload: Workload, check: str) -> Iterator[tuple[str, Finding]]:
                 continue
             problems = dict(_problems(layer, probes, failed))
             yield from problems.items()
-            see = f"see the finding on {listed(problems)}."
+            see = f"this node is affected by the failure reported for {listed(problems)}."
             yield from ((host, Unknown(check, see)) for host in affected - problems.keys())
     for host, outcome in workload.nodes.items():
         if host in covered or host in affected:

@@ -21,7 +21,9 @@ from .files import checksum
 
 MANIFEST = "manifest.json"
 WHEELS = "wheels"
-STATE = StateFile(Path(MANIFEST), 1, dict, deleting("Delete it; the downloads are kept."), oldest=0)
+STATE = StateFile(
+    Path(MANIFEST), 1, dict, deleting("Delete the file; the downloads are kept."), oldest=0
+)
 
 
 def make(

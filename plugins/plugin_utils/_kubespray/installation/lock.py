@@ -38,7 +38,7 @@ def take(home: Path, mark: str) -> None:
             process = other.partition(" ")[0]
             raise LockedError(
                 f"Another run of k8n.cluster.controller, process {process}, is using {home}. Wait for it to finish, "
-                "and run this again."
+                "then run the playbook again."
             )
         if other != mark:
             file.unlink(missing_ok=True)

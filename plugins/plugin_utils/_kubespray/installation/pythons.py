@@ -183,7 +183,8 @@ def none_fits(pythons: Iterable[Python], window: SpecifierSet, packages: Iterabl
         ]
     )
     return Fix(
-        f"runs on Python {span} with venv; found {', '.join(found) or 'none'}. Install one, and run this again.",
+        f"runs on Python {span} with venv; found {', '.join(found) or 'none'}. Install a supported Python, "
+        "then run the playbook again.",
         commands,
     )
 

@@ -71,7 +71,7 @@ STATE = StateFile(
     Path(RECORD),
     1,
     _parse,
-    deleting("Delete it, then run k8n.cluster.controller to reinstall that release."),
+    deleting("Delete the file, then run k8n.cluster.controller to reinstall that release."),
     oldest=0,
 )
 

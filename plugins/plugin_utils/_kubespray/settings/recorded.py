@@ -49,7 +49,7 @@ KEY = StateFile(
     DIRECTORY / "key.json",
     1,
     lambda data: bytes.fromhex(data["key"]),
-    deleting("Delete it; secrets are compared again after the next deploy."),
+    deleting("Delete the file; secrets are compared again after the next deploy."),
 )
 
 

@@ -99,13 +99,13 @@ def read(
     shared = {_shared(each): host for host, each in variables.items()}
     if len(shared) > 1:
         errors.append(
-            f"The maintenance variables differ between {' and '.join([*shared.values()][:2])}. Set the same work "
-            "and maximum for all hosts, or select one group with --limit."
+            f"The maintenance variables differ between {' and '.join([*shared.values()][:2])}. Use the same "
+            "values for all hosts, or select one group with --limit."
         )
     work, max_unavailable = min(shared)
     if not str(work):
         errors.append(
-            f"k8n_maintain_reboot is never, and there is no other work. Set k8n_maintain_update or {_TASKS}."
+            f"k8n_maintain_reboot is never, and no other maintenance is requested. Set k8n_maintain_update or {_TASKS}."
         )
     if work.tasks:
         work = work._replace(tasks=_task_file(work.tasks, search, errors))

@@ -107,7 +107,7 @@ def describe(plan: Plan, forecast: Mapping[str, Any]) -> Iterator[str]:
     progress, pending = plan.progress, plan.pending
     yield f"\nMAINTENANCE PLAN for {counted(len(pending))}: {progress.work}."
     if progress.done or progress.active:
-        yield f"Resuming the roll of {progress.started}. Finished: {some(progress.done) or 'none'}."
+        yield f"Resuming the maintenance started at {progress.started}. Finished: {some(progress.done) or 'none'}."
     if skipped := [host for host in plan.unfinished if host not in pending]:
         yield f"No reboot required, so not drained: {some(skipped)}."
     for number, batch in enumerate(plan.batches(), 1):
@@ -116,7 +116,7 @@ def describe(plan: Plan, forecast: Mapping[str, Any]) -> Iterator[str]:
             prefix = f"{host}: " if len(batch) > 1 else ""
             yield from (f"   {prefix}{line}" for line in _effects(plan, host, forecast))
         if plan.survey.node_name(batch[0]) and not plan.survey.has_spare_node(batch):
-            yield "   No other node accepts ordinary pods: evicted pods are down until the uncordon."
+            yield "   No other node accepts ordinary pods: evicted pods are down until this node is uncordoned."
     if pending:
         yield f"\netcd: {plan.survey.cluster.etcd_state.standing}"
         yield _downtime(plan.survey, pending)
@@ -134,9 +134,9 @@ def _effects(plan: Plan, host: str, forecast: Mapping[str, Any]) -> Iterator[str
     active, system = plan.progress.active.get(host), plan.systems.get(host)
     is_node = bool(plan.survey.node_name(host))
     if is_node and not plan.survey.is_schedulable(host) and not (active and active.uncordon):
-        yield "It was cordoned before, and stays cordoned."
+        yield "The node was already cordoned, and stays cordoned."
     if not plan.needs_downtime(host):
-        yield "Only its verification is left."
+        yield "Maintenance of this host is done; only verification remains."
         return
     if plan.is_control_node(host):
         yield "This is the control node. If it needs a reboot, the run stops for you to reboot it."

@@ -82,7 +82,9 @@ STATE = StateFile(
     DIRECTORY / "maintain.json",
     1,
     _parse,
-    deleting("Uncordon the nodes that were under maintenance, then delete it to start again."),
+    deleting(
+        "Uncordon the nodes that were under maintenance, then delete this file to start again."
+    ),
 )
 
 
@@ -94,15 +96,16 @@ def load(directory: Path, options: Options, inventory: Collection[str]) -> Progr
     if outside := [host for host in active if host not in options.hosts]:
         raise RefusedError(
             "",
-            f"The maintenance of {some(outside)} is unfinished and must come first. Include it in --limit.",
+            f"The maintenance of {some(outside)} is unfinished and must be completed first. Include it in --limit.",
         )
     if options.restart:
         saved, active = fresh, {host: Active(each.uncordon) for host, each in active.items()}
     if saved.work != options.work:
         raise RefusedError(
             "",
-            f"The unfinished roll of {saved.started} has different work ({saved.work}) than this run ({options.work}). "
-            f"Resume it with the same variables. To start again with the new work, add: -e {RESTART}=true",
+            f"The unfinished maintenance started at {saved.started} has different actions ({saved.work}) than "
+            f"this run ({options.work}). "
+            f"Resume it with the same variables. To restart with the new actions, add: -e {RESTART}=true",
         )
     hosts = [host for host in inventory if host in options.hosts or host in saved.hosts]
     return Progress(saved.work, saved.started, hosts, saved.done, active)

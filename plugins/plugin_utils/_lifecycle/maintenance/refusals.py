@@ -57,7 +57,7 @@ def _of_host(plan: Plan, host: str) -> Iterator[Refusal]:
     work, system = plan.progress.work, plan.systems[host]
     if plan.request.in_pod and plan.is_control_node(host):
         yield (
-            f"This run is in a pod on {host}, and the drain would evict it.",
+            f"Ansible is running in a pod on {host}, and the drain would evict it.",
             "Exclude that host with --limit, and maintain it from elsewhere.",
         )
     if work.update and system.package_manager not in ("apt", "dnf"):
@@ -106,5 +106,5 @@ def untested(survey: Survey, hosts: Collection[str]) -> Iterator[Refusal]:
     if found := [host for host in hosts if host in survey.untested]:
         yield (
             f"The workload test is incomplete on {some(found)}: {survey.untested[found[0]]}.",
-            "Remove that cause. To maintain hosts without the test, add: -e k8n_verify_workload=false",
+            "Fix the cause. To maintain hosts without the test, add: -e k8n_verify_workload=false",
         )

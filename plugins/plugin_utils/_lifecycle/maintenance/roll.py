@@ -88,7 +88,7 @@ class Roll:
         saved.save(self.directory)
         self.say(f"\nDONE: {counted(len(maintained))} maintained.")
         if saved.remaining:
-            self.say(f"The roll is unfinished outside --limit: {some(saved.remaining)}.")
+            self.say(f"Hosts outside --limit still need maintenance: {some(saved.remaining)}.")
         return maintained
 
     def _forecast(self, plan: Plan) -> Mapping[str, Any]:
@@ -139,7 +139,8 @@ class Roll:
         found = systems(results) if results else {}
         if {*hosts} - {*found}:
             raise self._stopped(
-                plan, f"The drain or the work failed on {some(hosts)}: see the error above."
+                plan,
+                f"The drain or a maintenance task failed on {some(hosts)}: see the error above.",
             )
         plan = plan._replace(systems={**plan.systems, **found})
         for host in hosts:

@@ -57,7 +57,7 @@ STATE = StateFile(
     DIRECTORY / "restore.json",
     1,
     lambda data: Progress(str(data["snapshot"]), tuple(map(str, data["done"]))),
-    "Reinstall the control plane hosts and delete it to start again: rm {path}",
+    "To start again, reinstall the control plane hosts and delete this file: rm {path}",
 )
 
 

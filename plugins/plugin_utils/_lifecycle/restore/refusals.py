@@ -86,7 +86,8 @@ def _version(request: Request, rebuilds: bool) -> Iterator[Refusal]:
     if old > new or (rebuilds and old != new):
         yield (
             f"The snapshot is from Kubernetes {show(was)}, and the inventory installs {now}.",
-            "Use a snapshot of this minor release, or the cluster directory and Kubespray of the snapshot's time.",
+            "Use a snapshot of this minor release, "
+            "or the inventory and Kubespray version that were in use when the snapshot was taken.",
         )
 
 
@@ -96,7 +97,8 @@ def _in_place(request: Request) -> Iterator[Refusal]:
     blank |= {*request.members} - {*request.having("etcd", request.members)}
     if blank:
         yield (
-            f"The control plane is installed on {some(installed)}, but it or etcd is missing on {some(sorted(blank))}.",
+            f"The control plane is installed on {some(installed)}, "
+            f"but the control plane or etcd is missing on {some(sorted(blank))}.",
             Fix(
                 "To rebuild from the snapshot, reinstall all control plane hosts first.",
                 [
@@ -118,7 +120,7 @@ def _rebuild(request: Request, progress: Progress) -> Iterator[Refusal]:
     if missing := request.snapshot["missing"]:
         yield (
             f"The snapshot cannot rebuild blank hosts: it lacks {', '.join(missing)}.",
-            "Use another snapshot. If this one came with a .pki directory, put that beside it.",
+            "Use another snapshot. If this snapshot has a .pki directory, put it next to the snapshot file.",
         )
     for path in map(Path, map(plain_str, request.snapshot["files"][KUBERNETES])):
         if path.name == ENCRYPTION:

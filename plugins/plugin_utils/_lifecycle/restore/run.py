@@ -46,7 +46,7 @@ def describe(request: Request, rebuild: Progress | None) -> Iterator[str]:
     if rebuild and request.by_kubeadm:
         yield "Until etcd is restored, the API serves an empty cluster and the workers' kubelets are stopped."
     if not request.has_comparable_ca:
-        yield "No host has a CA to compare with the snapshot's. Check that the snapshot is of this cluster."
+        yield "No host has a CA to compare with the snapshot's. Check that the snapshot belongs to this cluster."
     yield ""
     for number, phase in enumerate(_phases(request, rebuild), 1):
         yield f"{number}. {phase.title}{' (done)' if rebuild and phase.name in rebuild.done else ''}"

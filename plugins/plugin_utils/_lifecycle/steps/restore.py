@@ -46,7 +46,8 @@ class Restore(Step):
         effects = [f"There is no etcd data on {some(empty)}. {MOUNT}"] if empty else []
         if gone := [member.name for member in record.etcd if member.name not in hosts]:
             effects.append(
-                f"Keep {some(gone)} powered off permanently: the API servers would write to the old etcd there, too."
+                f"Keep {some(gone)} powered off permanently: "
+                "otherwise the API servers would write to both the old and the new etcd."
             )
         if sources:
             which = (
@@ -55,7 +56,7 @@ class Restore(Step):
                 else f"{' or '.join(sources)}, whichever is more recent"
             )
             effects.append(
-                f"etcd is rebuilt from the data of {which}. Writes that had not been replicated there are lost."
+                f"etcd is rebuilt from the data of {which}. Writes that had not reached that member are lost."
             )
         else:
             effects.append(

@@ -137,7 +137,7 @@
       const found = element("p", "");
       found.append(element("span", severity, { class: `tag ${severity}` }), ` ${cells[2].textContent.replace(id, "").trim()}`);
       const link = cells[3].querySelector("a");
-      const fix = link ? document.querySelector(`${link.hash} p`).textContent : "The role prepare fixes it.";
+      const fix = link ? document.querySelector(`${link.hash} p`).textContent : "The prepare role fixes it.";
       body.append(found, element("p", fix, { class: "fix" }));
       if (link) document.querySelectorAll(`${link.hash} .commands`).forEach((each) => body.append(each.cloneNode(true)));
     });

@@ -76,7 +76,7 @@ NAMES_WRONG = {
 }
 SLOW_TEXT = (
     "Each sudo call takes 3.0 s on the host itself (expected at most 2 s). The host resolves its own name, so the "
-    "delay has another cause, such as PAM modules, accounts on a directory server, or load. Fix: "
+    "delay has another cause, such as PAM modules, LDAP account lookups or high load. Fix: "
     "Find out why sudo is slow. The "
     "commands are printed above."
 )
@@ -292,12 +292,12 @@ def test_an_unreachable_host_is_ansibles_own_failure(make, plugin):
 @pytest.mark.parametrize(
     ("plugin", "args", "msg"),
     [
-        (sudo_check, {"samples": 0}, "samples is 0, it must be a number above 0"),
+        (sudo_check, {"samples": 0}, "samples is 0; it must be a number above 0"),
         (
             ssh_latency,
             {"max_rtt_ms": -1, "x": 1},
             "there is no option x. Supported parameters include: fail, max_connect_seconds, "
-            "max_rtt_ms, reconnect, samples; max_rtt_ms is -1.0, it must be a number above 0",
+            "max_rtt_ms, reconnect, samples; max_rtt_ms is -1.0; it must be a number above 0",
         ),
     ],
 )
@@ -537,7 +537,7 @@ def test_node_probe_of_a_broken_connection(make, monkeypatch):
 
     assert {reason["reason"] for reason in result.pop("unknown")} == {
         "The connection could not be measured.",
-        "No module ran on the host.",
+        "Ansible could not run a module on the host.",
     }
     assert result == {
         "root": None,

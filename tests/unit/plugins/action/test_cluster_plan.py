@@ -102,7 +102,7 @@ def test_a_plan_is_carried_out_only_as_it_was_saved(directory: Path) -> None:
     inventory.write_text(f"{before}[kube_node]\n{NEW} ip=10.107.32.99 ansible_host=192.0.2.1\n")
     unseen = run(directory, "apply.yml")
     assert unseen.returncode == 2
-    assert "No saved plan, and no terminal to confirm one. Nothing was done." in unseen.stdout
+    assert "No saved plan, and no terminal to confirm one. Nothing was changed." in unseen.stdout
 
     planned = run(directory, "plan.yml")
     assert planned.returncode == 0, planned.stdout
@@ -165,8 +165,11 @@ def test_a_host_is_reset_only_for_who_names_the_cluster(directory: Path) -> None
     (directory / "group_vars").mkdir()
     (directory / "group_vars" / "all.yml").write_text("k8n_reset: prod")
     for options, why in (
-        ([], "No terminal to confirm the reset. Nothing was done. To reset it: -e k8n_reset=prod"),
-        (["-e", "k8n_reset=test"], "This cluster is not called 'test'. Nothing was done."),
+        (
+            [],
+            "No terminal to confirm the reset. Nothing was changed. To reset it: -e k8n_reset=prod",
+        ),
+        (["-e", "k8n_reset=test"], "This cluster is not called 'test'. Nothing was changed."),
     ):
         refused = run(directory, "apply.yml", *options)
         assert refused.returncode == 2

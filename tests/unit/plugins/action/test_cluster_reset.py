@@ -41,7 +41,7 @@ def directory(tmp_path: Path) -> Path:
 @pytest.mark.parametrize(
     ("more", "code", "said"),
     [
-        ((), 2, "No terminal to confirm the reset. Nothing was done. To reset it: -e k8n_reset=prod"),
+        ((), 2, "No terminal to confirm the reset. Nothing was changed. To reset it: -e k8n_reset=prod"),
         (("-e", "k8n_reset=cluster.local"), 2, "This cluster is not called 'cluster.local'."),
         (("-e", "k8n_reset=prod", "--limit", "a"), 2, "A reset covers the whole cluster: remove --limit."),
         (("-e", "k8n_reset=prod"), 0, "RESET: the whole cluster prod. Its hosts are a."),

@@ -116,7 +116,7 @@ def test_a_cluster_directory_gets_its_reports(play: Play, tmp_path: Path) -> Non
         "Checks: 2 passed.\n"
         "1 check switched off: swap_on.\n"
         "Left out of this run: n3; this host and its connections were not checked.\n"
-        "The whole report: reports/preflight.html\n"
+        "Full report: reports/preflight.html\n"
     ) in output
     written: dict[str, Any] = json.loads((tmp_path / "reports" / "preflight.json").read_text())
     assert [
@@ -172,7 +172,10 @@ def test_a_waiver_is_the_level_warn_and_an_earlier_name_still_works(
 
 def test_elsewhere_a_report_is_written_only_where_it_is_wanted(play: Play, tmp_path: Path) -> None:
     _code, output = play()
-    assert "For the whole report as HTML, JSON and JUnit: -e k8n_report_dir=reports\n" in output
+    assert (
+        "To save the full report as HTML, JSON and JUnit, add: -e k8n_report_dir=reports\n"
+        in output
+    )
     _code, output = play("-e", "k8n_report_dir=there", "--check")
     assert "No report is written in check mode.\n" in output
     assert not (tmp_path / "there").exists()

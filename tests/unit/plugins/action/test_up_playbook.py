@@ -61,7 +61,7 @@ def test_without_a_terminal_it_says_which_variable_decides(tmp_path: Path) -> No
         "- -i hosts.ini: k8n.cluster.up creates its own inventory in k8n_dir."
         in done.stdout.replace(f"{tmp_path}/", "")
     )
-    assert "- k8n_nods: nothing reads this variable; did you mean k8n_nodes?" in done.stdout
+    assert "- k8n_nods: this is not a k8n.cluster variable; did you mean k8n_nodes?" in done.stdout
     done = up(tmp_path, "-e", "k8n_nodes=10.1.1.2")
     assert (
         "Kubespray is not installed. Set kubespray_version=v2.31.0 (or another tag, branch or "

@@ -70,7 +70,10 @@ def test_the_way_from_2_29_to_2_31(tmp_path: Path) -> None:
 def test_mistakes_are_said_together(tmp_path: Path) -> None:
     status, said = run(tmp_path, "-e", "k8n_kubespray_source=/nowhere", "-e", "k8n_upgrad_from=v1")
     assert status == 2
-    assert "- k8n_upgrad_from: nothing reads this variable; did you mean k8n_upgrade_from?" in said
+    assert (
+        "- k8n_upgrad_from: this is not a k8n.cluster variable; did you mean k8n_upgrade_from?"
+        in said
+    )
     assert "- k8n_kubespray_source: git cannot read /nowhere: " in said
     assert (
         "/.k8n/deployed.json does not record which Kubespray release deployed this cluster." in said

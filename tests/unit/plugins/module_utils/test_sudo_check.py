@@ -245,7 +245,7 @@ def test_slow_for_another_reason():
     assert only(problems) == warn(
         "sudo_slow",
         "Each sudo call takes 3.0 s on the host itself (expected at most 2 s). The host resolves its own name, so the "
-        "delay has another cause, such as PAM modules, accounts on a directory server, or load.",
+        "delay has another cause, such as PAM modules, LDAP account lookups or high load.",
         Fix(
             "Find out why sudo is slow.",
             [on_host("time sudo -k true", user="server", purpose="To time sudo")],

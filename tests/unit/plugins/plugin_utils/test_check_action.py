@@ -38,10 +38,10 @@ def test_defaults_of_suboptions():
 @pytest.mark.parametrize(
     ("given", "mistakes"),
     [
-        ({"samples": 0}, ["samples is 0, it must be a number above 0"]),
-        ({"timeout": -1}, ["timeout is -1.0, it must be a number above 0"]),
-        ({"timeout": float("nan")}, ["timeout is nan, it must be a number above 0"]),
-        ({"timeout": float("inf")}, ["timeout is inf, it must be a number above 0"]),
+        ({"samples": 0}, ["samples is 0; it must be a number above 0"]),
+        ({"timeout": -1}, ["timeout is -1.0; it must be a number above 0"]),
+        ({"timeout": float("nan")}, ["timeout is nan; it must be a number above 0"]),
+        ({"timeout": float("inf")}, ["timeout is inf; it must be a number above 0"]),
         (
             {"nope": 1},
             [
@@ -73,8 +73,8 @@ def test_every_mistake_at_once():
         "latency is 5, it must be a dictionary of options",
         "there is no option also. Supported parameters include: checks, fail, hostname, latency, proxies, settings, "
         "sudo, thresholds",
-        "sudo.samples is 0, it must be a number above 0",
-        "sudo.timeout is 0.0, it must be a number above 0",
+        "sudo.samples is 0; it must be a number above 0",
+        "sudo.timeout is 0.0; it must be a number above 0",
     ]
 
 

@@ -41,10 +41,11 @@ def test_what_nothing_reads_is_named_with_its_hosts_and_what_was_meant():
     }
 
     assert user_variables.unknown(hostvars, {"k8n_betwen": False, "k8n_zne": 1}) == [
-        "k8n_betwen: nothing reads this variable; did you mean k8n_between?",
-        "k8n_zne: nothing reads this variable; did you mean k8n_zone?",
-        "k8n_chekcs: nothing reads this variable; did you mean k8n_checks?",
-        "k8n_thing (of a, b): nothing reads this variable; remove it, or give it a name that does not begin with k8n_.",
+        "k8n_betwen: this is not a k8n.cluster variable; did you mean k8n_between?",
+        "k8n_zne: this is not a k8n.cluster variable; did you mean k8n_zone?",
+        "k8n_chekcs: this is not a k8n.cluster variable; did you mean k8n_checks?",
+        "k8n_thing (of a, b): this is not a k8n.cluster variable; remove it, "
+        "or give it a name that does not begin with k8n_.",
     ]
 
 

@@ -163,7 +163,7 @@ def test_another_key_stops_it_and_names_the_host(path, shown):
     assert raised.value.mistakes == (
         f"n1 (10.1.1.1) presents a changed SSH host key: {shown[0].kind} {shown[0].fingerprint}, and {path} has "
         f"ssh-ed25519 {ED1.fingerprint}. If you are sure that the host was reinstalled, remove the old key and run "
-        "this again.\n"
+        "the playbook again.\n"
         "Run on the control node:\n"
         f"  ssh-keygen -R 10.1.1.1 -f {path}",
     )

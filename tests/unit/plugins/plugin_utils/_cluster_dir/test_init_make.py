@@ -234,7 +234,7 @@ def test_all_mistakes_before_anything_is_written(prod, kubespray):
     assert raised.value.mistakes == (
         f"init_overwrite: 'ansibel.cfg' is not a file that init writes; it writes ansible.cfg, cluster.k8n.yml, {ALL}, "
         f"{ADDONS}.",
-        f"{prod}/ansible.cfg: Is a directory. Move it out of the way.",
+        f"{prod}/ansible.cfg: Is a directory. Move or rename it.",
     )
     assert tree(prod) == {}
 

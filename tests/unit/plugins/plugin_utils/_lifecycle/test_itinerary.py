@@ -198,7 +198,7 @@ def test_an_etcd_that_depends_on_a_kubernetes_it_does_not_have_is_not_passed_ove
         release(tmp_path, "v2.31.0", new, "weave", kube_version="1.33.9"),
     ]
     assert (
-        "or use a Kubespray release that supports 1.33.9. Then run this again: the etcd version, and "
+        "or use a Kubespray release that supports 1.33.9. Then run upgrade_path again: the etcd version, and "
         "whether it can be rolled "
         "back, depend on the Kubernetes version.\n" in text(stops, folder)
     )
@@ -223,11 +223,11 @@ upgrade-cluster.yml, in a venv with its requirements.txt; then continue with -e 
 
 2. v2.28.0 to v2.29.0
    - The network plugin weave is no longer in Kubespray, which has no playbook to replace it on a live cluster: this \
-cluster cannot take this step.
+cluster cannot upgrade to this release.
 
 3. v2.29.0 to v2.30.0
    - Kubespray 2.30.0 requires ansible-core >=2.20,<2.21, which runs on Python 3.12 to 3.14 with venv; found 3.11.2 \
-(/usr/bin/python3). Install one, and run this again.
+(/usr/bin/python3). Install a supported Python, then run the playbook again.
      With uv, run on the control node:
        uv python install 3.14
      Or with pyenv, run on the control node:

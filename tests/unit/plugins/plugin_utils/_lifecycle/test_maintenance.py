@@ -276,7 +276,7 @@ def test_all_invalid_variables_are_reported_before_any_child_run(cluster):
     )
     assert message.count("; expected ") == 3 and "is not a list of tasks" in message
     assert "cannot read" in cluster.fails(tasks="missing.yml")
-    assert "no other work" in cluster.fails(reboot="never")
+    assert "no other maintenance" in cluster.fails(reboot="never")
     assert not cluster.steps
 
 

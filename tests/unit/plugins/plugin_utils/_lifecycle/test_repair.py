@@ -67,7 +67,9 @@ def test_a_repair_waits_for_other_steps():
     changed = requested({HEAD: [KUBELET]})
     made = planned(cluster([*HOSTS, NEW]), changed=changed)
     assert [step.what for step in made.steps] == ["add"]
-    assert "After all other steps" in "\n".join(text.offer(made, repair.step(changed.repair)))
+    assert "After you apply the other steps" in "\n".join(
+        text.offer(made, repair.step(changed.repair))
+    )
 
 
 def test_outcomes():

@@ -45,15 +45,15 @@ def test_the_variable_stands_for_all_answers() -> None:
 @pytest.mark.parametrize(
     ("given", "answer", "why"),
     [
-        ("Prod", b"", "This cluster is not called 'Prod'. Nothing was done."),
-        (True, b"", "This cluster is not called True. Nothing was done."),
-        (None, b"yes", "This cluster is not called 'yes'. Nothing was done."),
-        (None, b"", "This cluster is not called ''. Nothing was done."),
-        (None, AnsiblePromptInterrupt("x"), "Stopped. Nothing was done."),
+        ("Prod", b"", "This cluster is not called 'Prod'. Nothing was changed."),
+        (True, b"", "This cluster is not called True. Nothing was changed."),
+        (None, b"yes", "This cluster is not called 'yes'. Nothing was changed."),
+        (None, b"", "This cluster is not called ''. Nothing was changed."),
+        (None, AnsiblePromptInterrupt("x"), "Stopped. Nothing was changed."),
         (
             None,
             AnsiblePromptNoninteractive("x"),
-            "No terminal to confirm the reset. Nothing was done. To reset it: -e k8n_reset=prod",
+            "No terminal to confirm the reset. Nothing was changed. To reset it: -e k8n_reset=prod",
         ),
     ],
 )
@@ -66,4 +66,4 @@ def test_any_other_name_is_refused(given: object, answer: bytes | Exception, why
 def test_who_stops_at_the_last_question_resets_nothing() -> None:
     with pytest.raises(RefusedError, match=r"^$") as caught:
         reset.confirmed("prod", None, Display(b"prod", AnsiblePromptInterrupt("x")))
-    assert caught.value.msg == "Stopped. Nothing was done."
+    assert caught.value.msg == "Stopped. Nothing was changed."

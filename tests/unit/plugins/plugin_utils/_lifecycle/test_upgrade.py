@@ -326,7 +326,7 @@ def test_no_upgrade_is_planned_without_what_a_busy_member_has_not_said(
     assert made.steps == ()
     assert made.refused == (
         (
-            f"etcd on {LAST} did not report {what}, which the upgrade needs to check.",
+            f"etcd on {LAST} did not report {what}, so the upgrade cannot be validated.",
             Fix(
                 "etcd may have been busy: plan again. If this persists, check the etcd log.",
                 [

@@ -96,7 +96,7 @@ def test_nobody_joins_while_another_member_is_silent() -> None:
 def test_the_last_member_counts_before_a_snapshot(inventory: Cluster, tmp_path: Path) -> None:
     step = step_for(inventory)
     assert step.effects[1] == (
-        f"etcd is rebuilt from the data of {TWO}. Writes that had not been replicated there are lost."
+        f"etcd is rebuilt from the data of {TWO}. Writes that had not reached that member are lost."
     )
     given = {"sources": [TWO], "snapshot": "", "members": ETCD, "heads": [HEAD]}
     assert commands(step, [], tmp_path) == [

@@ -196,7 +196,7 @@ def test_the_page_says_it_all_without_script() -> None:
         ("preflight", (SLOW,), "1 problem to fix before Kubespray may start"),
         ("verify", (), "The cluster matches the inventory"),
         ("verify", (DNS,), "The cluster matches the inventory"),
-        ("verify", (SLOW, SLOW), "2 problems of the cluster to fix"),
+        ("verify", (SLOW, SLOW), "2 problems to fix in the cluster"),
     ],
 )
 def test_the_headline_is_that_of_the_playbook(

@@ -62,7 +62,7 @@ def test_what_did_not_pass_and_is_no_problem_is_said() -> None:
     assert table(report, 100) == (
         "PREFLIGHT: 2 of 2 hosts without findings. 10 checks could not run: sudo does not work.\n"
         "Checks: 0 passed, 10 unknown.\n"
-        "Unknown on a, b: w, x, y and 1 more. sudo does not work.\n"
+        "Unknown on a, b: w, x, y and 1 more. Reason: sudo does not work.\n"
         "1 check switched off: swap_on.\n"
         "1 check with a custom level: zone_loss block.\n"
         "Left out of this run: n[7-8]; these hosts and their connections were not checked."

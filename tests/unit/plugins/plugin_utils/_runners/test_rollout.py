@@ -107,7 +107,7 @@ def test_a_node_that_someone_else_cordoned_counts_and_is_left_alone(mock):
     [
         (["rack", "good"], rollout.HALTED, "- w0: no route"),
         (["fails", "good"], rollout.FAILED, "fatal: no space\nBatch 1 failed"),
-        (["lost"], rollout.FAILED, "No runner is left for w0"),
+        (["lost"], rollout.FAILED, "No runner machine is available for w0"),
     ],
 )
 def test_no_further_wave_starts(mock, runners, code, message):

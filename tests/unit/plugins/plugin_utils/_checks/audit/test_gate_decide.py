@@ -111,13 +111,13 @@ def test_unknown_ids_are_named_with_what_was_meant() -> None:
         (
             "no",
             "-e ignore_assert_errors=no is the string 'no', not a boolean. Kubespray tests it with `when: not "
-            "ignore_assert_errors`, and any non-empty string is true there: every one of its checks would be off. "
+            "ignore_assert_errors`, and any non-empty string counts as true, so all its checks would be disabled. "
             "Remove this option; nothing fails on this cluster.",
         ),
         (
             True,
-            "-e ignore_assert_errors=True would switch off every one of Kubespray's checks, not only those that fail "
-            "here. Remove this option; nothing fails on this cluster.",
+            "-e ignore_assert_errors=True would disable all of Kubespray's checks, not only the failing "
+            "ones. Remove this option; nothing fails on this cluster.",
         ),
         (
             0,
@@ -137,7 +137,7 @@ def test_nobody_is_told_that_nothing_fails_where_a_check_is_unknown() -> None:
 
 def test_the_switch_is_answered_with_the_waivers_of_this_cluster() -> None:
     assert decide.switch_given(True, decide.decide([FAILING], [])).endswith(
-        "Remove this option; the waivers for exactly this cluster's failures are shown above."
+        "Remove this option; use the waivers shown above to skip only the failing checks."
     )
     waived = decide.decide([FAILING], [waiver("small")])
     assert decide.switch_given(False, waived) == (
@@ -151,7 +151,7 @@ def test_it_is_short_when_all_is_well() -> None:
         "KUBESPRAY'S OWN CHECKS: Kubespray 2.31.0 has 1 that ignore_assert_errors would switch off. 1 pass, 0 do not "
         "apply here, 0 fail.\n"
         "\n"
-        "Kubespray runs with all of its checks on."
+        "Kubespray runs with all of its checks enabled."
     )
 
 
@@ -209,7 +209,7 @@ def test_what_is_accepted_is_shown_with_whose_word_it_is() -> None:
 def test_a_run_that_a_mistake_stops_is_not_said_to_start(gates: list[dict[str, Any]]) -> None:
     decision = decide.decide(gates, [waiver("small")])
     shown = text.audit(gates, decision, "2.31.0", 120, refused=True)
-    assert shown.endswith("\n\nKubespray does not start; the reason is below.")
+    assert shown.endswith("\n\nKubespray was not started; see the error below.")
 
 
 def test_nothing_that_a_terminal_would_obey_is_shown() -> None:

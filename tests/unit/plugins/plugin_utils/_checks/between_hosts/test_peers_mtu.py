@@ -113,7 +113,7 @@ def test_a_network_plugin_without_a_variable():
 
 def test_nothing_comes_back():
     assert judge(VXLAN, b=Mtu(1500, None), c=Mtu(None, None)) == [
-        Unknown("mtu_path", "No UDP packet of any size came back from b, c.")
+        Unknown("mtu_path", "The MTU test received no UDP replies from b, c.")
     ]
 
 

@@ -65,8 +65,8 @@ FREE = "to a network that is unused in your environment, before the first deploy
                 "id": "service_network_overlap",
                 "severity": "block",
                 "message": "The service network 10.233.0.0/18 (kube_service_addresses) overlaps with 10.233.7.0/24, "
-                "which has a route on n1: packets for services would follow that route. The network must "
-                "be unused.",
+                "which has a route on n1: packets for services would follow that route. Cluster subnets "
+                "must not overlap existing networks.",
                 "fix": f"Set kube_service_addresses {FREE}",
             },
         ),
@@ -76,7 +76,8 @@ FREE = "to a network that is unused in your environment, before the first deploy
                 "id": "pod_network_overlap",
                 "severity": "block",
                 "message": "The pod network 10.233.64.0/18 (kube_pods_subnet) overlaps with 10.233.64.0/18, which "
-                "has a route on n1: packets for pods would follow that route. The network must be unused.",
+                "has a route on n1: packets for pods would follow that route. "
+                "Cluster subnets must not overlap existing networks.",
                 "fix": f"Set kube_pods_subnet {FREE}",
             },
         ),
@@ -99,8 +100,8 @@ def test_a_route_to_a_larger_network_hides_a_part_of_it_and_is_said_once_for_all
         "id": "pod_network_overlap",
         "severity": "warn",
         "message": "The pod network 10.233.64.0/18 (kube_pods_subnet) is part of 10.128.0.0/9, which has a route on "
-        "n1, n2: machines with those addresses cannot be reached from the cluster. The network must be "
-        "unused.",
+        "n1, n2: machines with those addresses cannot be reached from the cluster. Cluster subnets "
+        "must not overlap existing networks.",
         "fix": f"Set kube_pods_subnet {FREE}",
     }
 

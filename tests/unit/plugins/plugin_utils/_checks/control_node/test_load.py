@@ -169,7 +169,7 @@ def test_sessions_of_one_connection() -> None:
         warn(
             "sshd_max_sessions",
             "sshd allows 8 sessions per connection (MaxSessions) on n1, n3. Kubespray delegates tasks there from up "
-            "to 11 Ansible workers at once. Each extra session is refused and needs a new connection.",
+            "to 11 Ansible workers at once. sshd refuses sessions above the limit, which forces new connections.",
             Fix(
                 "Raise MaxSessions, or set forks = 8 in the section [defaults] of /x/k.cfg, or run with --forks=8.",
                 [

@@ -331,7 +331,7 @@ def test_gather_what_was_registered():
     assert lost["n2"]["id"] == "unreachable"
     assert lost["n3"] == block(
         "probe_failed",
-        "Kubespray did not finish here: this host failed or became unreachable earlier in this run, or was stopped "
+        "Kubespray did not finish: this host failed or became unreachable earlier in this run, or was stopped "
         "when another host failed. Its current state is unknown.",
         "Fix the error of the failed task above, and run k8n.cluster.deploy again.",
     )

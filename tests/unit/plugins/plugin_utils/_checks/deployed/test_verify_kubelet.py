@@ -102,7 +102,7 @@ def test_a_container_engine_that_is_down(cluster):
             "n2",
             block(
                 "container_engine_not_running",
-                "No container can be started or stopped here: cri-dockerd.service is failed.",
+                "This host cannot start or stop containers: cri-dockerd.service is failed.",
                 Fix(
                     "Start the container runtime. If it stops again, check its log.",
                     [

@@ -69,8 +69,8 @@ def test_a_webhook_that_refuses_everything(cluster):
                 "guard/webhook is not responding: the Service does not exist. The API server "
                 "rejects all such requests.",
                 Fix(
-                    "Restore the service behind the webhook if you can. Deleting the configuration admits these "
-                    "requests unchecked.",
+                    "Restore the service behind the webhook if you can. If you delete the webhook "
+                    "configuration, these requests bypass the webhook.",
                     [
                         on_host(
                             "kubectl delete validatingwebhookconfiguration guard",

@@ -66,7 +66,7 @@ def test_what_is_said_where_the_kubeconfig_is_here():
     )
     without = summary.text(NODES, "node-1", "/p/admin.conf", False)
     assert without.endswith(
-        "\nThis machine has no kubectl; root on node-1 has one and needs no KUBECONFIG."
+        "\nThis machine has no kubectl; root on node-1 can run kubectl without setting KUBECONFIG."
     )
 
 

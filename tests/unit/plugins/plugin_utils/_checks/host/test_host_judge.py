@@ -57,7 +57,7 @@ def test_what_a_judge_says(subject):
 @pytest.mark.parametrize(
     ("answer", "reason"),
     [
-        (None, "No module ran on the host."),
+        (None, "Ansible could not run a module on the host."),
         (
             Answer(True, None, {"a": None}, {"a": "it was not done after 5 s"}),
             "The check could not collect its data on the host: it was not done after 5 s.",

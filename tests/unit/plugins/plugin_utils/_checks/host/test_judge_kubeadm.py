@@ -100,7 +100,8 @@ def test_a_run_that_ended_before_the_network_plugin(initialized):
         warn(
             "network_plugin_unfinished",
             "An earlier run stopped after kubeadm and before the network plugin was installed: /etc/cni/net.d is "
-            "empty. Kubespray by itself would first wait for Ready nodes, and nodes are not Ready without the plugin.",
+            "empty. Running Kubespray directly would time out, "
+            "because it waits for Ready nodes before it installs the plugin.",
             "Nothing to do: k8n.cluster.deploy and k8n.cluster.kubespray skip that wait.",
         )
     ]

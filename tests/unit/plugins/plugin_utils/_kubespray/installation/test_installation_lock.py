@@ -41,7 +41,7 @@ def test_the_second_run_is_told_of_the_first(
         lock.take(tmp_path, mark())
     assert str(caught.value) == (
         f"Another run of k8n.cluster.controller, process {other.pid}, is using {tmp_path}. Wait for it to finish, "
-        "and run this again."
+        "then run the playbook again."
     )
     # The first one may go on, and another role of it.
     lock.take(tmp_path, mark(other))

@@ -77,7 +77,7 @@ def test_what_is_wanted_and_found_is_said_with_what_apt_offers() -> None:
     assert pythons.none_fits(found, V2_31, offered) == (
         "runs on Python 3.11 to 3.13 with venv; found 3.9.0 (/home/me/.pyenv/versions/3.9.0/bin/python3), "
         "3.11.2 (/usr/bin/python3, without venv). "
-        "Install one, and run this again.\nRun on the control node as root:\n"
+        "Install a supported Python, then run the playbook again.\nRun on the control node as root:\n"
         "  apt-get install python3.11 python3.11-venv"
     )
 
@@ -85,7 +85,8 @@ def test_what_is_wanted_and_found_is_said_with_what_apt_offers() -> None:
 def test_where_apt_offers_none_it_comes_from_elsewhere() -> None:
     assert pythons.none_fits([], V2_31, ["python3.9-venv"]) == (
         "runs on Python 3.11 to 3.13 with venv; found none. "
-        "Install one, and run this again.\nWith uv, run on the control node:\n  uv python install 3.13\n"
+        "Install a supported Python, then run the playbook again.\nWith uv, "
+        "run on the control node:\n  uv python install 3.13\n"
         "Or with pyenv, run on the control node:\n  pyenv install 3.13"
     )
 
@@ -167,7 +168,8 @@ def test_a_python_that_was_asked_for_has_to_fit(monkeypatch: pytest.MonkeyPatch)
     assert str(caught.value) == (
         "Kubespray 9.9.9 requires ansible-core >=2.18,<2.19, which runs on Python 3.11 to 3.13 with venv; "
         "found 3.9.2 (/opt/python3). "
-        "Install one, and run this again.\nWith uv, run on the control node:\n  uv python install 3.13\n"
+        "Install a supported Python, then run the playbook again.\nWith uv, "
+        "run on the control node:\n  uv python install 3.13\n"
         "Or with pyenv, run on the control node:\n  pyenv install 3.13"
     )
 
