@@ -53,8 +53,8 @@ class ActionModule(ControllerAction):
         if "k8n_playbook" in task_vars and "k8n_playbook" not in load_extra_vars(self._loader):
             mistakes.append(
                 "k8n_playbook works only as an extra variable (-e k8n_playbook=...), since Ansible chooses the "
-                "playbook before it reads the inventory. Remove it from the inventory, group_vars or vars of an "
-                "import."
+                "playbook before it reads the inventory. Remove it from the inventory, group_vars and the vars "
+                "of import_playbook."
             )
         if (local := localhost.problem(task_vars["groups"])) is not None:
             mistakes.append(f"{local['message']} {local['fix']}")

@@ -159,7 +159,7 @@ EVEN_ETCD = "even_etcd"
 OF_QUORUM = _checks(
     Stage.INVENTORY,
     INVENTORY,
-    ("etcd_members", _BLOCK, "the etcd members are known"),
+    ("etcd_members", _BLOCK, "the inventory defines the etcd members"),
     (EVEN_ETCD, _BLOCK, "the etcd member count is odd, or an even count is waived"),
     ("zone_loss", _WARN, "etcd members are spread to survive a zone failure, if possible"),
     ("etcd_not_pinned", _WARN, "adding a node does not change which hosts run etcd"),

@@ -28,4 +28,6 @@ def expand(path: str, variable: str) -> Path:
     try:
         return Path(path).expanduser()
     except RuntimeError as exc:
-        raise InitError(f"{variable}: {path}: there is no such user.") from exc
+        raise InitError(
+            f"{variable}: {path}: the name after ~ is not a user. For your home directory, write ~/."
+        ) from exc

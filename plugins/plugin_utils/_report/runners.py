@@ -123,7 +123,8 @@ def jobs(folder: Path, here: Path, shared_facts: bool = False) -> list[Job]:
         )
     if needs_facts(playbook) and not shared_facts:
         raise MistakesError(
-            f"The batches of {folder} run {playbook}, and the facts that it gathers would stay on the runners. "
+            f"The batches of {folder} run {playbook}, whose merge needs the facts of all hosts, "
+            "but the runners share no fact cache. "
             "Set fact_caching and fact_caching_connection to a Redis server or a directory that all runners share "
             f"(docs/automation.md), or run the batches locally: {folder / SCRIPT}"
         )

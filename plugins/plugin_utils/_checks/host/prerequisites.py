@@ -205,7 +205,8 @@ KINDS = {
     "on_link": _Kind(
         _ADDRESS,
         _on_link,
-        "{variable} requires this host to share a layer 2 network with {value}, but it has only {found}.",
+        "{variable}: host-gw requires one layer 2 network for all nodes, "
+        "but the node at {value} is outside this host's subnets ({found}).",
         "Change {variable}, unless both subnets are on the same link.",
         "warn",
     ),

@@ -80,8 +80,8 @@ class Add(NodeStep):
             yield (
                 f"{some(stays)} would leave the control plane while the etcd members change: these changes must be "
                 "applied separately.",
-                f"Add {some(stays)} back to all its inventory groups except etcd, and plan again. Remove it after "
-                "that plan is applied.",
+                f"Add {some(stays)} back to all its inventory groups except etcd, and plan again. Remove it from "
+                "the inventory after that plan is applied.",
             )
         for host in new:
             if host in lost:

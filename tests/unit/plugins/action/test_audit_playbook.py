@@ -247,7 +247,7 @@ def test_a_speed_up_that_is_switched_off_is_off_in_the_audit(
 def test_a_playbook_named_in_the_inventory_is_refused(site: Site) -> None:
     said_then = (
         "- k8n_playbook works only as an extra variable (-e k8n_playbook=...), since Ansible chooses the playbook "
-        "before it reads the inventory. Remove it from the inventory, group_vars or vars of an import."
+        "before it reads the inventory. Remove it from the inventory, group_vars and the vars of import_playbook."
     )
     site.write("group_vars/all.yml", "k8n_playbook: reset\n")
     code, said = site.play("k8n.cluster.check_kubespray")

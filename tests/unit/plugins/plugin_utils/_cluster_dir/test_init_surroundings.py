@@ -47,7 +47,10 @@ def test_home(monkeypatch, tmp_path):
             "/x/50%",
             "k8n_dir: '/x/50%' contains '%', which ansible.cfg does not allow in a path; choose another name.",
         ),
-        ("~nosuchuser/prod", "k8n_dir: ~nosuchuser/prod: there is no such user."),
+        (
+            "~nosuchuser/prod",
+            "k8n_dir: ~nosuchuser/prod: the name after ~ is not a user. For your home directory, write ~/.",
+        ),
         (
             f"/tmp/{'x' * 300}",
             f"k8n_dir: /tmp/{'x' * 300}: File name too long; choose another one.",

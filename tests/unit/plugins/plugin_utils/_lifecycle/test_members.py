@@ -369,7 +369,8 @@ def test_the_control_plane_loses_no_living_host_meanwhile() -> None:
         (
             f"{TWO} would leave the control plane while the etcd members change: these changes must be applied "
             "separately.",
-            f"Add {TWO} back to all its inventory groups except etcd, and plan again. Remove it after that plan is "
+            f"Add {TWO} back to all its inventory groups except etcd, and plan again. "
+            "Remove it from the inventory after that plan is "
             "applied.",
         ),
     )

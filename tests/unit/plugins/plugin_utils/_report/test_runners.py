@@ -101,7 +101,7 @@ def test_which_fact_cache_others_may_reach(plugin: str, connection: str, shared:
         (
             batches.AUDIT,
             False,
-            "and the facts that it gathers would stay on the runners. Set fact_caching and "
+            "whose merge needs the facts of all hosts, but the runners share no fact cache. Set fact_caching and "
             "fact_caching_connection to a Redis server or a directory that all runners share "
             "(docs/automation.md), or run",
         ),
