@@ -181,7 +181,7 @@ class _Run:
 
     async def _exchange(self, agent: Agent) -> Exchange:
         # By the clock that is not set while it is asked.
-        wall, started = time.time(), time.monotonic()
+        started, wall = time.monotonic(), time.time()
         answer = answers.clock(await agent.ask({"do": "time"}, self._timeout))
         return Exchange(wall, wall + time.monotonic() - started, answer)
 
