@@ -48,7 +48,7 @@ def current(name: str) -> str:
 def renamed(variable: str, names: Iterable[str]) -> list[str]:
     """A sentence for each earlier name among these, which a user has written into a variable."""
     return [
-        f"{variable}: {name} is deprecated, and will be removed in the next release. The check is called "
+        f"{variable}: {name} is deprecated, and will be removed in version 1.0.0. The check is called "
         f"{formerly()[name]} now; use that name."
         for name in dict.fromkeys(names)
         if name in formerly()

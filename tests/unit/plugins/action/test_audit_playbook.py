@@ -322,7 +322,7 @@ def test_the_earlier_name_works_and_what_preflight_showed_is_not_shown_again(lit
         "k8n.cluster.audit", "-e", "k8n_waivers=node_memory,even_etcd", "-e", told
     )
     assert (
-        "[WARNING]: k8n_waivers: node_memory is deprecated, and will be removed in the next release. The check is "
+        "[WARNING]: k8n_waivers: node_memory is deprecated, and will be removed in version 1.0.0. The check is "
         "called memory_low now; use that name."
     ) in said
     assert (

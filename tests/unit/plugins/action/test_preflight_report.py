@@ -154,7 +154,7 @@ def test_a_waiver_is_the_level_warn_and_an_earlier_name_still_works(
     )
     _code, output = play("-e", f"k8n_report_dir={tmp_path}")
     text = " ".join(output.split())
-    assert "os is deprecated, and will be removed in the next release." in text
+    assert "os is deprecated, and will be removed in version 1.0.0." in text
     written = json.loads((tmp_path / "preflight.json").read_text())
     assert written["levels"] == {"os_unsupported": "warn", "swap_on": "warn"}
     assert written["host_levels"] == []

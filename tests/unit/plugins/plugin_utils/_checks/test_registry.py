@@ -70,9 +70,9 @@ def test_what_a_user_may_call_a_check() -> None:
 
 def test_an_earlier_name_is_said_with_the_present_one() -> None:
     assert renamed("k8n_waivers", ["os", "swap_on", "os", "fact_cache"]) == [
-        "k8n_waivers: os is deprecated, and will be removed in the next release. The check is called "
+        "k8n_waivers: os is deprecated, and will be removed in version 1.0.0. The check is called "
         "os_unsupported now; use that name.",
-        "k8n_waivers: fact_cache is deprecated, and will be removed in the next release. The check is called "
+        "k8n_waivers: fact_cache is deprecated, and will be removed in version 1.0.0. The check is called "
         "limit_without_fact_cache now; use that name.",
     ]
 
