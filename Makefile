@@ -53,7 +53,7 @@ test: setup ## the CI suite: lint, types, unit, sanity, Molecule and integration
 
 test-all: setup ## test, then all unit and sanity tests on every ansible-core, and the audit on every Kubespray
 	@.venv/bin/nox
-	@.venv/bin/nox -k 'units or sanity or gates'
+	@.venv/bin/nox -k '(units or sanity or gates) and not (newest or source)'
 
 e2e: setup ## air-gapped deployments, interrupted runs and fault injection
 	@.venv/bin/nox -s e2e -- -m first_day

@@ -70,13 +70,12 @@ WITHOUT_HOSTS = [
     "lint",
     "types",
     "e2e-place",
-    f"sanity-{WANTED_CORE}",
+    "sanity-source",
     f"units(python='{THIS_PYTHON}', core='{WANTED_CORE}')",
     # `pip install ansible-core`, as the README has it, brings the newest.
-    f"units(python='{CORES[NEWEST_CORE][-1]}', core='{NEWEST_CORE}')",
-    # The oldest, which is also what is written for, and the newest of them; `make test-all` runs those between.
+    "units-newest",
+    # The oldest Python of the hosts. The sessions above cover newer ones, and `make test-all` those in between.
     f"units-host-{HOST_PYTHONS[0]}",
-    f"units-host-{HOST_PYTHONS[-1]}",
     "fuzz(minute)",
     "ansible-lint",
     "build-import-check",
@@ -94,17 +93,34 @@ NO_KUBESPRAY = (
 
 antsibull_nox.load_antsibull_nox_toml()
 
-for core in CORES:
+
+def add_sanity(name: str, core: str, scope: str, *options: str) -> None:
     antsibull_nox.add_ansible_test_session(
-        name=f"sanity-{core}",
-        description=f"ansible-test sanity on ansible-core {core}",
-        ansible_test_params=["sanity", "--venv", "--color", "no", "--requirements"],
+        name=f"sanity-{name}",
+        description=f"ansible-test sanity on ansible-core {core}: {scope}",
+        ansible_test_params=["sanity", *options, "--color", "no", "--requirements"],
         default=False,
         ansible_core_version=core,
         ansible_core_source="pypi",
         callback_before=get_pip_without_the_web,
         callback_after=drop_ansible_tests_scratch,
     )
+
+
+for core in CORES:
+    add_sanity(core, core, "all files and Python versions", "--venv")
+# The tests are not shipped, and ruff and yamllint already check them.
+add_sanity(
+    "source",
+    WANTED_CORE,
+    "the source alone",
+    "--exclude=tests/",
+    *(
+        f"--target-python={python}"
+        for python in (HOST_PYTHONS[0], THIS_PYTHON)
+        if shutil.which(f"python{python}")
+    ),
+)
 
 
 @nox.session(name="without-hosts", venv_backend="none")
@@ -179,11 +195,21 @@ def importing_kubespray(session: nox.Session) -> list[str]:
 )
 def units(session: nox.Session, core: str) -> None:
     """Unit tests of the control node's and the hosts' side with one ansible-core."""
+    run_units(session, core)
+
+
+@nox.session(name="units-newest", python=CORES[NEWEST_CORE][-1], default=False)
+def units_newest(session: nox.Session) -> None:
+    """Unit tests on the newest ansible-core, except for playbooks that run on Kubespray's ansible-core."""
+    run_units(session, NEWEST_CORE, "-m", "not kubespray_core")
+
+
+def run_units(session: nox.Session, core: str, *options: str) -> None:
     session.install("-q", f"ansible-core~={core}.0", "-r", str(REQUIREMENTS / "units.txt"))
     report = ROOT / ".cache" / f"units-{core}.xml"
     report.unlink(missing_ok=True)
     try:
-        run_pytest(session, "tests/unit", f"--junit-xml={report}")
+        run_pytest(session, "tests/unit", f"--junit-xml={report}", *options)
     finally:
         _not_run.note_skipped(report, about="Kubespray")
 

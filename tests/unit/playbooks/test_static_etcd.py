@@ -32,6 +32,7 @@ def find_binaries():
 
 BINARIES = os.environ.get("K8N_ETCD_BIN") or find_binaries()
 pytestmark = [
+    pytest.mark.kubespray_core,
     pytest.mark.slow,
     pytest.mark.skipif(
         not BINARIES, reason="etcd, etcdctl and etcdutl are neither in the e2e cache nor in PATH."

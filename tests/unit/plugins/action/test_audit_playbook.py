@@ -16,6 +16,8 @@ import pytest
 import yaml
 from ansible_collections.k8n.cluster.tests.unit import apart
 
+pytestmark = pytest.mark.kubespray_core
+
 # As Kubespray itself, it makes the group k8s_cluster where an inventory has none.
 GROUPS = """
 - group_by: {key: k8s_cluster}

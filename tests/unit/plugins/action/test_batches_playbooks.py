@@ -25,6 +25,8 @@ from ansible_collections.k8n.cluster.plugins.modules import batches as batches_d
 from ansible_collections.k8n.cluster.plugins.plugin_utils._report import batches as _files
 from ansible_collections.k8n.cluster.tests.unit import apart
 
+pytestmark = pytest.mark.kubespray_core
+
 HOSTS: dict[str, Any] = {
     "all": {
         "vars": {

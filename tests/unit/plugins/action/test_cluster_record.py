@@ -15,6 +15,8 @@ import pytest
 from ansible_collections.k8n.cluster.tests.unit import apart
 from ansible_collections.k8n.cluster.tests.unit.plugins.action import kubespray_tree
 
+pytestmark = pytest.mark.kubespray_core
+
 PLAYBOOK = """\
 - hosts: all
   gather_facts: false

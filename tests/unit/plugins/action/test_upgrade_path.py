@@ -9,11 +9,14 @@ from __future__ import annotations
 import re
 from pathlib import Path
 
+import pytest
 import yaml
 from ansible_collections.k8n.cluster.plugins.action.upgrade_path import ActionModule
 from ansible_collections.k8n.cluster.plugins.modules import upgrade_path
 from ansible_collections.k8n.cluster.tests.unit import apart
 from ansible_collections.k8n.cluster.tests.unit.real_kubespray import REPOSITORY, needs_tags
+
+pytestmark = pytest.mark.kubespray_core
 
 INVENTORY = """\
 [kube_control_plane]
