@@ -56,7 +56,7 @@ ansible_connection_path = /x
 
 
 def unset_variables(cluster: Cluster, found: Found) -> None:
-    cluster.shell += [f"unset {name}" for name in re.findall(r" by (\w+)", found.message)]
+    cluster.shell += [f"unset {name}" for name in re.findall(r"(\w+) overrides", found.message)]
 
 
 @to_the_letter("or remove it from callbacks_enabled.")
