@@ -1,8 +1,6 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-changelog_filename_template: ../CHANGELOG.rst
-changelog_filename_version_depth: 0
 changes_file: changelog.yaml
 changes_format: combined
 keep_fragments: false

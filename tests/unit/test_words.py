@@ -26,7 +26,6 @@ WITH_OLD_OPTION = {
     "preflight_report.py",
     "released_names.yml",
     "test_deprecated_names.py",
-    "0.2.0.yml",
     "changelog.yaml",
     "CHANGELOG.rst",
 }
