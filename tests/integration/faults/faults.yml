@@ -1099,7 +1099,8 @@ faults:
           networks.
         fix: >-
           Set kube_pods_subnet to a network that is unused in your environment, before the first deployment.
-        cure: {settings: {kube_pods_subnet: 10.234.0.0/18}}
+        # Within the old subnet, which the firewall fixes of other hosts allow.
+        cure: {settings: {kube_pods_subnet: 10.233.96.0/19}}
   - fault: service_network_used
     finds:
       - id: service_network_overlap
@@ -1110,6 +1111,15 @@ faults:
         fix: >-
           Set kube_service_addresses to a network that is unused in your environment, before the first deployment.
         cure: {settings: {kube_service_addresses: 10.235.0.0/18}}
+      - id: ip_not_set
+        severity: warn
+        message: >-
+          ip is not set, so Kubespray uses ..., the address of the default route, for cluster traffic. The host also
+          has 10.233.1.7/24 on lo.
+        fix: >-
+          Set ip for this host in the inventory to its address in the network between the nodes. If the node is already
+          deployed, use its current address.
+        cure: {variables: {ip: '{{ ansible_host }}'}}
   - fault: mtu_black_hole
     finds:
       - id: mtu_path
@@ -1248,9 +1258,6 @@ seams:
     test: tests/unit/plugins/plugin_utils/_checks/settings/test_kept.py
   - check: ip_duplicate
     why: The lab's inventory gives each host a valid address and name of its own.
-    test: tests/unit/plugins/plugin_utils/_checks/between_hosts/test_node_addresses.py
-  - check: ip_not_set
-    why: Likewise.
     test: tests/unit/plugins/plugin_utils/_checks/between_hosts/test_node_addresses.py
   - check: ip_wrong_family
     why: Likewise.
