@@ -144,9 +144,9 @@ def test_each_mistake_is_a_row_with_its_cure(cluster: Path) -> None:
         "ansible_ssh_args is the name of the host variable.",
         f"config_section_unknown: {config}: no installed plugin uses the section [privilege_escalaton], so its keys "
         "have no effect (become). fix: Rename the section to [privilege_escalation].",
-        f"config_overridden: Environment variables override settings in {config}: [defaults] timeout by "
-        "ANSIBLE_TIMEOUT. fix: Unset these variables, or remove the keys from the file, so that each setting has one "
-        "source.",
+        f"config_overridden: Environment variables override settings in {config}: ANSIBLE_TIMEOUT overrides "
+        "[defaults] timeout. fix: Unset these variables, or remove the keys from the file, "
+        "so that each setting has one source.",
         "timeout_short: The connection timeout is 9 s (environment variable ANSIBLE_TIMEOUT), and 11 s for sudo. The "
         "slowest of these hosts needs ... now; a sudo that waits for an unresponsive DNS server takes 20 s, and the "
         "host then fails with 'Timeout waiting for privilege escalation prompt'. fix: Set the environment variable "
