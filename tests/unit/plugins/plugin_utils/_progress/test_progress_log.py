@@ -15,6 +15,7 @@ from pathlib import Path
 from types import SimpleNamespace as Made
 
 import pytest
+from ansible_collections.k8n.cluster.plugins.plugin_utils._progress import masking
 from ansible_collections.k8n.cluster.plugins.plugin_utils._progress.log import (
     Log,
     LogDisplay,
@@ -23,6 +24,12 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._progress.log import (
 )
 
 NOON = 1795521600.0
+
+
+@pytest.fixture(autouse=True)
+def no_registered_secrets(monkeypatch):
+    """ansible-core 2.22 masks every vault value that other tests decrypted in this process, even a single digit."""
+    monkeypatch.setattr(masking, "mask_secrets", None)
 
 
 def test_the_option_comes_first_then_the_config_then_this_folder(
