@@ -65,8 +65,7 @@ def explain_even(members: int) -> str:
         f"of {losses(members)}; {fewer} with a quorum of {majority(fewer)} {survive} the loss of {losses(fewer)} "
         "just as well. The extra member adds a copy of the data but no fault tolerance. Each write must be "
         f"acknowledged by one more member. The network can also split in {splits} {ways} into halves of {half}: "
-        "neither half has quorum, so "
-        f"etcd stops accepting writes (no split brain)."
+        f"neither half has quorum, so etcd stops accepting writes (no split brain)."
     )
 
 

@@ -103,8 +103,7 @@ def _sentences(step: Step) -> Iterator[str]:
     if new.kubernetes.missing:
         etcd = (
             " Then run upgrade_path again: the etcd version, and whether it can be rolled back, "
-            "depend on the Kubernetes "
-            "version."
+            "depend on the Kubernetes version."
             if not versions.minor(new.etcd)
             else ""
         )

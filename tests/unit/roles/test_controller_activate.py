@@ -57,8 +57,7 @@ def test_a_copy_leads_nowhere(shell: str, prod: Path) -> None:
     assert (done.returncode, done.stdout) == (1, "")
     assert done.stderr == (
         f"./activate was copied or moved, and still points to {prod}. To use this directory, "
-        "run k8n.cluster.controller, "
-        "then k8n.cluster.init, each with -e k8n_dir=.\n"
+        "run k8n.cluster.controller, then k8n.cluster.init, each with -e k8n_dir=.\n"
     )
     # Where the shell says which file it reads.
     if shell != "dash":

@@ -162,8 +162,7 @@ def _forks(hosts: int, used: int, forks: Value, machine: Machine, serves: int) -
         yield warn(
             "forks_low",
             f"forks is {forks.value} ({forks.said}): Ansible processes only {used} of {hosts} hosts at a time; "
-            "this machine "
-            f"({this}) can handle {serves} forks.",
+            f"this machine ({this}) can handle {serves} forks.",
             fix,
         )
     elif used >= settings.forks(hosts, machine.cores, machine.memory_mb) * _FACTOR:

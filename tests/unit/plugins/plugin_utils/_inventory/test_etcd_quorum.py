@@ -88,8 +88,7 @@ def test_an_even_number_is_explained_in_numbers() -> None:
         "4 etcd members are an even number: quorum is 3, so they survive the loss of 1; 3 with a quorum of 2 "
         "survive the loss of 1 just as well. The extra member adds a copy of the data but no fault tolerance. Each "
         "write must be acknowledged by one more member. The network can also split in 3 ways into halves of 2: "
-        "neither half has quorum, so "
-        "etcd stops accepting writes (no split brain)."
+        "neither half has quorum, so etcd stops accepting writes (no split brain)."
     )
 
 

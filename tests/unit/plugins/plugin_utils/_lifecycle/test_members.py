@@ -370,8 +370,7 @@ def test_the_control_plane_loses_no_living_host_meanwhile() -> None:
             f"{TWO} would leave the control plane while the etcd members change: these changes must be applied "
             "separately.",
             f"Add {TWO} back to all its inventory groups except etcd, and plan again. "
-            "Remove it from the inventory after that plan is "
-            "applied.",
+            "Remove it from the inventory after that plan is applied.",
         ),
     )
 

@@ -95,8 +95,7 @@ def test_too_few_forks() -> None:
         warn(
             "forks_low",
             "forks is 5 (Ansible's default): Ansible processes only 5 of 300 hosts at a time; "
-            "this machine (2 cores and "
-            "24000 MiB of memory) can handle 20 forks.",
+            "this machine (2 cores and 24000 MiB of memory) can handle 20 forks.",
             "Set forks = 20 in the section [defaults] of /x/k.cfg, or run with --forks=20.",
         )
     ]
