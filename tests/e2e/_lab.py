@@ -13,5 +13,6 @@ sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "lab"))
 
 from _debian import sources
 from _guests import build, podman
+from _network import DNS_HOST
 
-__all__ = ["build", "podman", "sources"]
+__all__ = ["DNS_HOST", "build", "podman", "sources"]

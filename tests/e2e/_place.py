@@ -22,6 +22,7 @@ from typing import Any
 
 import _files
 import _images
+import _lab
 import _machine
 import _programs
 import _servers
@@ -72,7 +73,13 @@ class Place:
         with ExitStack() as stack:
             stack.enter_context(_servers.files(self.files.parent, gateway, FILES_PORT))
             stack.enter_context(_servers.registry(program, self.storage, gateway, REGISTRY_PORT))
+            stack.enter_context(_servers.dns(name_server(gateway)))
             yield
+
+
+def name_server(gateway):
+    """The DNS server that answers. The gateway itself drops queries, for the faults that need a silent one."""
+    return f"{gateway.rpartition('.')[0]}.{_lab.DNS_HOST}"
 
 
 def cache() -> Path:

@@ -2,11 +2,13 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What a closed place's hosts download from: a web server and a registry."""
+"""What a closed place's hosts use: a web server, a registry and a DNS server."""
 
 from __future__ import annotations
 
 import functools
+import os
+import signal
 import subprocess
 import tempfile
 import threading
@@ -66,6 +68,25 @@ def registry(program: Path, storage: Path, address: str, port: int) -> Iterator[
         finally:
             process.terminate()
             process.wait()
+
+
+@contextmanager
+def dns(address):
+    """Answer every query on that address with NXDOMAIN. Nothing is forwarded."""
+    with tempfile.TemporaryDirectory() as scratch:
+        pid_file = Path(scratch) / "pid"
+        # dnsmasq returns once its daemon listens.
+        subprocess.run(
+            [
+                "dnsmasq", "--conf-file=/dev/null", "--no-resolv", "--no-hosts", "--address=/#/",
+                "--bind-interfaces", f"--listen-address={address}", f"--pid-file={pid_file}",
+            ],
+            check=True,
+        )  # fmt: skip
+        try:
+            yield
+        finally:
+            os.kill(int(pid_file.read_text()), signal.SIGKILL)
 
 
 def _wait(process: subprocess.Popen[bytes], url: str, log: Path) -> None:

@@ -13,8 +13,8 @@ image_command_tool: crictl
 # Their images cannot be built here.
 enable_nodelocaldns: false
 enable_dns_autoscaler: false
-# Without any name server CoreDNS has no server to ask and does not start.
-upstream_dns_servers: ["{{ registry_host.split(':')[0] }}"]
+# CoreDNS does not start without an upstream server. This one is the lab's, in the registry's subnet.
+upstream_dns_servers: ["{{ registry_host.split('.')[:3] | join('.') }}.253"]
 # Its default makes Kubespray write etcd's certificates anew and restart etcd in each run.
 force_etcd_cert_refresh: false
 # These hosts share one kernel, whose machine-wide settings are not theirs.

@@ -23,6 +23,8 @@ NEIGHBOURS = [
     for step, size in enumerate((8192, 32768, 65536), 1)
 ]
 
+# The last part of the address on which tests/e2e serves DNS to Kubernetes hosts.
+DNS_HOST = 253
 # Not subject to containers' or docker's default policy for forwarded packets.
 FORWARD_RULE = ("FORWARD", "-i", "k8n+", "-o", "k8n+", "-j", "ACCEPT")
 
@@ -58,15 +60,19 @@ def up(lab: Lab) -> None:
         run("ip", "link", "add", name, "type", "bridge")
         run("ip", "link", "set", name, "alias", _alias(lab), "up")
         run("ip", "addr", "add", f"{subnet[1]}/24", "dev", name)
+        if any(guest.kubernetes for guest in lab.guests):
+            run("ip", "addr", "add", f"{subnet[DNS_HOST]}/24", "dev", name)
     run("sysctl", "-qw", "net.ipv4.ip_forward=1", *NEIGHBOURS)
     if run("iptables", "-C", *FORWARD_RULE, check=False).returncode:
         run("iptables", "-I", *FORWARD_RULE)
     mine = ", ".join(f'"{bridge(subnet)}"' for subnet in lab.subnets)
+    answering = ", ".join(str(subnet[DNS_HOST]) for subnet in lab.subnets)
     # Port 53 of the gateway is the silent name server: dropped, not refused.
     rules = f"""
     table inet {_table(lab)} {{
       chain input {{
         type filter hook input priority -10;
+        ip daddr {{ {answering} }} accept
         iifname {{ {mine} }} meta l4proto {{ tcp, udp }} th dport 53 drop
       }}
       chain forward {{
