@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Each target does its own setup. Those that depend on `setup` need root on Debian 12 or 13.
-.PHONY: help tools check lint types unit format docs setup demo demo-down test test-all e2e e2e-all e2e-one e2e-online vm bench
+.PHONY: help tools check lint types unit format docs setup demo demo-down test test-all e2e e2e-all e2e-one e2e-default e2e-online vm bench
 
 TOOLS := .cache/tools
 # Python imports the checkout as ansible_collections.k8n.cluster through this link.
@@ -48,11 +48,12 @@ demo: setup ## fix three misconfigured SSH hosts and deploy a cluster on them
 demo-down: setup ## remove the demo's hosts and files
 	@.venv/bin/python tests/demo/demo.py --down
 
-test: setup ## the CI suite: lint, types, unit, sanity, Molecule and integration tests, and a one-host deployment
+test: setup ## the CI suite: lint, types, unit, sanity, Molecule and integration tests, and the demo
 	@.venv/bin/nox
 
-test-all: setup ## test, then all unit and sanity tests on every ansible-core, and the audit on every Kubespray
+test-all: setup ## test, then e2e-one, all unit and sanity tests on every ansible-core, and the audit on every Kubespray
 	@.venv/bin/nox
+	@.venv/bin/nox -s e2e-one
 	@.venv/bin/nox -k '(units or sanity or gates) and not (newest or source)'
 
 e2e: setup ## air-gapped deployments, interrupted runs and fault injection
@@ -63,6 +64,9 @@ e2e-all: setup ## e2e, plus scaling, upgrades, recovery and bundles
 
 e2e-one: setup ## deploy a cluster on one host
 	@.venv/bin/nox -s e2e-one
+
+e2e-default: setup ## the README's cluster with Kubespray's defaults; K8N_E2E_BUNDLE=DIRECTORY supplies Calico
+	@.venv/bin/nox -s e2e -- tests/e2e/test_default_cluster.py
 
 e2e-online: setup ## deploy on four machines with internet access; see tests/e2e/README.md
 	@.venv/bin/nox -s "e2e-online(kubespray='v2.31.0')"

@@ -69,7 +69,6 @@ WITHOUT_HOSTS = [
     # What fails most often is said at once. Then the longest, so that none is left alone in the end.
     "lint",
     "types",
-    "e2e-place",
     "sanity-source",
     f"units(python='{THIS_PYTHON}', core='{WANTED_CORE}')",
     # `pip install ansible-core`, as the README has it, brings the newest.
@@ -84,8 +83,9 @@ WITHOUT_HOSTS = [
     "license-check",
     "extra-checks",
 ]
+# The binaries come first, because some unit tests run etcd.
 # Those with hosts take turns: after Ctrl-C nox kills a parallel session before it has taken its lab down.
-nox.options.sessions = ["without-hosts", "molecule", "integration", "e2e-one"]
+nox.options.sessions = ["e2e-place", "without-hosts", "molecule", "integration", "demo"]
 NO_KUBESPRAY = (
     "Kubespray is not on this machine and could not be fetched. From a git checkout of it: "
     "K8N_KUBESPRAY_CHECKOUT=/path/to/kubespray make test"
@@ -211,7 +211,7 @@ def run_units(session: nox.Session, core: str, *options: str) -> None:
     try:
         run_pytest(session, "tests/unit", f"--junit-xml={report}", *options)
     finally:
-        _not_run.note_skipped(report, about="Kubespray")
+        _not_run.note_skipped(report)
 
 
 # virtualenv makes none for Python 3.8 any more.
@@ -329,10 +329,20 @@ def e2e_place(session: nox.Session) -> None:
 @nox.session(name="e2e-one", venv_backend="none", default=False)
 def e2e_one(session: nox.Session) -> None:
     """One address to a Ready node, the main job in the least time; skipped where Kubespray or Go is missing."""
+    deploy(session, "tests/e2e/test_one_host.py")
+
+
+@nox.session(venv_backend="none", default=False)
+def demo(session: nox.Session) -> None:
+    """The demo to Ready nodes, checked from the cluster; skipped if Kubespray or Go is missing."""
+    deploy(session, "tests/e2e/test_demo.py")
+
+
+def deploy(session: nox.Session, tests: str) -> None:
     if missing := lacks_for_e2e():
-        _not_run.note(f"one host to Ready (e2e-one): {missing}")
+        _not_run.note(f"No cluster was deployed: {missing}")
         session.skip(missing)
-    run_e2e(session, "tests/e2e/test_one_host.py")
+    run_e2e(session, tests)
 
 
 @nox.session(venv_backend="none", default=False)

@@ -102,6 +102,7 @@ class Stage:
     inventory: Mapping[str, object] = field(default_factory=dict)
     group_vars: Mapping[str, str] = field(default_factory=dict)
     to_ready: bool = False
+    kubectl: Path | None = None
     collections: str = _closed.COLLECTIONS_PATH
 
 
@@ -132,6 +133,7 @@ def stage(first_download: bool) -> Stage:
         lab={"kubernetes": True},
         group_vars=place.group_vars(GATEWAY),
         to_ready=True,
+        kubectl=next(place.files.rglob("kubectl")),
     )
 
 
@@ -229,7 +231,8 @@ def demo(chosen: Stage) -> str:
 def nodes(chosen: Stage) -> str:
     """The nodes as kubectl shows them from this machine, where the kubeconfig is, and what to try next."""
     kubectl = WORK / "kubectl"
-    kubectl.symlink_to(next((_place.cache() / "programs").glob("kubernetes-*/kubectl")))
+    shutil.copy(chosen.kubectl, kubectl)
+    kubectl.chmod(0o755)
     kubeconfig = WORK / "artifacts" / "admin.conf"
     command = [str(kubectl), "--kubeconfig", str(kubeconfig), "get", "nodes"]
     listed = subprocess.run(command, check=True, stdout=subprocess.PIPE, text=True).stdout

@@ -270,10 +270,10 @@ class LabCluster(Cluster):
     def lab(self, *arguments: str) -> None:
         subprocess.run([*LAB, arguments[0], str(self.spec), *arguments[1:]], check=True)
 
-    def up(self) -> None:
-        """Boot the hosts anew."""
+    def up(self, **options: object) -> None:
+        """Boot new hosts. options are added to the spec of the lab."""
         hosts = [{"name": name, "address": address} for name, address in self.hosts.items()]
-        spec = {"name": self.name, "kubernetes": True, "hosts": hosts}
+        spec = {"name": self.name, "kubernetes": True, "hosts": hosts, **options}
         self.spec.write_text(yaml.safe_dump(spec), encoding="utf-8")
         self.lab("up")
 

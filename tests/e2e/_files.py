@@ -60,6 +60,27 @@ PACKINGS = {
     "crictl": Packing("crictl", "crictl_binary_checksum", "crictl_version", tar=True),
     "nerdctl": Packing(None, "nerdctl_archive_checksum", "nerdctl_version", tar=True),
 }  # fmt: skip
+CHECKSUMS = {
+    "calicoctl": "calicoctl_binary_checksum",
+    **{name: packing.checksum for name, packing in PACKINGS.items()},
+}
+
+
+def link(files, supplied, base, root):
+    """Serve these files from the bundle. Returns the checksum variables of those that are not official builds."""
+    variables = {}
+    for file in files:
+        name = file.url.removeprefix(f"{base}/")
+        source, checksum = supplied.files[name]
+        target = root / name
+        target.parent.mkdir(parents=True, exist_ok=True)
+        target.unlink(missing_ok=True)
+        target.symlink_to(source)
+        if file.checksum and file.checksum != checksum:
+            if file.name not in CHECKSUMS:
+                raise BuildError(f"{source} has the checksum {checksum}; expected {file.checksum}.")
+            variables[CHECKSUMS[file.name]] = checksum
+    return variables
 
 
 def pack(wanted: Wanted, built: Mapping[str, Built], base: str, root: Path) -> dict[str, str]:

@@ -77,19 +77,22 @@ def push(
     registry: str,
     done: Path,
     say: Say,
+    supplied: Mapping[tuple[str, str], tuple[Path, str]],
 ) -> None:
     """Make the images that the registry does not have yet, and push them.
 
     images: repository and tag, the repository beginning with a registry's name, which becomes `registry`, HOST:PORT
     of one that is running. done: the file that remembers what is in it. Raises BuildError where Kubespray needs an
-    image that nothing here makes.
+    image that is neither supplied nor made here.
     """
     wanted = sorted({(repository.split("/", 1)[1], tag) for repository, tag in images})
-    unknown = [name for name, _tag in wanted if name.rsplit("/", 1)[-1] not in CONTENTS]
+    ours = [image for image in wanted if image not in supplied]
+    unknown = [f"{name}:{tag}" for name, tag in ours if name.rsplit("/", 1)[-1] not in CONTENTS]
     if unknown:
         raise BuildError(f"Kubespray pulls {', '.join(unknown)}, which tests/e2e cannot make.")
     there = json.loads(done.read_text(encoding="utf-8")) if done.is_file() else {}
-    keys = {(name, tag): _key(name, tag, built) for name, tag in wanted}
+    keys = {(name, tag): _key(name, tag, built) for name, tag in ours}
+    keys |= {image: digest for image, (_folder, digest) in supplied.items()}
     todo = [image for image in wanted if there.get(":".join(image)) != keys[image]]
     if not todo:
         return
@@ -97,7 +100,19 @@ def push(
     say(f"making {len(todo)} images")
 
     def one(image: tuple[str, str]) -> None:
-        _make(*image, base, built, registry)
+        if image in supplied:
+            copy = [
+                "skopeo",
+                "copy",
+                "-q",
+                "--all",
+                "--preserve-digests",
+                "--dest-tls-verify=false",
+            ]
+            target = f"docker://{registry}/{':'.join(image)}"
+            subprocess.run([*copy, f"dir:{supplied[image][0]}", target], check=True)
+        else:
+            _make(*image, base, built, registry)
 
     # The first alone: it brings the base's layer there, which all others then find.
     one(todo[0])
@@ -106,6 +121,12 @@ def push(
     there.update({":".join(image): keys[image] for image in todo})
     done.write_text(json.dumps(there, indent=1, sort_keys=True), encoding="utf-8")
     say(f"{len(wanted)} images in the registry")
+
+
+def recipes(images, supplied):
+    """The programs that must be built for the images that are not supplied."""
+    names = [name for name, tag in images if (name.split("/", 1)[1], tag) not in supplied]
+    return {CONTENTS.get(name.rsplit("/", 1)[-1], Content()).built for name in names}
 
 
 def _content(name: str) -> Content:

@@ -13,10 +13,9 @@ from __future__ import annotations
 import fcntl
 import hashlib
 import os
-import subprocess
-from collections.abc import Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping
 from contextlib import ExitStack, contextmanager
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
 
@@ -26,6 +25,7 @@ import _lab
 import _machine
 import _programs
 import _servers
+import _supplied
 import _wanted
 import yaml
 from _programs import Built, Say
@@ -38,6 +38,8 @@ REGISTRY_PORT = 5000
 TOOLS = ("registry/e2e-tools", "1")
 # That of an add-on which a test switches on.
 ADDON = "registry_enabled: true"
+# The images that kubeadm names, and Kubespray's downloads do not.
+KUBEADM_IMAGES = ("kube-apiserver", "kube-controller-manager", "kube-scheduler", "kube-proxy")
 
 
 @dataclass(frozen=True)
@@ -48,6 +50,8 @@ class Place:
     files: Path
     storage: Path
     variables: Mapping[str, Any]
+    settings: Mapping[str, str]
+    kubernetes: str
 
     def group_vars(self, gateway: str) -> dict[str, str]:
         """The texts by name for group_vars/k8s_cluster of a cluster that is served from that address."""
@@ -55,11 +59,12 @@ class Place:
             "files_repo": f"http://{gateway}:{FILES_PORT}/{self.files.name}",
             "registry_host": f"{gateway}:{REGISTRY_PORT}",
         }
-        return {**_settings(), "z-place.yml": yaml.safe_dump({**here, **self.variables})}
+        return {**self.settings, "z-place.yml": yaml.safe_dump({**here, **self.variables})}
 
     def versions(self) -> dict[str, str]:
         """The version of each module that is in it."""
-        return {name: each.version for name, each in self.built.items()}
+        built = {name: each.version for name, each in self.built.items()}
+        return {"kubernetes": self.kubernetes, **built}
 
     def tools(self, gateway: str) -> str:
         """The image of the tests' own pods in a cluster that is served from that address."""
@@ -88,11 +93,17 @@ def cache() -> Path:
     return Path(home) / "k8n-cluster" / "e2e"
 
 
-def make(say: Say, environment: Mapping[str, str] | None = None, settings: str = "") -> Place:
+def make(
+    say: Say,
+    environment: Mapping[str, str] | None = None,
+    settings: str = "",
+    defaults: Collection[str] = (),
+) -> Place:
     """Make what the cache does not have; raises BuildError or EvaluationError with what to do.
 
     environment: that in which ansible-playbook finds another Kubespray than the installed one.
     settings: further group_vars, as text, whose images are needed too.
+    defaults: variables of group_vars.yml that keep Kubespray's default instead.
     """
     if missing := _programs.missing_toolchain():
         raise _programs.BuildError(missing)
@@ -100,49 +111,46 @@ def make(say: Say, environment: Mapping[str, str] | None = None, settings: str =
     folder.mkdir(parents=True, exist_ok=True)
     with (folder / "lock").open("w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
-        return _make(folder, say, environment, settings)
+        return _make(folder, say, environment, settings, _settings(defaults))
 
 
-def _make(folder: Path, say: Say, environment: Mapping[str, str] | None, settings: str) -> Place:
+def _make(folder, say, environment, settings, common):
     names = [recipe.version for recipe in _programs.recipes() if recipe.version]
     names += [packing.version for packing in _files.PACKINGS.values()]
-    wanted = _wanted.wanted([*_settings().values(), ADDON], names, environment)
+    wanted = _wanted.wanted([*common.values(), ADDON], names, environment)
     further = (
-        _wanted.wanted([*_settings().values(), settings], [], environment).images
-        if settings
-        else ()
+        _wanted.wanted([*common.values(), settings], [], environment).images if settings else ()
     )
-    optional = [repository.rsplit("/", 1)[-1] for repository, _tag in further]
-    built = _programs.build(wanted.versions, folder, say, optional)
-    programs = sorted(str(path) for each in built.values() for path in each.programs.values())
-    digest = hashlib.sha256("\0".join(programs).encode()).hexdigest()[:12]
-    base = str(_default("files_repo"))
-    files = folder / "files" / digest
-    packed = _files.pack(wanted, built, base, files)
+    kubernetes = wanted.versions["kube_version"]
+    control_plane = [(f"registry/{name}", f"v{kubernetes}") for name in KUBEADM_IMAGES]
+    images = [*wanted.images, *further, *control_plane, TOOLS]
+    base, supplied = str(_default("files_repo")), _supplied.read()
+    given = [file for file in wanted.files if file.url.removeprefix(f"{base}/") in supplied.files]
+    rest = replace(wanted, files=tuple(file for file in wanted.files if file not in given))
+    recipes = {
+        _files.PACKINGS[file.name].built for file in rest.files if file.name in _files.PACKINGS
+    }
+    recipes |= {"registry", *_images.recipes(images, supplied.images)}
+    built = _programs.build(wanted.versions, folder, say, recipes)
+    sources = sorted(str(path) for each in built.values() for path in each.programs.values())
+    sources += (file.url for file in given)
+    files = folder / "files" / hashlib.sha256("\0".join(sources).encode()).hexdigest()[:12]
+    variables = _files.pack(rest, built, base, files) | _files.link(given, supplied, base, files)
     storage = folder / "registry"
     port = REGISTRY_PORT
-    images = [*wanted.images, *further, *_kubeadms(built, wanted.versions["kube_version"]), TOOLS]
     with _servers.registry(built["registry"].programs["registry"], storage, "127.0.0.1", port):
-        _images.push(images, built, f"127.0.0.1:{port}", folder / "images.json", say)
-    return Place(built, files, storage, {**packed, **_machine.variables()})
+        _images.push(
+            images, built, f"127.0.0.1:{port}", folder / "images.json", say, supplied.images
+        )
+    return Place(built, files, storage, variables | _machine.variables(), common, kubernetes)
 
 
-def _kubeadms(built: Mapping[str, Built], version: str) -> list[tuple[str, str]]:
-    """The images that kubeadm names itself, of which Kubespray leaves out those that it names, too."""
-    kubeadm = built["kubernetes"].programs["kubeadm"]
-    said = subprocess.run(
-        [str(kubeadm), "config", "images", "list", "--kubernetes-version", f"v{version}"],
-        check=True, stdout=subprocess.PIPE, text=True,
-    ).stdout.split()  # fmt: skip
-    named = [(image.rpartition(":")[0], image.rpartition(":")[2]) for image in said]
-    return [(name, tag) for name, tag in named if name.rsplit("/", 1)[-1].startswith("kube-")]
-
-
-def _settings() -> dict[str, str]:
+def _settings(without: Collection[str] = ()) -> dict[str, str]:
     """The group_vars that every closed place has."""
+    lab = yaml.safe_load((HERE / "group_vars.yml").read_text(encoding="utf-8"))
     return {
         "offline.yml": (ROOT / "docs/offline/group_vars.yml").read_text(encoding="utf-8"),
-        "z-hosts.yml": (HERE / "group_vars.yml").read_text(encoding="utf-8"),
+        "z-hosts.yml": yaml.safe_dump({name: lab[name] for name in lab if name not in without}),
     }
 
 

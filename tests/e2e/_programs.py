@@ -16,7 +16,7 @@ import tempfile
 import time
 from collections.abc import Callable, Collection, Mapping
 from concurrent.futures import ThreadPoolExecutor
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
 
@@ -49,8 +49,6 @@ class Recipe:
     ldflags: str = ""
     stamp: Mapping[str, str] | None = None
     names: Mapping[str, str] | None = None
-    # The repr is part of the cache key, and this field does not affect the binaries.
-    optional: bool = field(default=False, repr=False)
 
     @property
     def name(self) -> str:
@@ -90,13 +88,13 @@ def missing_toolchain() -> str | None:
 
 
 def build(
-    wanted: Mapping[str, Any], cache: Path, say: Say, optional: Collection[str] = ()
+    wanted: Mapping[str, Any], cache: Path, say: Say, names: Collection[str]
 ) -> dict[str, Built]:
     """Build whatever the cache does not have, and return all of it by the folder's name.
 
-    wanted: the values of Kubespray's version variables. optional: the optional recipes to include. Raises BuildError.
+    wanted: the values of Kubespray's version variables. names: the recipes that are needed. Raises BuildError.
     """
-    todo = [recipe for recipe in recipes() if not recipe.optional or recipe.name in optional]
+    todo = [recipe for recipe in recipes() if recipe.name in names]
 
     def one(recipe: Recipe) -> Built:
         return _built(recipe, wanted, cache, say)

@@ -26,10 +26,11 @@ class EvaluationError(Exception):
 
 @dataclass(frozen=True)
 class File:
-    """A file that Kubespray downloads: its name in `downloads` and its URL."""
+    """A file that Kubespray downloads: its name in `downloads`, its URL and the expected checksum."""
 
     name: str
     url: str
+    checksum: str | None
 
 
 @dataclass(frozen=True)
@@ -75,6 +76,10 @@ def wanted(
     downloads = read["downloads"]
     return Wanted(
         {name: str(value) for name, value in read["versions"].items()},
-        tuple(File(name, one["url"]) for name, one in downloads.items() if one.get("file")),
+        tuple(
+            File(name, one["url"], one.get("checksum"))
+            for name, one in downloads.items()
+            if one.get("file")
+        ),
         tuple((one["repo"], str(one["tag"])) for one in downloads.values() if one.get("container")),
     )

@@ -12,6 +12,7 @@ from contextlib import ExitStack
 from pathlib import Path
 
 import _closed
+import _default
 import _place
 import _programs
 import pytest
@@ -63,6 +64,13 @@ def stack() -> Iterator[ExitStack]:
 def no_cluster(stack: ExitStack) -> None:
     """For a file that boots its own hosts: the machine has room for one cluster."""
     stack.close()
+
+
+@pytest.fixture(scope="module")
+def default_cluster(no_cluster, kubespray, say):
+    """The layout of the README's first command, with Kubespray's defaults."""
+    with _default.running(say) as cluster:
+        yield cluster
 
 
 @pytest.fixture(scope="session")

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""From one address to a Ready node by the real Kubespray: the main job, in the least time. `.ci/run` runs it, too."""
+"""From one address to a Ready node by the real Kubespray: the main job, in the least time."""
 
 from __future__ import annotations
 

@@ -200,6 +200,7 @@ def test_the_last_lines_say_what_was_not_run_and_why(tmp_path: Path) -> None:
     assert "Session outer was successful" in before
     assert last_lines == (
         "- 1 of integration: slow\n- 3 of integration: no such thing. To get it: make it\n"
+        "Skipped tests: 4\n"
     )
 
 

@@ -36,6 +36,8 @@ FOR_KUBERNETES = (
     "--privileged", "--cgroupns=private",
     "--volume", "/var/lib/containerd", "--volume", "/var/lib/kubelet", "--volume", "/var/lib/etcd",
 )  # fmt: skip
+# calico-node needs this. systemd does it on a real host, but not in a container.
+SHARED_MOUNTS = "mount --make-rshared /\n"
 # With cgroup v1, guests would share systemd's hierarchy, which podman bind-mounts, and those that the machine has not
 # mounted. A guest's shutdown would then remove cgroups of the others, and each kubelet would keep trying to.
 CGROUP_V1_INIT = """\
@@ -147,7 +149,8 @@ def boot(lab: Lab, guest: Guest, image: str, public_key: str) -> str:
     """Start one guest, wait for its sshd and return its known_hosts line."""
     name = lab.container(guest)
     rights = FOR_KUBERNETES if guest.kubernetes else ("--cap-add", "SYS_ADMIN,NET_ADMIN,NET_RAW")
-    init = ("sh", "-c", CGROUP_V1_INIT) if guest.kubernetes and _cgroup_v1() else ("/sbin/init",)
+    script = SHARED_MOUNTS + (CGROUP_V1_INIT if _cgroup_v1() else "exec /sbin/init")
+    init = ("sh", "-c", script) if guest.kubernetes else ("/sbin/init",)
     podman(
         "run", "-d", "--name", name, "--hostname", guest.name, "--label", f"k8n.lab={lab.name}",
         "--systemd=always", *rights, "--network", "none", image, *init,

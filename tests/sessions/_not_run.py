@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import atexit
 import os
+import re
 import tempfile
 from collections import Counter
 from pathlib import Path
@@ -33,17 +34,12 @@ def note(text: str) -> None:
         notes.write(f"- {text}\n")
 
 
-def note_skipped(report: Path, about: str = "") -> None:
-    """Count a pytest run's skipped tests by their reasons, which say how they come to run; only those about something.
-
-    Unit tests are skipped for reasons of the ansible-core at hand, too, which nobody need do anything about.
-    """
+def note_skipped(report: Path) -> None:
+    """Count a pytest run's skipped tests by their reasons, which say how they come to run."""
     if not report.exists():
         return  # it did not get so far
     reasons = Counter(
-        reason
-        for skipped in ElementTree.parse(report).iter("skipped")
-        if about in (reason := skipped.get("message", ""))
+        skipped.get("message", "") for skipped in ElementTree.parse(report).iter("skipped")
     )
     for reason, count in reversed(reasons.most_common()):
         note(f"{count} of {report.stem}: {reason}")
@@ -53,4 +49,5 @@ def _say(notes: Path) -> None:
     text = notes.read_text(encoding="utf-8")
     notes.unlink()
     if text:
-        print(f"\nNOT RUN:\n{text}", end="", flush=True)
+        skipped = sum(map(int, re.findall(r"^- (\d+) of ", text, re.M)))
+        print(f"\nNOT RUN:\n{text}Skipped tests: {skipped}", flush=True)

@@ -8,7 +8,6 @@
 #   staging  the module's own go.mod has parts of it in folders beside it: take the published ones, v0 for v1
 #   cgo      needs a C compiler; tags and ldflags go to the Go toolchain as they are
 #   names    what a program is called where its package's last part does not say so
-#   optional built only for a test whose settings need its image
 kubernetes:
   version: kube_version
   staging: true
@@ -50,7 +49,5 @@ crictl:
   stamp: {sigs.k8s.io/cri-tools/pkg/version.Version: "v{version}"}
 registry: {}
 metrics-server:
-  optional: true
   stamp: {k8s.io/client-go/pkg/version.gitVersion: "v{version}"}
-kube-router:
-  optional: true
+kube-router: {}

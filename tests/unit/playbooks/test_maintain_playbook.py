@@ -7,16 +7,12 @@
 from __future__ import annotations
 
 import json
-import os
 import shutil
 
 import pytest
 from ansible_collections.k8n.cluster.tests.unit import apart
 
-# It starts Ansible 14 times, which takes a minute, so `make test` skips this file.
-pytestmark = pytest.mark.skipif(
-    not os.environ.get("K8N_MAINTAIN_SMOKE"), reason="Slow; set K8N_MAINTAIN_SMOKE=1."
-)
+pytestmark = [pytest.mark.slow, pytest.mark.kubespray_core]
 MOCK = """
 from pathlib import Path
 from ansible.plugins.action import ActionBase

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The backup playbooks against real etcd binaries, from K8N_ETCD_BIN, the e2e cache or PATH."""
+"""The backup playbooks against real etcd binaries, from the e2e cache or PATH."""
 
 from __future__ import annotations
 
@@ -30,12 +30,13 @@ def find_binaries():
     return None
 
 
-BINARIES = os.environ.get("K8N_ETCD_BIN") or find_binaries()
+BINARIES = find_binaries()
 pytestmark = [
     pytest.mark.kubespray_core,
     pytest.mark.slow,
     pytest.mark.skipif(
-        not BINARIES, reason="etcd, etcdctl and etcdutl are neither in the e2e cache nor in PATH."
+        not BINARIES,
+        reason="etcd, etcdctl and etcdutl are neither in the e2e cache nor in PATH: nox -s e2e-place",
     ),
     pytest.mark.skipif(not shutil.which("age-keygen"), reason="age is not installed."),
 ]

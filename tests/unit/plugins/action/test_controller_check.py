@@ -266,9 +266,7 @@ def test_settings_from_wherever_they_come(
 def test_the_configuration_of_a_real_user(
     check: Callable[..., dict[str, Any]], tmp_path: Path
 ) -> None:
-    reference = apart.CHECKOUT.resolve().parent / "shared" / "reference" / "ansible.cfg"
-    if not reference.is_file():
-        pytest.skip(f"{reference} is not there; the test above has the same kinds of mistakes")
+    reference = apart.CHECKOUT / "tests/bench/kubespray/reference.cfg"
     checked = check(reference.read_text())
     assert checked["problems"][0]["fix"] == (
         "Use [ssh_connection] ssh_args; ansible_ssh_args is the name of the host variable."

@@ -1,0 +1,178 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The default cluster: the README's commands on the only control plane host, by a user with a sudo password."""
+
+from __future__ import annotations
+
+import os
+import shlex
+import subprocess
+import sys
+import time
+from contextlib import ExitStack, contextmanager
+from pathlib import Path
+
+import _lab
+import _place
+import _supplied
+import yaml
+from _cluster import LAB, ROOT, RUN_AT_MOST, LabCluster, Ran, well
+from _release import REPOSITORY
+
+ADDRESSES = [f"10.107.70.{number}" for number in range(11, 15)]
+FIRST, SECOND, THIRD, SPARE = (f"node-{each.replace('.', '-')}" for each in ADDRESSES)
+RELEASE = "v2.31.0"
+PASSWORD = "sudo-password-of-the-operator"
+HOME = "/home/server"
+# The lab overrides these variables only because it cannot build the component beside them.
+NEEDS = {
+    "kube_network_plugin": "calico/node",
+    "image_command_tool": "containerd/nerdctl",
+    "enable_dns_autoscaler": "cpa/cluster-proportional-autoscaler",
+}
+NOT_FORCED = ("force_etcd_cert_refresh", "upstream_dns_servers")
+# What the lab adds to the README's command, because it has no internet access and no terminal.
+OFFLINE = (
+    f"-e kubespray_version={HOME}/kubespray -e controller_wheelhouse={HOME}/wheels "
+    "-e k8n_trust_host_keys=true"
+)
+
+
+class DefaultCluster(LabCluster):
+    """Three etcd members and a spare host. Commands run on FIRST."""
+
+    def __init__(self, folder, place):
+        super().__init__(folder, "e2e-default", ADDRESSES)
+        self.place, self.image, self.versions = place, place.tools(self.gateway), place.versions()
+        self.network_plugin = "calico" if _supplied.read().has("calico/node") else "flannel"
+
+    def attach(self):
+        """Find the control node's files, which move whenever it boots."""
+        pid = _lab.podman("inspect", "-f", "{{.State.Pid}}", f"k8n-{self.name}-{FIRST}")
+        self.home = Path(f"/proc/{pid}/root{HOME}")
+        self.directory = self.home / "prod"
+
+    def on_host(self, host, command):
+        """As root and without SSH, so that the tests need no sudo password."""
+        return subprocess.run(
+            [*LAB, "exec", str(self.spec), host, "sh", "-c", command],
+            capture_output=True, text=True, check=False, timeout=120,
+        )  # fmt: skip
+
+    def require_password(self, host):
+        self.said(host, f"echo server:{PASSWORD} | chpasswd && rm /etc/sudoers.d/90-server")
+
+    def shell(self, line):
+        """Run a line in the operator's home directory. Without a terminal, -K reads standard input."""
+        self._runs += 1
+        log, began = self.folder / f"run-{self._runs}.txt", time.monotonic()
+        with log.open("w", encoding="utf-8") as file:
+            done = subprocess.run(
+                ["ssh", *self.ssh, FIRST, f"export LANG=C.UTF-8 COLUMNS=1000; {line}"],
+                input=f"{PASSWORD}\n".encode(), stdout=file, stderr=file, check=False, timeout=RUN_AT_MOST,
+            )  # fmt: skip
+        output = log.read_text(encoding="utf-8")
+        assert PASSWORD not in output
+        return Ran(done.returncode, output, (), time.monotonic() - began)
+
+    def paste(self, line):
+        """Run a line in the activated cluster directory."""
+        return self.shell(f"cd prod && . ./activate && {line}")
+
+    def run(self, *argv):
+        return self.paste(shlex.join([*argv, *(["-K"] if argv[0] == "ansible-playbook" else [])]))
+
+    def unpack(self, command, directory):
+        """Unpack the tar archive that a command of this machine prints, as the operator."""
+        archive = subprocess.check_output(command, cwd=ROOT)
+        remote = f"mkdir -p {directory} && tar -x -C {directory}"
+        subprocess.run(["ssh", *self.ssh, FIRST, remote], input=archive, check=True)
+
+    def install_collection(self):
+        """Install the working tree, also into a cluster directory that has its own copy."""
+        files = "git ls-files -co --exclude-standard . :!tests | tar -c --ignore-failed-read -T -"
+        well(self.shell("rm -rf k8n-cluster"))
+        self.unpack(["sh", "-c", files], "k8n-cluster")
+        install = "ansible-galaxy collection install --force"
+        well(self.shell(f". start/bin/activate && {install} ./k8n-cluster"))
+        if (self.directory / "activate").exists():
+            well(self.paste(f"{install} ../k8n-cluster"))
+
+    def set_up_control_node(self):
+        """The README's installation, from wheels and a Kubespray directory."""
+        self.attach()
+        self.unpack(["git", "-C", REPOSITORY, "archive", RELEASE], "kubespray")
+        python = self.said(FIRST, "python3 -V").split()[1]
+        wheels = _place.cache() / f"wheels-{RELEASE}-{python}"
+        download = [
+            sys.executable,
+            "-m",
+            "pip",
+            "download",
+            "-q",
+            "--only-binary=:all:",
+            "-d",
+            wheels,
+        ]
+        requirements = ["-r", self.home / "kubespray/requirements.txt", "distlib"]
+        subprocess.run([*download, "--python-version", python, *requirements], check=True)
+        self.unpack(["tar", "-c", "-C", wheels, "."], "wheels")
+        self.unpack(["tar", "-c", "-C", self.state, "id_ed25519"], ".ssh")
+        install = "start/bin/pip install -q --no-index --find-links wheels ansible-core"
+        well(self.shell(f"python3 -m venv start && {install}"))
+        self.install_collection()
+
+    def deploy(self):
+        """The README's `up`, after the variables of the lab's mirror and kernel are in place."""
+        variables = self.folder / "variables"
+        variables.mkdir(exist_ok=True)
+        for name, text in self.place.group_vars(self.gateway).items():
+            (variables / name).write_text(text, encoding="utf-8")
+        well(self.shell("mkdir -p -m 700 prod"))
+        self.unpack(["tar", "-c", "-C", variables, "."], "prod/group_vars/k8s_cluster")
+        return self.shell(
+            ". start/bin/activate && ansible-playbook k8n.cluster.up -K -e k8n_dir=prod "
+            f"-e k8n_nodes={','.join(self.hosts.values())} -e k8n_user=server {OFFLINE}"
+        )
+
+    def reinstall(self, host):
+        """A new operating system, with the same name, address and account."""
+        self.lab("off", host)
+        self.lab("reinstall", host)
+        self.require_password(host)
+
+
+@contextmanager
+def running(say):
+    """The deployed cluster. With K8N_E2E_KEEP, its hosts stay up and the next run uses them again."""
+    supplied, keep = _supplied.read(), os.environ.get("K8N_E2E_KEEP")
+    available = [variable for variable, name in NEEDS.items() if supplied.has(name)]
+    place = _place.make(say, defaults=[*NOT_FORCED, *available])
+    overrides = yaml.safe_load(place.settings["z-hosts.yml"])
+    for variable in sorted(NEEDS.keys() & overrides.keys()):
+        say(
+            f"{_supplied.VARIABLE} supplies no {NEEDS[variable]}: using {variable}={overrides[variable]}"
+        )
+    folder = ROOT / ".cache" / "e2e-default"
+    folder.mkdir(exist_ok=True)
+    cluster = DefaultCluster(folder, place)
+    with ExitStack() as stack:
+        if keep and cluster.on_host(FIRST, f"test -d {HOME}/start").returncode == 0:
+            cluster.attach()
+            cluster.install_collection()
+        else:
+            cluster.up(name_server=_place.name_server(cluster.gateway))
+            if not keep:
+                stack.callback(cluster.lab, "down")
+            for host in cluster.hosts:
+                cluster.require_password(host)
+            cluster.set_up_control_node()
+        stack.enter_context(place.serve(cluster.gateway))
+        del cluster.hosts[SPARE]
+        if not cluster.is_deployed:
+            deployed = cluster.deploy()
+            well(deployed)
+            say(f"up took {deployed.seconds:.0f} s")
+        yield cluster

@@ -1,0 +1,63 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""`make demo` to Ready nodes. This is the deployment of `make test`."""
+
+from __future__ import annotations
+
+import re
+import shutil
+import subprocess
+import sys
+
+import pytest
+from _cluster import ROOT, LabCluster, assert_hosts
+from _kubernetes import assert_ready, assert_web
+
+sys.path.insert(0, str(ROOT / "tests" / "demo"))
+import demo
+
+pytestmark = pytest.mark.first_day
+
+
+@pytest.fixture(scope="module")
+def output(no_cluster, place):
+    try:
+        done = subprocess.run(
+            [sys.executable, demo.__file__],
+            stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False,
+        )  # fmt: skip
+        assert done.returncode == 0, done.stdout[-5000:]
+        yield done.stdout
+    finally:
+        # Not --down, which also removes the lab's images.
+        demo.stop_servers()
+        subprocess.run([*demo.LAB, "down", demo.SPEC], check=True)
+    shutil.rmtree(demo.WORK)
+
+
+@pytest.fixture(scope="module")
+def cluster(output, place, tmp_path_factory):
+    addresses = [host.removeprefix("node-").replace("-", ".") for host in demo.MISTAKES]
+    made = LabCluster(tmp_path_factory.mktemp("demo"), "demo", addresses)
+    made.directory, made.image = demo.WORK, place.tools(demo.GATEWAY)
+    return made
+
+
+def test_the_hosts_are_fixed_and_the_nodes_are_ready(cluster):
+    assert_hosts(cluster)
+    assert_ready(cluster)
+
+
+def test_pods_reach_each_other_by_address_and_by_service_name(cluster):
+    assert_web(cluster)
+
+
+def test_the_output_ends_with_the_nodes_and_a_private_kubeconfig(output):
+    assert "VERIFY: 3 of 3 hosts without findings." in output
+    result = output.rpartition("=== Result")[2]
+    assert sorted(re.findall(r"^(\S+) +Ready ", result, re.M)) == sorted(demo.MISTAKES)
+    kubeconfig = demo.WORK / "artifacts" / "admin.conf"
+    assert f"export KUBECONFIG={kubeconfig}" in result
+    assert kubeconfig.stat().st_mode & 0o777 == 0o600
