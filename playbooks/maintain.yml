@@ -13,6 +13,7 @@
   tasks:
     - name: Check the groups and variables
       k8n.cluster.inventory_check:
+        all_hosts: true
       run_once: true
 
 - name: Configure SSH access and lock the cluster

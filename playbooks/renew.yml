@@ -14,7 +14,9 @@
   any_errors_fatal: true
   tasks:
     - name: Validate the inventory and the host selection
-      ansible.builtin.import_tasks: tasks/inventory.yml
+      k8n.cluster.inventory_check:
+        all_hosts: true
+      run_once: true
 
 - name: Configure SSH access and lock the cluster
   ansible.builtin.import_playbook: k8n.cluster.lock

@@ -22,6 +22,7 @@
   tasks:
     - name: Check the inventory
       k8n.cluster.inventory_check:
+        all_hosts: true
 
     - name: Check the snapshot directory and the encryption keys
       k8n.cluster.snapshot_store:

@@ -5,6 +5,7 @@
 - name: Determine which checks are enabled
   k8n.cluster.preflight_settings:
     hosts: "{{ ansible_play_hosts_all }}"
+    all_hosts: true
   register: __k8n_wanted
   run_once: true
   ignore_errors: false

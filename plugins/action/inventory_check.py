@@ -10,7 +10,7 @@ from typing import Any, ClassVar
 
 from ansible.utils.vars import load_extra_vars
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.refused import RefusedError
-from ansible_collections.k8n.cluster.plugins.plugin_utils._checks import user_variables
+from ansible_collections.k8n.cluster.plugins.plugin_utils._checks import targets, user_variables
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.control_node import inventory
 from ansible_collections.k8n.cluster.plugins.plugin_utils._cluster_dir import whose_cluster
 from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import (
@@ -23,11 +23,15 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import grou
 class ActionModule(ControllerAction):
     """Glue: groups and variables to plugin_utils/_checks/control_node/inventory and _variables."""
 
-    spec: ClassVar = {"control_plane": {"type": "bool", "default": True}}
+    spec: ClassVar = {
+        "control_plane": {"type": "bool", "default": True},
+        "all_hosts": {"type": "bool", "default": False},
+    }
 
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         mistakes = inventory.mistakes(task_vars["groups"], arguments["control_plane"])
         mistakes += whose_cluster.mistakes()
+        mistakes += targets.mistakes(self._task, task_vars, arguments["all_hosts"])
         mistakes += user_variables.of(task_vars, load_extra_vars(self._loader))
         if mistakes:
             # All of it in the message too, which is what is left of a run that ends at its first task.

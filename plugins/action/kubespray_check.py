@@ -15,7 +15,7 @@ from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.release import __version__ as core_version
 from ansible.utils.vars import load_extra_vars
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.refused import RefusedError
-from ansible_collections.k8n.cluster.plugins.plugin_utils._checks import user_variables
+from ansible_collections.k8n.cluster.plugins.plugin_utils._checks import targets, user_variables
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.audit import waiver_variable
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.control_node import (
     inventory,
@@ -59,6 +59,7 @@ class ActionModule(ControllerAction):
         if (local := localhost.problem(task_vars["groups"])) is not None:
             mistakes.append(f"{local['message']} {local['fix']}")
         mistakes += whose_cluster.mistakes()
+        mistakes += targets.mistakes(self._task, task_vars, all_hosts=True)
         cluster = groups.hosts(task_vars["groups"])
         of_inventory = inventory.mistakes(task_vars["groups"])
         mistakes += of_inventory + user_variables.of(task_vars, load_extra_vars(self._loader))

@@ -18,6 +18,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.refused impor
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks import (
     levels,
     run_settings,
+    targets,
     user_variables,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.assertions import renamed
@@ -39,11 +40,15 @@ _LONGEST_NAME = 60
 class ActionModule(ControllerAction):
     """Glue: the variables of the inventory to plugin_utils/_checks/levels and run_settings."""
 
-    spec: ClassVar = {"hosts": {"type": "list", "elements": "str", "required": True}}
+    spec: ClassVar = {
+        "hosts": {"type": "list", "elements": "str", "required": True},
+        "all_hosts": {"type": "bool", "default": False},
+    }
 
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         started = datetime.now(timezone.utc).strftime("%Y-%m-%dT%H:%M:%SZ")
-        if elsewhere := whose_cluster.mistakes():
+        ignored = targets.mistakes(self._task, task_vars, arguments["all_hosts"])
+        if elsewhere := [*whose_cluster.mistakes(), *ignored]:
             raise RefusedError("", elsewhere[0])
         hosts = arguments["hosts"] or [task_vars["inventory_hostname"]]
         waivers, ended = waiver_variable.read(self._loader, self._templar, task_vars)

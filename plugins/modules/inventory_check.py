@@ -21,6 +21,12 @@ extends_documentation_fragment:
 seealso:
   - module: k8n.cluster.kubespray_check
 options:
+  all_hosts:
+    description: Whether to refuse an extra variable C(k8n_hosts) that leaves out cluster hosts. Set it in a playbook
+      that does not read that variable.
+    type: bool
+    default: false
+    version_added: 0.3.0
   control_plane:
     description: Whether the inventory must have a control plane host. If V(false), any cluster host is sufficient.
     type: bool

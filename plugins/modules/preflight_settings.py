@@ -24,6 +24,12 @@ extends_documentation_fragment:
   - k8n.cluster.attributes
   - k8n.cluster.building_block
 options:
+  all_hosts:
+    description: Whether to refuse an extra variable C(k8n_hosts) that leaves out cluster hosts. Set it in a playbook
+      that does not read that variable.
+    type: bool
+    default: false
+    version_added: 0.3.0
   hosts:
     description: The hosts whose variables are read.
     type: list

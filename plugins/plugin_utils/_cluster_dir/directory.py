@@ -81,12 +81,16 @@ def mixed_up(config: str | None, playbooks: Iterable[str], here: Path) -> list[s
     ours = next((Path(each).absolute().parent for each in playbooks if Path(each).is_file()), here)
     if not all((each / record.FILE).is_file() for each in (ours, theirs)) or ours.samefile(theirs):
         return []
-    own = shlex.quote(str(ours / "activate"))
-    cure = f". {own}" if (ours / "activate").is_file() else export_config(ours)
     return [
         f"This command would act on the cluster in {theirs} instead of the one in {ours}: ANSIBLE_CONFIG is "
-        f"{config}, set by that directory's activate script. Run first: {cure}"
+        f"{config}, set by that directory's activate script. Run first: {switch_to(ours)}"
     ]
+
+
+def switch_to(directory: Path) -> str:
+    """The shell command after which Ansible acts on the cluster in this directory."""
+    script = directory / "activate"
+    return f". {shlex.quote(str(script))}" if os.path.isfile(script) else export_config(directory)
 
 
 def export_config(directory: Path) -> str:

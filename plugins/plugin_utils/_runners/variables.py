@@ -17,6 +17,7 @@ from typing import Any
 from ansible import constants as C
 
 from .._ansible.templates import ERRORS
+from .._checks import targets
 from .._execution.variables import TEMPLATE, is_trusted
 from .._kubespray import variable_names
 from .._kubespray.settings.chosen import is_secret
@@ -86,7 +87,7 @@ class Variables:
         self.extra = {
             name: value
             for name, value in _common([*self._hosts.values()]).items()
-            if name in extra and name not in (*KEY_FILES, _STARTS_UPLOAD)
+            if name in extra and name not in (*KEY_FILES, _STARTS_UPLOAD, *targets.VARIABLES)
         }
 
     def inventory(

@@ -1,0 +1,69 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""An option that names another cluster or fewer hosts stops a playbook before it connects. ssh is a mock."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.k8n.cluster.tests.unit import apart
+
+pytestmark = pytest.mark.kubespray_core
+
+
+@pytest.fixture
+def run(tmp_path):
+    for name, nodes in (("prod", "192.0.2.11-12"), ("staging", "192.0.2.21")):
+        (tmp_path / name).mkdir()
+        (tmp_path / name / "cluster.k8n.yml").write_text(
+            f"plugin: k8n.cluster.ip_list\nnodes: {nodes}\n"
+        )
+        (tmp_path / name / "ansible.cfg").write_text("[defaults]\ninventory = cluster.k8n.yml\n")
+    calls, ssh = tmp_path / "calls", tmp_path / "ssh"
+    calls.touch()
+    ssh.write_text(f'#!/bin/sh\necho "$*" >> {calls}\nexit 255\n')
+    ssh.chmod(0o700)
+
+    def playbook(name, variables, before=":"):
+        line = f"{before}; ansible-playbook k8n.cluster.{name} -b -e k8n_reset=cluster.local -e '{variables}'"
+        settings = {
+            "ANSIBLE_CONFIG": f"{tmp_path}/prod/ansible.cfg",
+            "ANSIBLE_SSH_EXECUTABLE": str(ssh),
+        }
+        return apart.run(tmp_path, ["sh", "-c", line], **settings).stdout, calls.read_text()
+
+    return playbook
+
+
+@pytest.mark.parametrize(
+    "name", ["reset", "apply", "restore", "maintain", "renew", "snapshot", "verify"]
+)
+def test_k8n_hosts_is_refused_if_it_would_be_ignored(run, name):
+    output, calls = run(name, "k8n_hosts=node-192-0-2-12")
+    assert "k8n_hosts leaves out node-192-0-2-11," in output
+    assert not calls
+
+
+@pytest.mark.parametrize("value", ["192.0.2.12", "192.0.2.21", "300.1"])
+def test_other_nodes_are_refused(run, value):
+    output, calls = run("reset", f"k8n_nodes={value}")
+    assert "k8n_nodes leaves out node-192-0-2-11" in output
+    assert not calls
+
+
+def test_the_printed_command_switches_to_the_named_cluster(run):
+    output, calls = run("renew", "k8n_dir=staging")
+    assert not calls
+    switch = output.partition("switch clusters first: ")[2].partition('"')[0]
+    _output, calls = run("renew", "k8n_dir=staging", switch)
+    assert "192.0.2.21" in calls
+    assert "192.0.2.11" not in calls
+
+
+@pytest.mark.parametrize("before", [":", "cd prod"])
+def test_values_that_name_the_active_cluster_are_accepted(run, before):
+    _output, calls = run(
+        "renew", "k8n_dir=prod k8n_nodes=192.0.2.11,192.0.2.12 k8n_hosts=all", before
+    )
+    assert "192.0.2.11" in calls
