@@ -33,6 +33,23 @@
       ignore_errors: false
       any_errors_fatal: true
 
+# With the host and the tags of Kubespray's task that deletes it, so Ansible selects both or neither.
+- name: Guard the namespace of cert-manager
+  hosts: >-
+    {{ 'kube_control_plane[0]'
+       if k8n_playbook | default('cluster') in ['cluster', 'upgrade_cluster', 'recover_control_plane']
+       else 'all:!all' }}
+  gather_facts: false
+  become: true
+  any_errors_fatal: true
+  strategy: linear
+  tags: [apps, cert-manager, ingress-controller, upgrade]
+  tasks:
+    - name: Refuse to delete the namespace
+      k8n.cluster.namespace_guard:
+        bin_dir: "{{ bin_dir | default(omit) }}"
+        kube_config_dir: "{{ kube_config_dir | default(omit) }}"
+
 # Where its kubelet.env is, Kubespray takes kubelet for installed, and restarts it after a change of resolv.conf. The
 # systemd unit comes later: a run that ended between the two has left nothing to restart, and the next one would fail.
 - name: Recover from an interrupted kubelet installation

@@ -32,6 +32,7 @@ from .._kubespray.settings.history import History
 from .._live.cluster import Cluster
 from .._text.words import some
 from . import (
+    cert_manager,
     changes,
     drains,
     guard,
@@ -119,6 +120,9 @@ def propose(
         made = plan.make(cluster, lost, record, *found)
     made = guard.restrict(made, guard.refusals(settings.risks, given.confirmed))
     made, advice = _with_recovery(made, cluster, record, groups, hostvars)
+    if any(step.configures_cluster for step in made.steps):
+        kept = cert_manager.namespace(task, loader, groups[roles.CONTROL_PLANE][0])
+        made = made._replace(steps=tuple(cert_manager.protected(step, kept) for step in made.steps))
     optional = offered if findings.drift else None
     return Proposal(made, stored, folder, record, given, settings, findings, optional, advice)
 

@@ -21,6 +21,7 @@ from .._checks.deployed.model import PLAN
 from .._files import private_file
 from .._files.state.store import DIRECTORY, StateError, StateFile, deleting
 from .._text.fixes import extended
+from . import cert_manager
 from .commands import commands, with_checks
 from .distributed import OnRunners, Runners, divide
 from .model import STATE, Plan
@@ -84,7 +85,7 @@ def run(
         divided = with_checks(step, divide(step, local, runners.groups), folder) if runners else []
         work = next((each for each in divided if isinstance(each, OnRunners)), None)
         send = runners.prepare(work) if runners and work else None
-        for arguments in divided if send else local:
+        for arguments in cert_manager.commands(step, divided if send else local):
             if code := send() if send and arguments is work else call(arguments):
                 for cleanup in step.cleanup(arguments):
                     call(cleanup)

@@ -65,6 +65,8 @@ class Step(ABC):
     settings: tuple[str, ...] = ()
     tags: str = ""
     verifies: bool = True
+    # See cert_manager.py.
+    kept_namespace: str = field(default="", metadata=OPTIONAL)
 
     @classmethod
     def plan_urgent(cls, cluster: Cluster) -> Step | None:
@@ -172,7 +174,7 @@ class Step(ABC):
         ]
 
     def _deploy(self) -> list[Command]:
-        return [self._snapshot(), ["k8n.cluster.deploy", *extra_vars(**self.variables)]]
+        return [self._snapshot(), [playbooks.DEPLOY, *extra_vars(**self.variables)]]
 
     def _own_playbook(self, *arguments: str) -> Iterator[Command]:
         if self.through:

@@ -1,0 +1,92 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""Keep the namespace of cert-manager, which Kubespray's role deletes in every run.
+
+The deleting task has the tag upgrade. A full run cannot skip that tag, because it also installs binaries. So a run
+skips the whole role, and a second run has only the role, without that task.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+from typing import Any
+
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix
+
+from .._checks.commands import playbook
+from .._kubespray import collection
+from .._kubespray.settings.variables import KubesprayVariables
+from .messages import Refusal
+from .options import CONFIRM
+from .playbooks import CHECKS, DEPLOY, KUBESPRAY, RECONFIGURE, Command
+from .step import Step
+
+VARIABLE = "cert_manager_namespace"
+TASKS = "roles/kubernetes-apps/ingress_controller/cert_manager/tasks/main.yml"
+TAGS = frozenset({"apps", "cert-manager", "ingress-controller", "upgrade"})
+SKIP = ("--skip-tags", "cert-manager")
+_UPDATE = ("--tags", "cert-manager", "--skip-tags", "upgrade")
+
+
+def namespace(task: Any, loader: Any, first: str) -> str:
+    """The namespace that the installed Kubespray deletes with the first control plane host's variables, or ""."""
+    root = collection.find()
+    if not (
+        root and (root / TASKS).is_file() and b"delete namespace" in (root / TASKS).read_bytes()
+    ):
+        return ""
+    variables = KubesprayVariables(root, task.get_variable_manager(), loader, task.get_play().vars)
+    values = variables.of_host(first)
+    if values.holds(["cert_manager_enabled"]) is False:
+        return ""
+    return values.text(VARIABLE) or "cert-manager"
+
+
+def refusal(name: str) -> Refusal:
+    return (
+        f"Kubespray would delete the namespace {name} and its Secrets, such as the keys of CA and ACME issuers.",
+        Fix(
+            f"To keep them, add {' '.join(SKIP)} to the command; k8n.cluster.apply does so automatically. To delete "
+            f"them, add: -e {CONFIRM}={VARIABLE}",
+            [
+                playbook(
+                    "kubespray", *_UPDATE, purpose="To update cert-manager and keep the namespace"
+                )
+            ],
+        ),
+    )
+
+
+def protected(step: Step, name: str) -> Step:
+    """The step, marked so that commands() keeps this namespace."""
+    if not (name and step.configures_cluster):
+        return step
+    effect = f"The namespace {name} and its Secrets are kept: Kubespray's task that deletes them is skipped."
+    return replace(
+        step, kept_namespace=name, effects=(*step.effects, *([effect] if _runs_role(step) else []))
+    )
+
+
+def commands(step: Step, runs: Sequence[Command]) -> list[Command]:
+    """The runs of a step without the deleting task."""
+    if not (step.kept_namespace and _runs_role(step)):
+        return [*runs]
+    found = [
+        # A subclass is work for runners, which covers only workers.
+        [*run, *SKIP]
+        if run.__class__ is list and run[0] in (DEPLOY, KUBESPRAY, RECONFIGURE)
+        else run
+        for run in runs
+    ]
+    found.insert(-1 if found[-1][0] in CHECKS else len(found), [KUBESPRAY, *_UPDATE])
+    return found
+
+
+def _runs_role(step: Step) -> bool:
+    return not step.tags or not TAGS.isdisjoint(step.tags.split(","))
