@@ -5,6 +5,51 @@
 - name: Evaluate Kubespray's own checks
   ansible.builtin.import_playbook: k8n.cluster.audit
 
+- name: Guard the keys and the etcd of an existing cluster
+  hosts: >-
+    {{ 'all:!all' if k8n_playbook | default('cluster') in ['facts', 'remove_node', 'reset']
+       else 'k8s_cluster:kube_control_plane:kube_node:etcd:calico_rr' }}
+  gather_facts: false
+  become: true
+  # The guard decides what a host that cannot be inspected means.
+  ignore_errors: true
+  ignore_unreachable: true
+  strategy: linear
+  tags: [always]
+  vars:
+    _k8n_core: "{{ (groups['kube_control_plane'] + groups['etcd'] | default([])) | unique }}"
+    # If all of those are blank, only workers show that a cluster exists. A few are enough.
+    _k8n_witnesses: >-
+      {{ (groups['kube_node'] | default([]) | reject('in', _k8n_core) | list)[:3]
+         if _k8n_core | intersect(ansible_play_hosts) else [] }}
+    _k8n_others: "{{ (_k8n_core + _k8n_witnesses) | reject('in', ansible_play_hosts) | list }}"
+  tasks:
+    - name: Inspect the hosts of this run
+      ansible.builtin.import_tasks: tasks/installed.yml
+
+    - name: Inspect the hosts outside --limit
+      k8n.cluster.restore_probe:
+        bin_dir: "{{ hostvars[item].bin_dir | default(omit) }}"
+        kube_config_dir: "{{ _k8n_config }}"
+        kube_cert_dir: "{{ hostvars[item].kube_cert_dir | default(_k8n_config ~ '/ssl') }}"
+        etcd_cert_dir: "{{ hostvars[item].etcd_cert_dir | default(_k8n_etcd ~ '/ssl') }}"
+      vars:
+        _k8n_config: "{{ hostvars[item].kube_config_dir | default('/etc/kubernetes') }}"
+        _k8n_etcd: "{{ hostvars[item].etcd_config_dir | default('/etc/ssl/etcd') }}"
+      loop: "{{ _k8n_others }}"
+      delegate_to: "{{ item }}"
+      delegate_facts: true
+      run_once: true
+      register: __k8n_outside
+
+    - name: Refuse to replace the keys or etcd
+      k8n.cluster.identity_guard:
+        probes: __k8n_installed
+        others: "{{ dict(_k8n_others | zip(__k8n_outside.results | default([]))) }}"
+      run_once: true
+      ignore_errors: false
+      any_errors_fatal: true
+
 - name: Guard against settings that break stored data or API access
   hosts: >-
     {{ 'k8s_cluster:kube_control_plane:kube_node:etcd:calico_rr'

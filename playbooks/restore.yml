@@ -45,12 +45,7 @@
   strategy: linear
   tasks:
     - name: Detect the installed etcd and control plane
-      k8n.cluster.restore_probe:
-        kube_config_dir: "{{ kube_config_dir | default(omit) }}"
-        kube_cert_dir: "{{ kube_cert_dir | default(kube_config_dir | default('/etc/kubernetes') ~ '/ssl') }}"
-        etcd_cert_dir: "{{ etcd_cert_dir | default(etcd_config_dir | default('/etc/ssl/etcd') ~ '/ssl') }}"
-        etcd_data_dir: "{{ etcd_data_dir | default(omit) }}"
-      register: __k8n_installed
+      ansible.builtin.import_tasks: tasks/installed.yml
 
 - name: Restore the cluster
   hosts: all:localhost

@@ -483,6 +483,12 @@ not_enabled:
   version_added: 0.2.0
   sample:
     - {unit: kubelet.service, state: disabled}
+installed:
+  description: What the host holds of a cluster, as M(k8n.cluster.restore_probe) returns it.
+  returned: always
+  type: dict
+  version_added: 0.3.0
+  sample: {control_plane: true, etcd: true, etcd_data: true}
 pause_image:
   description: The pause image in the container runtime, V(null) without O(node) or if there is none.
   returned: always

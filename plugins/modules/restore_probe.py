@@ -12,7 +12,7 @@ version_added: 0.2.0
 author:
   - The k8n maintainers (@k8n)
 description:
-  - Provides the input of M(k8n.cluster.cluster_restore). It must run as root.
+  - Provides the input of M(k8n.cluster.cluster_restore) and M(k8n.cluster.identity_guard). It must run as root.
 extends_documentation_fragment:
   - k8n.cluster.attributes.host
   - k8n.cluster.building_block
@@ -48,6 +48,69 @@ fingerprints:
   description: The SHA-256 of the CA certificate files of C(etcd) and C(kubernetes), if they exist.
   returned: success
   type: dict
+api_stopped:
+  description: Whether a restore has stopped the API server.
+  returned: success
+  type: bool
+  version_added: 0.3.0
+etcd_data:
+  description: Whether the etcd database has Kubernetes objects.
+  returned: success
+  type: bool
+  version_added: 0.3.0
+etcd_leader:
+  description: Whether the etcd member responds and has a leader.
+  returned: success
+  type: bool
+  version_added: 0.3.0
+etcd_damaged:
+  description: Whether the latest start of etcd failed on damaged data.
+  returned: success
+  type: bool
+  version_added: 0.3.0
+initialized:
+  description: Whether the etcd database shows a finished C(kubeadm init).
+  returned: success
+  type: bool
+  version_added: 0.3.0
+kubeadm_ran:
+  description: Whether Kubespray skips C(kubeadm init) on this host.
+  returned: success
+  type: bool
+  version_added: 0.3.0
+joined:
+  description: Whether the kubelet has a kubeconfig.
+  returned: success
+  type: bool
+  version_added: 0.3.0
+network:
+  description: Whether a network plugin is configured.
+  returned: success
+  type: bool
+  version_added: 0.3.0
+recovering:
+  description: Whether a recovery of this host is unfinished.
+  returned: success
+  type: bool
+  version_added: 0.3.0
+key_files:
+  description: The names of the CA, service account and encryption files that exist.
+  returned: success
+  type: list
+  elements: str
+  version_added: 0.3.0
+encryption_keys:
+  description: A digest of each of the API server's encryption keys. V(null) without encryption at rest.
+  returned: success
+  type: list
+  elements: str
+  version_added: 0.3.0
+missing_files:
+  description: The C(path) and C(component) of each missing file that a manifest or unit refers to.
+  returned: success
+  type: list
+  elements: dict
+  version_added: 0.3.0
 free_bytes:
   description: The free space for O(etcd_data_dir) in bytes.
   returned: success
@@ -56,7 +119,6 @@ free_bytes:
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.k8n.cluster.plugins.module_utils._arguments import PLACES
-from ansible_collections.k8n.cluster.plugins.module_utils._cluster.etcd import Places
 from ansible_collections.k8n.cluster.plugins.module_utils._cluster.restore_probe import collect
 
 
@@ -70,10 +132,8 @@ def main() -> None:
         },
         supports_check_mode=True,
     )
-    given = module.params
-    places = Places.of(given["bin_dir"], given["kube_config_dir"], given["kube_cert_dir"])
     try:
-        found = collect(places, given["etcd_cert_dir"], given["etcd_data_dir"])
+        found = collect(module.params)
     except OSError as exc:
         module.fail_json(msg=f"Cannot read {exc.filename}: {exc.strerror}.")
     module.exit_json(changed=False, **found)

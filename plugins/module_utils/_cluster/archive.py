@@ -25,12 +25,12 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import IO, Any, Mapping
 
+from .._host import installed
+
 DATABASE, MANIFEST = "snapshot.db", "manifest.json"
 FORMAT = 1
 ETCD, KUBERNETES = "etcd", "kubernetes"
-ENCRYPTION = "secrets_encryption.yaml"
-# What a rebuild cannot generate again, relative to kube_cert_dir.
-KEYS = ("ca.crt", "ca.key", "front-proxy-ca.crt", "front-proxy-ca.key", "sa.key", "sa.pub")
+ENCRYPTION, KEYS = installed.ENCRYPTION, installed.KEYS
 _CHUNK = 2**20
 # All files but the database are held in memory.
 _MAX_FILE_BYTES = 64 * 2**20

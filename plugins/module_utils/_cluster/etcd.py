@@ -11,7 +11,6 @@ from __future__ import annotations
 
 import http.client
 import json
-import mmap
 import os
 from contextlib import closing
 from dataclasses import dataclass
@@ -21,6 +20,7 @@ from urllib.parse import urlsplit
 
 from .._host.control_plane import ETCD_ENV, flags
 from .._host.files import assignments, text
+from .._host.installed import contains
 from .ask import ask, ask_all
 from .service import state
 from .tls import trusting
@@ -149,13 +149,7 @@ def is_empty(path: Path) -> bool:
 
     An etcd that starts on a new disk makes the file before it fails. etcdutl would wait for the lock of one that runs.
     """
-    try:
-        if not path.stat().st_size:
-            return True
-        with path.open("rb") as file, mmap.mmap(file.fileno(), 0, prot=mmap.PROT_READ) as content:
-            return content.find(b"/registry/") < 0
-    except OSError as exc:
-        return isinstance(exc, FileNotFoundError)
+    return not contains(path, b"/registry/")
 
 
 def status(answer: Any) -> dict[str, Any]:

@@ -25,6 +25,7 @@ from . import (
     kubelet,
     kubernetes,
     registries,
+    restore_probe,
     service,
     settings,
     sysctl,
@@ -48,6 +49,7 @@ PARTS = (
     "control_plane",
     "not_enabled",
     "pause_image",
+    "installed",
     "failures",
 )
 
@@ -83,6 +85,7 @@ def collect(wanted: Wanted) -> dict[str, Any]:
         "sysctl": lambda: sysctl.collect(wanted.sysctl_file),
         "settings": lambda: _settings(wanted),
         "clock": lambda: now,
+        "installed": lambda: restore_probe.collect(vars(wanted)),
         "not_enabled": lambda: service.not_enabled(units, wanted.timeout),
     }
     if wanted.etcd:

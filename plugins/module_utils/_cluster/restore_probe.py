@@ -5,32 +5,58 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What a restore must know about a host before it changes anything."""
+"""What this host holds of a cluster, and whether its etcd member works."""
 
 from __future__ import annotations
 
+import re
 from pathlib import Path
-from typing import Any
+from typing import Any, Mapping
 
-from . import archive, etcd
+from .._host import installed
+from .._host.files import assignments, text
+from . import etcd
+from .ask import AskError, ask, read
 from .recovery import free_bytes
+from .static_pod import last_words
+
+_ASK_SECONDS = 10.0
+# What bbolt, the WAL and raft log before etcd exits on data that it cannot load.
+_DAMAGED = re.compile(
+    "invalid database|checksum error|crc mismatch|failed to get all reachable pages|failed to recover v3 backend"
+    "|raft log corrupted|wal: (file not found|max entry size limit exceeded)"
+)
 
 
-def collect(places: etcd.Places, etcd_cert_dir: str, etcd_data_dir: str) -> dict[str, Any]:
-    """The return values of the module restore_probe. Raises OSError."""
-    manifest = Path(places.manifest)
-    certificates = (
-        (archive.ETCD, Path(etcd_cert_dir, "ca.pem")),
-        (archive.ETCD, Path(places.certificates, "ca.crt")),
-        (archive.KUBERNETES, places.kubernetes_ca),
-    )
+def collect(given: Mapping[str, Any]) -> dict[str, Any]:
+    """The return values of the module restore_probe, from its options. Raises OSError."""
+    found = installed.collect(given)
+    places = etcd.Places.of(given["bin_dir"], given["kube_config_dir"], given["kube_cert_dir"])
+    status = _status(places) if found["etcd"] else None
     return {
-        "control_plane": manifest.with_name("kube-apiserver.yaml").exists(),
-        "etcd": Path(places.env).exists() or bool(etcd.pod_settings(places)),
-        "fingerprints": {
-            kind: archive.fingerprint(path.read_bytes())
-            for kind, path in certificates
-            if path.is_file()
-        },
-        "free_bytes": free_bytes(Path(etcd_data_dir)),
+        **found,
+        "etcd_leader": status is not None and status["leader"] != "0",
+        "etcd_damaged": found["etcd_data"] and status is None and _is_damaged(places),
+        "free_bytes": free_bytes(Path(given.get("etcd_data_dir") or "/var/lib/etcd")),
     }
+
+
+def _status(places: etcd.Places) -> dict[str, Any] | None:
+    env = assignments(text(places.env) or "") or etcd.pod_settings(places)
+    argv = [places.etcdctl, *(etcd.login(env, places.certificates) or ()), "-w", "json"]
+    try:
+        return etcd.status(ask([*argv, "endpoint", "status"], _ASK_SECONDS))
+    except (AskError, LookupError, TypeError, ValueError):
+        return None
+
+
+def _is_damaged(places: etcd.Places) -> bool:
+    """By the log of its latest start only: an earlier one may have had other data."""
+    if not Path(places.env).exists():
+        return bool(_DAMAGED.search(last_words("etcd") or ""))
+    try:
+        start = read(["systemctl", "show", "--value", "-p", "InvocationID", "etcd"], _ASK_SECONDS)
+        argv = ["journalctl", f"_SYSTEMD_INVOCATION_ID={start.strip()}", "-o", "cat", "-n", "60"]
+        return bool(_DAMAGED.search(read(argv, _ASK_SECONDS)))
+    except AskError:
+        return False

@@ -22,6 +22,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix
 from .._checks.commands import playbook
 from .._kubespray import collection
 from .._kubespray.settings.variables import KubesprayVariables
+from .distributed import OnRunners
 from .messages import Refusal
 from .options import CONFIRM
 from .playbooks import CHECKS, DEPLOY, KUBESPRAY, RECONFIGURE, Command
@@ -78,9 +79,8 @@ def commands(step: Step, runs: Sequence[Command]) -> list[Command]:
     if not (step.kept_namespace and _runs_role(step)):
         return [*runs]
     found = [
-        # A subclass is work for runners, which covers only workers.
         [*run, *SKIP]
-        if run.__class__ is list and run[0] in (DEPLOY, KUBESPRAY, RECONFIGURE)
+        if not isinstance(run, OnRunners) and run[0] in (DEPLOY, KUBESPRAY, RECONFIGURE)
         else run
         for run in runs
     ]

@@ -58,6 +58,7 @@ _OTHER_CHECKS = {
         "mac_duplicate",
         "host_key_duplicate",
     ),
+    "installed": ("cluster_needs_recovery",),
     "network": ("pod_network_overlap", "service_network_overlap", "ip_not_set", "ip_duplicate"),
     "sshd": ("sshd_max_sessions", "sshd_max_startups"),
 }

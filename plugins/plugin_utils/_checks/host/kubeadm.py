@@ -73,6 +73,7 @@ def wants(host: Host) -> dict[str, Any]:
         "kube_config_dir": directories.get("config"),
         "kube_cert_dir": (host.settings.get("kubeadm") or {}).get("cert_dir"),
         "bin_dir": directories.get("bin"),
+        "etcd_cert_dir": directories.get("etcd_ssl"),
     }
 
 

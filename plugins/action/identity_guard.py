@@ -1,0 +1,46 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Stop a run of Kubespray that would replace the keys or the etcd of an existing cluster."""
+
+from __future__ import annotations
+
+from typing import Any, ClassVar
+
+from ansible.module_utils.parsing.convert_bool import boolean
+from ansible.utils.vars import load_extra_vars
+from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.refused import RefusedError
+from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.settled import Settled
+from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import ControllerAction
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import identity, text
+from ansible_collections.k8n.cluster.plugins.plugin_utils._live.installed import Hosts
+
+
+class ActionModule(ControllerAction):
+    """Glue: registered results to plugin_utils/_lifecycle/identity."""
+
+    spec: ClassVar = {
+        "probes": {"type": "raw", "required": True},
+        "others": {"type": "dict", "default": {}},
+    }
+    results_of_hosts = ("probes",)
+
+    def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+        hostvars = task_vars["hostvars"]
+        hosts = Hosts.of(
+            task_vars["groups"], hostvars, {**arguments["others"], **arguments["probes"]}
+        )
+        allowed = {*load_extra_vars(self._loader).get("_k8n_replaces", ())}
+        if Settled(hostvars[hosts.members[0]]).get("cert_management", "script") != "script":
+            allowed.add(identity.ETCD_CA)
+        if boolean(
+            Settled(hostvars[hosts.control_plane[0]]).get("kube_external_ca_mode", False),
+            strict=False,
+        ):
+            allowed.add(identity.KUBERNETES_CA)
+        if refused := identity.refusal(hosts, arguments["probes"], allowed):
+            raise RefusedError(
+                "\n".join(text.refusals([refused])), "Kubespray was not started. See REFUSED above."
+            )
+        return {"established": hosts.established}

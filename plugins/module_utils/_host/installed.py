@@ -1,0 +1,139 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""What this host holds of a cluster, by its files alone. No key leaves the host."""
+
+from __future__ import annotations
+
+import hashlib
+import mmap
+import re
+from pathlib import Path
+from typing import Any, Iterator, Mapping
+
+from .control_plane import API_SERVER, ETCD_ENV, flags
+from .files import assignments, names, text, there
+
+ENCRYPTION = "secrets_encryption.yaml"
+# What cannot be generated again, relative to kube_cert_dir.
+KEYS = ("ca.crt", "ca.key", "front-proxy-ca.crt", "front-proxy-ca.key", "sa.key", "sa.pub")
+# In kube_config_dir while a recovery installs the host. A reset or a new operating system removes it.
+RECOVERING = "k8n-recovering"
+STOPPED_API_SERVER = "kube-apiserver.yaml.stopped"
+# kubeadm init writes this near its end. Without it, no node can have joined.
+_INITIALIZED = b"/registry/configmaps/kube-public/cluster-info"
+_COMPONENTS = ("etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler")
+# Options that name an input file. Logs, sockets and directories are created when a component starts.
+_INPUT = re.compile(r"(?<!log-)file$|(?<!bootstrap-kube)config$|-(key|certificate|authority)$")
+_YAML_PATH = re.compile(r"^\s*([\w-]+) *: *[\"']?(/[^\s\"']+)", re.MULTILINE)
+_KEY_FIELD = re.compile(
+    r"""\b(aescbc|aesgcm|secretbox)["']?\s*:|\b(name|secret)["']?\s*:\s*["']?([^\s"',}]+)"""
+)
+
+
+def collect(wants: Mapping[str, Any], root: Path = Path("/")) -> dict[str, Any]:
+    """The return values of restore_probe that need no command. wants may have Kubespray's directory variables."""
+
+    def at(path: str) -> Path:
+        return root / path.lstrip("/")
+
+    config_dir = wants.get("kube_config_dir") or "/etc/kubernetes"
+    config, certificates = at(config_dir), at(wants.get("kube_cert_dir") or f"{config_dir}/ssl")
+    service = assignments(text(at(ETCD_ENV)) or "")
+    pod = flags(text(config / "manifests/etcd.yaml") or text(config / "etcd.yaml.stopped") or "")
+    data = service.get("ETCD_DATA_DIR") or pod.get("data-dir") or wants.get("etcd_data_dir")
+    database = at(data or "/var/lib/etcd") / "member/snap/db"
+    etcd_dir = at(wants.get("etcd_cert_dir") or "/etc/ssl/etcd/ssl")
+    cas = (
+        ("etcd", etcd_dir / "ca.pem"),
+        ("etcd", certificates / "etcd/ca.crt"),
+        ("kubernetes", certificates / "ca.crt"),
+    )
+    running, stopped = there(config / API_SERVER), there(config / STOPPED_API_SERVER)
+    server = flags(text(config / (API_SERVER if running else STOPPED_API_SERVER)) or "")
+    encryption = server.get("encryption-provider-config")
+    keys = [etcd_dir / "ca-key.pem", *(certificates / name for name in (*KEYS, ENCRYPTION))]
+    return {
+        "control_plane": running or stopped,
+        "api_stopped": stopped and not running,
+        "etcd": there(at(ETCD_ENV)) or bool(pod),
+        "etcd_data": contains(database, b"/registry/"),
+        "initialized": contains(database, _INITIALIZED),
+        "kubeadm_ran": there(at("/var/lib/kubelet/config.yaml")),
+        "joined": there(config / "kubelet.conf"),
+        "network": bool(names(at("/etc/cni/net.d"))),
+        "recovering": there(config / RECOVERING),
+        "fingerprints": {
+            kind: _digest(content) for kind, path in cas if (content := text(path)) is not None
+        },
+        "key_files": [path.name for path in keys if there(path)],
+        "encryption_keys": encryption_keys(text(at(encryption)) or "") if encryption else None,
+        "missing_files": [
+            {"path": path, "component": component}
+            for component, path in sorted({*_references(config, service, root)})
+            if not there(at(path))
+        ],
+    }
+
+
+def contains(database: Path, key: bytes) -> bool:
+    """Whether an etcd database has this key prefix. One that cannot be read may have it."""
+    try:
+        if not database.stat().st_size:
+            return False
+        with database.open("rb") as file, mmap.mmap(
+            file.fileno(), 0, prot=mmap.PROT_READ
+        ) as content:
+            return content.find(key) >= 0
+    except OSError as exc:
+        return not isinstance(exc, FileNotFoundError)
+
+
+def encryption_keys(configuration: str) -> list[str]:
+    """A digest of each key with its provider and name: decryption needs all three. Hosts may have no YAML parser."""
+    provider, fields, found = "", {}, set()
+    for kind, name, value in _KEY_FIELD.findall(re.sub(r"#.*", "", configuration)):
+        if kind:
+            provider, fields = kind, {}
+        else:
+            fields[name] = value
+        if len(fields) == 2:
+            found.add(_digest(f"{provider}:{fields.pop('name')}:{fields.pop('secret')}"))
+    return sorted(found)
+
+
+def _digest(content: str) -> str:
+    return hashlib.sha256(content.encode()).hexdigest()
+
+
+def _references(config: Path, service: Mapping[str, str], root: Path) -> Iterator[tuple[str, str]]:
+    """Each component, with a file that it reads when it starts."""
+    options = [("etcd", name, value) for name, value in service.items() if name.startswith("ETCD_")]
+    for component in _COMPONENTS:
+        manifest = text(config / f"manifests/{component}.yaml") or ""
+        paths = _YAML_PATH.findall(manifest)
+        mounts = {path for name, path in paths if name == "mountPath"}
+        # The container sees these under another name than the host does.
+        renamed = tuple(mounts - {path for name, path in paths if name == "path"})
+        options += [
+            (component, *each)
+            for each in flags(manifest).items()
+            if not each[1].startswith(renamed)
+        ]
+    if there(config / "kubelet.conf"):
+        arguments = re.findall(r"--([a-z-]+)=([^\s\"]+)", text(config / "kubelet.env") or "")
+        files = "\n".join(
+            text(config / name) or "" for name in ("kubelet.conf", "kubelet-config.yaml")
+        )
+        options += [("kubelet", *each) for each in (*arguments, *_YAML_PATH.findall(files))]
+    for component, name, value in options:
+        if value.startswith("/") and _INPUT.search(name.lower()):
+            yield component, value
+    for unit in ("containerd", "etcd", "kubelet"):
+        content = text(root / f"etc/systemd/system/{unit}.service") or ""
+        for path in re.findall(r"^(?:ExecStart|EnvironmentFile)=(/\S+)", content, re.MULTILINE):
+            yield unit, path

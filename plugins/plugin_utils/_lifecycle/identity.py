@@ -1,0 +1,102 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""What Kubespray would generate again although hosts still belong to the existing cluster.
+
+It decides by the files on the first host of a group: make-ssl-etcd.sh by ca-key.pem, kubeadm init by each key, and
+encrypt-at-rest.yml by secrets_encryption.yaml on the hosts of the run. Tokens and leaf certificates are safe to renew.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator
+
+from ansible_collections.k8n.cluster.plugins.module_utils._host.installed import ENCRYPTION, KEYS
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix
+
+from .._checks.commands import playbook
+from .._live.installed import Hosts
+from .._text.words import some
+from .messages import Refusal
+
+# What a recovery may name in _k8n_replaces, after the user has confirmed it.
+ETCD_CA, ETCD_CLUSTER, KUBERNETES_CA = "etcd_ca", "etcd_cluster", "kubernetes_ca"
+ENCRYPTION_KEY = "encryption_key"
+
+
+def refusal(hosts: Hosts, in_run: Collection[str], allowed: Collection[str] = ()) -> Refusal | None:
+    """allowed names what may be replaced, or is managed outside Kubespray."""
+    found = " ".join(text for kind, text in _replaced(hosts, in_run) if kind not in allowed)
+    if found and hosts.established:
+        return (
+            f"{found} These hosts still belong to the existing cluster: {some(hosts.established)}.",
+            Fix(
+                "If those hosts belong to another cluster, remove them from the inventory. If the existing cluster "
+                "and its data are no longer needed, run k8n.cluster.reset first.",
+                [playbook("verify", purpose="To see how to recover the cluster")],
+            ),
+        )
+    if found and (silent := [host for host in hosts.core if not hosts.found.get(host)]):
+        return (
+            f"{found} Cannot inspect {some(silent)}, which may belong to an existing cluster.",
+            Fix("Make all control plane and etcd hosts reachable.", [playbook("preflight")]),
+        )
+    return None
+
+
+def _replaced(hosts: Hosts, in_run: Collection[str]) -> Iterator[tuple[str, str]]:
+    if not hosts.by_kubeadm:
+        yield from _of_etcd(hosts, in_run)
+    name = hosts.control_plane[0]
+    first = hosts.found.get(name)
+    if first and name in in_run and not first.kubeadm_ran:
+        if missing := [key for key in KEYS if key not in first.key_files]:
+            yield KUBERNETES_CA, f"kubeadm would create new keys on {name}: {', '.join(missing)}."
+        if hosts.by_kubeadm and not first.etcd_data:
+            yield ETCD_CLUSTER, f"kubeadm would start an empty etcd on {name}."
+    servers = {host: each for host in hosts.control_plane if (each := hosts.found.get(host))}
+    configured = [host for host in servers if host in in_run]
+    if (
+        configured
+        and any(each.encryption_keys is not None for each in servers.values())
+        and not any(
+            ENCRYPTION in servers[host].key_files or servers[host].encryption_keys
+            for host in configured
+        )
+    ):
+        yield (
+            ENCRYPTION_KEY,
+            f"Kubespray could create a new key for Secrets: {ENCRYPTION} is missing on {some(configured)}.",
+        )
+
+
+def _of_etcd(hosts: Hosts, in_run: Collection[str]) -> Iterator[tuple[str, str]]:
+    name = hosts.members[0]
+    if first := hosts.found.get(name):
+        own = first.fingerprints.get("etcd")
+        others = [
+            host
+            for host, each in hosts.found.items()
+            if each and each.etcd_data and each.fingerprints.get("etcd", own) != own
+        ]
+        if "ca-key.pem" not in first.key_files:
+            yield (
+                ETCD_CA,
+                f"Kubespray would create a new etcd CA, because {name} has no ca-key.pem.",
+            )
+        elif others:
+            yield (
+                ETCD_CA,
+                f"Kubespray would overwrite the etcd CA on {some(others)} with that of {name}.",
+            )
+    empty = [
+        host
+        for host in hosts.members
+        if host in in_run and (each := hosts.found.get(host)) and not each.etcd_data
+    ]
+    if empty and not hosts.having("etcd_leader", hosts.survivors):
+        yield ETCD_CLUSTER, f"Kubespray would start an empty etcd cluster on {some(empty)}."

@@ -1,0 +1,110 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""What the hosts hold of a cluster. This is known without a running API server or etcd."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass
+from types import MappingProxyType
+from typing import Any, NamedTuple
+
+from .._inventory import groups, roles
+from .shape import Added, fits
+
+
+class Installed(NamedTuple):
+    """One host, as restore_probe documents it. The defaults are a blank host."""
+
+    control_plane: bool = False
+    api_stopped: bool = False
+    etcd: bool = False
+    etcd_data: bool = False
+    etcd_leader: bool = False
+    etcd_damaged: bool = False
+    initialized: bool = False
+    kubeadm_ran: bool = False
+    joined: bool = False
+    network: bool = False
+    recovering: bool = False
+    fingerprints: Mapping[str, str] = MappingProxyType({})
+    key_files: Sequence[str] = ()
+    encryption_keys: Sequence[str] | None = None
+    missing_files: Sequence[Mapping[str, str]] = ()
+
+    @property
+    def has_data(self) -> bool:
+        return self.etcd_data and not self.etcd_damaged
+
+
+_SHAPE = {
+    **{name: Added(bool) for name in Installed._fields},
+    "control_plane": bool,
+    "fingerprints": {"etcd": Added(str), "kubernetes": Added(str)},
+    "key_files": Added([str]),
+    "encryption_keys": Added([str]),
+    "missing_files": Added([{"path": str, "component": str}]),
+}
+
+
+def parse(result: Any) -> Installed | None:
+    """None if the host could not be inspected."""
+    if not fits(result, _SHAPE):
+        return None
+    return Installed(**{key: result[key] for key in _SHAPE if result.get(key) is not None})
+
+
+@dataclass(frozen=True)
+class Hosts:
+    """found has each host that was queried, with None if that failed. The groups are in inventory order."""
+
+    found: Mapping[str, Installed | None]
+    control_plane: Sequence[str]
+    members: Sequence[str]
+    kubelets: Sequence[str]
+    by_kubeadm: bool = False
+
+    @classmethod
+    def of(
+        cls,
+        inventory: Mapping[str, Sequence[str]],
+        hostvars: Mapping[str, Any],
+        results: Mapping[str, Any],
+    ) -> Hosts:
+        control_plane = [*inventory.get(roles.CONTROL_PLANE, ())]
+        return cls(
+            {host: parse(results[host]) for host in groups.hosts(inventory) if host in results},
+            control_plane,
+            roles.etcd_members(inventory, hostvars),
+            groups.hosts(inventory, (roles.CONTROL_PLANE, "kube_node", "calico_rr")),
+            any(roles.etcd_by_kubeadm(hostvars[host]) for host in control_plane[:1]),
+        )
+
+    @property
+    def core(self) -> list[str]:
+        return [*dict.fromkeys([*self.control_plane, *self.members])]
+
+    def having(self, part: str, hosts: Iterable[str] | None = None) -> list[str]:
+        """The inspected hosts on which this attribute of Installed is true."""
+        among = self.found if hosts is None else hosts
+        return [host for host in among if (each := self.found.get(host)) and getattr(each, part)]
+
+    @property
+    def survivors(self) -> list[str]:
+        """The configured etcd members with usable data."""
+        return self.having("has_data", self.having("etcd", self.members))
+
+    @property
+    def established(self) -> list[str]:
+        """The hosts that prove a finished kubeadm init. Before that, there is nothing to lose."""
+        first = self.control_plane[:1]
+        return [
+            host
+            for host, each in self.found.items()
+            if each and (each.initialized or (each.joined and (each.network or host not in first)))
+        ]
