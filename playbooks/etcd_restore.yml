@@ -36,6 +36,7 @@
       k8n.cluster.snapshot_store:
         state: opened
         name: "{{ k8n_restore.snapshot }}"
+        upload: true
       when: k8n_restore.snapshot | length > 0
       run_once: true
       register: __k8n_opened
@@ -49,6 +50,32 @@
              else __k8n_opened.database_bytes | default(omit) }}
       register: __k8n_member
 
+    - name: Check that the API servers can decrypt the snapshot
+      when:
+        - __k8n_opened.encryption_keys | default([]) | length > 0
+        - not k8n_restore.install_key | default(false)
+      run_once: true
+      block:
+        - name: Read the digests of the encryption keys
+          k8n.cluster.restore_probe:
+            bin_dir: "{{ hostvars[item].bin_dir | default('/usr/local/bin') }}"
+            kube_config_dir: "{{ hostvars[item].kube_config_dir | default('/etc/kubernetes') }}"
+          loop: "{{ k8n_restore.heads }}"
+          delegate_to: "{{ item }}"
+          register: __k8n_servers
+
+        - name: Stop if a key is missing
+          k8n.cluster.fail_with_fix:
+            msg: An API server lacks the encryption key of the snapshot, and could not read Secrets. Nothing changed.
+            purpose: To restore the key together with the data
+            commands:
+              - >-
+                ansible-playbook k8n.cluster.restore -b
+                -e {{ {'k8n_snapshot': k8n_restore.snapshot} | to_json | quote }}
+          when: >-
+            __k8n_servers.results | map(attribute='encryption_keys') | map('default', [], true)
+            | reject('superset', __k8n_opened.encryption_keys) | list | length > 0
+
     - name: Replace the etcd data
       block:
         - name: Upload the snapshot
@@ -60,9 +87,20 @@
           diff: false
           when: _k8n_unpacks | bool
 
+        - name: Stop the API servers
+          k8n.cluster.etcd_recovery:
+            state: stopped
+            component: kube-apiserver
+            bin_dir: "{{ hostvars[item].bin_dir | default('/usr/local/bin') }}"
+            kube_config_dir: "{{ hostvars[item].kube_config_dir | default('/etc/kubernetes') }}"
+          loop: "{{ k8n_restore.heads | default([]) }}"
+          delegate_to: "{{ item }}"
+          run_once: true
+
         - name: Stop all etcd members
           k8n.cluster.etcd_recovery:
             state: stopped
+            read_revision: "{{ not k8n_restore.snapshot and inventory_hostname in k8n_restore.sources }}"
           register: __k8n_stopped
 
         # Before the new etcd starts: wherever this is cut off, the next plan finds one host with data.
@@ -78,6 +116,21 @@
             archive: "{{ _k8n_archive if k8n_restore.snapshot else omit }}"
             peers: "{{ _k8n_peers }}"
           when: inventory_hostname == _k8n_source
+
+        - name: Install the encryption keys of the snapshot
+          ansible.builtin.copy:
+            src: "{{ __k8n_opened.files.kubernetes | select('search', 'secrets_encryption.yaml$') | first }}"
+            dest: "{{ hostvars[item].kube_cert_dir | default(_k8n_config ~ '/ssl') }}/"
+            mode: "0600"
+            backup: true
+            decrypt: false
+          diff: false
+          vars:
+            _k8n_config: "{{ hostvars[item].kube_config_dir | default('/etc/kubernetes') }}"
+          loop: "{{ k8n_restore.heads if k8n_restore.install_key | default(false) else [] }}"
+          delegate_to: "{{ item }}"
+          delegate_facts: true
+          run_once: true
       always:
         - name: Delete the uploaded snapshot from the host
           ansible.builtin.file:
@@ -102,6 +155,27 @@
         state: followed
         bin_dir: "{{ bin_dir | default(omit) }}"
         kube_config_dir: "{{ kube_config_dir | default(omit) }}"
+
+- name: Match the pod addresses to the restored records
+  hosts: >-
+    {{ 'kube_control_plane:kube_node'
+       if k8n_restore is defined and k8n_restore.snapshot and k8n_restore.heads | default([]) else 'all:!all' }}
+  gather_facts: false
+  become: true
+  # A node that is down gets new addresses when it starts.
+  ignore_unreachable: true
+  vars:
+    k8n_restore: {}
+  tasks:
+    - name: Restart the pods that are newer than the snapshot
+      k8n.cluster.etcd_recovery:
+        state: readdressed
+        taken: "{{ hostvars[k8n_restore.members[0]].__k8n_opened.cluster.taken | default('') }}"
+        bin_dir: "{{ bin_dir | default(omit) }}"
+      register: __k8n_readdressed
+      # The kubelet is deleting the pods that the snapshot lacks.
+      until: __k8n_readdressed is not failed
+      retries: 5
 
 - name: Unlock the cluster
   ansible.builtin.import_playbook: k8n.cluster.unlock

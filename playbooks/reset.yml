@@ -62,7 +62,7 @@
       ansible.builtin.file:
         path: "{{ __k8n_reset.directory }}/.k8n/{{ item }}"
         state: absent
-      loop: [deployed.json, hosts.json, settings.json, plan.json, facts]
+      loop: [deployed.json, hosts.json, settings.json, plan.json, facts, maintain.json, operation.json, restore.json]
       delegate_to: localhost
       vars:
         ansible_become: false

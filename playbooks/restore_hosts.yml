@@ -1,9 +1,43 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Steps of k8n.cluster.restore, which passes k8n_rebuild: the snapshot, and the hosts of each play.
+# Steps of a recovery, which passes k8n_rebuild: the snapshot, and the hosts of each play.
 - name: Configure SSH access to the hosts
   ansible.builtin.import_playbook: k8n.cluster.reach
+
+# On the host, so that every control node sees it and it cannot outlive the installation.
+- name: Mark the hosts whose recovery starts
+  hosts: "{{ (k8n_rebuild | default({})).begin | default('all:!all', true) }}"
+  gather_facts: false
+  become: true
+  any_errors_fatal: true
+  strategy: linear
+  tasks:
+    - name: Create the configuration directory
+      ansible.builtin.file:
+        path: "{{ kube_config_dir | default('/etc/kubernetes') }}"
+        state: directory
+        mode: "0755"
+
+    - name: Write the marker
+      ansible.builtin.copy:
+        content: "The recovery of this host is unfinished. k8n.cluster.verify prints the next step.\n"
+        dest: "{{ kube_config_dir | default('/etc/kubernetes') }}/k8n-recovering"
+        mode: "0644"
+
+- name: Stop the API servers until etcd has data
+  hosts: "{{ (k8n_rebuild | default({})).suspend | default('all:!all', true) }}"
+  gather_facts: false
+  become: true
+  any_errors_fatal: true
+  strategy: linear
+  tasks:
+    - name: Stop the API server
+      k8n.cluster.etcd_recovery:
+        state: stopped
+        component: kube-apiserver
+        bin_dir: "{{ bin_dir | default(omit) }}"
+        kube_config_dir: "{{ kube_config_dir | default(omit) }}"
 
 # Kubespray and kubeadm reuse these files, and issue all other certificates from them.
 - name: Install the CAs and keys
@@ -12,7 +46,7 @@
   become: true
   any_errors_fatal: true
   strategy: linear
-  vars:
+  vars: &directories
     # A fact of a host would override default().
     k8n_rebuild: {}
     _k8n_by_kubeadm: "{{ etcd_deployment_type | default('host') == 'kubeadm' }}"
@@ -35,6 +69,7 @@
         mode: "{{ '0644' if item is search('[.]crt$') else '0600' }}"
         directory_mode: "0755"
         decrypt: false
+        force: "{{ k8n_rebuild.overwrite | default(true) }}"
       loop: "{{ __k8n_opened.files.kubernetes }}"
       diff: false
       when: "'kube_control_plane' in group_names"
@@ -46,9 +81,124 @@
         mode: "{{ '0600' if 'key' in item | basename else '0644' }}"
         directory_mode: "0755"
         decrypt: false
-      loop: "{{ __k8n_opened.files.etcd }}"
+        force: "{{ k8n_rebuild.overwrite | default(true) }}"
+      loop: "{{ __k8n_opened.etcd_certificates if k8n_rebuild.reload | default([]) else __k8n_opened.files.etcd }}"
       diff: false
       when: _k8n_by_kubeadm | bool or 'etcd' in group_names
+
+# The play that starts the survivors follows.
+- name: Load the restored etcd certificates
+  hosts: "{{ (k8n_rebuild | default({})).reload | default('all:!all', true) }}"
+  gather_facts: false
+  become: true
+  any_errors_fatal: true
+  strategy: linear
+  tasks:
+    - name: Stop etcd on all members
+      ansible.builtin.systemd_service:
+        name: etcd
+        state: stopped
+
+- name: Copy the keys from the remaining hosts
+  hosts: "{{ (k8n_rebuild | default({})).receive | default('all:!all', true) }}"
+  gather_facts: false
+  become: true
+  any_errors_fatal: true
+  strategy: linear
+  vars:
+    <<: *directories
+    _k8n_keys_source: >-
+      {{ hostvars[k8n_rebuild.keys_from].kube_cert_dir
+         | default(hostvars[k8n_rebuild.keys_from].kube_config_dir | default('/etc/kubernetes') ~ '/ssl') }}
+    _k8n_etcd_source: >-
+      {{ hostvars[k8n_rebuild.etcd_from].etcd_cert_dir
+         | default(hostvars[k8n_rebuild.etcd_from].etcd_config_dir | default('/etc/ssl/etcd') ~ '/ssl') }}
+  tasks:
+    - name: Read the Kubernetes keys
+      k8n.cluster.key_files:
+        path: "{{ _k8n_keys_source }}"
+        patterns: &keys ["ca.*", "front-proxy-ca.*", "sa.*", secrets_encryption.yaml]
+      delegate_to: "{{ k8n_rebuild.keys_from or inventory_hostname }}"
+      when: &needs_keys k8n_rebuild.keys_from | length > 0 and 'kube_control_plane' in group_names
+      no_log: true
+      register: __k8n_keys
+
+    - name: Write the Kubernetes keys
+      k8n.cluster.key_files:
+        path: "{{ _k8n_kubernetes }}"
+        patterns: *keys
+        files: "{{ __k8n_keys.files }}"
+      when: *needs_keys
+      no_log: true
+
+    - name: Read the etcd certificates
+      k8n.cluster.key_files:
+        path: "{{ _k8n_etcd_source }}"
+        patterns: &etcd ["*.pem"]
+      delegate_to: "{{ k8n_rebuild.etcd_from or inventory_hostname }}"
+      when: &needs_etcd k8n_rebuild.etcd_from | length > 0 and 'etcd' in group_names
+      no_log: true
+      register: __k8n_keys
+
+    - name: Write the etcd certificates
+      k8n.cluster.key_files:
+        path: "{{ _k8n_etcd }}"
+        patterns: *etcd
+        files: "{{ __k8n_keys.files }}"
+      when: *needs_etcd
+      no_log: true
+
+- name: Start the etcd members that have data
+  hosts: "{{ (k8n_rebuild | default({})).start | default('all:!all', true) }}"
+  gather_facts: false
+  become: true
+  any_errors_fatal: true
+  strategy: linear
+  tasks:
+    - name: Start etcd
+      ansible.builtin.systemd_service:
+        name: etcd
+        state: started
+        # It reports that it has started only once it has quorum.
+        no_block: true
+
+- name: Remove the members with unusable data
+  hosts: "{{ (k8n_rebuild | default({})).leave | default('all:!all', true) }}"
+  gather_facts: false
+  become: true
+  any_errors_fatal: true
+  strategy: linear
+  tasks:
+    - name: Remove the member and move its data aside
+      k8n.cluster.etcd_recovery:
+        state: left
+        bin_dir: "{{ bin_dir | default(omit) }}"
+        kube_config_dir: "{{ kube_config_dir | default(omit) }}"
+      throttle: 1
+
+- name: Remove the lost members from etcd
+  hosts: "{{ (k8n_rebuild | default({})).survivors | default('all:!all', true) }}"
+  gather_facts: false
+  become: true
+  any_errors_fatal: true
+  strategy: linear
+  vars: *directories
+  tasks:
+    - name: Read the peer URLs
+      k8n.cluster.etcd_recovery:
+        state: checked
+        required_bytes: 0
+        bin_dir: "{{ bin_dir | default(omit) }}"
+        kube_config_dir: "{{ kube_config_dir | default(omit) }}"
+      register: __k8n_member
+
+    - name: Update the member list
+      k8n.cluster.etcd_recovery:
+        state: "{{ 'readmitted' if k8n_rebuild.readmit else 'pruned' }}"
+        peers: "{{ ansible_play_hosts | map('extract', hostvars, ['__k8n_member', 'peer_url']) | list }}"
+        bin_dir: "{{ bin_dir | default(omit) }}"
+        kube_config_dir: "{{ kube_config_dir | default(omit) }}"
+      when: inventory_hostname == ansible_play_hosts | first
 
 # Kubespray cannot start a blank member that the others still remember.
 - name: Stop the remaining etcd members and move their data aside
@@ -61,6 +211,7 @@
     - name: Stop the etcd members
       k8n.cluster.etcd_recovery:
         state: stopped
+        read_revision: false
         bin_dir: "{{ bin_dir | default(omit) }}"
 
     - name: Move the etcd data aside
@@ -81,6 +232,24 @@
         argv: [systemctl, stop, kubelet]  # noqa: command-instead-of-module
         removes: /etc/systemd/system/kubelet.service
 
+- name: Prepare the kubelets for a new CA
+  hosts: "{{ (k8n_rebuild | default({})).unjoin | default('all:!all', true) }}"
+  gather_facts: false
+  become: true
+  any_errors_fatal: true
+  strategy: linear
+  vars: *directories
+  tasks:
+    - name: Move the old credentials aside
+      ansible.builtin.command:
+        argv: [mv, --backup=numbered, "{{ item }}", "{{ item }}.old"]
+        removes: "{{ item }}"
+      loop:
+        - "{{ kube_config_dir | default('/etc/kubernetes') }}/kubelet.conf"
+        - "{{ _k8n_kubernetes }}/ca.crt"
+        - /var/lib/kubelet/pki/kubelet-client-current.pem
+        - /var/lib/kubelet/pki/kubelet-server-current.pem
+
 - name: Connect the kubelets to the restored API
   hosts: "{{ (k8n_rebuild | default({})).restart | default('all:!all', true) }}"
   gather_facts: false
@@ -95,19 +264,20 @@
         removes: /etc/systemd/system/kubelet.service
 
 # kubeadm join refuses a host whose Node is Ready, as it is in the snapshot.
-- name: Let the other control plane hosts join again
+- name: Let the other hosts join again
   hosts: "{{ (k8n_rebuild | default({})).wait | default('all:!all', true) }}"
   gather_facts: false
   become: true
   any_errors_fatal: true
   strategy: linear
   vars:
+    k8n_rebuild: {}
+    _k8n_hosts: "{{ k8n_rebuild.joining | default(groups['kube_control_plane'][1:]) }}"
     _k8n_joining: >-
-      {{ groups['kube_control_plane'][1:]
-         + groups['kube_control_plane'][1:] | map('extract', hostvars) | selectattr('kube_override_hostname', 'defined')
-           | map(attribute='kube_override_hostname') | list }}
+      {{ _k8n_hosts + _k8n_hosts | map('extract', hostvars) | selectattr('kube_override_hostname', 'defined')
+                      | map(attribute='kube_override_hostname') | list }}
   tasks:
-    - name: Wait until the old control plane nodes are NotReady
+    - name: Wait until the old nodes are NotReady
       ansible.builtin.command:
         argv:
           - "{{ bin_dir | default('/usr/local/bin') }}/kubectl"
@@ -115,7 +285,6 @@
           - --request-timeout=20s
           - get
           - nodes
-          - --selector=node-role.kubernetes.io/control-plane
           - --no-headers
       environment: {https_proxy: "", HTTPS_PROXY: ""}
       changed_when: false
@@ -125,3 +294,52 @@
         - __k8n_nodes.stdout | regex_findall('(?m)^([^ ]+) +Ready') | intersect(_k8n_joining) | length == 0
       retries: 60
       delay: 10
+
+- name: Load the new CA and tokens in all containers
+  hosts: "{{ (k8n_rebuild | default({})).refresh | default('all:!all', true) }}"
+  gather_facts: false
+  become: true
+  any_errors_fatal: true
+  strategy: linear
+  tasks:
+    - name: List the containers
+      ansible.builtin.command:
+        argv: ["{{ bin_dir | default('/usr/local/bin') }}/crictl", ps, --quiet]
+      changed_when: false
+      register: __k8n_containers
+
+    - name: Stop the containers, which the kubelet starts again
+      ansible.builtin.command:
+        argv: [xargs, -r, -n1, -P16, "{{ bin_dir | default('/usr/local/bin') }}/crictl", stop, --timeout=30]
+        stdin: "{{ __k8n_containers.stdout }}"
+      changed_when: true
+
+- name: Match the pod addresses to the restored records
+  hosts: "{{ (k8n_rebuild | default({})).readdress | default('all:!all', true) }}"
+  gather_facts: false
+  become: true
+  any_errors_fatal: true
+  strategy: linear
+  vars: *directories
+  tasks:
+    - name: Restart the pods that are newer than the snapshot
+      k8n.cluster.etcd_recovery:
+        state: readdressed
+        taken: "{{ k8n_rebuild.taken }}"
+        bin_dir: "{{ bin_dir | default(omit) }}"
+      register: __k8n_readdressed
+      # The kubelet is deleting the pods that the snapshot lacks.
+      until: __k8n_readdressed is not failed
+      retries: 5
+
+- name: Mark the recovery as finished
+  hosts: "{{ (k8n_rebuild | default({})).finish | default('all:!all', true) }}"
+  gather_facts: false
+  become: true
+  any_errors_fatal: true
+  strategy: linear
+  tasks:
+    - name: Delete the marker
+      ansible.builtin.file:
+        path: "{{ kube_config_dir | default('/etc/kubernetes') }}/k8n-recovering"
+        state: absent

@@ -4,13 +4,41 @@
 - name: Configure SSH access to the hosts
   ansible.builtin.import_playbook: k8n.cluster.reach
 
+- name: Find the etcd members that have data
+  hosts: etcd:kube_control_plane
+  gather_facts: false
+  become: true
+  # One member is enough. If there is none, the next play reports why.
+  ignore_errors: true
+  ignore_unreachable: true
+  strategy: linear
+  tasks:
+    - name: Check the inventory before any host is contacted
+      k8n.cluster.inventory_check:
+        all_hosts: true
+      run_once: true
+      ignore_errors: false
+      any_errors_fatal: true
+
+    - name: Inspect the host
+      ansible.builtin.import_tasks: tasks/installed.yml
+
+    - name: Group the members by their state
+      ansible.builtin.group_by:
+        key: "_k8n_etcd_{{ 'serving' if __k8n_installed.etcd_leader else 'stored' }}"
+      when: __k8n_installed.etcd_data | default(false) and not __k8n_installed.etcd_damaged
+      changed_when: false
+
+# A member with a leader has the newest data.
 # On a member that is control plane, too, where there is one: that has all certificates. A limit chooses another one,
 # such as where the first is lost. Never on no host, which Ansible passes over with success: kubeadm's etcd needs no
 # group, and reset goes on after this. Here ansible_play_hosts_all is all that the limit leaves; the lookup
 # inventory_hostnames would find no host for --limit @FILE.
 - name: Take an etcd snapshot
   hosts: >-
-    {{ (groups['etcd'] | default([]) | select('in', groups['kube_control_plane'] | default([])) | list
+    {{ (groups['kube_control_plane'] | default([]) | select('in', groups['_k8n_etcd_serving'] | default([])) | list
+        + groups['_k8n_etcd_serving'] | default([]) + groups['_k8n_etcd_stored'] | default([])
+        + groups['etcd'] | default([]) | select('in', groups['kube_control_plane'] | default([])) | list
         + groups['etcd'] | default([]) + groups['kube_control_plane'] | default([])
         + (ansible_play_hosts_all if ansible_limit is defined else []))
        | select('in', ansible_play_hosts_all) | first | default('localhost') }}
@@ -83,6 +111,10 @@
             msg: >-
               An etcd snapshot with {{ __k8n_snapshot.key_count }} keys, verified by a test restore, and the
               certificates are in {{ __k8n_stored.path }}. It holds every secret of the cluster.
+
+        - name: Copy the snapshot to other hosts
+          ansible.builtin.import_tasks: tasks/copies.yml
+          when: __k8n_store.hosts | length > 0
       always:
         - name: Delete the temporary files from the host
           ansible.builtin.file:

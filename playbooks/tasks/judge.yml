@@ -22,6 +22,7 @@
     left_out: "{{ _k8n_left_out }}"
     started: "{{ _k8n_asked_since }}"
     workload: "{{ _k8n_workload }}"
+    backups: "{{ not k8n_verify_after_deploy | bool and not k8n_adopt | bool }}"
     checks: "{{ __k8n_whole.run.levels }}"
     host_checks: "{{ __k8n_whole.levels }}"
     thresholds: "{{ __k8n_whole.run.thresholds }}"
@@ -56,6 +57,7 @@
 - name: Report the findings of all hosts
   k8n.cluster.preflight_report:
     report: verify
+    diagnosis: __k8n_cluster
     probes: "{{ __k8n_cluster.hosts }}"
     between:
       - hosts: {}

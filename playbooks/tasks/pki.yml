@@ -9,14 +9,18 @@
   ignore_errors: true  # noqa: ignore-errors # a snapshot is needed most when the control plane is ill
   ignore_unreachable: true
   block:
-    - name: Connect to the control plane hosts
-      ansible.builtin.ping:
+    - name: Find the control plane hosts that have the keys
+      ansible.builtin.stat:
+        path: "{{ hostvars[item].kube_cert_dir | default(_k8n_config ~ '/ssl') }}/sa.key"
+        get_checksum: false
+      vars:
+        _k8n_config: "{{ hostvars[item].kube_config_dir | default('/etc/kubernetes') }}"
       loop: "{{ _k8n_heads }}"
       delegate_to: "{{ item }}"
       delegate_facts: true
       register: __k8n_reached
 
-    - name: Fetch the Kubernetes CAs and keys from the first reachable host
+    - name: Fetch the Kubernetes CAs and keys from the first of them
       ansible.builtin.fetch:
         src: "{{ hostvars[_k8n_head].kube_cert_dir | default(_k8n_config ~ '/ssl') }}/{{ item }}"
         dest: "{{ _k8n_pki }}/{{ item }}"
@@ -28,7 +32,7 @@
       delegate_facts: true
       vars:
         _k8n_answering: >-
-          {{ _k8n_heads | zip(__k8n_reached.results | default([])) | selectattr('1.ping', 'defined')
+          {{ _k8n_heads | zip(__k8n_reached.results | default([])) | selectattr('1.stat.size', 'defined')
              | map('first') | list }}
         _k8n_head: "{{ (_k8n_answering + _k8n_heads) | first }}"
         _k8n_config: "{{ hostvars[_k8n_head].kube_config_dir | default('/etc/kubernetes') }}"

@@ -76,6 +76,7 @@
     fixed_by_prepare: "{{ _k8n_fixed_by_prepare }}"
     controller: __k8n_controller
     quorum: __k8n_quorum
+    diagnosis: __k8n_deployed
     between: [__k8n_compared, __k8n_deployed, __k8n_peers, __k8n_mirror]
     settings: __k8n_settings
     checks: "{{ __k8n_wanted.run.levels }}"

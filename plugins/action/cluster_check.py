@@ -9,6 +9,7 @@ from __future__ import annotations
 import time
 from typing import Any, ClassVar
 
+from ansible.utils.vars import load_extra_vars
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.refused import RefusedError
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks import levels
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.control_node import inventory
@@ -16,6 +17,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed impor
     backup,
     check,
     gather,
+    situation,
     summary,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.workload import (
@@ -31,6 +33,7 @@ class ActionModule(ControllerAction):
     """Glue: the inventory and the registered results to plugin_utils/_checks/deployed."""
 
     spec: ClassVar = {
+        "backups": {"type": "bool", "default": False},
         "probes": {"type": "raw", "required": True},
         "left_out": {"type": "list", "elements": "str", "default": []},
         "started": {"type": "str", "default": ""},
@@ -71,8 +74,15 @@ class ActionModule(ControllerAction):
         hosts, whole = check.judge(
             cluster, lost, tested, lambda place: own.get(place, wishes.levels)
         )
-        whole.add(backup.CHECKS, backup.evaluate(Options(groups, task_vars["hostvars"]), now))
-        return {
+        options = Options(groups, task_vars["hostvars"])
+        whole.add(
+            backup.CHECKS,
+            [
+                *backup.evaluate(options, now),
+                *backup.availability(options, cluster, arguments["backups"]),
+            ],
+        )
+        result = {
             "hosts": {
                 host: judged.as_dict()
                 for host, judged in hosts.items()
@@ -84,3 +94,10 @@ class ActionModule(ControllerAction):
             "nodes": summary.nodes(cluster),
             "workload": workload and verdict.summary(workload, [*hosts.values(), whole]),
         }
+        if situation.RECOVERING in load_extra_vars(self._loader):
+            return result
+        probes = {host: each for host, each in arguments["probes"].items() if host not in left_out}
+        return situation.add_to(
+            result,
+            situation.of_run(groups, task_vars["hostvars"], situation.installed(probes), cluster),
+        )

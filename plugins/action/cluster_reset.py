@@ -18,9 +18,12 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action imp
     ControllerAction,
     say,
 )
+from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state import operation
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import deployed, groups
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings import recorded
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import reset
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.maintenance import progress
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.restore import model
 
 display = Display()
 
@@ -42,8 +45,8 @@ class ActionModule(ControllerAction):
         folder = Path(str(task_vars["hostvars"][hosts[0]]["inventory_dir"]))
         record = deployed.STATE.read(folder)
         # A reset deletes these too, which it must not do to a file that it cannot read.
-        drift.STATE.read(folder)
-        recorded.STATE.read(folder)
+        for file in (drift.STATE, recorded.STATE, operation.STATE, progress.STATE, model.STATE):
+            file.read(folder)
         name = reset.name_of(record, arguments["settings"])
         say("\n" + "\n".join(reset.lines(name, hosts, record)) + "\n")
         if self._task.check_mode:

@@ -12,26 +12,33 @@ from typing import Any, ClassVar
 
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.utils.display import Display
+from ansible.utils.vars import load_extra_vars
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.refused import RefusedError
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.settled import Settled
+from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed import situation
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.settings.wanted import wanted_by
 from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import (
     ControllerAction,
     say,
 )
-from ansible_collections.k8n.cluster.plugins.plugin_utils._execution import runs, streams
+from ansible_collections.k8n.cluster.plugins.plugin_utils._execution import (
+    fix_options,
+    runs,
+    streams,
+)
 from ansible_collections.k8n.cluster.plugins.plugin_utils._execution.child import StoppedError
 from ansible_collections.k8n.cluster.plugins.plugin_utils._execution.parent import Parent
-from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import groups, roles
-from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import text
+from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import deployed, groups, roles
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import options, text
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.restore import (
     model,
     refusals,
     run,
 )
+from ansible_collections.k8n.cluster.plugins.plugin_utils._live.installed import parse
 
 display = Display()
-_PROBE = {"control_plane": bool, "etcd": bool, "fingerprints": Mapping, "free_bytes": int}
+_DATA = "k8n_restore_data"
 
 
 class ActionModule(ControllerAction):
@@ -48,12 +55,25 @@ class ActionModule(ControllerAction):
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         request = _request(arguments, task_vars["groups"], task_vars["hostvars"])
         directory = Path(str(task_vars["hostvars"][request.control_plane[0]]["inventory_dir"]))
+        extra = load_extra_vars(self._loader)
+        now = situation.of_run(task_vars["groups"], task_vars["hostvars"], request.probes)
+        request = request._replace(
+            lost=now.diagnosis.lost,
+            kubelets=now.hosts.kubelets,
+            record=deployed.STATE.read(directory),
+            replaces_data=options.flag(
+                {_DATA: self._templar.template(task_vars.get(_DATA, True))}, _DATA
+            ),
+            confirmed=options.read(extra, {}).confirmed,
+        )
+        if now.fix:
+            say(f"\nDIAGNOSIS: {now.message}")
         rebuild = model.rebuild_progress(request, model.STATE.read(directory))
         if refused := [*refusals.find(request, rebuild)]:
             raise RefusedError(
                 "\n".join(text.refusals(refused)), "The restore was refused. Nothing changed."
             )
-        say("\n".join(run.describe(request, rebuild)))
+        streams.say("\n".join(run.describe(request, rebuild)))
         if not self._task.check_mode:
             parent = Parent(self._loader, self._task)
             # Only an extra variable: in group_vars it would confirm every run.
@@ -62,7 +82,13 @@ class ActionModule(ControllerAction):
             )
             call = runs.caller(parent, "k8n.cluster.restore", directory)
             try:
-                run.execute(request, rebuild, directory, call, streams.say)
+                run.execute(
+                    request,
+                    rebuild,
+                    directory,
+                    call,
+                    lambda text: streams.say(fix_options.added(text)),
+                )
             except StoppedError as exc:
                 raise RefusedError("", runs.INTERRUPTED, changed=True) from exc
         return {"changed": True, "rebuild": rebuild is not None}
@@ -79,6 +105,9 @@ def _request(
     control_plane = [*inventory[roles.CONTROL_PLANE]]
     variables = Settled(hostvars[control_plane[0]])
     encrypts = boolean(variables.get("kube_encrypt_secret_data", False), strict=False)
+    credentials = (
+        variables.get("credentials_dir") or f"{variables.get('inventory_dir')}/credentials"
+    )
     return model.Request(
         arguments["snapshot"],
         {host: _probe(arguments["probes"].get(host) or {}) for host in groups.hosts(inventory)},
@@ -86,10 +115,10 @@ def _request(
         roles.etcd_members(inventory, hostvars),
         {**wanted.settings, "kubernetes": wanted.kubernetes},
         variables.get("kube_encryption_algorithm", "secretbox") if encrypts else None,
+        has_token=bool(variables.get("kube_encrypt_token"))
+        or Path(f"{credentials}/kube_encrypt_token.creds").is_file(),
     )
 
 
 def _probe(result: Mapping[str, Any]) -> Mapping[str, Any] | None:
-    return (
-        result if all(isinstance(result.get(key), kind) for key, kind in _PROBE.items()) else None
-    )
+    return result if parse(result) and isinstance(result.get("free_bytes"), int) else None

@@ -10,7 +10,9 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any, ClassVar
 
+from ansible.utils.vars import load_extra_vars
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.settled import Settled
+from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed import situation
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed.model import ADDRESSES
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.probed import found
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.settings import kept
@@ -40,13 +42,18 @@ class ActionModule(ControllerAction):
         }
         hosts = _groups.hosts(groups)
         folder = hostvars[hosts[0]].get("inventory_dir") if hosts and arguments["recorded"] else ""
-        return kept.check(
+        result = kept.check(
             groups,
             {host: _addresses(Settled(hostvars[host])) for host in hosts},
             arguments["settings"],
             states,
             Path(str(folder)) if folder else None,
             arguments["planned"],
+        )
+        if situation.RECOVERING in load_extra_vars(self._loader) or arguments["planned"]:
+            return result
+        return situation.add_to(
+            result, situation.of_run(groups, hostvars, situation.installed(arguments["probes"]))
         )
 
 

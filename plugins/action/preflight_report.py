@@ -27,6 +27,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import quor
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import roles
 from ansible_collections.k8n.cluster.plugins.plugin_utils._report import (
     between,
+    diagnosed,
     files,
     model,
     terminal,
@@ -47,6 +48,7 @@ class ActionModule(ControllerAction):
         "mended": {"type": "raw", "default": {}},
         "controller": {"type": "raw"},
         "quorum": {"type": "raw"},
+        "diagnosis": {"type": "raw"},
         "between": {"type": "list", "elements": "raw", "default": []},
         "settings": {"type": "raw", "default": {}},
         "checks": {"type": "dict", "default": {}},
@@ -57,7 +59,7 @@ class ActionModule(ControllerAction):
         "before": {"type": "list", "elements": "dict"},
         "dest": {"type": "path"},
     }
-    results = ("controller", "quorum", "settings")
+    results = ("controller", "diagnosis", "quorum", "settings")
     results_of_hosts = ("probes", "fixed_by_prepare", "mended")
 
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
@@ -92,11 +94,15 @@ class ActionModule(ControllerAction):
             arguments["settings"],
             fixed_ids=arguments["mended"],
         )
+        diagnosis = (arguments["diagnosis"] or {}).get("diagnosis", {})
+        explained = diagnosed.explain(report, diagnosis.get("hosts", ()))
+        if diagnosis.get("text"):
+            say(f"\n{diagnosis['text']}")
         written, last = self._write(report, arguments["dest"])
         # Printed, since a task's result shows a line break as \n.
         told = arguments["before"]
         before = None if told is None else [(each.get("host"), each.get("id")) for each in told]
-        say(f"\n{terminal.table(report, columns(), before)}\n{last}\n")
+        say(f"\n{terminal.table(report, columns(), before, explained)}\n{last}\n")
         return {
             "ready": report.ready,
             "blocking": report.count(model.BLOCK),

@@ -6,23 +6,30 @@
 
 from __future__ import annotations
 
+import os
 import shutil
 import time
 from pathlib import Path
 from typing import Any, ClassVar
 
 from ansible import constants as C
-from ansible.errors import AnsibleError
+from ansible_collections.k8n.cluster.plugins.module_utils._cluster import archive
+from ansible_collections.k8n.cluster.plugins.module_utils._host.installed import encryption_keys
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.refused import RefusedError
 from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import ControllerAction
-from ansible_collections.k8n.cluster.plugins.plugin_utils._files.snapshots import age, store
+from ansible_collections.k8n.cluster.plugins.plugin_utils._execution import fix_options, processes
+from ansible_collections.k8n.cluster.plugins.plugin_utils._files import private_file
+from ansible_collections.k8n.cluster.plugins.plugin_utils._files.snapshots import (
+    age,
+    cluster_files,
+    store,
+)
 from ansible_collections.k8n.cluster.plugins.plugin_utils._files.snapshots.options import (
-    IDENTITY,
     Options,
     StoreError,
     plain_str,
 )
-from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state import git
+from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state import git, operation
 from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state.store import StateError
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import deployed
 
@@ -31,13 +38,19 @@ class ActionModule(ControllerAction):
     """Glue: the inventory's variables to plugin_utils/_files/snapshots."""
 
     spec: ClassVar = {
-        "state": {"type": "str", "required": True, "choices": ["prepared", "stored", "opened"]},
+        "state": {
+            "type": "str",
+            "required": True,
+            "choices": ["prepared", "stored", "copied", "opened"],
+        },
         "name": {"type": "str", "default": ""},
+        "hosts": {"type": "list", "elements": "str", "default": []},
+        "upload": {"type": "bool", "default": False},
     }
 
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         options = Options(task_vars["groups"], task_vars["hostvars"])
-        # Ansible deletes its temporary directory when the run ends, even if it fails.
+        processes.remove_run_directory_at_exit()
         staging = Path(C.DEFAULT_LOCAL_TMP, "k8n-snapshot")
         try:
             staging.mkdir(mode=0o700, exist_ok=True)
@@ -45,8 +58,16 @@ class ActionModule(ControllerAction):
                 return self._prepare(options, staging)
             if not arguments["name"]:
                 raise StoreError(f"state={arguments['state']} requires name.")
-            action = self._store if arguments["state"] == "stored" else self._open
-            return action(options, staging, plain_str(arguments["name"]))
+            name = plain_str(arguments["name"])
+            if arguments["state"] == "stored":
+                return self._store(
+                    options, staging, name, task_vars.get("ansible_inventory_sources", [])
+                )
+            if arguments["state"] == "copied":
+                if not self._task.check_mode:
+                    private_file.write(options.copied, "\n".join([name, *arguments["hosts"], ""]))
+                return {"changed": True}
+            return self._open(options, staging, name, arguments["upload"])
         except StoreError as exc:
             raise RefusedError("", str(exc)) from exc
         except OSError as exc:
@@ -69,13 +90,21 @@ class ActionModule(ControllerAction):
         except StateError as exc:
             # A damaged state file must not prevent a backup.
             self._display.warning(f"The snapshot will not record the cluster's settings. {exc}")
-        return {"name": name, "staging": str(staging), "cluster": cluster}
+        return {"name": name, "staging": str(staging), "cluster": cluster, "hosts": options.hosts}
 
-    def _store(self, options: Options, staging: Path, name: str) -> dict[str, Any]:
+    def _store(
+        self, options: Options, staging: Path, name: str, inventories: list[str]
+    ) -> dict[str, Any]:
         if self._task.check_mode:
             return {"changed": True}
         try:
-            path, content = store.add(staging, options.directory, name, options.recipients)
+            attached = cluster_files.collect(
+                options.inventory_dir, inventories, self._display.warning
+            )
+            is_child_run = fix_options.INHERITED in os.environ
+            path, content = store.add(
+                staging, options.directory, name, options.recipients, attached, is_child_run
+            )
         finally:
             shutil.rmtree(staging, ignore_errors=True)
         if content.missing:
@@ -83,19 +112,29 @@ class ActionModule(ControllerAction):
                 f"{path} can restore etcd's data but cannot rebuild blank hosts: it lacks "
                 f"{', '.join(content.missing)}. Check kube_cert_dir, and that a control plane host is reachable."
             )
-        # Without any Kubernetes key, it must not displace a complete snapshot. An external CA lacks only ca.key.
-        if "kubernetes/sa.key" not in content.missing:
-            store.prune(path, options.kept)
-        return {"changed": True, "path": str(path), "missing": content.missing}
+        deleted = store.prune(path, options.kept, operation.STATE.read(options.inventory_dir))
+        return {
+            "changed": True,
+            "path": str(path),
+            "missing": content.missing,
+            "cluster_id": content.fingerprints.get(archive.ETCD, "")[:12],
+            "deleted": [each.name for each in deleted],
+        }
 
-    def _open(self, options: Options, staging: Path, name: str) -> dict[str, Any]:
+    def _open(self, options: Options, staging: Path, name: str, upload: bool) -> dict[str, Any]:
         path = Path(name).expanduser().absolute()
         if not path.exists() and "/" not in name:
-            path = options.directory / name
-        identity = self._identity(options) if age.is_encrypted(path) else None
+            newest = store.latest(options.directory) if name == store.LATEST else None
+            path = newest or options.directory / name
+        identity = options.identity_file(self._loader) if age.is_encrypted(path) else None
         plain, content = store.load(path, staging, identity)
+        encryption = content.key_files(archive.KUBERNETES).get(archive.ENCRYPTION, b"")
         return {
-            "path": str(plain),
+            "path": str(store.for_upload(plain, staging) if upload else plain),
+            "encryption_keys": encryption_keys(encryption.decode(errors="replace"))
+            if content.encrypted
+            else [],
+            "etcd_certificates": store.extract_etcd_certificates(content, staging),
             "source": str(path),
             "cluster": dict(content.cluster),
             "sha256": content.database_sha256,
@@ -105,12 +144,3 @@ class ActionModule(ControllerAction):
             "fingerprints": content.fingerprints,
             "missing": content.missing,
         }
-
-    def _identity(self, options: Options) -> Path | None:
-        """The key file, decrypted if it is in Ansible Vault."""
-        path = options.identity
-        try:
-            return path and Path(self._loader.get_real_file(str(path)))
-        except AnsibleError as exc:
-            reason = exc if path and path.exists() else "the file does not exist"
-            raise StoreError(f"Cannot read {IDENTITY} ({path}): {reason}.") from exc

@@ -25,6 +25,11 @@ seealso:
   - module: k8n.cluster.cluster_probe
   - module: k8n.cluster.preflight_report
 options:
+  backups:
+    description: Whether to warn if there is no snapshot, or if its only copy is on a cluster host.
+    type: bool
+    default: false
+    version_added: 0.3.0
   probes:
     description:
       - Per-host results of M(k8n.cluster.cluster_probe), including unreachable hosts.
@@ -90,6 +95,13 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+diagnosis:
+  description: The situation of the cluster and the next action as C(text), and the C(hosts) that must be installed
+    again. For M(k8n.cluster.preflight_report).
+  returned: except during a recovery
+  type: dict
+  version_added: 0.3.0
+  sample: {text: "", hosts: []}
 hosts:
   description: Check results for each cluster host.
   type: dict

@@ -72,6 +72,13 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+diagnosis:
+  description: The situation of the cluster and the next action as C(text), and the C(hosts) that must be installed
+    again. For M(k8n.cluster.preflight_report).
+  returned: except during a recovery
+  type: dict
+  version_added: 0.3.0
+  sample: {text: "", hosts: []}
 hosts:
   description: Check results for each host that has an API server or etcd, with the same keys as RV(cluster).
   type: dict

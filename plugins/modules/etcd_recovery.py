@@ -40,6 +40,26 @@ options:
       left: The member has no data and is removed from the etcd cluster.
       joined: The member has joined the cluster, first as a learner, and has replicated the data.
       followed: For a control plane host, which need not be a member. Its pods restart and read the restored etcd.
+      pruned: Members that are not in O(peers) and do not respond are removed. Added in 0.3.0.
+      readmitted: As V(pruned), then the one missing member is added again, not yet started. Added in 0.3.0.
+      readdressed: For any node. If the network plugin keeps address records in etcd, pods that are newer than O(taken)
+        restart. Added in 0.3.0.
+  component:
+    description: For V(stopped), what to stop. V(followed) starts the API server again.
+    type: str
+    choices: [etcd, kube-apiserver]
+    default: etcd
+    version_added: 0.3.0
+  read_revision:
+    description: For V(stopped), whether to read the revision. That fails if the database is damaged.
+    type: bool
+    default: true
+    version_added: 0.3.0
+  taken:
+    description: For V(readdressed), the time in the snapshot's manifest. If it is empty, all pods count as newer.
+    type: str
+    default: ""
+    version_added: 0.3.0
   archive:
     description: For V(restored), the path on the host of a snapshot of this cluster, created by
       M(k8n.cluster.etcd_snapshot).
@@ -102,9 +122,11 @@ from typing import Any, Mapping
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.k8n.cluster.plugins.module_utils._arguments import PLACES
+from ansible_collections.k8n.cluster.plugins.module_utils._cluster import pod_addresses
 from ansible_collections.k8n.cluster.plugins.module_utils._cluster.etcd import Places
 from ansible_collections.k8n.cluster.plugins.module_utils._cluster.etcd_process import (
     RecoveryError,
+    StaticPod,
     sandboxes,
 )
 from ansible_collections.k8n.cluster.plugins.module_utils._cluster.recovery import Member
@@ -113,7 +135,14 @@ from ansible_collections.k8n.cluster.plugins.module_utils._cluster.restarts impo
 
 def _reach(given: Mapping[str, Any]) -> dict[str, Any]:
     state, bin_dir, timeout = given["state"], given["bin_dir"], given["timeout"]
+    places = Places.of(bin_dir, given["kube_config_dir"], given["kube_cert_dir"])
+    api_server = StaticPod(places, timeout, "kube-apiserver")
+    if state == "readdressed":
+        return {"changed": pod_addresses.renew(bin_dir, given["taken"], timeout)}
+    if state == "stopped" and given["component"] != "etcd":
+        return {"changed": api_server.stop()}
     if state == "followed":
+        api_server.resume()
         restart(
             bin_dir,
             given["kube_config_dir"],
@@ -123,13 +152,18 @@ def _reach(given: Mapping[str, Any]) -> dict[str, Any]:
             keep=sandboxes(bin_dir),
         )
         return {"changed": True}
-    places = Places.of(bin_dir, given["kube_config_dir"], given["kube_cert_dir"])
     member = Member(places, timeout, given["peers"])
     if state == "checked":
         url = member.check(given["fingerprints"], given["required_bytes"])
         return {"changed": False, "peer_url": url}
     if state == "stopped":
-        return {"changed": member.stop(), "revision": member.revision()}
+        return {
+            "changed": member.stop(),
+            "revision": member.revision() if given["read_revision"] else 0,
+        }
+    if state in ("pruned", "readmitted"):
+        member.prune(readmit=state == "readmitted")
+        return {"changed": True}
     if state == "restored":
         member.restore(given["archive"])
         return {"changed": True}
@@ -141,10 +175,14 @@ def _reach(given: Mapping[str, Any]) -> dict[str, Any]:
 def main() -> None:
     """Bring the member into one state."""
     states = ["checked", "stopped", "empty", "restored", "left", "joined", "followed"]
+    states += ["pruned", "readmitted", "readdressed"]
     module = AnsibleModule(
         argument_spec={
             "state": {"type": "str", "required": True, "choices": states},
             "archive": {"type": "path"},
+            "component": {"type": "str", "choices": ["etcd", "kube-apiserver"], "default": "etcd"},
+            "read_revision": {"type": "bool", "default": True},
+            "taken": {"type": "str", "default": ""},
             "fingerprints": {"type": "dict"},
             "required_bytes": {"type": "int"},
             "peers": {"type": "list", "elements": "str", "default": []},

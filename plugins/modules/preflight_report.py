@@ -24,6 +24,11 @@ attributes:
   check_mode:
     details: It prints the table and writes no file.
 options:
+  diagnosis:
+    description: The result of M(k8n.cluster.cluster_check) or M(k8n.cluster.deployed_check), or the name of the
+      registered variable. Its diagnosis is printed first, and replaces the findings that it explains.
+    type: raw
+    version_added: 0.3.0
   report:
     description: The name of the reporting playbook, used in the headline and the file names.
     type: str

@@ -26,12 +26,24 @@ options:
     choices:
       prepared: Validate the variables and create the snapshot directory.
       stored: Verify C(etcd.tar.gz) in RV(staging), add the keys in C(pki) there, store it, and delete old snapshots.
+      copied: Record that O(hosts) have a copy of the snapshot. Added in 0.3.0.
       opened: Decrypt and verify a snapshot.
   name:
     description: For V(stored), the RV(name) returned by V(prepared). For V(opened), a path, or a file name in the
-      snapshot directory.
+      snapshot directory, or V(latest).
     type: str
     default: ""
+  hosts:
+    description: For V(copied), the hosts that have the file O(name).
+    type: list
+    elements: str
+    default: []
+    version_added: 0.3.0
+  upload:
+    description: For V(opened), make RV(path) an archive with only the database and the CA certificates.
+    type: bool
+    default: false
+    version_added: 0.3.0
 """
 
 EXAMPLES = r"""
@@ -78,6 +90,35 @@ files:
   description: Temporary copies of the keys that a rebuild installs, as lists of paths under C(etcd) and C(kubernetes).
   returned: for O(state=opened)
   type: dict
+hosts:
+  description: The hosts in C(k8n_snapshot_hosts).
+  returned: for O(state=prepared)
+  type: list
+  elements: str
+  version_added: 0.3.0
+cluster_id:
+  description: The start of the etcd CA's fingerprint.
+  returned: for O(state=stored)
+  type: str
+  version_added: 0.3.0
+deleted:
+  description: The names of the old snapshots that were deleted.
+  returned: for O(state=stored)
+  type: list
+  elements: str
+  version_added: 0.3.0
+encryption_keys:
+  description: A digest of each key that the encrypted data may need.
+  returned: for O(state=opened)
+  type: list
+  elements: str
+  version_added: 0.3.0
+etcd_certificates:
+  description: Temporary copies of all files in etcd's certificate directory.
+  returned: for O(state=opened)
+  type: list
+  elements: str
+  version_added: 0.3.0
 bytes:
   description: The size of the archive in bytes.
   returned: for O(state=opened)

@@ -230,6 +230,10 @@ class Cluster:
         results = [Result(**json.loads(line)) for line in record.read_text().splitlines()]
         return Ran(process.wait(), screen.read_text(), results, time.monotonic() - began)
 
+    def paste(self, line: str) -> Ran:
+        """Run a printed command."""
+        return self.run("sh", "-c", line)
+
     def _environment(self, record: Path) -> dict[str, str]:
         # Short, for the sockets of ssh; of this cluster only, since the next one may have the same addresses.
         sockets = self.folder / "cp"
@@ -282,6 +286,11 @@ class LabCluster(Cluster):
         self.lab("off", host)
         # Without the kernel's help that minute passes.
         subprocess.run(["ss", "-K", "dst", self.hosts[host]], capture_output=True, check=False)
+
+    def reinstall(self, host: str) -> None:
+        """A new operating system, with the same name, address and account."""
+        self.off(host)
+        self.lab("reinstall", host)
 
     def login(self) -> dict[str, str]:
         """The inventory's variables by which Ansible logs in."""

@@ -62,7 +62,10 @@ class DefaultCluster(LabCluster):
         )  # fmt: skip
 
     def require_password(self, host):
-        self.said(host, f"echo server:{PASSWORD} | chpasswd && rm /etc/sudoers.d/90-server")
+        """The default hash would cost each task more of the CPU that all hosts share."""
+        self.said(
+            host, f"echo server:{PASSWORD} | chpasswd -c SHA512 && rm /etc/sudoers.d/90-server"
+        )
 
     def shell(self, line):
         """Run a line in the operator's home directory. Without a terminal, -K reads standard input."""
@@ -138,9 +141,9 @@ class DefaultCluster(LabCluster):
         )
 
     def reinstall(self, host):
-        """A new operating system, with the same name, address and account."""
-        self.lab("off", host)
-        self.lab("reinstall", host)
+        super().reinstall(host)
+        # As after the minute in which ssh gives up on a silent host.
+        self.on_host(FIRST, "pkill -x ssh")
         self.require_password(host)
 
 

@@ -9,7 +9,8 @@ from __future__ import annotations
 import pytest
 from _cluster import APPLY, NAMED, VERIFY, assert_etcd_healthy, titles, well
 from _default import ADDRESSES, FIRST, OFFLINE, SECOND, SPARE, THIRD
-from _kubernetes import assert_ready, assert_web, items
+from _fixes import printed
+from _kubernetes import assert_ready, assert_web, items, kubectl
 
 pytestmark = pytest.mark.first_day
 
@@ -53,3 +54,18 @@ def test_the_worker_is_removed(cluster):
 def test_verify_passes(cluster):
     assert "Workload test passed" in well(cluster.run(*VERIFY))
     assert_web(cluster)
+
+
+def test_the_secrets_of_cert_manager_survive(cluster):
+    """The lab has no images of cert-manager, so its pods do not start."""
+    kubectl(cluster, "create namespace cert-manager")
+    kubectl(cluster, "-n cert-manager create secret generic company-ca")
+    enabled = """-e '{"cert_manager_enabled": true}'"""
+    refused = cluster.paste(
+        f"ansible-playbook k8n.cluster.kubespray -b -K --tags cert-manager {enabled}"
+    )
+    assert refused.code
+    well(cluster.paste(f"{printed(refused.output)[0].line} {enabled}"))
+    assert "company-ca" in names(cluster, "secrets -n cert-manager")
+    assert "cert-manager" in names(cluster, "deployments -n cert-manager")
+    kubectl(cluster, "delete --ignore-not-found -f /etc/kubernetes/addons/cert_manager")

@@ -51,7 +51,7 @@ def test_a_new_host_takes_the_place_of_the_first_one(cluster: LabCluster) -> Non
         )
         refused = cluster.run(*PLAN).output
         assert f"\nREFUSED: Lost or down: {FIRST}." in refused
-        assert "Recommended: replace each lost host in the inventory" in refused
+        assert "or replace it in the inventory with a new one" in refused
         assert settles(lambda: silent(cluster, SECOND) == {FIRST})
         only(cluster, STACKED[1:])
         assert titles(cluster) == [

@@ -25,6 +25,7 @@ from _cluster import (
     kill,
     well,
 )
+from _drill import follow_advice
 from _keys import all_keys_kept
 from _kubernetes import apply, assert_ready, assert_rolled_out, items, kubectl, web
 from _shared import STACKED, stacked
@@ -145,6 +146,17 @@ def test_a_running_cluster_returns_to_the_snapshot(cluster: LabCluster) -> None:
     kubectl(cluster, "create secret generic later")
     assert DONE in well(restore(cluster))
     assert [each["metadata"]["name"] for each in items(cluster, "secrets")] == ["kept"]
+
+
+def test_the_first_and_another_host_are_reinstalled_and_come_back(cluster):
+    kubectl(cluster, "create secret generic newest --from-literal=word=abc")
+    inventory = (cluster.directory / "cluster.k8n.yml").read_text()
+    reinstall(cluster, [FIRST, WORKER])
+    assert [name for name, _ran in follow_advice(cluster)] == ["plan"]
+    assert (cluster.directory / "cluster.k8n.yml").read_text() == inventory
+    assert_etcd_healthy(cluster, CONTROL_PLANE)
+    assert_ready(cluster)
+    assert kubectl(cluster, "get secret newest -o jsonpath={.data.word}", FIRST) == "YWJj"
 
 
 def test_the_worker_leaves_and_is_a_blank_spare_again(cluster: LabCluster) -> None:

@@ -18,7 +18,9 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
 
-_CRICTL = 'case "$*" in pods*--state=ready*) test ! -e "${0%/*}/../running" || echo pod;; esac'
+_CRICTL = (
+    'case "$*" in pods*=etcd*--state=ready*) test ! -e "${0%/*}/../running" || echo pod;; esac'
+)
 
 
 class Host:

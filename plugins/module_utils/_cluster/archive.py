@@ -49,6 +49,8 @@ class Archive:
     cluster: Mapping[str, Any]
     database_bytes: int
     database_sha256: str
+    # Whether the database has values that the API server encrypted.
+    encrypted: bool = False
 
     def key_files(self, kind: str) -> dict[str, bytes]:
         """The files of ETCD or KUBERNETES that a rebuild installs, by their base names."""
@@ -107,7 +109,7 @@ def write(
 ) -> None:
     """cluster describes the origin: name, versions, time. Raises OSError."""
     with database.open("rb") as file:
-        checksums = {DATABASE: _copy(file, None)}
+        checksums = {DATABASE: _copy(file, None)[0]}
     checksums.update((name, fingerprint(data)) for name, data in files.items())
     manifest = {"format": FORMAT, "cluster": cluster, "ca": ca_paths, "sha256": checksums}
     entries = {MANIFEST: json.dumps(manifest, indent=1).encode(), **files}
@@ -122,13 +124,13 @@ def write(
 def read(path: Path, database: IO[bytes] | None = None) -> Archive:
     """Verify the whole archive, and copy its database to the given file. Raises ArchiveError and OSError."""
     files: dict[str, bytes] = {}
-    checksums, size, held = {}, 0, 0
+    checksums, size, held, encrypted = {}, 0, 0, False
     try:
         with gzip.open(path) as stream, tarfile.open(fileobj=stream, mode="r:") as tar:
             for entry in tar:
                 content = tar.extractfile(entry) if entry.isreg() else None
                 if content and entry.name == DATABASE:
-                    checksums[DATABASE], size = _copy(content, database), entry.size
+                    (checksums[DATABASE], encrypted), size = _copy(content, database), entry.size
                     continue
                 held += entry.size + tarfile.BLOCKSIZE
                 if held > _MAX_FILE_BYTES:
@@ -143,13 +145,13 @@ def read(path: Path, database: IO[bytes] | None = None) -> Archive:
     if not size:
         raise ArchiveError(f"contains no {DATABASE}")
     if MANIFEST not in files:
-        return Archive(files, _find_cas(files), {}, size, checksums[DATABASE])
+        return Archive(files, _find_cas(files), {}, size, checksums[DATABASE], encrypted)
     manifest = _manifest(files.pop(MANIFEST))
     checksums.update((name, fingerprint(data)) for name, data in files.items())
     for name in sorted({*checksums, *manifest["sha256"]}):
         if checksums.get(name) != manifest["sha256"].get(name):
             raise ArchiveError(f"is damaged: {name!r} does not match the manifest")
-    return Archive(files, manifest["ca"], manifest["cluster"], size, checksums[DATABASE])
+    return Archive(files, manifest["ca"], manifest["cluster"], size, checksums[DATABASE], encrypted)
 
 
 def _manifest(content: bytes) -> dict[str, dict[str, str]]:
@@ -173,11 +175,12 @@ def _find_cas(files: Mapping[str, bytes]) -> dict[str, str]:
     return found
 
 
-def _copy(source: IO[bytes], target: IO[bytes] | None) -> str:
-    """Returns the SHA-256 of the content."""
-    digest = hashlib.sha256()
+def _copy(source: IO[bytes], target: IO[bytes] | None) -> tuple[str, bool]:
+    """Returns the SHA-256 of the content, and whether it has encrypted values."""
+    digest, encrypted, tail = hashlib.sha256(), False, b""
     while chunk := source.read(_CHUNK):
         digest.update(chunk)
+        encrypted, tail = encrypted or b"k8s:enc:" in tail + chunk, chunk[-8:]
         if target:
             target.write(chunk)
-    return digest.hexdigest()
+    return digest.hexdigest(), encrypted

@@ -74,12 +74,14 @@ class Service:
 
 
 class StaticPod:
-    """etcd_deployment_type: kubeadm. The methods are those of Service."""
+    """etcd_deployment_type: kubeadm. The methods are those of Service. Other components only stop and resume."""
 
-    def __init__(self, places: etcd.Places, timeout: float) -> None:
+    def __init__(self, places: etcd.Places, timeout: float, component: str = "etcd") -> None:
         self._places, self._timeout = places, timeout
         self._bin = str(Path(places.etcdctl).parent)
-        self._manifest, self._stopped = Path(places.manifest), places.stopped_manifest
+        self._component = component
+        self._manifest = Path(places.manifest).with_name(f"{component}.yaml")
+        self._stopped = places.stopped_manifest.with_name(f"{component}.yaml.stopped")
 
     def stop(self) -> bool:
         content = text(self._manifest)
@@ -92,8 +94,13 @@ class StaticPod:
         until_well(self._still_running, self._timeout, RecoveryError)
         return bool(content)
 
+    def resume(self) -> None:
+        """Undo stop(), without waiting."""
+        if self._stopped.exists():
+            self._stopped.replace(self._manifest)
+
     def start(self) -> None:
-        self._stopped.replace(self._manifest)
+        self.resume()
         until_well(self._not_serving, self._timeout, RecoveryError)
 
     def start_among(self, peers: Sequence[str]) -> None:
@@ -116,13 +123,13 @@ class StaticPod:
         self.start()
 
     def _still_running(self) -> str | None:
-        running = sandboxes(self._bin, "--state=ready")
+        running = sandboxes(self._bin, "--state=ready", component=self._component)
         try:
             if running:
                 do([f"{self._bin}/crictl", "stopp", *running], RecoveryError)
         except RecoveryError as exc:
             return str(exc)
-        return "the etcd pod is still running" if running else None
+        return f"the {self._component} pod is still running" if running else None
 
     def _not_serving(self) -> str | None:
         tls = etcd.login(etcd.pod_settings(self._places), self._places.certificates) or ()
@@ -132,8 +139,8 @@ class StaticPod:
         )
 
 
-def sandboxes(bin_dir: str, *filters: str) -> list[str]:
-    """The sandbox IDs of kubeadm's etcd pod."""
-    labels = ["--label=component=etcd", "--label=tier=control-plane"]
+def sandboxes(bin_dir: str, *filters: str, component: str = "etcd") -> list[str]:
+    """The sandbox IDs of a static pod of kubeadm."""
+    labels = [f"--label=component={component}", "--label=tier=control-plane"]
     argv = [f"{bin_dir}/crictl", "pods", "--namespace=kube-system", *labels, *filters, "-q"]
     return do(argv, RecoveryError).split()

@@ -48,8 +48,8 @@ PARTS = (
     "clock",
     "control_plane",
     "not_enabled",
-    "pause_image",
     "installed",
+    "pause_image",
     "failures",
 )
 

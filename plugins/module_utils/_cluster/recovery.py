@@ -15,12 +15,13 @@ from __future__ import annotations
 
 import shutil
 import time
+from functools import partial
 from pathlib import Path
 from typing import Any, Callable, Mapping, Sequence
 
 from .._host.files import assignments, text
 from . import archive, etcd
-from .ask import AskError, ask, output
+from .ask import AskError, ask, failure, output
 from .etcd_process import RecoveryError, Service, StaticPod
 from .waiting import until_well
 
@@ -152,6 +153,55 @@ class Member:
         finally:
             shutil.rmtree(str(work), ignore_errors=True)
         self._process.start()
+        self._clear_alarms()
+
+    def _clear_alarms(self) -> None:
+        """They are stored in the database, and would keep the new etcd read-only."""
+        if not self._locally("alarm", "list").get("alarms"):
+            return
+        # NOSPACE returns at once unless the file shrinks. compact fails if the restore has already done it.
+        revision = self._locally("endpoint", "status")[0]["Status"]["header"]["revision"]
+        failure([*self._local_etcdctl(), "compact", "--physical", str(revision)], self._timeout)
+        for words in (["defrag"], ["alarm", "disarm"]):
+            output([*self._local_etcdctl(), *words], self._timeout, "etcdctl", RecoveryError)
+
+    def _local_etcdctl(self) -> list[str]:
+        return [
+            f"{self._bin}/etcdctl",
+            *(etcd.login(self._env, "") or ()),
+            f"--command-timeout={self._timeout:.0f}s",
+        ]
+
+    def _locally(self, *words: str) -> Any:
+        try:
+            return ask([*self._local_etcdctl(), "--write-out=json", *words], self._timeout)
+        except AskError as exc:
+            raise RecoveryError(f"'etcdctl {' '.join(words)}' failed: {exc}") from exc
+
+    def prune(self, readmit: bool) -> None:
+        """Remove the members that are not among the peers and do not respond.
+
+        readmit adds the one missing member of the initial cluster again, so that it joins when it first starts.
+        """
+        kept = {self._url, *self._peers}
+        self._until(lambda: self._remove_dead(kept))
+        initial = (each.partition("=") for each in self._env["ETCD_INITIAL_CLUSTER"].split(","))
+        missing = [(name, url) for name, _equals, url in initial if url not in kept]
+        if readmit and len(missing) != 1:
+            raise RecoveryError(
+                f"ETCD_INITIAL_CLUSTER has {len(missing)} members without data; expected one"
+            )
+        for name, url in missing if readmit else ():
+            self._until(partial(self._locally, "member", "add", name, f"--peer-urls={url}"))
+
+    def _remove_dead(self, kept: set[str]) -> None:
+        health = etcd.health(
+            self._locally("endpoint", "health", "--cluster", "--command-timeout=4s")
+        )
+        alive = {each["url"] for each in health if each["error"] is None}
+        for member in etcd.members(self._locally("member", "list")):
+            if {*kept, *alive}.isdisjoint(member["urls"]):
+                self._locally("member", "remove", member["id"])
 
     def leave(self) -> bool:
         """Stop it, and take it out of etcd: one that has forgotten how it voted must not vote under its old id."""

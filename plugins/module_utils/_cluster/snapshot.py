@@ -9,6 +9,7 @@
 
 from __future__ import annotations
 
+import hashlib
 import os
 import re
 import shutil
@@ -20,10 +21,10 @@ from typing import Any, Mapping, Sequence
 from .._host.files import assignments, text
 from . import archive
 from .ask import BARE, AskError, ask, output
-from .etcd import Places, database, login, pod_settings
+from .etcd import Places, database, is_empty, login, pod_settings
 
 # Each key of Kubernetes lies below /registry/; those of the network plugin do not.
-_COUNT = ["get", "", "--from-key", "--count-only", "--write-out=fields"]
+_COUNT = ["get", "", "--from-key", "--count-only", "--consistency=s", "--write-out=fields"]
 _FOUND = re.compile(r'"Count"\s*:\s*([0-9]+)')
 # Kubernetes writes and deletes all the time, events above all.
 _LEAST = 0.9
@@ -62,9 +63,16 @@ def save(
             raise SnapshotError(f"{bin_dir / name} is missing. Check bin_dir")
     _check_room(folder, database(env))
     etcdctl = [places.etcdctl, *tls]
-    before = _count(etcdctl)
     snapshot = folder / archive.DATABASE
-    _do([*etcdctl, "snapshot", "save", str(snapshot)], timeout)
+    try:
+        before = _count(etcdctl)
+    except SnapshotError:
+        if is_empty(database(env)):
+            raise
+        before = 0
+        _copy(database(env), snapshot)
+    else:
+        _do([*etcdctl, "snapshot", "save", str(snapshot)], timeout)
     keys = (_tried if service else _tried_offline)(snapshot, folder / "tried", bin_dir, timeout)
     if not keys or keys < before * _LEAST:
         raise SnapshotError(f"the test restore has {keys} keys, but the live etcd has {before}")
@@ -84,6 +92,20 @@ def save(
     except archive.ArchiveError as exc:
         raise SnapshotError(f"the new archive {exc}") from exc
     return {"key_count": keys, "bytes": result.stat().st_size}
+
+
+def _copy(source: Path, snapshot: Path) -> None:
+    """For a member that serves no clients, such as one that restarted without quorum. A snapshot ends with its hash."""
+    digest, changed = hashlib.sha256(), source.stat().st_mtime_ns
+    with source.open("rb") as old, snapshot.open("wb") as new:
+        while chunk := old.read(2**20):
+            digest.update(chunk)
+            new.write(chunk)
+        new.write(digest.digest())
+    if source.stat().st_mtime_ns != changed:
+        raise SnapshotError(
+            f"etcd does not respond, and {source} changed while it was copied. Stop etcd and try again"
+        )
 
 
 def _tried_offline(snapshot: Path, data: Path, bin_dir: Path, timeout: float) -> int:

@@ -29,7 +29,7 @@ _INITIALIZED = b"/registry/configmaps/kube-public/cluster-info"
 _COMPONENTS = ("etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler")
 # Options that name an input file. Logs, sockets and directories are created when a component starts.
 _INPUT = re.compile(r"(?<!log-)file$|(?<!bootstrap-kube)config$|-(key|certificate|authority)$")
-_YAML_PATH = re.compile(r"^\s*([\w-]+) *: *[\"']?(/[^\s\"']+)", re.MULTILINE)
+_YAML_PATH = re.compile(r"^[ -]*(\w[\w-]*) *: *[\"']?(/[^\s\"']+)", re.MULTILINE)
 _KEY_FIELD = re.compile(
     r"""\b(aescbc|aesgcm|secretbox)["']?\s*:|\b(name|secret)["']?\s*:\s*["']?([^\s"',}]+)"""
 )
@@ -95,7 +95,8 @@ def contains(database: Path, key: bytes) -> bool:
 
 def encryption_keys(configuration: str) -> list[str]:
     """A digest of each key with its provider and name: decryption needs all three. Hosts may have no YAML parser."""
-    provider, fields, found = "", {}, set()
+    fields: dict[str, str] = {}
+    provider, found = "", set()
     for kind, name, value in _KEY_FIELD.findall(re.sub(r"#.*", "", configuration)):
         if kind:
             provider, fields = kind, {}

@@ -28,7 +28,7 @@ KNOWN = frozenset(
         "k8n_port", "k8n_probe_timeout", "k8n_rejoin", "k8n_report_dir", "k8n_reset", "k8n_restore",
         "k8n_maintain_max_unavailable", "k8n_maintain_reboot", "k8n_maintain_reboot_timeout", "k8n_maintain_restart",
         "k8n_maintain_result", "k8n_maintain_tasks", "k8n_maintain_update",
-        "k8n_rebuild", "k8n_restore_cluster", "k8n_snapshot",
+        "k8n_rebuild", "k8n_restore_cluster", "k8n_restore_data", "k8n_snapshot", "k8n_snapshot_hosts",
         "k8n_snapshot_dir", "k8n_snapshot_identity", "k8n_snapshot_max_age_hours", "k8n_snapshot_recipients",
         "k8n_snapshots_kept", "k8n_thresholds", "k8n_trust_host_keys", "k8n_upgrade_from", "k8n_user",
         "k8n_verify_after_deploy", "k8n_verify_after_step", "k8n_verify_wait_seconds", "k8n_waivers", "k8n_zone",

@@ -13,7 +13,9 @@ import contextlib
 import fcntl
 import multiprocessing
 import os
+import shutil
 import signal
+import time
 from collections.abc import Callable, Collection
 from pathlib import Path
 
@@ -81,6 +83,20 @@ def detach(work: Callable[[], int], keep: Collection[int]) -> int:
         code = work()
     finally:
         os._exit(code)
+
+
+def remove_run_directory_at_exit() -> None:
+    """Ansible leaves it behind if a signal ends the run. Call this before writing a secret there."""
+    directory, watched = run_directory(), (main_pid(), os.getpid())
+
+    def remove() -> int:
+        for pid in reversed(watched):
+            while is_alive(pid):
+                time.sleep(2 * POLL_SECONDS)
+        shutil.rmtree(directory, ignore_errors=True)
+        return 0
+
+    detach(remove, ())
 
 
 class Group(contextlib.AbstractContextManager["Group"]):

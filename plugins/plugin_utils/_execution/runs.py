@@ -21,8 +21,10 @@ from ansible import context
 from .._ansible.refused import RefusedError
 from .._cluster_dir import up
 from .._files.state.store import DIRECTORY, StateError
+from .._inventory import deployed
 from .._lifecycle import model, run
 from .._lifecycle.distributed import Runners
+from .._lifecycle.playbooks import SNAPSHOT
 from .._progress.command import STEP, TYPED
 from . import fix_options, streams
 from .child import StoppedError
@@ -96,7 +98,7 @@ def fact_cache(directory: Path) -> dict[str, str]:
 
 
 def site(parent: Parent, directory: Path, check_mode: bool = False) -> dict[str, Any]:
-    """Run site.yml of a cluster directory, with its configuration and inventory."""
+    """Run site.yml of a cluster directory, with its configuration and inventory, then take a snapshot."""
     result = {"changed": not check_mode, "path": str(directory)}
     if check_mode:
         return {**result, "rc": 0}
@@ -107,17 +109,18 @@ def site(parent: Parent, directory: Path, check_mode: bool = False) -> dict[str,
         become=bool(context.CLIARGS.get("become")),
         extra={**parent.variables, **parent.extra_vars},
     )
-    playbook = str(directory / up.SITE)
+    site_playbook = playbook = str(directory / up.SITE)
+    environment = {
+        **command.environment,
+        TYPED: json.dumps(sys.argv),
+        fix_options.INHERITED: fix_options.of_run(without=("inventory",)),
+    }
     try:
-        code = parent.run(
-            command.argv,
-            playbook,
-            {
-                **command.environment,
-                TYPED: json.dumps(sys.argv),
-                fix_options.INHERITED: fix_options.of_run(without=("inventory",)),
-            },
-        )
+        code = parent.run(command.argv, playbook, environment)
+        if not code and (directory / deployed.FILE).exists():
+            playbook = SNAPSHOT
+            argv = [playbook if word == site_playbook else word for word in command.argv]
+            code = parent.run(argv, playbook, environment)
     except StoppedError as exc:
         raise RefusedError("", INTERRUPTED, **result) from exc
     if code:

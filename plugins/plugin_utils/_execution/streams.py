@@ -13,8 +13,10 @@ the main process before they fork its worker, so the streams are duplicated on i
 
 from __future__ import annotations
 
+import io
 import multiprocessing
 import os
+import sys
 
 from ansible.utils.display import Display
 
@@ -29,6 +31,9 @@ def _duplicate() -> tuple[int, ...]:
 
 
 STANDARD = _duplicate()
+# Otherwise a plan or a warning would reach a pipe only after the output of the child runs that it announces.
+if STANDARD and isinstance(sys.stdout, io.TextIOWrapper):
+    sys.stdout.reconfigure(line_buffering=True)
 
 
 def in_runner() -> bool:

@@ -19,6 +19,7 @@ from .steps import (
     forget,
     join,
     leave,
+    reinstall,
     rejoin,
     remove,
     renew,
@@ -35,6 +36,7 @@ from .steps import (
 KINDS: list[type[Step]] = [
     restore.Restore,
     rejoin.Rejoin,
+    reinstall.Reinstall,
     upgrade_etcd.UpgradeEtcd,
     upgrade.Upgrade,
     first.First,

@@ -26,6 +26,11 @@ def extra_vars(**variables: object) -> list[str]:
     return ["-e", json.dumps(variables)] if variables else []
 
 
+def on_hosts(**plays: object) -> Command:
+    """Run the plays of restore_hosts.yml for which hosts are given."""
+    return ["k8n.cluster.restore_hosts", *extra_vars(k8n_rebuild=plays)]
+
+
 def limit(*hosts: str) -> list[str]:
     return ["--limit", ",".join(hosts)] if any(hosts) else []
 

@@ -20,7 +20,10 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import Probl
 from .._ansible.refused import RefusedError
 from .._ansible.settled import Settled
 from .._checks import levels
-from .._checks.deployed import drift, gather
+from .._checks.deployed import drift, gather, situation
+from .._checks.deployed.model import CLUSTER
+from .._checks.deployed.situation import Situation
+from .._checks.settings.kept import LEFT
 from .._checks.settings.wanted import Wanted, is_upgrade, wanted_by
 from .._files.snapshots import store
 from .._files.snapshots.options import Options as SnapshotOptions
@@ -30,6 +33,7 @@ from .._kubespray import collection
 from .._kubespray.settings import chosen, recorded
 from .._kubespray.settings.history import History
 from .._live.cluster import Cluster
+from .._live.diagnosis import Action, State
 from .._text.words import some
 from . import (
     cert_manager,
@@ -49,6 +53,7 @@ from . import (
 from .api_risks import Risk
 from .step import Step
 from .steps import repair
+from .steps.reinstall import Reinstall
 
 
 class SettingsDiff(NamedTuple):
@@ -73,6 +78,7 @@ class Proposal(NamedTuple):
     findings: health.Health
     optional_step: Step | None
     recovery_advice: Sequence[str]
+    situation: Situation
 
 
 def propose(
@@ -119,12 +125,21 @@ def propose(
     else:
         made = plan.make(cluster, lost, record, *found)
     made = guard.restrict(made, guard.refusals(settings.risks, given.confirmed))
-    made, advice = _with_recovery(made, cluster, record, groups, hostvars)
     if any(step.configures_cluster for step in made.steps):
         kept = cert_manager.namespace(task, loader, groups[roles.CONTROL_PLANE][0])
         made = made._replace(steps=tuple(cert_manager.protected(step, kept) for step in made.steps))
+    now = situation.of_run(groups, hostvars, situation.installed(arguments["probes"]), cluster)
+    if now.diagnosis.blocks and now.diagnosis.action is not Action.RECOVER_MEMBERS:
+        made, advice = _diagnosed(made, now, record, arguments["differences"]), list[str]()
+    else:
+        made, advice = _with_recovery(
+            made, cluster, record, groups, hostvars, now.diagnosis.hosts(State.DAMAGED)
+        )
+    if now.diagnosis.blocks:
+        # Their fixes assume installed hosts.
+        findings = health.Health([(CLUSTER, problem) for problem in now.problems])
     optional = offered if findings.drift else None
-    return Proposal(made, stored, folder, record, given, settings, findings, optional, advice)
+    return Proposal(made, stored, folder, record, given, settings, findings, optional, advice, now)
 
 
 def _check_levels(
@@ -166,12 +181,35 @@ def _whole_cluster(
     return cluster, lost
 
 
+def _diagnosed(
+    made: model.Plan,
+    now: Situation,
+    record: deployed.Deployed | None,
+    differences: Mapping[str, Any],
+) -> model.Plan:
+    """Only the action of the diagnosis. A lost host gets the versions and settings that the others have."""
+    if now.diagnosis.action is not Action.REINSTALL:
+        return made._replace(steps=(), refused=((now.message, now.fix),))
+    step = Reinstall.of(now, record)
+    refused = [
+        (each["message"], fix_of(each).text)
+        for each in _blocking(differences)
+        if each["id"] not in (LEFT, "cluster_member_moved")
+    ]
+    if not isinstance(step, Step):
+        refused.append(step)
+    elif not refused:
+        return made._replace(steps=(step,), refused=())
+    return made._replace(steps=(), refused=tuple(refused))
+
+
 def _with_recovery(
     made: model.Plan,
     cluster: Cluster,
     record: deployed.Deployed | None,
     groups: Mapping[str, Sequence[str]],
     hostvars: Mapping[str, Any],
+    damaged: Sequence[str],
 ) -> tuple[model.Plan, list[str]]:
     """Lost hosts or data override any other plan. Also returns the advice to print."""
     try:
@@ -181,7 +219,7 @@ def _with_recovery(
     firsts = {name for each in ("etcd", "kube_control_plane") for name in groups.get(each, ())[:1]}
     newest = snapshots[-1] if snapshots else None
     gone = recovery.judge(cluster, record, firsts, newest)
-    back = way_back.planned(cluster, record, newest)
+    back = way_back.planned(cluster, record, newest, damaged)
     if isinstance(back, Step):
         made = made._replace(steps=(back,), refused=())
     elif back:

@@ -137,7 +137,8 @@ def _way(cluster: Cluster, found: Left, snapshot: Path | None) -> str:
             "again. plan does not replace hosts of kubeadm-managed etcd: k8n.cluster.restore rebuilds them."
         )
     return (
-        "Recommended: replace each lost host in the inventory with a new one. If only a member's data is damaged, "
+        "Recommended: reinstall each lost host with the same name and address, or replace it in the inventory with "
+        "a new one. If only a member's data is damaged, "
         "stop etcd there and move member/ out of its data directory. Then plan again."
     )
 

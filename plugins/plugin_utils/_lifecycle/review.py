@@ -19,7 +19,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, 
 from .._ansible import terminal
 from .._ansible.refused import RefusedError
 from .._checks.deployed.model import APPLY, PLAN
-from .._files.state import git
+from .._files.state import git, operation
 from .._text.words import some
 from . import guard, model, reset, result, run, text
 from .proposal import Proposal
@@ -72,6 +72,8 @@ class Review:
                     wiped, reset.name_of(proposal.record, self.arguments["settings"])
                 )
             model.STATE.write(folder, made.text())
+            if not made.steps and not findings.blocking:
+                operation.end(folder)
             if made.steps and not self.arguments["apply"]:
                 self.say(
                     Fix(
@@ -108,6 +110,10 @@ class Review:
             *text.settings(settings.lines, settings.uncompared),
             *guard.confirmations(settings.risks, proposal.given.confirmed),
         ]
+        if (now := proposal.situation).fix:
+            # If the action is a plan or blocks one, the plan shows it.
+            planned = now.diagnosis.blocks or made.steps
+            self.say(f"\nDIAGNOSIS: {now.message}" if planned else f"\n{now.text}")
         times = run.times(proposal.folder)
         lines = text.lines(made, times, settings.changed.compared, proposal.findings, review)
         self.say("\n".join(["", *lines, *text.offer(made, proposal.optional_step), ""]))

@@ -19,6 +19,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, 
 
 from .._checks.deployed.model import PLAN
 from .._files import private_file
+from .._files.state import operation
 from .._files.state.store import DIRECTORY, StateError, StateFile, deleting
 from .._text.fixes import extended
 from . import cert_manager
@@ -51,19 +52,64 @@ def _stopped(step: Step, arguments: Sequence[str]) -> str:
     if arguments[0] in CHECKS:
         # By apply the whole step would run again: an upgrade would drain each node once more.
         again = shlex.join(["ansible-playbook", arguments[0], "-b", *arguments[1:]])
+        rest = (
+            f" Only then run {step.resumed_by} again for the remaining steps."
+            if step.resumed_by
+            else ""
+        )
         return Fix(
             "The step is done, but its final check failed. Fix the errors above and repeat the check, with the "
-            "options that you passed to apply. Only then run k8n.cluster.apply again for the remaining steps.",
+            f"options that you passed to {'apply' if rest else 'this run'}.{rest}",
             [on_control_node(again, purpose="To repeat the check")],
         )
     return extended(
-        step.advice(), " Then run k8n.cluster.apply again: it resumes from the current state."
+        step.advice(),
+        f" Then run {step.resumed_by or 'the same command'} again: it resumes from the current state.",
     )
 
 
 def times(folder: Path) -> dict[str, float]:
     """How many seconds a step of each kind took the last time."""
     return TIMES.read(folder) or {}
+
+
+def execute(
+    steps: Sequence[Step],
+    inventories: Sequence[str],
+    folder: Path,
+    call: Callable[[Sequence[str]], int],
+    say: Callable[[str], None],
+    runners: Runners | None = None,
+    done: int = 0,
+) -> int:
+    """Run the steps after the first done. call runs ansible-playbook. Returns the status of the first failure."""
+    for number, step in enumerate(steps[done:], done + 1):
+        say(f"\nSTEP {number} of {len(steps)}: {step.title}")
+        began = time.monotonic()
+        for path, content in step.files().items():
+            private_file.write(folder / path, content)
+        checked = any(before.members for before in steps[: number - 1])
+        local = commands(step, inventories, folder, checked)
+        divided = with_checks(step, divide(step, local, runners.groups), folder) if runners else []
+        work = next((each for each in divided if isinstance(each, OnRunners)), None)
+        send = runners.prepare(work) if runners and work else None
+        for arguments in cert_manager.commands(step, divided if send else local):
+            if code := send() if send and arguments is work else call(arguments):
+                for cleanup in step.cleanup(arguments):
+                    call(cleanup)
+                say(
+                    f"\nSTOPPED in step {number} of {len(steps)} ({step.title}), at {arguments[0]}. "
+                    f"{_stopped(step, arguments)}"
+                )
+                return code
+        try:
+            step.finish(folder)
+            took = {**times(folder), step.kind: round(time.monotonic() - began, 1)}
+            TIMES.write(folder, TIMES.dumps({"seconds": took}))
+        except StateError as exc:
+            say(f"\nSTOPPED after step {number} of {len(steps)}: {exc}")
+            return 1
+    return 0
 
 
 def run(
@@ -74,33 +120,11 @@ def run(
     say: Callable[[str], None],
     runners: Runners | None = None,
 ) -> int:
-    """Do it; call runs ansible-playbook with these arguments. Stops at the first run that fails, with its status."""
-    for number, step in enumerate(plan.steps, 1):
-        say(f"\nSTEP {number} of {len(plan.steps)}: {step.title}")
-        began = time.monotonic()
-        for path, content in step.files().items():
-            private_file.write(folder / path, content)
-        checked = any(before.members for before in plan.steps[: number - 1])
-        local = commands(step, inventories, folder, checked)
-        divided = with_checks(step, divide(step, local, runners.groups), folder) if runners else []
-        work = next((each for each in divided if isinstance(each, OnRunners)), None)
-        send = runners.prepare(work) if runners and work else None
-        for arguments in cert_manager.commands(step, divided if send else local):
-            if code := send() if send and arguments is work else call(arguments):
-                for cleanup in step.cleanup(arguments):
-                    call(cleanup)
-                say(
-                    f"\nSTOPPED in step {number} of {len(plan.steps)} ({step.title}), at {arguments[0]}. "
-                    f"{_stopped(step, arguments)}"
-                )
-                return code
-        try:
-            step.finish(folder)
-            took = {**times(folder), step.kind: round(time.monotonic() - began, 1)}
-            TIMES.write(folder, TIMES.dumps({"seconds": took}))
-        except StateError as exc:
-            say(f"\nSTOPPED after step {number} of {len(plan.steps)}: {exc}")
-            return 1
+    """Execute a saved plan, and delete it once it is done."""
+    operation.begin(folder)
+    if code := execute(plan.steps, inventories, folder, call, say, runners):
+        return code
+    operation.end(folder)
     # What comes next is another plan.
     (folder / SAVED).unlink()
     end = (

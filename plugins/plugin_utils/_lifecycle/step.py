@@ -44,6 +44,8 @@ class Step(ABC):
     heading: ClassVar[str]
     # The key in steps.json, if the heading was reworded after a release.
     stored_kind: ClassVar[str] = ""
+    # The playbook that continues after a failure. "" is the same command, and only until the final check.
+    resumed_by: ClassVar[str] = "k8n.cluster.apply"
     # Whether an interrupted step continues with the remaining hosts.
     resumes_by_host: ClassVar[bool] = False
     changes_etcd_members: ClassVar[bool] = False

@@ -13,6 +13,7 @@ has taken its host out of the inventory.
 
 from __future__ import annotations
 
+from collections.abc import Collection
 from dataclasses import replace
 from pathlib import Path
 
@@ -23,7 +24,9 @@ from .context import RecoveryContext
 from .step import Planned, Step
 
 
-def planned(cluster: Cluster, record: Deployed | None, snapshot: Path | None) -> Planned | None:
+def planned(
+    cluster: Cluster, record: Deployed | None, snapshot: Path | None, damaged: Collection[str] = ()
+) -> Planned | None:
     """None where no data is lost, or where that is not known of each member. snapshot is the newest archive."""
     if record is None:
         return None
@@ -39,7 +42,9 @@ def planned(cluster: Cluster, record: Deployed | None, snapshot: Path | None) ->
     empty = [
         host
         for host in hosts
-        if cluster.etcd_reports[host].empty or ((found := etcd.of(host)) and found.learner)
+        if cluster.etcd_reports[host].empty
+        or host in damaged
+        or ((found := etcd.of(host)) and found.learner)
     ]
     led = [host for host in etcd.status if host not in etcd.without_leader]
     context = RecoveryContext(cluster, record, hosts, empty, led, snapshot)

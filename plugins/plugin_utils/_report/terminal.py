@@ -36,11 +36,11 @@ _NAMED_CHECKS = 3
 Told = Collection["tuple[str, str]"]
 
 
-def table(report: Report, width: int, before: Told | None = None) -> str:
+def table(report: Report, width: int, before: Told | None = None, brief: bool = False) -> str:
     """The report in lines of at most width characters, except for commands; widths below 60 are taken as 60.
 
     before are the problems that an earlier report of the same run has told: those that do not block are not told again,
-    and those that are gone are.
+    and those that are gone are. brief: unknown checks are only counted.
     """
     width = max(width, _LEAST_WIDTH)
     found, fixes = findings(report)
@@ -59,7 +59,7 @@ def table(report: Report, width: int, before: Told | None = None) -> str:
             lines += ["", *_wrap(f"No findings on: {_named(report.ready)}.", width)]
     if fixes:
         lines += ["", "FIXES, in this order:", *_fix_list(fixes, width)]
-    footer = _footer(report) if before is None else islice(_footer(report), 1)
+    footer = _footer(report) if before is None and not brief else islice(_footer(report), 1)
     rest = [line for text in footer for line in _wrap(text, width)]
     return "\n".join([*lines, *([""] if found and rest else []), *rest])
 

@@ -1208,6 +1208,9 @@ faults:
 # Checks that no lab host can be made to fail, why, and where they are tested instead: with values that were written by
 # hand, or with what a real system said where recorded names the test of that.
 seams:
+  - check: cluster_needs_recovery
+    why: It needs a cluster that has lost a host.
+    test: tests/unit/plugins/plugin_utils/_live/test_diagnosis.py
   - check: setting_invalid
     why: The fault is in the variables of the whole cluster.
     test: tests/unit/plugins/plugin_utils/_checks/requirements/test_requirement_rules.py

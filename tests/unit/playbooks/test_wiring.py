@@ -46,7 +46,7 @@ def tasks(name: str) -> Iterator[dict[str, Any]]:
     sorted(
         {path.stem for path in PLAYBOOKS.glob("*.yml")}
         # These read no variable of a node.
-        - {"controller", "dynamic_groups", "init", "unlock", "up"}
+        - {"controller", "dynamic_groups", "init", "unlock", "unpack", "up"}
     ),
 )
 def test_kubesprays_groups_are_created_before_any_variable_is_read(name):
@@ -113,7 +113,7 @@ def test_hosts_that_would_be_passed_over_end_what_works_on_all(name: str) -> Non
     assert check.get("ansible.builtin.import_tasks", "tasks/inventory.yml") == "tasks/inventory.yml"
     # New workers may have an inventory of their own until they join.
     assert check.get("k8n.cluster.inventory_check") == (
-        {"control_plane": False} if name == "prepare" else None
+        {"prepare": {"control_plane": False}, "renew": {"all_hosts": True}}.get(name)
     )
 
 
@@ -375,7 +375,7 @@ def test_a_snapshot_that_is_not_taken_fails(
     tmp_path: Path, inventory: str, limit: str, host: str
 ) -> None:
     """Where no host matched, the play was passed over, and a reset went on without the snapshot that was wanted."""
-    play = entries("snapshot")[1]
+    play = entries("snapshot")[-1]
     (tmp_path / "hosts").write_text(inventory)
     (tmp_path / "only_b").write_text("b\n")
     (tmp_path / "play.yml").write_text(yaml.safe_dump([{"hosts": play["hosts"], "tasks": []}]))
@@ -395,7 +395,7 @@ def test_a_snapshot_is_fetched_by_the_login_and_shown_to_nobody() -> None:
 
 
 def test_a_snapshot_leaves_nothing_on_the_host() -> None:
-    (block,) = (task for task in entries("snapshot")[1]["tasks"] if "block" in task)
+    (block,) = (task for task in entries("snapshot")[-1]["tasks"] if "block" in task)
     (last,) = block["always"]
     assert last["ansible.builtin.file"] == {"path": "{{ _k8n_folder }}", "state": "absent"}
     assert arguments("snapshot", "etcd_snapshot")["path"] == "{{ _k8n_folder }}"

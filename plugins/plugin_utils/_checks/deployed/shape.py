@@ -113,6 +113,8 @@ PROBE = {
         }
     ),
     "not_enabled": Added([{"unit": str, "state": str}]),
+    # Validated by _live/installed.py.
+    "installed": Added({}),
     "pause_image": Added(str),
     "failures": Added([{"part": str, "reason": str}]),
 }

@@ -23,6 +23,9 @@ DIRECTORY, KEPT, MAX_AGE = "k8n_snapshot_dir", "k8n_snapshots_kept", "k8n_snapsh
 RECIPIENTS, IDENTITY = "k8n_snapshot_recipients", "k8n_snapshot_identity"
 
 
+HOSTS = "k8n_snapshot_hosts"
+
+
 class StoreError(Exception):
     """A snapshot cannot be stored or opened. The text is the complete message."""
 
@@ -37,6 +40,7 @@ class Options:
 
     def __init__(self, groups: Mapping[str, Sequence[str]], hostvars: Mapping[str, Any]) -> None:
         hosts = (*groups.get("kube_control_plane", ())[:1], "localhost")
+        self._inventory = groups.get("all", ())
         self._sources = [hostvars[host] for host in hosts if host in hostvars]
 
     @property
@@ -66,12 +70,37 @@ class Options:
         return keys
 
     @property
+    def hosts(self) -> list[str]:
+        """The hosts that get a copy."""
+        value = self._value(HOSTS, [])
+        names = value if isinstance(value, (list, tuple)) else str(value).replace(",", " ").split()
+        if unknown := [name for name in names if name not in self._inventory]:
+            raise StoreError(
+                f"{HOSTS} has {show(unknown[0])}; expected names of inventory hosts. Correct the name, or add the host."
+            )
+        return [*map(str, names)]
+
+    @property
+    def copied(self) -> Path:
+        """The file with the name of the last copied snapshot, then the hosts that have it, one per line."""
+        return self.inventory_dir / ".k8n" / "snapshot-copies"
+
+    @property
     def kept(self) -> int:
         return self._number(KEPT, 5, "such as 5, or 0 to keep all")
 
     @property
     def max_age_hours(self) -> int:
         return self._number(MAX_AGE, 0, "such as 26, or 0 for no limit")
+
+    def identity_file(self, loader: Any) -> Path | None:
+        """The key file, decrypted if it is in Ansible Vault."""
+        path = self.identity
+        try:
+            return path and Path(loader.get_real_file(str(path)))
+        except AnsibleError as exc:
+            reason = exc if path and path.exists() else "the file does not exist"
+            raise StoreError(f"Cannot read {IDENTITY} ({path}): {reason}.") from exc
 
     def _number(self, name: str, default: int, example: str) -> int:
         value = self._value(name, default)

@@ -17,7 +17,7 @@ import posixpath
 import re
 import shutil
 import tempfile
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from datetime import datetime, timezone
 from pathlib import Path
@@ -25,11 +25,14 @@ from pathlib import Path
 from ansible_collections.k8n.cluster.plugins.module_utils._cluster import archive
 
 from .. import private_file
-from . import age
+from . import age, cluster_files
 from .options import IDENTITY, StoreError
 
 TIME = "%Y-%m-%dT%H-%M-%SZ"
-_NAME = re.compile(r"(.*Z)\.tar\.gz(\.age)?")
+# The kinds, as they follow the time in a name. Each kind is rotated on its own.
+REQUESTED, AUTOMATIC, WITHOUT_KEYS = "", ".auto", ".nokeys"
+LATEST = "latest"
+_NAME = re.compile(r"(.*Z)(|\.auto|\.nokeys)\.tar\.gz(\.age)?")
 
 
 def taken(path: Path) -> datetime | None:
@@ -43,7 +46,26 @@ def taken(path: Path) -> datetime | None:
 
 def snapshots(directory: Path) -> list[Path]:
     """Oldest first."""
-    return sorted(filter(taken, directory.glob("*Z.tar.gz*")))
+    return sorted(filter(taken, directory.glob("*Z.*tar.gz*")))
+
+
+def kind(path: Path) -> str:
+    match = _NAME.fullmatch(path.name)
+    return match[2] if match else REQUESTED
+
+
+def file_name(time: str, content: archive.Archive, encrypted: bool, automatic: bool = False) -> str:
+    # An external CA lacks only ca.key.
+    has_keys = "kubernetes/sa.key" not in content.missing
+    label = WITHOUT_KEYS if not has_keys else AUTOMATIC if automatic else REQUESTED
+    return f"{time}{label}.tar.gz{'.age' if encrypted else ''}"
+
+
+def latest(directory: Path) -> Path | None:
+    """The newest snapshot with the Kubernetes keys, or else the newest."""
+    return max(
+        snapshots(directory), key=lambda path: (kind(path) != WITHOUT_KEYS, path), default=None
+    )
 
 
 def prepare(directory: Path, recipients: Sequence[str]) -> None:
@@ -58,20 +80,29 @@ def prepare(directory: Path, recipients: Sequence[str]) -> None:
 
 
 def add(
-    staging: Path, directory: Path, name: str, recipients: Sequence[str]
+    staging: Path,
+    directory: Path,
+    name: str,
+    recipients: Sequence[str],
+    attached: Mapping[str, bytes] | None = None,
+    automatic: bool = False,
 ) -> tuple[Path, archive.Archive]:
-    """Store staging/etcd.tar.gz, with the keys in staging/pki if it comes from a dedicated etcd host."""
+    """Store staging/etcd.tar.gz, with the keys in staging/pki if it comes from a dedicated etcd host.
+
+    attached are the files of the cluster directory.
+    """
     source, database = staging / "etcd.tar.gz", staging / archive.DATABASE
     try:
-        if (staging / "pki").is_dir():
-            with database.open("wb") as file:
-                whole = _with_keys(archive.read(source, file), staging / "pki")
-            archive.write(source, database, whole.files, whole.ca_paths, whole.cluster)
-            database.unlink()
+        with database.open("wb") as file:
+            whole = _with_keys(archive.read(source, file), staging / "pki")
+        # A host must not add files to the cluster directory.
+        files = {**cluster_files.others(whole.files), **(attached or {})}
+        archive.write(source, database, files, whole.ca_paths, whole.cluster)
+        database.unlink()
         content = archive.read(source)
     except archive.ArchiveError as exc:
         raise StoreError(f"The fetched snapshot {exc}. It was not stored.") from exc
-    path = directory / f"{name}.tar.gz{'.age' if recipients else ''}"
+    path = directory / file_name(name, content, bool(recipients), automatic)
     _check_space(directory, source.stat().st_size)
     handle, partial = tempfile.mkstemp(prefix=f"{name}.", suffix=".part", dir=directory)
     try:
@@ -87,12 +118,34 @@ def add(
     return path, content
 
 
-def prune(new: Path, kept: int) -> None:
-    """Delete the oldest snapshots beside new, which stays even if the clock was set back. 0 keeps all."""
-    others = [path for path in reversed(snapshots(new.parent)) if path != new]
-    for path in others[kept - 1 :] if kept else ():
+def prune(new: Path, kept: int, unfinished: int | None = None) -> list[Path]:
+    """Delete and return the oldest snapshots of the kind of new. 0 keeps all.
+
+    new stays even if the clock was set back. So does the first snapshot of the change that started at the time
+    unfinished.
+    """
+    others = [path for path in snapshots(new.parent) if path != new and kind(path) == kind(new)]
+    since = [
+        path
+        for path in others
+        if unfinished and (time := taken(path)) and time.timestamp() >= unfinished
+    ]
+    old = [path for path in others[::-1][kept - 1 :] if kept and path not in since[:1]]
+    for path in old:
         path.unlink()
         shutil.rmtree(_legacy_keys(path), ignore_errors=True)
+    return old
+
+
+def for_upload(plain: Path, staging: Path) -> Path:
+    """A copy of a verified archive with only the database and the CA certificates, so that no key goes to a host."""
+    database, target = staging / archive.DATABASE, staging / "upload.tar.gz"
+    with database.open("wb") as file:
+        whole = archive.read(plain, file)
+    files = {path: whole.files[path] for path in whole.ca_paths.values() if path in whole.files}
+    archive.write(target, database, files, whole.ca_paths, whole.cluster)
+    database.unlink()
+    return target
 
 
 def load(path: Path, staging: Path, identity: Path | None) -> tuple[Path, archive.Archive]:
@@ -123,6 +176,22 @@ def extract_keys(content: archive.Archive, staging: Path) -> dict[str, list[str]
         for name, data in files.items():
             private_file.write(staging / kind / name, data)
         paths[kind] = [str(staging / kind / name) for name in files]
+    return paths
+
+
+def extract_etcd_certificates(content: archive.Archive, staging: Path) -> list[str]:
+    """Write the whole certificate directory of etcd as a host service. Returns the paths."""
+    target, source = (
+        staging / "etcd-certificates",
+        posixpath.dirname(content.ca_paths.get(archive.ETCD, "")),
+    )
+    target.mkdir(exist_ok=True)
+    paths = []
+    for entry, data in content.files.items():
+        directory, name = posixpath.split(entry)
+        if directory == source and re.fullmatch(r"\w[\w.-]*\.pem", name):
+            private_file.write(target / name, data)
+            paths.append(str(target / name))
     return paths
 
 

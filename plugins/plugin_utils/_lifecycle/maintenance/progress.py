@@ -22,6 +22,9 @@ from ..._live.shape import fits
 from ..._text.words import some
 from .options import RESTART, Options, Work
 
+# After this time, the finished hosts need maintenance again.
+_MAX_AGE_SECONDS = 7 * 86400
+
 
 class Active(NamedTuple):
     """A host whose maintenance has started."""
@@ -43,6 +46,8 @@ class Progress:
     hosts: list[str] = field(default_factory=list)
     done: list[str] = field(default_factory=list)
     active: dict[str, Active] = field(default_factory=dict)
+    # Whether this roll may have uncordoned the active hosts itself.
+    verifying: bool = False
 
     @property
     def remaining(self) -> list[str]:
@@ -75,7 +80,14 @@ def _parse(data: Mapping[str, Any]) -> Progress:
     active = {
         each["host"]: Active(*(each[key] for key in Active._fields)) for each in data["active"]
     }
-    return Progress(Work(**data["work"]), data["started"], data["hosts"], data["done"], active)
+    return Progress(
+        Work(**data["work"]),
+        data["started"],
+        data["hosts"],
+        data["done"],
+        active,
+        data.get("verifying") is True,
+    )
 
 
 STATE = StateFile(
@@ -88,17 +100,32 @@ STATE = StateFile(
 )
 
 
-def load(directory: Path, options: Options, inventory: Collection[str]) -> Progress:
+def is_obsolete(directory: Path, saved: Progress, in_service: Collection[str]) -> bool:
+    """Whether the roll was finished by hand or abandoned. in_service are active hosts that have been uncordoned."""
+    if time.time() - (directory / STATE.path).stat().st_mtime > _MAX_AGE_SECONDS:
+        return True
+    return not saved.verifying and {*saved.remaining} <= {*in_service}
+
+
+def load(
+    directory: Path,
+    options: Options,
+    inventory: Collection[str],
+    obsolete: bool = False,
+    cordoned: Collection[str] = (),
+) -> Progress:
     """Where this run starts. Raises RefusedError and StateError."""
     fresh = Progress(options.work, time.strftime("%Y-%m-%d %H:%M UTC", time.gmtime()))
     saved = STATE.read(directory) or fresh
     active = {host: each for host, each in saved.active.items() if host in inventory}
+    if obsolete:
+        active = {host: each for host, each in active.items() if host in cordoned}
     if outside := [host for host in active if host not in options.hosts]:
         raise RefusedError(
             "",
             f"The maintenance of {some(outside)} is unfinished and must be completed first. Include it in --limit.",
         )
-    if options.restart:
+    if options.restart or obsolete:
         saved, active = fresh, {host: Active(each.uncordon) for host, each in active.items()}
     if saved.work != options.work:
         raise RefusedError(
@@ -108,4 +135,4 @@ def load(directory: Path, options: Options, inventory: Collection[str]) -> Progr
             f"Resume it with the same variables. To restart with the new actions, add: -e {RESTART}=true",
         )
     hosts = [host for host in inventory if host in options.hosts or host in saved.hosts]
-    return Progress(saved.work, saved.started, hosts, saved.done, active)
+    return Progress(saved.work, saved.started, hosts, saved.done, active, saved.verifying)

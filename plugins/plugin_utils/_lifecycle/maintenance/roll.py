@@ -52,16 +52,30 @@ class Roll:
     def prepare(self) -> Plan:
         """Inspect the cluster and print the plan."""
         request = self.request
-        saved = progress.load(self.directory, request.options, request.zones)
+        stored = progress.STATE.read(self.directory)
+        active = stored.active if stored else {}
         hosts = sorted({*request.core, *request.options.hosts})
         # If the only API server has just rebooted, nothing is known until it has started.
-        settle = [host for host in saved.active if host in request.core]
-        results = self.child({"settle": settle, "inspect": hosts, "test": not saved.active})
+        settle = [host for host in active if host in request.core]
+        results = self.child({"settle": settle, "inspect": hosts, "test": not active})
         if results is None:
             raise RefusedError(
                 "", "Cannot inspect the cluster: fix the error above. Nothing changed."
             )
-        plan = Plan(request, saved, self.evaluate(results), systems(results))
+        survey = self.evaluate(results)
+        if survey.situation and survey.situation.problems:
+            raise RefusedError(
+                survey.situation.text, "The maintenance was refused. Nothing changed."
+            )
+        cordoned = [host for host in active if not survey.is_schedulable(host)]
+        in_service = [host for host, each in active.items() if each.worked and host not in cordoned]
+        obsolete = stored is not None and progress.is_obsolete(self.directory, stored, in_service)
+        if stored and obsolete:
+            self.say(
+                f"The maintenance started at {stored.started} was finished by hand or abandoned. A new one starts."
+            )
+        saved = progress.load(self.directory, request.options, request.zones, obsolete, cordoned)
+        plan = Plan(request, saved, survey, systems(results))
         forecast = self._forecast(plan)
         findings = health.lines("UNHEALTHY", plan.survey.findings.blocking)
         self.say("\n".join([*describe(plan, forecast), *findings]))
@@ -80,6 +94,7 @@ class Roll:
             plan = self._maintain(plan, batch)
             saved.done += batch
             saved.active.clear()
+            saved.verifying = False
             saved.save(self.directory)
             maintained += batch
             servers = plan.survey.cluster.control_plane
@@ -119,6 +134,8 @@ class Roll:
         ours = [host for host in batch if plan.progress.active[host].uncordon]
         # Otherwise CoreDNS and admission webhooks have no node to run on, and the test cannot pass.
         early = [] if plan.survey.has_spare_node(batch) else ours
+        plan.progress.verifying = True
+        plan.progress.save(self.directory)
         survey = self._reboot_and_verify(plan, batch, reboot, early)
         if ours and not early and self._run(plan, uncordon=ours) is None:
             raise self._stopped(plan, f"Cannot uncordon {some(ours)}.")

@@ -18,6 +18,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._workload import state
 
 from ..._checks import levels
 from ..._checks.deployed import gather
+from ..._checks.deployed.situation import Situation, installed, of_run
 from ..._checks.workload import evaluation, records
 from ..._live.cluster import Cluster
 from ..._live.shape import Maybe, fits
@@ -64,6 +65,7 @@ class Survey(NamedTuple):
     untested: Mapping[str, str]
     # Hosts that were uncordoned after the probes.
     uncordoned: Collection[str] = ()
+    situation: Situation | None = None
 
     @property
     def leader(self) -> str | None:
@@ -134,4 +136,5 @@ def read(
                 # If a node has a finding, the level of that finding decides.
                 untested[host] = tested[host].unknown[0][1].rstrip(".")
     findings = health.evaluate(cluster, lost, {}, wanted["run"]["levels"], wanted["levels"], tested)
-    return Survey(cluster, findings, untested)
+    situation = of_run(groups, hostvars, installed(probes))
+    return Survey(cluster, findings, untested, situation=situation)

@@ -10,9 +10,27 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from enum import Enum, auto
 from typing import Any, NamedTuple
 
 from ..._files.state.store import DIRECTORY, StateFile
+from ..._inventory.deployed import Deployed
+from ..._live.installed import Hosts, parse
+
+
+class Mode(Enum):
+    """What a restore takes from the snapshot."""
+
+    # The data, onto installed hosts.
+    IN_PLACE = auto()
+    # Data and keys, onto a blank control plane.
+    REBUILD = auto()
+    # Data and the etcd CA, onto blank etcd hosts below an installed control plane.
+    NEW_ETCD = auto()
+    # The keys, onto a blank control plane. etcd still has the data.
+    KEEP_DATA = auto()
+    # Missing key files, onto installed hosts.
+    KEYS = auto()
 
 
 class Request(NamedTuple):
@@ -28,13 +46,59 @@ class Request(NamedTuple):
     settings: Mapping[str, object]
     # kube_encryption_algorithm, or None if kube_encrypt_secret_data is off.
     encryption: str | None
+    # The hosts that the diagnosis found blank or partly installed.
+    lost: Sequence[str] = ()
+    kubelets: Sequence[str] = ()
+    record: Deployed | None = None
+    # k8n_restore_data and k8n_confirm.
+    replaces_data: bool = True
+    confirmed: Sequence[str] = ()
+    # Whether the control node has the encryption key, in kube_encrypt_token or its credentials file.
+    has_token: bool = False
+
+    @property
+    def hosts(self) -> Hosts:
+        found = {host: parse(probe) for host, probe in self.probes.items()}
+        return Hosts(found, self.control_plane, self.members, self.kubelets, self.by_kubeadm)
+
+    @property
+    def servers(self) -> list[str]:
+        """The control plane hosts that are completely installed."""
+        unfinished = self.having("recovering", self.control_plane)
+        return [
+            host
+            for host in self.having("control_plane", self.control_plane)
+            if host not in unfinished
+        ]
+
+    def with_other_ca(self, kind: str) -> list[str]:
+        own = self.snapshot["fingerprints"].get(kind)
+        return [
+            host
+            for host, probe in self.probes.items()
+            if own and probe and probe["fingerprints"].get(kind, own) != own
+        ]
+
+    @property
+    def lacks_keys(self) -> bool:
+        return "kubernetes/ca.crt" in self.snapshot["missing"]
+
+    @property
+    def without_encryption_key(self) -> list[str]:
+        """The API servers that could not decrypt the snapshot."""
+        needed = {*self.snapshot.get("encryption_keys", ())}
+        return [
+            host
+            for host in self.servers
+            if needed - {*(self.probes[host].get("encryption_keys") or ())}
+        ]
 
     @property
     def by_kubeadm(self) -> bool:
         return self.settings.get("etcd_deployment_type") == "kubeadm"
 
     def having(self, part: str, hosts: Sequence[str]) -> list[str]:
-        return [host for host in hosts if self.probes[host] and self.probes[host][part]]
+        return [host for host in hosts if self.probes[host] and self.probes[host].get(part)]
 
     @property
     def is_blank(self) -> bool:
@@ -62,14 +126,42 @@ STATE = StateFile(
 
 
 def _explains(saved: Progress, request: Request) -> bool:
-    """Whether this rebuild can have installed the control plane. Otherwise the old hosts are back."""
+    """Whether this rebuild can have installed the control plane. Otherwise the record is obsolete."""
+    if request.servers == [*request.control_plane]:
+        return False
     if request.having("control_plane", request.control_plane[1:]):
         return "nodes" in saved.done
     return ("keys" if request.by_kubeadm else "data") in saved.done
 
 
 def rebuild_progress(request: Request, saved: Progress | None) -> Progress | None:
-    """Where the rebuild starts. None if the hosts are installed and only the data is restored."""
+    """Where the rebuild starts. None if the control plane is installed, or if etcd still has its own data."""
+    progress = _progress(request, saved)
+    if progress and request.hosts.survivors and not request.by_kubeadm:
+        resumes = "etcd" in progress.done and progress.snapshot == request.snapshot["sha256"]
+        # If the marker is missing, the old members are back.
+        marked = request.having("recovering", request.members) == [*request.members]
+        return progress if resumes and marked else None
+    return progress
+
+
+def mode(request: Request, rebuild: Progress | None) -> Mode:
+    if rebuild:
+        return Mode.REBUILD
+    if not request.by_kubeadm:
+        survivors, members = request.hosts.survivors, request.members
+        if survivors and not request.servers:
+            return Mode.KEEP_DATA
+        if not survivors and (
+            request.servers != [*request.control_plane]
+            or request.having("etcd", members) != [*members]
+            or request.having("recovering", members)
+        ):
+            return Mode.NEW_ETCD
+    return Mode.IN_PLACE if request.replaces_data else Mode.KEYS
+
+
+def _progress(request: Request, saved: Progress | None) -> Progress | None:
     if not request.is_blank:
         return saved if saved and _explains(saved, request) else None
     fresh = Progress(request.snapshot["sha256"], ())

@@ -13,31 +13,170 @@ before it starts an API server. kubeadm starts both together, and the kubelets a
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-from typing import NamedTuple
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass
+from pathlib import Path
 
-from ..playbooks import AFTER_STEP, FACTS, KUBESPRAY, PREPARE, VERIFY, Command, extra_vars, limit
-from .model import Request
+from ..._text.words import some
+from .. import cert_manager, identity
+from ..context import RunContext
+from ..playbooks import (
+    AFTER_STEP,
+    DEPLOY,
+    FACTS,
+    KUBESPRAY,
+    PREPARE,
+    SNAPSHOT,
+    VERIFY,
+    Command,
+    extra_vars,
+    limit,
+    on_hosts,
+)
+from ..reinstallation import BASE, IN_RECOVERY, NO_WAIT, Reinstallation, deployed_members
+from ..step import Step
+from .model import STATE, Mode, Request
 
-# The tags of the roles that precede etcd in cluster.yml.
-_BASE = "bootstrap_os,preinstall,container-engine,download"
-# Nodes may only become Ready once the last phase has installed the network plugin.
-_NO_WAIT = extra_vars(control_plane_node_become_ready_tries=0)
+_NEW_ETCD = extra_vars(_k8n_replaces=[identity.ETCD_CLUSTER])
 
 
-class Phase(NamedTuple):
-    """name is stored in restore.json."""
+@dataclass(frozen=True)
+class Phase(Step):
+    """A step of a restore. During a rebuild, its name is stored in restore.json."""
 
-    name: str
-    title: str
-    commands: Sequence[Command]
+    what = heading = "restore phase"
+    resumed_by = ""
+
+    name: str = ""
+    description: str = ""
+    runs: Sequence[Command] = ()
+
+    @property
+    def title(self) -> str:
+        return self.description
+
+    @property
+    def kind(self) -> str:
+        return f"{self.what} {self.name}"
+
+    def commands(self, context: RunContext) -> Iterable[Command]:
+        return self.runs
+
+    def advice(self) -> str:
+        return "Fix the error above."
+
+    def finish(self, folder: Path) -> None:
+        if saved := STATE.read(folder):
+            STATE.write(
+                folder, STATE.dumps({"snapshot": saved.snapshot, "done": [*saved.done, self.name]})
+            )
+
+
+def _phase(name: str, title: str, runs: Iterable[Command]) -> Phase:
+    return Phase((), "restore", name=name, description=title, runs=[*runs])
+
+
+def of(request: Request, mode: Mode) -> list[Phase]:
+    return {
+        Mode.IN_PLACE: in_place,
+        Mode.REBUILD: rebuild,
+        Mode.NEW_ETCD: _new_etcd,
+        Mode.KEEP_DATA: _keep_data,
+        Mode.KEYS: _keys,
+    }[mode](request)
 
 
 def in_place(request: Request) -> list[Phase]:
+    # If a rebuild with kubeadm was started on another control node, the kubelets are still stopped.
+    unfinished = request.having("recovering", request.hosts.core)
+    finish = [on_hosts(restart=request.kubelets, finish=unfinished)] if unfinished else []
+    return [_data(request, request.members, request.control_plane), _verify(*finish)]
+
+
+def _verify(*before: Command, fetch: bool = False) -> Phase:
+    kubeconfig = extra_vars(k8n_fetch_kubeconfig=True) if fetch else []
+    return _phase("verify", "Verify the cluster", [*before, [VERIFY, *AFTER_STEP, *kubeconfig]])
+
+
+def _keys(request: Request) -> list[Phase]:
+    seed = on_hosts(snapshot=request.snapshot["source"], seed=request.hosts.core, overwrite=False)
+    return [_phase("keys", "Install the missing CAs and keys", [seed]), _verify()]
+
+
+def reinstallation(request: Request) -> Reinstallation:
+    found = request.hosts
+    lost = [host for host in request.control_plane if host not in request.servers]
+    lost += request.lost
+    lost += (
+        request.having("joined", request.kubelets)
+        if request.lacks_keys and not request.servers
+        else ()
+    )
+    return Reinstallation.of(found, [*dict.fromkeys(lost)], deployed_members(found, request.record))
+
+
+def _keep_data(request: Request) -> list[Phase]:
+    work = reinstallation(request)
+    plays: dict[str, object] = {
+        "snapshot": request.snapshot["source"],
+        "seed": request.control_plane,
+    }
+    if request.with_other_ca("etcd"):
+        plays.update(seed=request.hosts.core, reload=request.having("etcd", request.members))
+    install = [*work.install()]
+    if request.lacks_keys:
+        workers = [
+            host
+            for host in work.hosts
+            if host in request.kubelets and host not in request.control_plane
+        ]
+        plays.update(stop=workers, unjoin=workers)
+        new_ca = extra_vars(_k8n_replaces=[identity.KUBERNETES_CA])
+        install = [*work.install(*new_ca), on_hosts(refresh=workers), [SNAPSHOT]]
     return [
-        _data(request, request.members, request.control_plane),
-        Phase("verify", "Verify the cluster", [[VERIFY, *AFTER_STEP]]),
+        _phase("prepare", "Check and prepare the hosts", work.prepare()),
+        _phase(
+            "keys", "Install the keys and update the etcd members", work.keys_and_members(**plays)
+        ),
+        _phase("hosts", f"Install {some(work.hosts)}", install),
+        _verify(on_hosts(finish=work.hosts), fetch=True),
     ]
+
+
+def _new_etcd(request: Request) -> list[Phase]:
+    work, members = reinstallation(request), request.members
+    running = request.having("control_plane", request.control_plane)
+    hosts = [*dict.fromkeys([*work.hosts, *(host for host in members if host not in running)])]
+    keys = on_hosts(
+        snapshot=request.snapshot["source"],
+        begin=hosts,
+        suspend=running,
+        seed=[*dict.fromkeys([*hosts, *members])],
+        overwrite=False,
+        empty=work.stale,
+    )
+    nodes = work._replace(
+        hosts=[host for host in work.hosts if host in request.kubelets], joining=[], stale=[]
+    )
+    return [
+        _phase("prepare", "Check and prepare the hosts", work.prepare()),
+        _phase("keys", "Stop the API servers and install the keys", [keys]),
+        _install_etcd(),
+        _data(request, members, running),
+        *(
+            [_phase("hosts", f"Install {some(nodes.hosts)}", nodes.install())]
+            if nodes.hosts
+            else []
+        ),
+        _verify(on_hosts(finish=hosts)),
+    ]
+
+
+def _install_etcd() -> Phase:
+    variables = extra_vars(download_container=False, force_etcd_cert_refresh=True)
+    return _phase(
+        "etcd", "Install etcd", [[KUBESPRAY, "--tags", f"{BASE},etcd", *variables, *_NEW_ETCD]]
+    )
 
 
 def rebuild(request: Request) -> list[Phase]:
@@ -45,42 +184,57 @@ def rebuild(request: Request) -> list[Phase]:
     workers = [host for host in request.probes if host not in request.control_plane]
 
     def own(**parts: Sequence[str]) -> Command:
-        given = {"snapshot": request.snapshot["source"], **parts}
-        return ["k8n.cluster.restore_hosts", *extra_vars(k8n_rebuild=given)]
+        return on_hosts(snapshot=request.snapshot["source"], **parts)
 
     # The keys again: kubeadm reset, the fix for an interrupted kubeadm init, deletes them.
-    start = Phase(
+    start = _phase(
         "first",
         f"Start the control plane on {first}",
         [
             FACTS,
             own(seed=[first], stop=workers if request.by_kubeadm else []),
-            [KUBESPRAY, *limit(first), "--tags", f"{_BASE},node,control-plane", *_NO_WAIT],
+            [
+                KUBESPRAY,
+                *limit(first),
+                "--tags",
+                f"{BASE},node,control-plane",
+                *NO_WAIT,
+                *_NEW_ETCD,
+            ],
         ],
     )
     if request.by_kubeadm:
         middle = [start, _data(request, [first], [first])]
     else:
-        install = [KUBESPRAY, "--tags", f"{_BASE},etcd", *extra_vars(download_container=False)]
         middle = [
-            Phase("etcd", "Install etcd", [install]),
+            _install_etcd(),
             _data(request, request.members, []),
             start,
         ]
     hosts = [*dict.fromkeys([*request.control_plane, *request.members])]
     survivors = [] if request.by_kubeadm else request.having("etcd", request.members)
-    reconnect = own(restart=[first, *workers] if request.by_kubeadm else [], wait=[first])
+    reconnect = own(
+        restart=[first, *workers] if request.by_kubeadm else [],
+        wait=[first],
+        joining=[
+            host for host in dict.fromkeys([*request.control_plane, *request.lost]) if host != first
+        ],
+        readdress=workers,
+        taken=request.snapshot["cluster"].get("taken", ""),
+    )
     return [
-        Phase(
+        _phase(
             "prepare",
             "Check and prepare the hosts",
-            [["k8n.cluster.preflight_before_prepare"], [PREPARE]],
+            [["k8n.cluster.preflight_before_prepare", *IN_RECOVERY], [PREPARE]],
         ),
-        Phase("keys", "Install the CAs and keys", [own(seed=hosts, empty=survivors)]),
+        _phase("keys", "Install the CAs and keys", [own(begin=hosts, seed=hosts, empty=survivors)]),
         *middle,
-        Phase("nodes", "Wait for the node status to update", [reconnect]),
-        Phase(
-            "deploy", "Deploy the rest and verify the cluster", [["k8n.cluster.deploy", *_NO_WAIT]]
+        _phase("nodes", "Wait for the node status to update", [reconnect]),
+        _phase(
+            "deploy",
+            "Deploy the rest and verify the cluster",
+            [[DEPLOY, *NO_WAIT, *IN_RECOVERY, *cert_manager.SKIP], on_hosts(finish=hosts)],
         ),
     ]
 
@@ -91,6 +245,7 @@ def _data(request: Request, members: Sequence[str], restarted: Sequence[str]) ->
         "sources": members[:1],
         "members": members,
         "heads": restarted,
+        "install_key": bool(request.without_encryption_key),
     }
     command = ["k8n.cluster.etcd_restore", *extra_vars(k8n_restore=given)]
-    return Phase("data", f"Restore etcd on {', '.join(members)}", [command])
+    return _phase("data", f"Restore etcd on {', '.join(members)}", [command])

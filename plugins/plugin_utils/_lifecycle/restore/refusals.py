@@ -20,12 +20,15 @@ from ansible_collections.k8n.cluster.plugins.module_utils._cluster.archive impor
 from ansible_collections.k8n.cluster.plugins.module_utils._cluster.recovery import WAL_BYTES
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, on_control_node
 
+from ..._checks.commands import playbook
 from ..._files.snapshots.options import plain_str
 from ..._kubespray import versions
 from ..._text.outside import show
 from ..._text.words import some
+from .. import identity, reinstallation
 from ..messages import Refusal
-from .model import Progress, Request
+from ..options import CONFIRM
+from .model import Mode, Progress, Request, mode
 
 _OTHER = "Use a snapshot of this cluster."
 _SAME = (
@@ -36,7 +39,8 @@ _SAME = (
 
 def find(request: Request, rebuild: Progress | None) -> Iterator[Refusal]:
     """rebuild is None for a restore on installed hosts."""
-    needed = request.probes if rebuild else [*request.control_plane, *request.members]
+    chosen = mode(request, rebuild)
+    needed = request.hosts.core if chosen in (Mode.IN_PLACE, Mode.KEYS) else [*request.probes]
     if silent := [host for host in request.probes if host in needed and not request.probes[host]]:
         yield (
             f"Cannot inspect {some(silent)}.",
@@ -44,22 +48,89 @@ def find(request: Request, rebuild: Progress | None) -> Iterator[Refusal]:
             "install Python. Remove lost workers from the inventory.",
         )
         return
-    yield from _foreign(request)
+    yield from _foreign(request, chosen)
+    if chosen is Mode.KEEP_DATA:
+        yield from _keep_data(request)
+        return
+    if chosen in (Mode.IN_PLACE, Mode.KEYS):
+        yield from _in_place(request)
+    if chosen is Mode.KEYS:
+        return
     yield from _version(request, rebuild is not None)
-    yield from _rebuild(request, rebuild) if rebuild else _in_place(request)
+    yield from _rebuild(request, rebuild) if rebuild else _decryption(request)
     if not rebuild or "data" not in rebuild.done:
         yield from _space(request)
+    if not request.replaces_data and not (rebuild and "etcd" in rebuild.done):
+        yield (
+            "No etcd member has usable data, and k8n_restore_data is false.",
+            Fix(
+                "Only the snapshot's data is left.",
+                [playbook("verify", purpose="To see the next step")],
+            ),
+        )
 
 
-def _foreign(request: Request) -> Iterator[Refusal]:
-    origin, theirs = request.snapshot["cluster"], request.snapshot["fingerprints"]
-    differing = [
-        host
-        for host, probe in request.probes.items()
-        if probe
-        and any(probe["fingerprints"].get(kind, own) != own for kind, own in theirs.items())
-    ]
-    if differing:
+def _unconfirmed(request: Request, name: str, finding: str, purpose: str) -> Iterator[Refusal]:
+    if name not in request.confirmed:
+        yield finding, f"{purpose}, add: -e {CONFIRM}={','.join([*request.confirmed, name])}"
+
+
+def _keep_data(request: Request) -> Iterator[Refusal]:
+    if refused := reinstallation.new_hosts(request.hosts, request.record):
+        yield refused
+    certificates = {Path(plain_str(path)).name for path in request.snapshot["etcd_certificates"]}
+    newer = [host for host in request.hosts.survivors if f"member-{host}.pem" not in certificates]
+    if newer and request.with_other_ca("etcd"):
+        yield (
+            f"The snapshot has no etcd certificates for {some(newer)}.",
+            "Use a snapshot from after those members joined, or power them off and remove them from the inventory.",
+        )
+    if not request.lacks_keys:
+        yield from _keys(request)
+    elif request.encryption and not request.has_token:
+        yield (
+            "Secrets are encrypted, and their key is neither in the snapshot nor on the control node.",
+            "Put a copy of kube_encrypt_token.creds into credentials_dir, or use a complete snapshot. Without the "
+            "key, the Secrets are lost: keep this snapshot, save the volumes, then reset and deploy the cluster.",
+        )
+    else:
+        yield from _unconfirmed(
+            request,
+            identity.KUBERNETES_CA,
+            "The snapshot has no Kubernetes keys. With new ones, all containers restart, and existing kubeconfig "
+            "files and service account tokens stop working.",
+            "Use a complete snapshot if you have one. To create new keys",
+        )
+
+
+def _decryption(request: Request) -> Iterator[Refusal]:
+    hosts = request.without_encryption_key
+    if off := [host for host in hosts if request.probes[host].get("encryption_keys") is None]:
+        yield (
+            f"The snapshot has encrypted Secrets, but encryption at rest is off on {some(off)}.",
+            "Set kube_encrypt_secret_data: true, run plan and apply, then restore again.",
+        )
+    elif hosts:
+        yield from _unconfirmed(
+            request,
+            identity.ENCRYPTION_KEY,
+            f"The API server on {some(hosts)} lacks the encryption key of the snapshot, and could not read Secrets.",
+            f"To install the snapshot's {ENCRYPTION} and keep a backup of the current one",
+        )
+
+
+def _foreign(request: Request, chosen: Mode) -> Iterator[Refusal]:
+    origin, replaced = request.snapshot["cluster"], request.with_other_ca("etcd")
+    differing = request.with_other_ca("kubernetes")
+    if replaced and not differing and chosen in (Mode.KEEP_DATA, Mode.REBUILD):
+        yield from _unconfirmed(
+            request,
+            identity.ETCD_CA,
+            f"The etcd CA on {some(replaced)} differs from the snapshot's. Kubespray replaces it if it runs while the "
+            "first etcd host is blank.",
+            "If the snapshot is of this cluster, to install its etcd CA and certificates",
+        )
+    elif differing := differing or replaced:
         yield (
             f"The snapshot belongs to another cluster: its CA differs from that of {some(differing)}.",
             _OTHER,
@@ -100,7 +171,7 @@ def _in_place(request: Request) -> Iterator[Refusal]:
             f"The control plane is installed on {some(installed)}, "
             f"but the control plane or etcd is missing on {some(sorted(blank))}.",
             Fix(
-                "To rebuild from the snapshot, reinstall all control plane hosts first.",
+                "Recover those hosts first. To return to the snapshot, restore it afterwards.",
                 [
                     on_control_node(
                         "ansible-playbook k8n.cluster.plan -b",
@@ -117,6 +188,10 @@ def _rebuild(request: Request, progress: Progress) -> Iterator[Refusal]:
             "A rebuild from another snapshot is unfinished.",
             "Finish it with that snapshot, or reinstall the control plane hosts.",
         )
+    yield from _keys(request)
+
+
+def _keys(request: Request) -> Iterator[Refusal]:
     if missing := request.snapshot["missing"]:
         yield (
             f"The snapshot cannot rebuild blank hosts: it lacks {', '.join(missing)}.",

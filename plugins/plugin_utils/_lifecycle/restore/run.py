@@ -18,21 +18,38 @@ from ..._ansible.refused import RefusedError
 from ..._files.state import git
 from ..._text.outside import printable, show
 from ..._text.words import some
+from .. import run
 from . import phases
-from .model import STATE, Progress, Request
+from .model import STATE, Mode, Progress, Request, mode
 
 VARIABLE = "k8n_restore_cluster"
 
 
 def _phases(request: Request, rebuild: Progress | None) -> list[phases.Phase]:
-    return phases.rebuild(request) if rebuild else phases.in_place(request)
+    return phases.of(request, mode(request, rebuild))
 
 
 def describe(request: Request, rebuild: Progress | None) -> Iterator[str]:
     """What is lost, and the steps."""
     snapshot = request.snapshot
     yield f"\nRESTORE: the cluster {request.settings['cluster_name']} from {snapshot['source']}"
-    taken = printable(snapshot["cluster"].get("taken", "the snapshot"))
+    chosen = mode(request, rebuild)
+    if chosen is Mode.KEYS:
+        yield "Only missing key files are restored. etcd is not changed, and nothing restarts."
+    elif chosen is Mode.KEEP_DATA:
+        yield "The current etcd data is kept. To return to the snapshot's data, restore it again afterwards."
+        yield from phases.reinstallation(request).effects()
+    else:
+        yield from _losses(request, rebuild)
+    if not request.has_comparable_ca:
+        yield "No host has a CA to compare with the snapshot's. Check that the snapshot belongs to this cluster."
+    yield ""
+    for number, phase in enumerate(_phases(request, rebuild), 1):
+        yield f"{number}. {phase.title}{' (done)' if rebuild and phase.name in rebuild.done else ''}"
+
+
+def _losses(request: Request, rebuild: Progress | None) -> Iterator[str]:
+    taken = printable(request.snapshot["cluster"].get("taken", "the snapshot"))
     yield (
         f"ALL CHANGES TO KUBERNETES OBJECTS SINCE {taken} ARE LOST. Newer pods are stopped, and deleted objects "
         "return. Persistent volumes are not restored."
@@ -45,11 +62,6 @@ def describe(request: Request, rebuild: Progress | None) -> Iterator[str]:
         yield "The API is down until etcd is restored and the control plane has restarted."
     if rebuild and request.by_kubeadm:
         yield "Until etcd is restored, the API serves an empty cluster and the workers' kubelets are stopped."
-    if not request.has_comparable_ca:
-        yield "No host has a CA to compare with the snapshot's. Check that the snapshot belongs to this cluster."
-    yield ""
-    for number, phase in enumerate(_phases(request, rebuild), 1):
-        yield f"{number}. {phase.title}{' (done)' if rebuild and phase.name in rebuild.done else ''}"
 
 
 def confirm(name: str, given: object, display: Any) -> None:
@@ -78,22 +90,13 @@ def execute(
     planned = _phases(request, rebuild)
     done = [*rebuild.done] if rebuild else []
     git.protect(directory)
-    for number, phase in enumerate(planned, 1):
-        if phase.name in done:
-            continue
-        if rebuild:
-            STATE.write(directory, STATE.dumps({"snapshot": rebuild.snapshot, "done": done}))
-        step = f"{number} of {len(planned)}"
-        say(f"\nSTEP {step}: {phase.title}")
-        if any(call(command) for command in phase.commands):
-            advice = (
-                "The data is restored. Fix the findings above, then run k8n.cluster.verify."
-                if phase.name == "verify"
-                else "Fix the error above, then run the same command again to resume."
-            )
-            raise RefusedError(
-                "", f"STOPPED in step {step} ({phase.title}). {advice}", changed=True
-            )
-        done.append(phase.name)
+    if rebuild:
+        STATE.write(directory, STATE.dumps({"snapshot": rebuild.snapshot, "done": done}))
+    else:
+        (directory / STATE.path).unlink(missing_ok=True)
+    if run.execute(planned, (), directory, call, say, done=len(done)):
+        raise RefusedError("", "The restore did not finish. See STOPPED above.", changed=True)
     (directory / STATE.path).unlink(missing_ok=True)
-    say("\nDONE: the snapshot is restored, and the cluster is verified.")
+    kept = mode(request, rebuild) in (Mode.KEEP_DATA, Mode.KEYS)
+    result = "etcd has kept its data" if kept else "the snapshot is restored"
+    say(f"\nDONE: {result}, and the cluster is verified.")

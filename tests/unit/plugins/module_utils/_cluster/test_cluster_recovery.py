@@ -66,7 +66,8 @@ def refusal(made, source, folder):
 
 def test_what_was_there_stays_beside_what_is_restored(member, tmp_path, monkeypatch):
     monkeypatch.setattr(recovery.time, "time", lambda: 1_800_000_000)
-    member().restore(archive(tmp_path, "ours"))
+    no_alarms = """case "$*" in *"alarm list") echo '{"header": {}}';; *) false;; esac"""
+    member(etcdctl=no_alarms).restore(archive(tmp_path, "ours"))
     assert databases(tmp_path) == {"member": "saved", "member.before": OLD}
     assert "--bump-revision=17999999999993 --mark-compacted" in (tmp_path / "ran").read_text()
 

@@ -45,7 +45,8 @@ SAVE = (
     "Otherwise use k8n.cluster.restore. First, save "
 )
 SAFE = (
-    "Recommended: replace each lost host in the inventory with a new one. If only a member's data is damaged, stop "
+    "Recommended: reinstall each lost host with the same name and address, or replace it in the inventory with "
+    "a new one. If only a member's data is damaged, stop "
     "etcd there and move member/ out of its data directory. Then plan again."
 )
 DESTROYS = (

@@ -23,11 +23,13 @@ BLANK = MappingProxyType(
     {"control_plane": False, "etcd": False, "fingerprints": {}, "free_bytes": 2**40}
 )
 WORKER = MappingProxyType({**BLANK, "fingerprints": CA})
-INSTALLED = {**WORKER, "control_plane": True, "etcd": True}
+INSTALLED = {**WORKER, "control_plane": True, "etcd": True, "etcd_data": True}
+SURVIVOR = {**INSTALLED, "control_plane": False, "etcd_leader": True}
+REBUILT = {**INSTALLED, "recovering": True}
 SETTINGS = {"cluster_name": "prod", "kubernetes": "1.35.4"}
 SNAPSHOT = {
     "source": "/s.tar.gz", "sha256": "1", "cluster": SETTINGS, "fingerprints": CA, "missing": [],
-    "files": {"kubernetes": []}, "bytes": 2**20, "database_bytes": 2**30,
+    "files": {"kubernetes": []}, "bytes": 2**20, "database_bytes": 2**30, "etcd_certificates": [],
 }  # fmt: skip
 
 
@@ -94,9 +96,7 @@ def test_no_kubelet_sees_an_empty_api():
     names = [phase.name for phase in phases.rebuild(given())]
     assert names.index("data") < names.index("first")
     asked = given()._replace(settings={"etcd_deployment_type": "kubeadm"})
-    text = " ".join(
-        word for phase in phases.rebuild(asked) for each in phase.commands for word in each
-    )
+    text = " ".join(word for phase in phases.rebuild(asked) for each in phase.runs for word in each)
     order = ['"stop": ["w"]', "node,control-plane", "etcd_restore", '"restart": ["a", "w"]']
     assert sorted(order, key=text.index) == order
 
@@ -105,16 +105,16 @@ def test_no_kubelet_sees_an_empty_api():
 def test_a_rebuild_resumes_at_the_failed_phase(tmp_path, failing):
     asked = given()
     planned = phases.rebuild(asked)
-    last = planned[failing].commands[-1]
+    last = planned[failing].runs[-1]
     with pytest.raises(RefusedError):
         run.execute(
             asked, model.rebuild_progress(asked, None), tmp_path, lambda each: each == last, print
         )
-    asked = given(INSTALLED if failing > 4 else WORKER, WORKER)
+    asked = given(REBUILT if failing > 4 else WORKER, {**WORKER, "recovering": True})
     saved, calls = model.STATE.read(tmp_path), []
     assert not refused(asked, saved)
     run.execute(asked, model.rebuild_progress(asked, saved), tmp_path, calls.append, print)
-    assert calls == [command for phase in planned[failing:] for command in phase.commands]
+    assert calls == [command for phase in planned[failing:] for command in phase.runs]
     assert model.STATE.read(tmp_path) is None
 
 
@@ -122,7 +122,7 @@ def test_progress_does_not_apply_to_reinstalled_hosts_or_another_snapshot():
     saved = model.Progress("1", ("prepare", "keys", "etcd", "data"))
     assert model.rebuild_progress(given(), saved).done == ()
     assert model.rebuild_progress(given(WORKER, WORKER, sha256="2"), saved).done == ()
-    assert refused(given(INSTALLED, sha256="2"), saved) == [
+    assert refused(given({**REBUILT, "etcd_data": False}, sha256="2"), saved) == [
         "A rebuild from another snapshot is unfinished."
     ]
 
@@ -139,3 +139,68 @@ def test_only_the_name_confirms(monkeypatch, answer):
     run.confirm("prod", "prod", None)
     with pytest.raises(RefusedError):
         run.confirm("prod", answer, None)
+
+
+def runs(asked, saved=None):
+    chosen = model.mode(asked, model.rebuild_progress(asked, saved))
+    return [" ".join(run) for phase in phases.of(asked, chosen) for run in phase.runs]
+
+
+@pytest.mark.parametrize("snapshot", ["1", "2"])
+def test_the_record_of_a_finished_rebuild_neither_shortens_nor_blocks_a_restore(snapshot):
+    saved = model.Progress(snapshot, ("prepare", "keys", "etcd", "data", "first", "nodes"))
+    asked = given(INSTALLED, INSTALLED)
+    assert not refused(asked, saved)
+    assert runs(asked, saved) == runs(asked)
+
+
+@pytest.mark.parametrize("saved", [None, model.Progress("1", ("prepare", "keys", "etcd"))])
+@pytest.mark.parametrize("first", [BLANK, WORKER, REBUILT])
+def test_the_data_of_a_surviving_member_is_never_replaced(first, saved):
+    assert not [
+        run
+        for run in runs(given(first, SURVIVOR), saved)
+        if "etcd_restore" in run or '"empty"' in run
+    ]
+
+
+def test_without_data_the_option_to_keep_it_is_refused():
+    (why,) = refused(given()._replace(replaces_data=False))
+    assert "No etcd member has usable data" in why
+
+
+def test_a_new_etcd_starts_only_while_the_api_servers_are_stopped():
+    text = " ".join(
+        runs(given({**WORKER, "control_plane": True})._replace(control_plane=["a"], members=["b"]))
+    )
+    order = ['"suspend": ["a"]', "download,etcd", '"heads": ["a"]']
+    assert sorted(order, key=text.index) == order
+
+
+OTHER_KEY = {**INSTALLED, "encryption_keys": ["new"]}
+
+
+@pytest.mark.parametrize(
+    ("asked", "name"),
+    [
+        (given(OTHER_KEY, OTHER_KEY, encryption_keys=["old"]), "encryption_key"),
+        (given(b=SURVIVOR, missing=["kubernetes/ca.crt"]), "kubernetes_ca"),
+        (
+            given(
+                b={**SURVIVOR, "fingerprints": {**CA, "etcd": "new"}},
+                fingerprints={**CA, "etcd": "old"},
+                etcd_certificates=["/t/member-b.pem"],
+            ),
+            "etcd_ca",
+        ),
+    ],
+)
+def test_replacing_a_key_needs_its_name(asked, name):
+    ((_why, fix),) = refusals.find(asked, None)
+    assert fix.endswith(f"add: -e k8n_confirm={name}")
+    assert not refused(asked._replace(confirmed=[name]))
+
+
+def test_no_confirmation_lifts_the_refusal_of_another_cluster():
+    asked = given(b=SURVIVOR, fingerprints={"kubernetes": "theirs"})
+    assert "another cluster" in refused(asked._replace(confirmed=["etcd_ca", "kubernetes_ca"]))[0]

@@ -54,6 +54,7 @@ def test_what_the_host_is_asked():
     assert kubeadm.wants(Host("n1", PLANE, settings=SETTINGS)) == {
         "bin_dir": "/usr/local/bin",
         "kube_config_dir": "/etc/kubernetes",
+        "etcd_cert_dir": None,
         "kube_cert_dir": "/etc/kubernetes/ssl",
     }
     assert set(kubeadm.wants(Host("n1", PLANE)).values()) == {None}

@@ -1,0 +1,77 @@
+#!/usr/bin/python
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: key_files
+short_description: Read or write the keys in a certificate directory (building block)
+version_added: 0.3.0
+author:
+  - The k8n maintainers (@k8n)
+description:
+  - Copies a cluster's keys to a reinstalled host without storing them on the control node. Use it with C(no_log).
+extends_documentation_fragment:
+  - k8n.cluster.attributes.host
+  - k8n.cluster.building_block
+options:
+  path:
+    description: The directory.
+    type: path
+    required: true
+  patterns:
+    description: Wildcard patterns of the file names that may be read or written.
+    type: list
+    elements: str
+    required: true
+  files:
+    description: The RV(files) of another host, to write. Without this option, the directory is read.
+    type: dict
+"""
+
+EXAMPLES = r"""
+- name: Read the etcd certificates
+  k8n.cluster.key_files:
+    path: /etc/ssl/etcd/ssl
+    patterns: ["*.pem"]
+  become: true
+  no_log: true
+  register: certificates
+"""
+
+RETURN = r"""
+files:
+  description: The content of each file in base64, by name.
+  returned: without O(files)
+  type: dict
+"""
+
+from pathlib import Path
+
+from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.k8n.cluster.plugins.module_utils._cluster.key_files import read, write
+
+
+def main() -> None:
+    """Read or write the files."""
+    module = AnsibleModule(
+        argument_spec={
+            "path": {"type": "path", "required": True},
+            "patterns": {"type": "list", "elements": "str", "required": True},
+            "files": {"type": "dict", "no_log": True},
+        },
+        supports_check_mode=True,
+    )
+    path, patterns, files = (module.params[name] for name in ("path", "patterns", "files"))
+    try:
+        if files is None:
+            module.exit_json(changed=False, files=read(Path(path), patterns))
+        module.exit_json(changed=write(Path(path), patterns, files, module.check_mode))
+    except (OSError, TypeError, ValueError) as exc:
+        module.fail_json(msg=f"Cannot copy the keys in {path}: {exc}.")
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,171 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""The runs that install lost hosts again while etcd keeps its data. apply and restore share them.
+
+Kubespray reuses the keys that it finds, so the hosts keep their names and their places in the inventory. Their Node
+objects stay too, with labels and taints. Every run can be repeated.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from typing import NamedTuple
+
+from .._checks.deployed.situation import RECOVERING
+from .._inventory.deployed import Deployed
+from .._inventory.quorum import majority
+from .._live.installed import Hosts
+from .._text.words import some
+from . import cert_manager
+from .messages import Refusal
+from .playbooks import FACTS, KUBESPRAY, PREFLIGHT, PREPARE, Command, extra_vars, limit, on_hosts
+
+# The tags of the roles that precede etcd in cluster.yml.
+BASE = "bootstrap_os,preinstall,container-engine,download"
+# Nodes may only become Ready once the network plugin is installed.
+NO_WAIT = extra_vars(control_plane_node_become_ready_tries=0)
+IN_RECOVERY = extra_vars(**{RECOVERING: True})
+# The runtime pulls an image far faster than the download role, which is needed only to distribute images as files.
+_IMAGES = "{{ download_run_once | bool or download_force_cache | bool }}"
+# New certificates would restart the remaining members.
+_NARROW = [
+    *NO_WAIT,
+    *extra_vars(force_etcd_cert_refresh=False, download_container=_IMAGES),
+    *cert_manager.SKIP,
+]
+
+
+class Reinstallation(NamedTuple):
+    """Plain values, so that plan.json can hold it."""
+
+    hosts: Sequence[str]
+    # Those that preflight has not passed yet.
+    unchecked: Sequence[str]
+    control_plane: Sequence[str]
+    # The etcd members: with data, without, and those of the latter on which etcd is configured.
+    survivors: Sequence[str]
+    joining: Sequence[str]
+    stale: Sequence[str]
+    has_quorum: bool
+    # Whether etcd's member list can be completed beforehand, so that Kubespray need not run on the survivors.
+    readmit: bool
+    by_kubeadm: bool
+
+    @classmethod
+    def of(cls, found: Hosts, lost: Sequence[str], members: Sequence[str]) -> Reinstallation:
+        """members are the deployed etcd members, including any that have left the inventory."""
+        survivors = found.survivors
+        joining = [host for host in found.members if host not in survivors]
+        has_quorum = bool(found.having("etcd_leader", survivors)) or len(survivors) >= majority(
+            len(members)
+        )
+        return cls(
+            [*lost],
+            [
+                host
+                for host in lost
+                if not found.having("fingerprints", [host])
+                and not found.having("recovering", [host])
+            ],
+            [*found.control_plane],
+            survivors,
+            joining,
+            found.having("etcd", joining),
+            has_quorum,
+            len(joining) == 1 < len(survivors)
+            and [*members] == [*found.members]
+            and not found.by_kubeadm,
+            found.by_kubeadm,
+        )
+
+    @property
+    def servers(self) -> list[str]:
+        """The control plane hosts that still have the keys."""
+        return [host for host in self.control_plane if host not in self.hosts]
+
+    def effects(self) -> Iterator[str]:
+        yield f"Kubespray installs {some(self.hosts)}. Node objects are kept; local volumes are not restored."
+        if not self.has_quorum:
+            yield (
+                f"etcd has lost quorum, and is rebuilt from the newest data on {some(self.survivors)}. Writes that had "
+                "not reached that member are lost."
+            )
+        elif self.joining:
+            yield f"etcd keeps its data on {some(self.survivors)}, and replicates it to {some(self.joining)}."
+
+    def prepare(self) -> Iterator[Command]:
+        if self.unchecked:
+            yield [PREPARE, *limit(*self.unchecked)]
+            yield [PREFLIGHT, *limit(*self.unchecked), *IN_RECOVERY]
+
+    def keys_and_members(self, **plays: object) -> Iterator[Command]:
+        """plays are further plays of restore_hosts.yml."""
+        keys = {
+            "begin": self.hosts,
+            "receive": self.hosts,
+            "keys_from": next(iter(self.servers), ""),
+            "etcd_from": "" if self.by_kubeadm else self.survivors[0],
+            "start": [] if self.by_kubeadm else self.survivors,
+            **plays,
+        }
+        members = {
+            "leave": self.stale,
+            "survivors": self.survivors if self.joining else [],
+            "readmit": self.readmit,
+        }
+        if self.has_quorum:
+            yield on_hosts(**keys, **members)
+            return
+        yield on_hosts(**keys)
+        given = {
+            "snapshot": "",
+            "sources": self.survivors,
+            "members": self.survivors,
+            "heads": self.servers,
+        }
+        yield ["k8n.cluster.etcd_restore", *extra_vars(k8n_restore=given)]
+        yield on_hosts(**members)
+
+    def install(self, *arguments: str) -> Iterator[Command]:
+        def kubespray(*hosts: str) -> Command:
+            return [KUBESPRAY, *limit(*dict.fromkeys(hosts)), *_NARROW, *arguments]
+
+        first = self.control_plane[0]
+        others = [host for host in self.hosts if host != first]
+        yield FACTS
+        if self.joining and not self.readmit and not self.by_kubeadm:
+            # Kubespray adds members only in a run on all of them.
+            yield [*kubespray(*self.joining), "--tags", BASE]
+            yield [*kubespray(*self.survivors, *self.joining), "--tags", "download,facts,etcd"]
+        elif rest := [host for host in self.stale if host not in self.hosts]:
+            yield [*kubespray(*rest), "--tags", "download,facts,etcd"]
+        if first in self.hosts:
+            yield kubespray(first)
+        if others:
+            yield on_hosts(wait=[first], joining=others)
+            yield kubespray(*others)
+
+
+def deployed_members(found: Hosts, record: Deployed | None) -> Sequence[str]:
+    if record is None:
+        return found.members
+    return [each.name for each in (record.control_plane if found.by_kubeadm else record.etcd)]
+
+
+def new_hosts(found: Hosts, record: Deployed | None) -> Refusal | None:
+    """A recovery gives no host a new role."""
+    if record is None:
+        return None
+    new = {*found.members} - {*deployed_members(found, record)}
+    new |= {*found.control_plane} - {each.name for each in record.control_plane}
+    if not new:
+        return None
+    return (
+        f"{some(sorted(new))} cannot join etcd or the control plane while lost hosts are installed again.",
+        "Take the new hosts out of those groups until the recovery has finished.",
+    )

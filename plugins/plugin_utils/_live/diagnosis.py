@@ -1,0 +1,181 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""Which situation a cluster is in. Every playbook asks this one function, so their advice cannot conflict."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Collection, Mapping, Sequence
+from enum import Enum, auto
+from typing import NamedTuple
+
+from .installed import Hosts, Installed
+
+
+class State(Enum):
+    """Of one host. The value continues "HOST is"."""
+
+    HEALTHY = "installed"
+    DOWN = "down or cannot be inspected"
+    BLANK = "blank"
+    PARTIAL = "partly installed"
+    DATA_LOST = "without etcd data"
+    DAMAGED = "unable to load its etcd data"
+    FOREIGN = "not in the same cluster as the other hosts"
+
+
+class Backup(Enum):
+    """The best snapshot on the control node."""
+
+    NONE = auto()
+    WITHOUT_KEYS = auto()
+    COMPLETE = auto()
+
+
+class Action(Enum):
+    """The one thing to do next."""
+
+    NONE = auto()
+    START_HOSTS = auto()
+    SEPARATE_CLUSTERS = auto()
+    START_API = auto()
+    # plan and apply.
+    REINSTALL = auto()
+    RECOVER_MEMBERS = auto()
+    # restore.
+    RESTORE_KEYS = auto()
+    REPLACE_KEYS = auto()
+    RESTORE_DATA = auto()
+    SAVE_DATA = auto()
+    FIND_BACKUP = auto()
+    REBUILD_KUBEADM = auto()
+    RESUME_MAINTENANCE = auto()
+    RESUME_UPGRADE = auto()
+
+
+class Known(NamedTuple):
+    """What the cluster is known to have had. A host that is in none of the three groups is new, not lost."""
+
+    control_plane: Collection[str] = ()
+    members: Collection[str] = ()
+    nodes: Collection[str] = ()
+    backup: Backup = Backup.NONE
+    unfinished: Action = Action.NONE
+
+
+class Diagnosis(NamedTuple):
+    action: Action
+    states: Mapping[str, State]
+    survivors: Sequence[str] = ()
+    # Whether deploy, maintain and other changes must wait for the action.
+    blocks: bool = False
+
+    def hosts(self, *states: State) -> list[str]:
+        return [host for host, state in self.states.items() if state in states]
+
+    @property
+    def lost(self) -> list[str]:
+        """The hosts that Kubespray must install again."""
+        return self.hosts(State.BLANK, State.PARTIAL)
+
+
+NOTHING = Diagnosis(Action.NONE, {})
+
+
+def diagnose(hosts: Hosts, known: Known) -> Diagnosis:
+    """Without all control plane and etcd hosts, as with --limit, there is no diagnosis."""
+    if not hosts.control_plane or {*hosts.core} - {*hosts.found}:
+        return NOTHING
+    recorded = bool(known.control_plane)
+    if not recorded:
+        known = known._replace(control_plane=hosts.control_plane[:1], members=hosts.members[:1])
+    states = _states(hosts, known)
+    if not _exists(hosts, recorded or known.backup is not Backup.NONE):
+        all_lost = {*states.values()} == {State.BLANK} and known.backup is Backup.COMPLETE
+        return Diagnosis(Action.RESTORE_DATA, states) if recorded and all_lost else NOTHING
+    found = Diagnosis(Action.NONE, states, hosts.survivors)
+    needed = _recovery(hosts, found, known.backup)
+    down = found.hosts(State.DOWN)
+    if needed is Action.NONE:
+        return found._replace(action=Action.START_HOSTS if down else known.unfinished)
+    # A host that is down may have the newest data, and Kubespray needs the facts of all hosts.
+    waits = down and (
+        found.lost or needed is Action.SEPARATE_CLUSTERS or {*down} & {*hosts.members}
+    )
+    return found._replace(action=Action.START_HOSTS if waits else needed, blocks=True)
+
+
+def _exists(hosts: Hosts, remembered: bool) -> bool:
+    """False during a first deployment, even if a record or a used worker is left from an earlier cluster."""
+    if hosts.having("recovering"):
+        return True
+    if hosts.having("control_plane", hosts.control_plane[:1]) and not hosts.having("network"):
+        return False
+    return bool(hosts.established) and (remembered or bool(hosts.survivors))
+
+
+def _states(hosts: Hosts, known: Known) -> dict[str, State]:
+    old = {*known.control_plane, *known.members, *known.nodes, *hosts.having("recovering")}
+    old.update(hosts.having("control_plane"))
+    found = {host: each for host, each in hosts.found.items() if host in old}
+    cas = {host: each.fingerprints.get("kubernetes") for host, each in found.items() if each}
+    counts = Counter(filter(None, cas.values()))
+    # Without a majority, no side is favoured.
+    foreign = {ca for ca, count in counts.items() if 2 * count <= counts.total()}
+    return {
+        host: State.FOREIGN if cas.get(host) in foreign else _state(host, each, hosts, known)
+        for host, each in found.items()
+    }
+
+
+def _state(host: str, found: Installed | None, hosts: Hosts, known: Known) -> State:
+    if found is None:
+        return State.DOWN
+    serves = host in hosts.control_plane and host in known.control_plane
+    stores = serves if hosts.by_kubeadm else host in hosts.members and host in known.members
+    if serves:
+        # If only a manifest is missing, its own finding has the fix.
+        installed = found.control_plane or (found.kubeadm_ran and "sa.key" in found.key_files)
+    else:
+        installed = (
+            found.joined
+            or found.kubeadm_ran
+            or host not in hosts.kubelets
+            or host not in known.nodes
+        )
+    if found.recovering or not installed or (stores and not found.etcd and not hosts.by_kubeadm):
+        started = found.recovering or found.fingerprints or found.etcd or found.joined
+        return State.PARTIAL if started else State.BLANK
+    if stores and found.etcd and not found.has_data:
+        return State.DAMAGED if found.etcd_damaged else State.DATA_LOST
+    return State.HEALTHY
+
+
+def _recovery(hosts: Hosts, found: Diagnosis, backup: Backup) -> Action:
+    lost, empty = found.lost, found.hosts(State.DATA_LOST, State.DAMAGED)
+    has_keys = any(host in found.states and host not in lost for host in hosts.control_plane)
+    if found.hosts(State.FOREIGN):
+        return Action.SEPARATE_CLUSTERS
+    # During a rebuild with kubeadm, the first member holds an empty cluster.
+    if (empty or {*lost} & {*hosts.members}) and (
+        not found.survivors or (hosts.by_kubeadm and not has_keys)
+    ):
+        if backup is Backup.NONE or (backup is Backup.WITHOUT_KEYS and not has_keys):
+            return Action.FIND_BACKUP
+        if not lost:
+            return Action.RECOVER_MEMBERS
+        partly = hosts.by_kubeadm and has_keys and {*lost} & {*hosts.members}
+        return Action.REBUILD_KUBEADM if partly else Action.RESTORE_DATA
+    if not has_keys:
+        by_backup = {Backup.NONE: Action.SAVE_DATA, Backup.WITHOUT_KEYS: Action.REPLACE_KEYS}
+        return by_backup.get(backup, Action.RESTORE_KEYS)
+    if hosts.by_kubeadm and hosts.control_plane[0] in lost:
+        return Action.REBUILD_KUBEADM
+    if hosts.having("api_stopped") and not empty:
+        return Action.START_API
+    return Action.REINSTALL if lost else Action.RECOVER_MEMBERS if empty else Action.NONE

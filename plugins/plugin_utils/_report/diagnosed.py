@@ -1,0 +1,44 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""A diagnosis replaces the findings that it explains, whose own fixes could destroy what is left."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+
+from .._checks.deployed.situation import ID
+from .._checks.model import DEPLOYED, Stage, Unknown
+from .._checks.registry import REGISTRY
+from .model import BLOCK, Report
+
+# Another host's loss does not cause these.
+_LOCAL = (
+    "certificate_", "clock_", "container_engine_", "referenced_file_", "service_not_enabled", "sysctl_",
+)  # fmt: skip
+
+
+def explain(report: Report, lost: Collection[str]) -> bool:
+    """Make those findings unknown. Returns False and keeps them unless the diagnosis blocks at the user's level."""
+    if not any(row.problem["id"] == ID and row.severity == BLOCK for row in report.rows):
+        return False
+    for place in report.places:
+        for problem in [*place.judged.problems]:
+            if _follows(problem["id"], place.name in lost):
+                place.judged.problems.remove(problem)
+                place.judged.unknown.append(
+                    Unknown(problem["id"], f"{ID} may be the cause; fix that first.")
+                )
+    return True
+
+
+def _follows(name: str, on_lost_host: bool) -> bool:
+    check = REGISTRY.get(name)
+    if check is None or (name.startswith(_LOCAL) and not on_lost_host):
+        return False
+    remains = on_lost_host and check.stage is Stage.REMAINS
+    return check.place == DEPLOYED or remains or name == "cluster_member_moved"

@@ -1,0 +1,43 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Recover a cluster with only the commands that the product prints."""
+
+from __future__ import annotations
+
+import re
+
+from _cluster import VERIFY, well
+from _fixes import printed
+
+_ROUNDS = 6
+
+
+def carry_out(cluster, line):
+    """Run a printed command, with each confirmation that it asks for, and apply a plan. Returns the last run."""
+    ran = cluster.paste(line)
+    asked = re.search(r"add: (-e k8n_(?:confirm|restore_cluster)=[\w.,]+)", ran.output)
+    if ran.code and asked and asked[1] not in line:
+        return carry_out(cluster, f"{line} {asked[1]}")
+    applies = [each for each in printed(well(ran)) if each.purpose == "To apply it"]
+    return carry_out(cluster, applies[0].line) if applies else ran
+
+
+def follow_advice(cluster):
+    """Do what verify says until it passes. Returns the playbook and the last run of each action."""
+    done = []
+    for _round in range(_ROUNDS):
+        ran = cluster.run(*VERIFY)
+        if ran.code == 0:
+            return done
+        if host_keys := [
+            each for each in printed(ran.output) if each.purpose == "In a cluster directory"
+        ]:
+            for command in host_keys:
+                well(cluster.paste(command.line))
+            continue
+        assert "NEXT: " in ran.output, ran.output[-5000:]
+        line = printed(ran.output.partition("NEXT: ")[2])[0].line
+        done.append((re.search(r"k8n\.cluster\.(\w+)", line)[1], carry_out(cluster, line)))
+    raise AssertionError(f"The advice leads in a circle:\n{ran.output[-5000:]}")

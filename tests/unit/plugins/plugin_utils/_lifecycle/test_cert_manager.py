@@ -1,0 +1,51 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""No step of a plan runs the task that deletes the namespace of cert-manager."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import cert_manager, model, run
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.steps import (
+    add,
+    join,
+    repair,
+    settings,
+    upgrade,
+)
+
+UPDATE = ["k8n.cluster.kubespray", "--tags", "cert-manager", "--skip-tags", "upgrade"]
+
+
+def runs(step, directory):
+    (directory / ".k8n").mkdir(exist_ok=True)
+    saved = model.Plan((cert_manager.protected(step, "pki"),), (), "", "").text()
+    calls = []
+    run.execute(model.read(saved).steps, [], directory, calls.append, print)
+    return [call for call in calls if call[0].endswith(("deploy", "kubespray", "reconfigure"))]
+
+
+@pytest.mark.parametrize(
+    "step",
+    [
+        add.Add(("a",), "cluster"),
+        join.Join(("a",), "cluster"),
+        repair.Repair(("a",), "cluster"),
+        settings.Settings(("a",), "cluster", tags="apps,facts"),
+        settings.Settings(("a",), "cluster", rolling=True),
+        upgrade.Upgrade(("a",), "upgrade_cluster"),
+    ],
+)
+def test_the_role_runs_once_without_the_deleting_task(step, tmp_path):
+    *others, last = runs(step, tmp_path)
+    assert {tuple(each[-2:]) for each in others} == {("--skip-tags", "cert-manager")}
+    assert last == UPDATE
+
+
+@pytest.mark.parametrize(
+    "step", [add.Add(("a",), "scale"), settings.Settings(("a",), "cluster", tags="kubelet")]
+)
+def test_a_step_that_does_not_select_the_role_gets_no_extra_run(step, tmp_path):
+    assert len(runs(step, tmp_path)) == 1
