@@ -59,8 +59,8 @@ test-all: setup ## test, then e2e-one, all unit and sanity tests on every ansibl
 e2e: setup ## air-gapped deployments, interrupted runs and fault injection
 	@.venv/bin/nox -s e2e -- -m first_day
 
-e2e-all: setup ## e2e, plus scaling, upgrades, recovery and bundles
-	@.venv/bin/nox -s e2e
+e2e-all: setup ## e2e, plus scaling, upgrades, recovery and bundles; TESTS=FILE selects tests
+	@.venv/bin/nox -s e2e -- $(TESTS)
 
 e2e-one: setup ## deploy a cluster on one host
 	@.venv/bin/nox -s e2e-one

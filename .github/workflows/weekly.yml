@@ -66,6 +66,17 @@ jobs:
       image: debian:13
       options: --privileged
     timeout-minutes: 300
+    strategy:
+      fail-fast: false
+      matrix:
+        # Files that share a cluster stay together. By tests/e2e/README.md, no group takes more than 200 minutes.
+        files:
+          - one_host second_control_plane renew_and_reset three_hosts workload narrow_runs imported broken members
+          - three_control_planes in_batches two_members grows interrupted_early interrupted_late bundle
+          - upgrade_three maintain rolling_settings recovery restore lost_hosts
+          - demo default_cluster drills plain_kubespray
+          - runners runners_upgrade
+          - upgrade next_release
     steps:
       - name: What comes before make
         run: |
@@ -75,4 +86,6 @@ jobs:
       - name: The checkout is another user's
         run: git config --global --add safe.directory "$PWD"
       - name: End to end
-        run: make e2e-all
+        env:
+          FILES: ${{ matrix.files }}
+        run: make e2e-all TESTS="$(printf 'tests/e2e/test_%s.py ' $FILES)"

@@ -73,8 +73,8 @@ EXAMPLES = r"""
 
 RETURN = r"""
 diagnosis:
-  description: The situation of the cluster and the next action as C(text), and the C(hosts) that must be installed
-    again. For M(k8n.cluster.preflight_report).
+  description: The situation of the cluster and the next action as C(text), and the C(hosts) that need
+    recovery. For M(k8n.cluster.preflight_report).
   returned: except during a recovery
   type: dict
   version_added: 0.3.0

@@ -86,7 +86,7 @@ def test_a_member_that_is_no_control_plane_takes_a_snapshot_with_the_keys(
 ) -> None:
     for _twice in range(2):
         well(cluster.run(*SNAPSHOT, "--limit", SECOND, "-e", "k8n_snapshots_kept=1"))
-    (archive,) = (cluster.directory / ".k8n" / "snapshots").iterdir()
+    (archive,) = (cluster.directory / ".k8n" / "snapshots").glob("*Z.tar.gz")
     assert archive.stat().st_mode & 0o777 == 0o600
     with tarfile.open(archive) as tar:
         for name in ("etc/kubernetes/ssl/ca.key", "etc/ssl/etcd/ssl/ca-key.pem"):

@@ -55,7 +55,7 @@ def found(cluster: LabCluster) -> str:
 def test_one_member_has_lost_its_disk(cluster: LabCluster) -> None:
     with all_keys_kept(cluster, FIRST):
         lose_disks(cluster, FIRST)
-        assert "The member has no data. If its disk is not mounted" in found(cluster)
+        assert f"DIAGNOSIS: {FIRST} is without etcd data." in found(cluster)
         assert f"\n1. Rejoin {FIRST} to etcd\n" in well(cluster.run(*PLAN))
         with outages(cluster, SECOND, api(STACKED[:3])) as away:
             assert DONE in well(cluster.run(*APPLY))
@@ -66,7 +66,7 @@ def test_one_member_has_lost_its_disk(cluster: LabCluster) -> None:
 def test_two_members_have_lost_their_disks(cluster: LabCluster) -> None:
     with all_keys_kept(cluster, SECOND):
         lose_disks(cluster, FIRST, THIRD)
-        assert "The member has no data." in found(cluster)
+        assert "are without etcd data." in found(cluster)
         planned = well(cluster.run(*PLAN))
         assert f"\n1. Restore etcd on {', '.join(ALL)}\n" in planned
         assert f"etcd is rebuilt from the data of {SECOND}." in planned

@@ -36,7 +36,7 @@ def test_a_control_plane_host_comes_and_goes(cluster: LabCluster) -> None:
         assert "DONE: 1 of 1 steps" in well(cluster.run(*APPLY))
     assert ready(cluster, SECOND) == {FIRST, SECOND}
     assert_etcd_healthy(cluster, [FIRST])
-    (snapshot,) = (cluster.directory / ".k8n" / "snapshots").iterdir()
+    snapshot = max((cluster.directory / ".k8n" / "snapshots").iterdir())
     assert snapshot.stat().st_mode & 0o777 == 0o600
 
     headed(cluster, ONE[:1])

@@ -121,7 +121,7 @@ def test_no_request_to_the_service_was_lost(cluster: LabCluster) -> None:
 
 def test_the_snapshot_of_the_first_attempt_has_outlived_the_upgrade(cluster: LabCluster) -> None:
     folder = cluster.directory / ".k8n" / "snapshots"
-    _first, second = sorted(folder.iterdir())
+    first, second = sorted(folder.iterdir())
     well(cluster.run("ansible-playbook", "k8n.cluster.snapshot", "-b", *KEEP_ONE))
-    (left,) = folder.iterdir()
-    assert left > second
+    *automatic, _requested = sorted(folder.iterdir())
+    assert automatic == [first, second]

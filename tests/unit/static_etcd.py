@@ -14,6 +14,7 @@ import socket
 import subprocess
 import sys
 import threading
+import time
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
@@ -62,6 +63,11 @@ class Host:
             f"--cert={self.certificate}", f"--key={self.key}", "--dial-timeout=60s", "--command-timeout=60s",
         ]  # fmt: skip
         return subprocess.check_output([*argv, *arguments], input=stdin).decode()
+
+    def stop(self) -> None:
+        self.manifest.rename(self.root / "etcd.yaml.stopped")
+        while (self.root / "running").exists():
+            time.sleep(0.1)
 
     def kubelet(self, etcd: Path, done: threading.Event) -> None:
         """Run etcd while its manifest exists."""

@@ -24,7 +24,11 @@ _LOCAL = (
 
 def explain(report: Report, lost: Collection[str]) -> bool:
     """Make those findings unknown. Returns False and keeps them unless the diagnosis blocks at the user's level."""
-    if not any(row.problem["id"] == ID and row.severity == BLOCK for row in report.rows):
+    found = next(
+        (row.problem for row in report.rows if row.problem["id"] == ID and row.severity == BLOCK),
+        None,
+    )
+    if found is None:
         return False
     for place in report.places:
         for problem in [*place.judged.problems]:
@@ -33,6 +37,12 @@ def explain(report: Report, lost: Collection[str]) -> bool:
                 place.judged.unknown.append(
                     Unknown(problem["id"], f"{ID} may be the cause; fix that first.")
                 )
+    # Otherwise the affected hosts would be listed as having no findings.
+    for place in report.places if lost else ():
+        if place.name in lost:
+            place.judged.problems.insert(0, found)
+        elif found in place.judged.problems:
+            place.judged.problems.remove(found)
     return True
 
 

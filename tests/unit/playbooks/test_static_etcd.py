@@ -42,10 +42,10 @@ pytestmark = [
 ]
 
 
-def run(root, playbook, code=0, **variables):
+def run(root, playbook, *options, code=0, **variables):
     given = {"k8n_snapshot_dir": "kept", "_k8n_archive": "{{ bin_dir }}/../upload", **variables}
     arguments = ["-i", "hosts.json", f"k8n.cluster.{playbook}", "-e", json.dumps(given)]
-    done = apart.ansible(root, "playbook", *arguments, ANSIBLE_PIPELINING="1")
+    done = apart.ansible(root, "playbook", *arguments, *options, ANSIBLE_PIPELINING="1")
     assert done.returncode == code, done.stdout[-2000:]
     return done.stdout
 
@@ -65,7 +65,7 @@ def test_an_encrypted_snapshot_restores_three_members_and_one_rejoins(tmp_path):
 
         # The upload fails, on one host only.
         output = run(
-            tmp_path, "etcd_restore", 2, **given, _k8n_archive=f"{tmp_path}/missing/upload"
+            tmp_path, "etcd_restore", code=2, **given, _k8n_archive=f"{tmp_path}/missing/upload"
         )
         assert "missing does not exist" in output
         assert all(host.manifest.exists() for host in hosts)
@@ -79,3 +79,48 @@ def test_an_encrypted_snapshot_restores_three_members_and_one_rejoins(tmp_path):
             assert host.etcdctl("member", "list").count(", false") == 3
         assert [host.manifest.read_text() for host in hosts] == manifests
     assert not [*tmp_path.rglob("etcd.tar.gz"), *tmp_path.rglob("upload")]
+
+
+def test_a_snapshot_without_quorum_replaces_damaged_data_and_its_nospace_alarm_is_cleared(tmp_path):
+    with static_etcd.cluster(tmp_path, Path(BINARIES), 2) as (first, second):
+        for host in (first, second):
+            host.stop()
+            stopped = host.root / "etcd.yaml.stopped"
+            stopped.write_text(f"{stopped.read_text()}    - --quota-backend-bytes=4000000\n")
+            stopped.rename(host.manifest)
+        first.etcdctl("get", "ready")
+        first.etcdctl("put", "/registry/a", "kept")
+        with pytest.raises(subprocess.CalledProcessError):
+            for _attempt in range(100):
+                first.etcdctl("put", "/registry/large", stdin=b"x" * 300_000)
+        assert "NOSPACE" in second.etcdctl("alarm", "list")
+        first.stop()
+        run(tmp_path, "snapshot", "--limit=n2")
+        second.stop()
+        run(tmp_path, "snapshot", "--limit=n2")
+        _while_running, snapshot = sorted((tmp_path / "kept").glob("*.gz"))
+        (first.data / "member/snap/db").write_text("/registry/damaged")
+        step = {"members": ["n1", "n2"], "heads": [], "sources": ["n1"], "snapshot": str(snapshot)}
+        run(tmp_path, "etcd_restore", k8n_restore=step)
+        assert second.etcdctl("put", "/registry/b", "new") == "OK\n"
+        assert second.etcdctl("get", "/registry/a", "--print-value-only") == "kept\n"
+
+
+def test_a_restore_needs_the_encryption_key_of_the_snapshot(tmp_path):
+    with static_etcd.cluster(tmp_path, Path(BINARIES), 1) as (host,):
+        keys, server = (
+            host.root / "ssl/secrets_encryption.yaml",
+            host.root / "manifests/kube-apiserver.yaml",
+        )
+        server.write_text(f"    - --encryption-provider-config={keys}\n")
+        old = "secretbox: {keys: [{name: key, secret: b2xk}]}"
+        keys.write_text(old)
+        host.etcdctl("put", "/registry/secrets/a", "k8s:enc:secretbox:v1:key:x")
+        run(tmp_path, "snapshot")
+        keys.write_text(old.replace("b2xk", "bmV3"))
+        (snapshot,) = (tmp_path / "kept").glob("*.gz")
+        step = {"members": ["n1"], "heads": ["n1"], "sources": ["n1"], "snapshot": str(snapshot)}
+        assert "lacks the encryption key" in run(tmp_path, "etcd_restore", code=2, k8n_restore=step)
+        assert host.manifest.exists()
+        run(tmp_path, "etcd_restore", k8n_restore={**step, "install_key": True})
+        assert (keys.read_text(), server.exists()) == (old, True)

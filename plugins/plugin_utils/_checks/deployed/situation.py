@@ -91,7 +91,8 @@ def add_to(result: dict[str, Any], situation: Situation) -> dict[str, Any]:
     result["cluster"]["problems"] += situation.problems
     if {*situation.diagnosis.states.values()} == {State.HEALTHY} and not situation.problems:
         result["cluster"]["passed"].append(ID)
-    return {**result, "diagnosis": {"text": situation.text, "hosts": situation.diagnosis.lost}}
+    affected = situation.diagnosis.hosts(*{*State} - {State.HEALTHY, State.DOWN})
+    return {**result, "diagnosis": {"text": situation.text, "hosts": affected}}
 
 
 def installed(probes: Mapping[str, Any]) -> dict[str, Any]:

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import os
 from functools import partial
 
 import pytest
@@ -287,3 +288,19 @@ def test_damaged_progress_is_kept(cluster):
     with pytest.raises(StateError):
         cluster.run(restart=True)
     assert path.read_text() == '{"version": 1}'
+
+
+@pytest.mark.parametrize("next_month", [{}, {"update": True}])
+def test_a_roll_that_was_finished_by_hand_neither_shortens_nor_blocks_the_next(cluster, next_month):
+    cluster.systems["b"].update(OWN)
+    cluster.fails()
+    cluster.systems["b"]["boot"] = "2"
+    cluster.cordoned.clear()
+    assert "b is the control node" in cluster.fails(**next_month)
+    assert cluster.order("drain") == "cab" * 2
+
+
+def test_an_abandoned_roll_starts_again_and_removes_its_cordon(cluster):
+    cluster.kill_at("drain c")
+    os.utime(cluster.directory / ".k8n/maintain.json", (0, 0))
+    assert (cluster.run(), cluster.cordoned) == ("cba", set())
