@@ -64,7 +64,7 @@ _ADDRESSES = ("ansible_host", "ip", "access_ip", "ip6", "access_ip6")
 
 
 # What a host is asked beside what is judged: between hosts, and against the forks.
-_SUBJECTS = ("identity", "sshd", *judge.JUDGES)
+_SUBJECTS = ("identity", "installed", "sshd", *judge.JUDGES)
 # What a host may take beside the waits that are options.
 _REST_SECONDS = 60.0
 

@@ -177,5 +177,5 @@ def running(say):
         if not cluster.is_deployed:
             deployed = cluster.deploy()
             well(deployed)
-            say(f"up took {deployed.seconds:.0f} s")
+            (folder / "up-seconds").write_text(f"{deployed.seconds:.0f}")
         yield cluster

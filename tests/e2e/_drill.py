@@ -24,6 +24,14 @@ def carry_out(cluster, line):
     return carry_out(cluster, applies[0].line) if applies else ran
 
 
+def accept_host_keys(cluster, ran):
+    """Paste the fix for changed SSH host keys. Returns whether the run has printed one."""
+    lines = [each.line for each in printed(ran.output) if each.purpose == "In a cluster directory"]
+    if lines:
+        well(cluster.paste("; ".join(lines)))
+    return bool(lines)
+
+
 def follow_advice(cluster):
     """Do what verify says until it passes. Returns the playbook and the last run of each action."""
     done = []
@@ -31,11 +39,7 @@ def follow_advice(cluster):
         ran = cluster.run(*VERIFY)
         if ran.code == 0:
             return done
-        if host_keys := [
-            each for each in printed(ran.output) if each.purpose == "In a cluster directory"
-        ]:
-            for command in host_keys:
-                well(cluster.paste(command.line))
+        if accept_host_keys(cluster, ran):
             continue
         assert "NEXT: " in ran.output, ran.output[-5000:]
         line = printed(ran.output.partition("NEXT: ")[2])[0].line

@@ -8,6 +8,9 @@ from __future__ import annotations
 
 import json
 import shutil
+import subprocess
+import threading
+import time
 import uuid
 from contextlib import contextmanager
 
@@ -15,7 +18,7 @@ import _lab
 import pytest
 from _cluster import DEPLOY, VERIFY, assert_etcd_healthy, well
 from _default import FIRST, OFFLINE, SECOND, THIRD
-from _drill import carry_out, follow_advice
+from _drill import accept_host_keys, carry_out, follow_advice
 from _fixes import printed
 from _kubernetes import (
     apply,
@@ -42,6 +45,7 @@ def cluster(default_cluster):
 @contextmanager
 def nothing_lost(cluster, same_keys=True):
     """An object that no snapshot has, the CAs and the old kubeconfig survive."""
+    well(cluster.run(*SNAPSHOT, "-e", f"k8n_snapshot_hosts={SECOND}"))
     name = f"late-{uuid.uuid4().hex[:8]}"
     kubectl(cluster, f"create configmap {name}")
     cas, kubeconfig = (
@@ -63,7 +67,7 @@ def lose_the_control_plane_host(cluster):
     """It is also the control node, so all that is left is the copy of a snapshot on another host."""
     cluster.reinstall(FIRST)
     cluster.set_up_control_node()
-    newest = cluster.said(SECOND, "ls /var/backups/k8n/*/* | tail -1")
+    newest = cluster.said(SECOND, "ls -t /var/backups/k8n/*/* | head -1")
     _lab.podman("cp", f"k8n-{cluster.name}-{SECOND}:{newest}", cluster.folder / "copy")
     cluster.unpack(["tar", "-c", "-C", cluster.folder, "copy"], ".")
     start = ". start/bin/activate"
@@ -73,6 +77,25 @@ def lose_the_control_plane_host(cluster):
     *steps, _verify = (each.line for each in printed(well(unpacked)))
     lines = [f"{line} {OFFLINE}" if "cluster.controller" in line else line for line in steps]
     well(cluster.shell(" && ".join([start, *lines])))
+    assert accept_host_keys(cluster, cluster.run(*VERIFY))
+
+
+@contextmanager
+def api_responses(cluster):
+    """The times at which the API server is ready, polled every two seconds."""
+    times, done = [], threading.Event()
+    query = ["curl", "-fsk", "-m2", "--noproxy", "*", f"https://{cluster.hosts[FIRST]}:6443/readyz"]
+
+    def poll():
+        while not done.wait(2):
+            if subprocess.run(query, capture_output=True, check=False).returncode == 0:
+                times.append(time.monotonic())
+
+    threading.Thread(target=poll).start()
+    try:
+        yield times
+    finally:
+        done.set()
 
 
 def test_verify_asks_for_a_copy_of_the_snapshot_and_its_fix_makes_one(cluster):
@@ -103,8 +126,15 @@ def test_the_only_control_plane_host_gets_its_keys_back_and_etcd_keeps_its_data(
         assert deploy.code and "k8n.cluster.restore" in deploy.output, deploy.output[-3000:]
         assert "would create a new etcd CA" in cluster.run(*KUBESPRAY, "--limit", FIRST).output
         cluster.said(FIRST, "test ! -e /etc/ssl/etcd")
-        ((name, ran),) = follow_advice(cluster)
-        say(f"{name} took {ran.seconds:.0f} s")
+        started = time.monotonic()
+        with api_responses(cluster) as ready:
+            assert [name for name, _ran in follow_advice(cluster)] == ["restore"]
+        # The benchmark: reported, not asserted.
+        baseline = int((cluster.folder / "up-seconds").read_text())
+        for what, at in (("API back", ready[0]), ("verified", time.monotonic())):
+            say(
+                f"{what} after {at - started:.0f} s: {(at - started) / baseline:.2f} of up ({baseline} s)"
+            )
     assert [cluster.said(host, PROCESSES) for host in (SECOND, THIRD)] == before
 
 

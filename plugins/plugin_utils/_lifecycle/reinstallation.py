@@ -75,7 +75,8 @@ class Reinstallation(NamedTuple):
             [*found.control_plane],
             survivors,
             joining,
-            found.having("etcd", joining),
+            # With kubeadm, the next plan lets them rejoin.
+            [] if found.by_kubeadm else found.having("etcd", joining),
             has_quorum,
             len(joining) == 1 < len(survivors)
             and [*members] == [*found.members]

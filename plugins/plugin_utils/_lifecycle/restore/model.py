@@ -81,7 +81,7 @@ class Request(NamedTuple):
 
     @property
     def lacks_keys(self) -> bool:
-        return "kubernetes/ca.crt" in self.snapshot["missing"]
+        return "kubernetes/sa.key" in self.snapshot["missing"]
 
     @property
     def without_encryption_key(self) -> list[str]:

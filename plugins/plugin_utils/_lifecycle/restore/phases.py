@@ -130,7 +130,8 @@ def _keep_data(request: Request) -> list[Phase]:
             for host in work.hosts
             if host in request.kubelets and host not in request.control_plane
         ]
-        plays.update(stop=workers, unjoin=workers)
+        # The snapshot may have ca.crt, which kubeadm would take for an external CA.
+        plays.update(seed=[], stop=workers, unjoin=workers)
         new_ca = extra_vars(_k8n_replaces=[identity.KUBERNETES_CA])
         install = [*work.install(*new_ca), on_hosts(refresh=workers), [SNAPSHOT]]
     return [

@@ -122,6 +122,9 @@ def _decryption(request: Request) -> Iterator[Refusal]:
 def _foreign(request: Request, chosen: Mode) -> Iterator[Refusal]:
     origin, replaced = request.snapshot["cluster"], request.with_other_ca("etcd")
     differing = request.with_other_ca("kubernetes")
+    if request.lacks_keys and chosen is Mode.KEEP_DATA:
+        # An interrupted run may have created the new Kubernetes CA, so only the etcd CA identifies the cluster.
+        differing = replaced
     if replaced and not differing and chosen in (Mode.KEEP_DATA, Mode.REBUILD):
         yield from _unconfirmed(
             request,

@@ -184,7 +184,7 @@ OTHER_KEY = {**INSTALLED, "encryption_keys": ["new"]}
     ("asked", "name"),
     [
         (given(OTHER_KEY, OTHER_KEY, encryption_keys=["old"]), "encryption_key"),
-        (given(b=SURVIVOR, missing=["kubernetes/ca.crt"]), "kubernetes_ca"),
+        (given(b=SURVIVOR, missing=["kubernetes/sa.key"]), "kubernetes_ca"),
         (
             given(
                 b={**SURVIVOR, "fingerprints": {**CA, "etcd": "new"}},
