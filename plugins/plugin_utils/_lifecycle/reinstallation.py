@@ -32,10 +32,10 @@ NO_WAIT = extra_vars(control_plane_node_become_ready_tries=0)
 IN_RECOVERY = extra_vars(**{RECOVERING: True})
 # The runtime pulls an image far faster than the download role, which is needed only to distribute images as files.
 _IMAGES = "{{ download_run_once | bool or download_force_cache | bool }}"
-# New certificates would restart the remaining members.
+# New certificates would restart the remaining members. A new member may need a restart by systemd.
 _NARROW = [
     *NO_WAIT,
-    *extra_vars(force_etcd_cert_refresh=False, download_container=_IMAGES),
+    *extra_vars(force_etcd_cert_refresh=False, etcd_retries=20, download_container=_IMAGES),
     *cert_manager.SKIP,
 ]
 
