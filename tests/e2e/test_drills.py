@@ -124,7 +124,8 @@ def test_the_only_control_plane_host_gets_its_keys_back_and_etcd_keeps_its_data(
         lose_the_control_plane_host(cluster)
         deploy = cluster.run(*DEPLOY)
         assert deploy.code and "k8n.cluster.restore" in deploy.output, deploy.output[-3000:]
-        assert "would create a new etcd CA" in cluster.run(*KUBESPRAY, "--limit", FIRST).output
+        for limit in ((), ("--limit", FIRST)):
+            assert "would create a new etcd CA" in cluster.run(*KUBESPRAY, *limit).output
         cluster.said(FIRST, "test ! -e /etc/ssl/etcd")
         started = time.monotonic()
         with api_responses(cluster) as ready:
