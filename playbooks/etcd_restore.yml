@@ -159,7 +159,7 @@
 - name: Match the pod addresses to the restored records
   hosts: >-
     {{ 'kube_control_plane:kube_node'
-       if k8n_restore is defined and k8n_restore.snapshot and k8n_restore.heads | default([]) else 'all:!all' }}
+       if k8n_restore.snapshot | default('') and k8n_restore.heads | default([]) else 'all:!all' }}
   gather_facts: false
   become: true
   # A node that is down gets new addresses when it starts.

@@ -185,7 +185,7 @@ def advice(diagnosis: Diagnosis, snapshot: Path | None) -> str:
             "decide which cluster to keep, back up the other hosts and reinstall their operating system.",
             "verify",
         ),
-        Action.REINSTALL: ("Install the lost hosts again with the cluster's keys. Leave the inventory as it is.", "plan"),
+        Action.REINSTALL: ("Install the lost hosts again with the cluster's keys. Do not edit the inventory.", "plan"),
         Action.RECOVER_MEMBERS: (
             "If a data disk is unmounted, mount it. Otherwise plan the recovery of etcd.",
             "plan",
