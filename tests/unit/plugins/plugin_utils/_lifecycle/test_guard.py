@@ -143,7 +143,8 @@ def test_the_playbook_stops_before_kubespray(tmp_path):
         return not refused
 
     kubespray_tree.install(tmp_path)
-    play = yaml.safe_load((apart.CHECKOUT / "playbooks/kubespray.yml").read_text())[1]
+    plays = yaml.safe_load((apart.CHECKOUT / "playbooks/kubespray.yml").read_text())
+    (play,) = (each for each in plays if each["name"].startswith("Guard against settings"))
     mock = {"hosts": "all", "gather_facts": False, "tasks": [{"debug": {"msg": "KUBESPRAY RUNS"}}]}
     (tmp_path / "play.yml").write_text(yaml.safe_dump([play, mock]))
     (tmp_path / "hosts").write_text(
