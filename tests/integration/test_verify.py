@@ -196,6 +196,10 @@ def cluster(state: Path, tmp_path: Path) -> Path:
     (tmp_path / "group_vars" / "all").mkdir(parents=True)
     shutil.copy(state / "vars.yml", tmp_path / "group_vars" / "all")
     (tmp_path / "group_vars" / "all" / "no_pods.yml").write_text("k8n_verify_workload: false\n")
+    # verify reads only the names of snapshots.
+    (tmp_path / "kept").mkdir()
+    (tmp_path / "kept" / "2026-01-01T00-00-00Z.tar.gz").touch()
+    (tmp_path / "group_vars" / "all" / "backup.yml").write_text("k8n_snapshot_dir: kept\n")
     tmp_path.chmod(0o700)
     return tmp_path
 
@@ -285,8 +289,8 @@ def test_a_whole_cluster_is_not_worth_a_word(whole: Members, cluster: Path) -> N
     }
     # Every other check was made: the control plane's five only on ver1.
     passed = {place: len(checks) for place, checks in said(cluster, "passed").items()}
-    of_a_host = 26 - len(NO_KUBESPRAY)
-    assert passed == {"(cluster)": 18, "ver1": of_a_host + 5, "ver2": of_a_host, "ver3": of_a_host}
+    of_a_host = 27 - len(NO_KUBESPRAY)
+    assert passed == {"(cluster)": 20, "ver1": of_a_host + 5, "ver2": of_a_host, "ver3": of_a_host}
     assert SECRET not in ran.output
     assert not (cluster / "artifacts").exists()
     # kubectl kept nothing, and nothing of ours is left.
