@@ -82,3 +82,8 @@ def test_keys_are_written_once_and_are_private(tmp_path):
     ] == [True, True, False]
     assert key_files.read(tmp_path, ["*.pem"]) == files
     assert (tmp_path / "ca-key.pem").stat().st_mode & 0o777 == 0o600
+
+
+def test_a_file_in_place_of_the_data_directory_is_no_etcd_data(tmp_path):
+    (tmp_path / "data").touch()
+    assert not any(installed.collect({"etcd_data_dir": "/data"}, tmp_path).values())
