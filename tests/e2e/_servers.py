@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What a closed place's hosts use: a web server, a registry and a DNS server."""
+"""What air-gapped lab hosts use: a web server, a registry and a DNS server."""
 
 from __future__ import annotations
 

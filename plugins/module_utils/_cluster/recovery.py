@@ -194,7 +194,7 @@ class Member:
         for name, url in missing if readmit else ():
             self._until(partial(self._locally, "member", "add", name, f"--peer-urls={url}"))
 
-        # A new member of etcd 3.6 that gets the leader's snapshot rejects its own start with "too many requests" until
+        # A new etcd 3.6 member that gets the leader's snapshot rejects its own start with "too many requests" until
         # it applies one more entry. Without an API server nothing writes one, except a lease that expires.
         for seconds in range(10, 900, 10):
             self._locally("lease", "grant", str(seconds))
