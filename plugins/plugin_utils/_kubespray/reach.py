@@ -15,22 +15,17 @@ from __future__ import annotations
 
 import itertools
 import re
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator
 from functools import cached_property
 from pathlib import Path
 from typing import Any, NamedTuple
 
-import yaml
+from .index import source
+from .index.parsing import sets, words_of
+from .index.tasks import playbook
 
-from . import collection
-from .assertions.catalog import sets
-from .loader import Loader
-
-_PLAYBOOK = "cluster.yml"
 # The folders of a role whose files give variables a value, those whose files read them, and those of them with tasks.
 _GIVE, _READ, _RUN = ("defaults", "vars"), ("tasks", "handlers", "templates"), ("tasks", "handlers")
-# Each role reads its own part of `downloads`, which holds all of them.
-_WORD = re.compile(r"\bdownloads\.\w+|[A-Za-z_]\w*")
 _GIVEN = re.compile(r"^([A-Za-z_]\w*)\s*:", re.MULTILINE)
 _DOWNLOAD = re.compile(r"^  (\w+)\s*:", re.MULTILINE)
 _COMMENT = re.compile(r"^\s*#.*$", re.MULTILINE)
@@ -66,7 +61,7 @@ class _Text(NamedTuple):
 
     role: str
     words: frozenset[str]
-    tasks: Path | None = None
+    tasks: str = ""
     condition: bool = False
 
 
@@ -76,31 +71,38 @@ class Roles:
     def __init__(self, root: Path) -> None:
         """Raises KubesprayError where a file cannot be read."""
         self.root = root
+        self.index = source.of(root)
+        self.playbook = playbook(self.index)
         self._texts: list[_Text] = []
         # By variable: the words that it is made of, and the roles that give it a value of their own.
         self._made_of: dict[str, set[str]] = {}
         self._given_by: dict[str, set[str]] = {}
         # The tags of each place where the playbook runs a role.
         self._places: dict[str, set[frozenset[str]]] = {}
-        # The same in run order, each with the words of its conditions and parameters.
-        self.order: list[tuple[str, frozenset[str], frozenset[str]]] = []
         self._read_by_other_hosts: set[str] = set()
-        for path in sorted((root / "roles").rglob("*")):
-            # What an editor has left, such as .main.yml.swp, need not be a text.
-            if path.name.startswith("."):
-                continue
-            role, kind = _part(path.relative_to(root / "roles").parts)
-            if kind in _READ and path.is_file():
-                words = words_of(self._read(path))
-                self._texts.append(_Text(role, words, path if kind in _RUN else None))
-            elif kind in _GIVE and path.is_file():
-                self._give(role, _COMMENT.sub("", self._read(path)))
-        self._plays(root / "playbooks" / _PLAYBOOK, frozenset())
-
-    def _read(self, path: Path) -> str:
-        text = collection.text(self.root, path)
-        self._read_by_other_hosts |= words_of(" ".join(_HOSTVARS.findall(text)))
-        return text
+        for file in self.index.files(*_GIVE, *_READ):
+            (role, kind), text = source.role_and_kind(file), self.index.text(file)
+            if "hostvars" in text:
+                self._read_by_other_hosts |= words_of(" ".join(_HOSTVARS.findall(text)))
+            if kind in _READ:
+                self._texts.append(
+                    _Text(role, self.index.words(file), file if kind in _RUN else "")
+                )
+            else:
+                self._give(role, _COMMENT.sub("", text))
+        for role, tags, words in self.playbook.placements:
+            self._places.setdefault(role, set()).add(tags)
+            self._texts.append(_Text(role, words, condition=True))
+        for play in self.playbook.plays:
+            rest = {key: value for key, value in play.items() if key not in ("name", "roles")}
+            self._texts.append(_Text("", words_of(str(rest))))
+        included = {task.role for task in self.playbook.tasks if not self._place(task.role)} - {
+            "",
+            *self._named,
+        }
+        for task in self.playbook.tasks:
+            if task.role in included:
+                self._places.setdefault(task.role, set()).add(task.tags)
 
     def _give(self, role: str, text: str) -> None:
         for name, block in _blocks(_GIVEN, text):
@@ -111,42 +113,11 @@ class Roles:
             if not _SHARED.fullmatch(role):
                 self._given_by.setdefault(name, set()).add(role)
 
-    def _plays(self, path: Path, above: frozenset[str]) -> None:
-        for play in self.load(path):
-            tags = above | tag_set(play.get("tags"))
-            if "import_playbook" in play:
-                self._plays(path.parent / str(play["import_playbook"]), tags)
-            self._entries(play.get("roles"), tags)
-            rest = {key: value for key, value in play.items() if key not in ("name", "roles")}
-            self._texts.append(_Text("", words_of(str(rest))))
-
-    def _entries(self, entries: Iterable[Any] | None, above: frozenset[str]) -> None:
-        """The roles of a play, or those that a role depends on."""
-        for each in entries or ():
-            entry = each if isinstance(each, Mapping) else {"role": each}
-            role = str(entry.get("role") or entry.get("name"))
-            tags = above | tag_set(entry.get("tags"))
-            self._places.setdefault(role, set()).add(tags)
-            rest = {key: value for key, value in entry.items() if key not in ("role", "tags")}
-            self._texts.append(_Text(role, words_of(str(rest)), condition=True))
-            meta = self.root / "roles" / role / "meta" / "main.yml"
-            if meta.is_file():
-                self._entries(self.load(meta).get("dependencies"), tags)
-            self.order.append((role, tags, words_of(str(rest))))
-
-    def load(self, path: Path) -> Any:
-        try:
-            return yaml.load(collection.text(self.root, path), Loader=Loader) or {}
-        except yaml.YAMLError as exc:
-            raise collection.unreadable(path, exc) from exc
-
     @cached_property
     def _named(self) -> frozenset[str]:
         """The roles that any playbook names."""
-        books = (self.root / "playbooks").glob("*.yml")
-        return frozenset(
-            role for path in books for role in _ROLE.findall(collection.text(self.root, path))
-        )
+        books = self.index.matching("playbooks/*.yml")
+        return frozenset(role for file in books for role in _ROLE.findall(self.index.text(file)))
 
     def readers(self, variable: str) -> set[str]:
         """The roles that read it, or what is made of it; "" stands for a play."""
@@ -161,6 +132,13 @@ class Roles:
             new = {word for name in new for word in self._made_of.get(name, ())} - found
         return found
 
+    def derived(self, names: Iterable[str]) -> set[str]:
+        """These names and all defaults that are computed from them."""
+        found = set(names)
+        while new := {name for name, words in self._made_of.items() if words & found} - found:
+            found |= new
+        return found
+
     def trace(self, variable: str) -> tuple[set[str], set[str]]:
         """Its readers, and the variables that depend on it, itself included."""
         found: set[str] = set()
@@ -173,7 +151,7 @@ class Roles:
                 if text.words & new:
                     found.add(text.role)
                     if text.tasks and self._place(text.role):
-                        more |= set(_set_by(self.load(text.tasks), new))
+                        more |= set(_set_by(self.index.document(text.tasks), new))
             # A template may put the name together of parts.
             found |= {role for name in new for role in self._given_by.get(name, ())}
             new = more - seen
@@ -198,6 +176,8 @@ class Roles:
                 whole = whole or None in needed or not alone
                 per_host = per_host and _is_below(role, _PER_HOST)
                 tags |= {tag for tag in needed if tag}
+        # A role may install a download by its path, which does not show the variable.
+        whole = whole or (not tags and any(name.startswith("downloads.") for name in names))
         return Reach(None if whole else frozenset(tags), upgrades, per_host and not whole)
 
     def _place(self, role: str) -> str | None:
@@ -223,34 +203,14 @@ class Roles:
         """The add-on that it switches, and the folders with what that has made; None where it switches none."""
         for text in self._texts:
             if text.condition and variable in text.words and _is_below(text.role, (_ADDONS,)):
-                tasks = (self.root / "roles" / text.role / "tasks").rglob("*.y*ml")
-                made = {
-                    name
-                    for path in tasks
-                    for name in _MADE.findall(collection.text(self.root, path))
-                }
+                files = self.index.matching(f"roles/{text.role}/tasks/*.y*ml")
+                made = {name for file in files for name in _MADE.findall(self.index.text(file))}
                 return text.role.rpartition("/")[2], sorted(made)
         return None
 
 
-def _part(parts: tuple[str, ...]) -> tuple[str, str]:
-    """The role that a file is in, and in which of its folders."""
-    for number, part in enumerate(parts):
-        if part in (*_GIVE, *_READ, "molecule"):
-            return "/".join(parts[:number]), part
-    return "", ""
-
-
 def _is_below(role: str, folders: Iterable[str]) -> bool:
     return any(role == folder or role.startswith(f"{folder}/") for folder in folders)
-
-
-def words_of(text: str) -> frozenset[str]:
-    return frozenset(_WORD.findall(text))
-
-
-def tag_set(value: object) -> frozenset[str]:
-    return frozenset(map(str, value if isinstance(value, list) else [value] if value else []))
 
 
 def _blocks(begin: re.Pattern[str], text: str) -> Iterator[tuple[str, str]]:

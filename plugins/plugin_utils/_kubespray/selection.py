@@ -13,9 +13,8 @@ from collections.abc import Iterator
 from collections.abc import Set as AbstractSet
 from functools import cached_property
 
-from . import collection
-from .reach import Reach, Roles, words_of
-from .tagged_tasks import Reader, Task
+from .index.tasks import Task
+from .reach import Reach, Roles
 
 FACTS, DOWNLOAD = "facts", "download"
 # Tasks also depend on each other through files, which no variable shows. In these roles a tag covers a whole component.
@@ -41,7 +40,7 @@ class Selection:
 
     @cached_property
     def _tasks(self) -> list[Task]:
-        return [*Reader(self._roles).tasks()]
+        return self._roles.playbook.tasks
 
     def reach(self, variable: str) -> Reach:
         """As Roles.reach, with tags that are enough for a run. Raises KubesprayError."""
@@ -72,7 +71,9 @@ class Selection:
 
     def _divide(self, tag: str, readers: set[str], names: set[str]) -> set[str]:
         """Tags that run a part of this tag's tasks, including all that read these names. Empty if there are none."""
-        roles = readers & {role for role, tags, _words in self._roles.order if tag in tags}
+        roles = readers & {
+            role for role, tags, _words in self._roles.playbook.placements if tag in tags
+        }
         if not roles <= {*_DIVISIBLE} or any(self._handlers(role) & names for role in roles):
             return set()
         whole = self._selected({tag})
@@ -101,9 +102,8 @@ class Selection:
         return found
 
     def _handlers(self, role: str) -> frozenset[str]:
-        root = self._roles.root
-        paths = (root / "roles" / role / "handlers").glob("*.y*ml")
-        return words_of("\n".join(collection.text(root, path) for path in paths))
+        index = self._roles.index
+        return frozenset().union(*map(index.words, index.matching(f"roles/{role}/handlers/*.y*ml")))
 
     def _missing(
         self, tags: AbstractSet[str], also: AbstractSet[str] = frozenset()

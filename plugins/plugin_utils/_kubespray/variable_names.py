@@ -16,6 +16,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from .collection import SAMPLE
+from .index import source
 
 _TEXTS = (".yml", ".yaml", ".j2")
 _SET = re.compile(r"^([A-Za-z_]\w*)\s*:(?=\s|$)", re.MULTILINE)
@@ -47,9 +48,10 @@ def known(checkout: Path) -> Known:
     """
     names: set[str] = set()
     words: set[str] = set()
-    for path, text in code(checkout).items():
-        words.update(re.findall(r"\w+", text))
-        if "defaults" in path.relative_to(checkout).parts:
+    index = source.of(checkout)
+    for file, text in _code(index):
+        words.update(index.words(file))
+        if "/defaults/" in file:
             names.update(_SET.findall(text))
     for path in _files(checkout / SAMPLE):
         text = _text(path)
@@ -59,7 +61,15 @@ def known(checkout: Path) -> Known:
 
 def code(checkout: Path) -> dict[Path, str]:
     """The texts of the roles and playbooks of a checkout of Kubespray; raises OSError as known() does."""
-    return {path: _text(path) for path in _files(checkout / "roles", checkout / "playbooks")}
+    return {checkout / file: text for file, text in _code(source.of(checkout))}
+
+
+def _code(index: source.Index) -> Iterator[tuple[str, str]]:
+    return (
+        (file, index.raw(file).decode(errors="replace"))
+        for file in index.contents
+        if file.endswith(_TEXTS)
+    )
 
 
 def _text(path: Path) -> str:

@@ -18,6 +18,7 @@ from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix
 
 from .._kubespray import collection, variable_names, versions
+from .._kubespray.index import source
 from .._kubespray.installation import pythons
 from .._kubespray.settings import unread
 from .._kubespray.settings.unread import Unread
@@ -99,7 +100,8 @@ def read(tag: str, root: Path, values: Values, search_path: str) -> Release:
 
 def etcd_from(root: Path) -> tuple[str, ...]:
     """The versions of etcd below which the Kubespray in root refuses a member. Raises KubesprayError and OSError."""
-    tasks = (collection.text(root, file) for file in root.glob("roles/etcd/tasks/*.yml"))
+    index = source.of(root)
+    tasks = map(index.text, index.matching("roles/etcd/tasks/*.yml"))
     return tuple(each for text in tasks for each in _ETCD_FROM.findall(text))
 
 

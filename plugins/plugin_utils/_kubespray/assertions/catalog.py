@@ -22,14 +22,13 @@ from fnmatch import fnmatch
 from pathlib import Path
 from typing import Any
 
-import yaml
-
-from ..collection import COLLECTION, SWITCH, KubesprayError, damaged, unreadable
-from ..loader import Loader
+from ..collection import SWITCH, KubesprayError, damaged
+from ..index import source
+from ..index.parsing import BLOCKS, LINE, sets
 from .names import slug
 
 _MENTION = re.compile(rf"\b{SWITCH}\b")
-_INCLUDES = {"include_role", "import_role", "include_tasks", "import_tasks"}
+_INCLUDES = {*source.INCLUDES}
 # Tasks that measure, set or include; they are not made to stop a run.
 _HELPERS = _INCLUDES | {
     "add_host", "debug", "gather_facts", "group_by", "include_vars", "meta", "service_facts", "set_fact", "setup",
@@ -120,27 +119,20 @@ def action(task: Mapping[str, Any]) -> str:
     return ""
 
 
-def sets(task: Mapping[str, Any]) -> set[str]:
-    """The names of the variables that a task sets."""
-    found = {task["register"]} if isinstance(task.get("register"), str) else set()
-    for key in ("set_fact", "ansible.builtin.set_fact"):
-        if isinstance(task.get(key), Mapping):
-            found |= {str(name) for name in task[key]} - {"cacheable"}
-    return found
-
-
 def read(root: Path) -> Catalog:
     """Read the Kubespray in root; raises KubesprayError naming file and line where that cannot be done."""
     texts: list[Text] = []
     includes: list[Include] = []
-    for path in _task_files(root):
-        file = str(path.relative_to(root))
-        for text in _tasks(_document(path), file, gated=False):
+    index = source.of(root)
+    for file in index.files("tasks"):
+        for text in _tasks(
+            index.entries(file) if file.endswith(source.YAML) else (), file, gated=False
+        ):
             texts.append(text)
             if action(text.task) in _INCLUDES:
-                includes.append(Include(text.place, _target(text), text.gated))
+                includes.append(Include(text.place, index.target(file, text.task), text.gated))
     gated_files = _gated_files(includes, {text.place.file for text in texts})
-    _refuse_what_is_not_understood(root)
+    _refuse_what_is_not_understood(index)
     switched = [text for text in texts if text.gated or text.place.file in gated_files]
     catalog = Catalog(root, _gates(switched, texts), includes)
     for text in texts:
@@ -154,61 +146,19 @@ def read(root: Path) -> Catalog:
     return catalog
 
 
-def _task_files(root: Path) -> list[Path]:
-    return sorted(
-        path
-        for pattern in ("roles/**/tasks/**/*.yml", "roles/**/tasks/**/*.yaml")
-        for path in root.glob(pattern)
-    )
-
-
-def _document(path: Path) -> Iterator[tuple[int, Any]]:
-    """The entries of a YAML list, each with its line from 1 on."""
-    try:
-        loader = Loader(path.read_text(encoding="utf-8"))
-        node = loader.get_single_node()
-        if node is None:
-            return
-        if not isinstance(node, yaml.SequenceNode):
-            raise damaged(f"{path}, line {node.start_mark.line + 1}: this is not a list of tasks.")
-        for entry in node.value:
-            yield entry.start_mark.line + 1, _with_lines(loader, entry)
-    except yaml.MarkedYAMLError as exc:
-        line = exc.problem_mark.line + 1 if exc.problem_mark else 1
-        raise damaged(
-            f"{path}, line {line}: Kubespray's task file is not YAML: {exc.problem}."
-        ) from exc
-    except (OSError, ValueError, yaml.YAMLError) as exc:  # the last: signs that YAML does not allow
-        raise unreadable(path, exc) from exc
-
-
-def _with_lines(loader: Any, entry: yaml.Node) -> Any:
-    """A task; the tasks of a block as pairs of line and task."""
-    if not isinstance(entry, yaml.MappingNode):
-        return None
-    task = {}
-    for key, value in entry.value:
-        if key.value in ("block", "rescue", "always") and isinstance(value, yaml.SequenceNode):
-            task[key.value] = [
-                (part.start_mark.line + 1, _with_lines(loader, part)) for part in value.value
-            ]
-        else:
-            task[key.value] = loader.construct_object(value, deep=True)
-    return task
-
-
 def _tasks(entries: Any, file: str, gated: bool, rescues: bool = False) -> Iterator[Text]:
     """All tasks of a list, those of blocks included."""
-    for line, task in entries:
-        if not isinstance(task, dict):
+    for entry in entries or ():
+        if not isinstance(entry, dict):
             continue
-        parts = {part: task.pop(part) for part in ("block", "rescue", "always") if part in task}
+        task = {**entry}
+        parts = {part: task.pop(part) for part in BLOCKS if part in task}
         here = gated or _mentions(task)
         if parts:
             for part, inside in parts.items():
                 yield from _tasks(inside, file, here, rescues or part == "rescue")
         else:
-            yield Text(Place(file, line), task, here, rescues)
+            yield Text(Place(file, task.pop(LINE)), task, here, rescues)
 
 
 def _mentions(value: object) -> bool:
@@ -217,26 +167,6 @@ def _mentions(value: object) -> bool:
     if isinstance(value, list):
         return any(map(_mentions, value))
     return isinstance(value, str) and bool(_MENTION.search(value))
-
-
-def _pattern(template: str) -> str:
-    """A name that may hold templates, as a pattern that matches all it can become."""
-    return re.sub(r"\{\{.*?\}\}", "*", template)
-
-
-def _target(text: Text) -> str:
-    """The pattern of the files that an include names."""
-    kind = action(text.task)
-    given = next(value for key, value in text.task.items() if str(key).endswith(kind))
-    if kind.endswith("role"):
-        given = given if isinstance(given, Mapping) else {}
-        name = str(given.get("name") or given.get("role") or "")
-        # A role of its own collection may be named in full.
-        name = _pattern(name).removeprefix(f"{COLLECTION}.")
-        return f"roles/{name}/tasks/{_pattern(str(given.get('tasks_from') or 'main')).removesuffix('.yml')}.y*ml"
-    path = given.get("file") if isinstance(given, Mapping) else given
-    folder = re.sub(r"^(.*?/tasks)/.*$", r"\1", text.place.file)
-    return f"{folder}/{_pattern(str(path))}"
 
 
 def _gated_files(includes: list[Include], files: set[str]) -> set[str]:
@@ -285,20 +215,18 @@ def _is_fixed(text: Text) -> bool:
     return action(text.task) in ("assert", "fail") and text.stops and not text.rescues
 
 
-def _refuse_what_is_not_understood(root: Path) -> None:
+def _refuse_what_is_not_understood(index: source.Index) -> None:
     """Raise if ignore_assert_errors is used outside of tasks, where this module would not see what it does."""
-    for pattern in ("playbooks/*.yml", "roles/**/meta/*.yml", "roles/**/handlers/*.yml",
-                    "roles/**/defaults/**/*.yml", "roles/**/vars/**/*.yml"):  # fmt: skip
-        for path in sorted(root.glob(pattern)):
-            try:
-                lines = path.read_text(encoding="utf-8").splitlines()
-            except (OSError, ValueError) as exc:
-                raise unreadable(path, exc) from exc
-            for number, line in enumerate(lines, 1):
+    for file in (
+        *index.matching("playbooks/*.yml"),
+        *index.files("meta", "handlers", "defaults", "vars"),
+    ):
+        if file.endswith(".yml") and SWITCH in index.text(file):
+            for number, line in enumerate(index.text(file).splitlines(), 1):
                 code = line.partition("#")[0]
                 if _MENTION.search(code) and not re.match(rf"\s*{SWITCH}\s*:", code):
                     raise KubesprayError(
-                        f"{path}, line {number}: Kubespray uses {SWITCH} here in a way that this version of "
-                        f"k8n.cluster does not support, so its checks cannot be audited. "
+                        f"{index.root / file}, line {number}: Kubespray uses {SWITCH} here in a way that this "
+                        f"version of k8n.cluster does not support, so its checks cannot be audited. "
                         f"Use a Kubespray release that k8n.cluster is tested with, or a newer k8n.cluster."
                     )

@@ -13,7 +13,7 @@ import re
 from functools import cache
 from pathlib import Path
 
-from ..collection import unreadable
+from ..index import source
 from .catalog import Catalog
 from .steps import Step
 
@@ -38,10 +38,7 @@ def variable(error: BaseException, step: Step, catalog: Catalog) -> str | None:
 @cache
 def _includable(root: Path) -> frozenset[str]:
     """The variables that include_vars may load."""
-    names: set[str] = set()
-    for path in root.glob("roles/**/vars/**/*.y*ml"):
-        try:
-            names.update(_KEY.findall(path.read_text(encoding="utf-8")))
-        except (OSError, ValueError) as exc:
-            raise unreadable(path, exc) from exc
-    return frozenset(names)
+    index = source.of(root)
+    return frozenset(
+        name for file in index.files("vars") for name in _KEY.findall(index.text(file))
+    )

@@ -12,11 +12,8 @@ from __future__ import annotations
 from pathlib import Path
 from typing import Any
 
-import yaml
-
 from ..._ansible.templates import trusted
-from ..collection import unreadable
-from ..loader import Loader
+from ..index import source
 
 
 def tasks(path: Path) -> list[dict[str, Any]]:
@@ -32,16 +29,13 @@ def variables(path: Path) -> dict[str, Any]:
 
 
 def _content(path: Path) -> Any:
-    try:
-        return _trusted(yaml.load(path.read_text(encoding="utf-8"), Loader=Loader))
-    except (OSError, ValueError, yaml.YAMLError) as exc:
-        raise unreadable(path, exc) from exc
+    return as_templates(source.document(path))
 
 
-def _trusted(value: Any) -> Any:
+def as_templates(value: Any) -> Any:
     """The value with its texts as templates: ansible-core 2.19 and later evaluates only what it is told to trust."""
     if isinstance(value, dict):
-        return {key: _trusted(part) for key, part in value.items()}
+        return {key: as_templates(part) for key, part in value.items()}
     if isinstance(value, list):
-        return [_trusted(part) for part in value]
+        return [as_templates(part) for part in value]
     return trusted(value) if isinstance(value, str) and "{" in value else value

@@ -1,0 +1,193 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""The roles and playbooks of one Kubespray, read once. Files are named by their paths below its root."""
+
+from __future__ import annotations
+
+import hashlib
+import os
+import posixpath
+import re
+from collections.abc import Iterator, Mapping
+from fnmatch import fnmatchcase
+from functools import cached_property
+from pathlib import Path
+from typing import Any
+
+from ..collection import COLLECTION, damaged, unreadable
+from . import cache
+from .parsing import parse, words_of
+
+INCLUDES = ("import_tasks", "include_tasks", "import_role", "include_role")
+YAML = (".yml", ".yaml")
+# Raise it whenever Index._parsed changes its form.
+_FORMAT = 1
+_KINDS = ("defaults", "vars", "tasks", "handlers", "templates", "meta", "files", "molecule")
+_EXPRESSION = re.compile(r"(?:\{\{.*?\}\})+", re.DOTALL)
+
+
+class Index:
+    """Results are shared between callers, which must not change them."""
+
+    def __init__(self, root: Path, contents: Mapping[str, bytes | OSError]) -> None:
+        self.root, self.contents = root, contents
+        self._words: dict[str, frozenset[str]] = {}
+        self._directories: dict[str, list[str]] = {}
+        for file in contents:
+            self._directories.setdefault(posixpath.dirname(file), []).append(file)
+
+    def files(self, *kinds: str) -> list[str]:
+        """The files in these directories of any role."""
+        return [file for file in self.contents if role_and_kind(file)[1] in kinds]
+
+    def matching(self, pattern: str) -> list[str]:
+        """As in a shell, * does not match a slash."""
+        directory = posixpath.dirname(pattern)
+        files = self.contents if "*" in directory else self._directories.get(directory, ())
+        return [
+            each
+            for each in files
+            if each.count("/") == pattern.count("/") and fnmatchcase(each, pattern)
+        ]
+
+    def raw(self, file: str) -> bytes:
+        """Raises OSError."""
+        content = self.contents[file] if file in self.contents else _read(f"{self.root}/{file}")
+        if isinstance(content, OSError):
+            raise content
+        return content
+
+    def text(self, file: str) -> str:
+        """Raises KubesprayError."""
+        try:
+            return self.raw(file).decode()
+        except (OSError, ValueError) as exc:
+            raise unreadable(self.root / file, exc) from exc
+
+    def words(self, file: str) -> frozenset[str]:
+        """Empty for a file that cannot be read."""
+        if file not in self._words:
+            self._words[file] = frozenset(self._parsed.get(file, {}).get("words", "").split())
+        return self._words[file]
+
+    def document(self, file: str) -> Any:
+        """The content of a YAML file. Raises KubesprayError."""
+        text = self.text(file)
+        found = self._parsed.get(file) or parse(text)
+        if "error" not in found:
+            return found.get("content")
+        if found["line"] and role_and_kind(file)[1] == "tasks":
+            where = f"{self.root / file}, line {found['line']}"
+            raise damaged(f"{where}: Kubespray's task file is not YAML: {found['error']}.")
+        raise unreadable(self.root / file, ValueError(found["error"]))
+
+    def entries(self, file: str) -> list[dict[str, Any]]:
+        """The tasks or plays of a file. Raises KubesprayError."""
+        content = self.document(file)
+        if content is not None and not isinstance(content, list):
+            raise damaged(
+                f"{self.root / file}, line {self._parsed[file]['line']}: this is not a list of tasks."
+            )
+        return [each for each in content or () if isinstance(each, dict)]
+
+    def variables(self, role: str, kind: str) -> dict[str, Any]:
+        """The defaults or vars that a role always loads. Raises KubesprayError."""
+        main = f"roles/{role}/{kind}/main"
+        files = [*self.matching(f"{main}.y*ml"), *self.matching(f"{main}/*.y*ml")]
+        return {
+            name: value for file in files for name, value in (self.document(file) or {}).items()
+        }
+
+    def target(self, file: str, task: Mapping[str, Any]) -> str:
+        """The pattern of the files that an include in this file can name."""
+        kind, options = include_of(task)
+        if kind.endswith("role"):
+            role = pattern_of(options.get("name") or options.get("role")).removeprefix(
+                f"{COLLECTION}."
+            )
+            name = re.sub(r"\.ya?ml$", "", pattern_of(options.get("tasks_from") or "main"))
+            return f"roles/{role}/tasks/{name}.y*ml"
+        directories = (posixpath.dirname(file), f"roles/{role_and_kind(file)[0]}/tasks")
+        beside, in_role = (
+            posixpath.normpath(f"{each}/{pattern_of(options.get('file'))}") for each in directories
+        )
+        return beside if self.matching(beside) else in_role
+
+    @cached_property
+    def _parsed(self) -> dict[str, Any]:
+        readable = {file: each for file, each in self.contents.items() if isinstance(each, bytes)}
+        digest = hashlib.sha256()
+        for file, content in readable.items():
+            digest.update(b"%s %d\n%s" % (os.fsencode(file), len(content), content))
+        return cache.cached(
+            f"{_FORMAT}-{digest.hexdigest()}",
+            lambda: {file: _parse(file, each) for file, each in readable.items()},
+        )
+
+
+_known: dict[Path, Index] = {}
+
+
+def of(root: Path) -> Index:
+    """The index of the files as they are now."""
+    paths = [*_paths(f"{root}/playbooks"), *_paths(f"{root}/roles")]
+    contents = {path[len(str(root)) + 1 :]: _read(path) for path in sorted(paths)}
+    if root not in _known or _known[root].contents != contents:
+        _known[root] = Index(root, contents)
+    return _known[root]
+
+
+def document(path: Path) -> Any:
+    """Index.document for a file of a role, without checking the other files for changes."""
+    root = next(each.parent for each in path.parents if each.name == "roles")
+    file, index = path.relative_to(root).as_posix(), _known.get(root)
+    return (index if index and index.contents.get(file) == _read(str(path)) else of(root)).document(
+        file
+    )
+
+
+def role_and_kind(file: str) -> tuple[str, str]:
+    """The role of a file and its directory there; both empty outside a role."""
+    top, *parts = file.split("/")
+    for number, part in enumerate(parts if top == "roles" else ()):
+        if part in _KINDS:
+            return "/".join(parts[:number]), part
+    return "", ""
+
+
+def include_of(task: Mapping[str, Any]) -> tuple[str, Mapping[str, Any]]:
+    """The action and the options of an include; the action is empty for any other task."""
+    for key, value in task.items():
+        if (kind := key.rpartition(".")[2]) in INCLUDES:
+            return kind, value if isinstance(value, Mapping) else {"file": value}
+    return "", {}
+
+
+def pattern_of(template: object) -> str:
+    """A pattern that matches whatever a templated name can become."""
+    return _EXPRESSION.sub("*", str(template or ""))
+
+
+def _paths(top: str) -> Iterator[str]:
+    for directory, _below, names in os.walk(top):
+        # Editors leave files such as .main.yml.swp.
+        yield from (f"{directory}/{name}" for name in names if not name.startswith("."))
+
+
+def _read(path: str) -> bytes | OSError:
+    try:
+        with open(path, "rb", buffering=0) as file:
+            return file.read()
+    except OSError as exc:
+        return OSError(exc.errno, exc.strerror, path)
+
+
+def _parse(file: str, content: bytes) -> dict[str, Any]:
+    text = content.decode(errors="replace")
+    is_yaml = file.endswith(YAML) and role_and_kind(file)[1] not in ("files", "templates")
+    return {"words": " ".join(words_of(text)), **(parse(text) if is_yaml else {})}
