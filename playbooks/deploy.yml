@@ -30,6 +30,9 @@
 - name: Kubespray installs the cluster
   ansible.builtin.import_playbook: k8n.cluster.kubespray
 
+- name: Finish a step of apply
+  ansible.builtin.import_playbook: k8n.cluster.activate
+
 # Kubespray can end with success and a member or a node missing.
 - name: Verify that the cluster matches the inventory
   ansible.builtin.import_playbook: k8n.cluster.verify

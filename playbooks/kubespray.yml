@@ -95,6 +95,24 @@
         bin_dir: "{{ bin_dir | default(omit) }}"
         kube_config_dir: "{{ kube_config_dir | default(omit) }}"
 
+# For a host that has not joined, preflight warns of it.
+- name: Guard the containers of a second container runtime
+  hosts: >-
+    {{ 'k8s_cluster:kube_control_plane:kube_node'
+       if k8n_playbook | default('cluster') in ['cluster', 'scale', 'upgrade_cluster'] else 'all:!all' }}
+  gather_facts: false
+  become: true
+  any_errors_fatal: true
+  # Kubespray reports an unreachable host.
+  ignore_unreachable: true
+  strategy: linear
+  tags: [container-engine, validate-container-engine]
+  tasks:
+    - name: Refuse to uninstall it
+      k8n.cluster.runtime_guard:
+        container_manager: "{{ container_manager | default(omit) }}"
+        only_if: "{{ kube_config_dir | default('/etc/kubernetes') }}/kubelet.conf"
+
 # Where its kubelet.env is, Kubespray takes kubelet for installed, and restarts it after a change of resolv.conf. The
 # systemd unit comes later: a run that ended between the two has left nothing to restart, and the next one would fail.
 - name: Recover from an interrupted kubelet installation
@@ -227,8 +245,9 @@
   strategy: linear
   tags: [download]
   tasks:
-    - name: Check the downloaded files and images
+    - name: Check and fetch the files and images
       k8n.cluster.download_probe:
+        fetch: true
       register: __k8n_downloads
 
     - name: Set skip_downloads

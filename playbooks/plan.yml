@@ -86,8 +86,15 @@
       run_once: true
       register: __k8n_forecast
 
+    - name: Compare the settings with the running components
+      ansible.builtin.import_tasks: tasks/observe.yml
+      vars:
+        _k8n_stage: plan
+
     - name: Compute and show the plan
       k8n.cluster.cluster_plan:
+        expected: __k8n_expected
+        observed: __k8n_observed
         probes: "{{ _k8n_probes }}"
         left_out: "{{ _k8n_left_out }}"
         settings: __k8n_settings

@@ -116,10 +116,20 @@
   when: _k8n_take_all | bool
   run_once: true
 
+- name: Compare the settings with the running components
+  ansible.builtin.import_tasks: observe.yml
+  vars:
+    _k8n_stage: "{{ 'adopt' if _k8n_take_all | bool else 'record' }}"
+  when:
+    - k8n_verify_after_deploy | bool or _k8n_take_all | bool
+    - _k8n_left_out | length == 0
+
 # Of a cluster that was looked at as a whole, and with which nothing is wrong.
 - name: Record the deployed hosts and settings in the state files
   k8n.cluster.cluster_record:
     settings: __k8n_settings
+    expected: __k8n_expected
+    observed: __k8n_observed
     etcd_names: "{{ __k8n_cluster.etcd_names }}"
     nodes: "{{ __k8n_cluster.nodes | map(attribute='name') | list }}"
     installed: "{{ k8n_verify_after_deploy | bool or _k8n_take_all | bool }}"

@@ -29,6 +29,8 @@ class ActionModule(ControllerAction):
         "settings": {"type": "raw", "required": True},
         "differences": {"type": "raw", "required": True},
         "states": {"type": "raw", "default": {}},
+        "expected": {"type": "raw", "default": {}},
+        "observed": {"type": "raw", "default": {}},
         "forecast": {"type": "dict", "default": {}},
         "left_out": {"type": "list", "elements": "str", "default": []},
         "checks": {"type": "dict", "default": {}},
@@ -37,8 +39,8 @@ class ActionModule(ControllerAction):
         "thresholds": {"type": "dict", "default": {}},
         "apply": {"type": "bool", "default": False},
     }
-    results = ("settings", "differences")
-    results_of_hosts = ("states",)
+    results = ("settings", "differences", "expected")
+    results_of_hosts = ("states", "observed")
 
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         limited = bool(context.CLIARGS.get("subset"))

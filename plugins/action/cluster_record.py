@@ -12,6 +12,7 @@ from typing import Any, ClassVar
 
 from ansible import context
 from ansible.utils.display import Display
+from ansible.utils.vars import load_extra_vars
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.settled import Settled
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.settings.wanted import wanted_by
 from ansible_collections.k8n.cluster.plugins.plugin_utils._cluster_dir import record
@@ -31,6 +32,12 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings im
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings.history import History
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import changes
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.effects import outcome
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.effects.model import STEP
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.effects.verdicts import (
+    Status,
+    Verdict,
+)
 from ansible_collections.k8n.cluster.plugins.plugin_utils._text.outside import is_word
 
 display = Display()
@@ -45,10 +52,13 @@ class ActionModule(ControllerAction):
         "settings": {"type": "raw", "default": {}},
         "etcd_names": {"type": "dict", "default": {}},
         "nodes": {"type": "list", "elements": "str", "default": []},
+        "expected": {"type": "raw", "default": {}},
+        "observed": {"type": "raw", "default": {}},
         "installed": {"type": "bool", "default": False},
         "adopt": {"type": "bool", "default": False},
     }
-    results = ("settings",)
+    results = ("settings", "expected")
+    results_of_hosts = ("observed",)
 
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         inventory, hostvars = task_vars["groups"], task_vars["hostvars"]
@@ -116,6 +126,17 @@ class ActionModule(ControllerAction):
             },
         }
 
+    def _outcome(self, folder: Path, arguments: Mapping[str, Any]) -> dict[str, Verdict]:
+        step = load_extra_vars(self._loader).get(STEP, {})
+        found = outcome.after_run(
+            arguments["expected"].get("settings", {}), arguments["observed"], step
+        )
+        if found and step:
+            outcome.save(folder, found)
+        elif found:
+            say(outcome.text(found))
+        return found
+
     def _remember(
         self,
         folder: Path,
@@ -143,7 +164,15 @@ class ActionModule(ControllerAction):
                 history = History(
                     found, before, key or recorded.create_key(folder, self._task.check_mode)
                 )
-                digests = changes.to_record(history, before.hosts if before else None, installed)
+                verdicts = self._outcome(folder, arguments) if installed else {}
+                digests = changes.to_record(
+                    history,
+                    before.hosts if before else None,
+                    installed,
+                    # adopt records them: plan observes them again, and needs their values to find leftovers.
+                    [name for name, each in verdicts.items() if each.needs_run and before],
+                    [name for name, each in verdicts.items() if each.status is Status.IN_EFFECT],
+                )
                 text = history.text(digests, installed)
                 recorded.STATE.write(folder, text, self._task.check_mode, arguments["adopt"])
         except Exception as exc:  # whatever it is: the cluster is well, and only plan wants to know

@@ -28,7 +28,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._execution import (
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._execution.child import StoppedError
 from ansible_collections.k8n.cluster.plugins.plugin_utils._execution.parent import Parent
-from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import deployed, groups, roles
+from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import groups, roles
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import options, text
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.restore import (
     model,
@@ -60,7 +60,7 @@ class ActionModule(ControllerAction):
         request = request._replace(
             lost=now.diagnosis.lost,
             kubelets=now.hosts.kubelets,
-            record=deployed.STATE.read(directory),
+            record=now.record,
             replaces_data=options.flag(
                 {_DATA: self._templar.template(task_vars.get(_DATA, True))}, _DATA
             ),

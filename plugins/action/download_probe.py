@@ -6,7 +6,8 @@
 
 from __future__ import annotations
 
-from typing import Any
+import json
+from typing import Any, ClassVar
 
 from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import ControllerAction
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import collection
@@ -22,6 +23,7 @@ class ActionModule(ControllerAction):
     """Glue: plugin_utils/_kubespray/settings/host_downloads to the module of the same name."""
 
     _requires_connection = True
+    spec: ClassVar = {"fetch": {"type": "bool", "default": False}}
 
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         full_run = self._templar.template(task_vars.get(options.FULL_RUN, False))
@@ -34,14 +36,20 @@ class ActionModule(ControllerAction):
             variables = KubesprayVariables(
                 root, self._task.get_variable_manager(), self._loader, self._task.get_play().vars
             )
-            expected = host_downloads.expected(variables.of_host(task_vars["inventory_hostname"]))
+            values, urls = (
+                variables.of_host(task_vars["inventory_hostname"]).resolved(),
+                dict[str, str](),
+            )
+            expected = host_downloads.expected(values, urls)
         except (collection.KubesprayError, host_downloads.UnverifiableError) as exc:
             return {"complete": False, "reason": str(exc)}
+        sources = host_downloads.sources(values, urls) if arguments["fetch"] else None
+        fetch = {"fetch": True, "sources": json.dumps(sources)} if sources else {}
         result = self._execute_module(
-            "k8n.cluster.download_probe", {"expected": expected}, task_vars=task_vars
+            "k8n.cluster.download_probe", {"expected": expected, **fetch}, task_vars=task_vars
         )
         if result.get("complete") is True:
-            return {"complete": True, "reason": ""}
+            return {"complete": True, "reason": "", "changed": result.get("changed") is True}
         return {
             "complete": False,
             "reason": one_line(str(result.get("reason") or result.get("msg"))),

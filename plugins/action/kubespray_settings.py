@@ -27,6 +27,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import (
     variable_names,
     versions,
 )
+from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.prediction import usage
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings import (
     booleans,
     collect,
@@ -34,6 +35,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings im
     images,
     unread,
 )
+from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings.values import Values
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings.variables import (
     KubesprayVariables,
     given,
@@ -73,7 +75,7 @@ class ActionModule(ControllerAction):
                 downloads.wrong(values),
                 versions.read(kubespray.version, values.text("kube_version"), values.raw),
                 images.misshapen(values),
-                *self._given(root, task_vars),
+                *self._given(root, task_vars, values),
             )
             settings = collect.settings(kubespray, cluster)
             judged.add(download_checks.CHECKS, download_checks.judge(values, settings["downloads"]))
@@ -84,7 +86,7 @@ class ActionModule(ControllerAction):
             return _nothing()
 
     def _given(
-        self, root: Path, task_vars: dict[str, Any]
+        self, root: Path, task_vars: dict[str, Any], values: Values
     ) -> tuple[list[unread.Unread] | Unknown, list[booleans.AsText] | Unknown]:
         """Of what the user has set, what Kubespray does not read and what it misreads."""
         found = given(self._task.get_variable_manager(), task_vars["groups"])
@@ -93,7 +95,10 @@ class ActionModule(ControllerAction):
         strict = not getattr(C, "ALLOW_BROKEN_CONDITIONALS", True)
         try:
             return (
-                unread.find(found, variable_names.known(root), directory),
+                [
+                    *unread.find(found, variable_names.known(root), directory),
+                    *usage.among(root, found, values, directory),
+                ],
                 booleans.find(found, root, directory, strict=strict),
             )
         except OSError as exc:

@@ -38,6 +38,10 @@ LOGIN: dict[str, Any] = {
     **PROGRAMS,
     "kube_config_dir": {"type": "path", "default": "/etc/kubernetes"},
 }
+CONFIGURED: dict[str, Any] = {
+    **LOGIN,
+    "containerd_cfg_dir": {"type": "path", "default": "/etc/containerd"},
+}
 PLACES: dict[str, Any] = {
     **LOGIN,
     "kube_cert_dir": {"type": "path", "default": "/etc/kubernetes/ssl"},

@@ -56,6 +56,16 @@ options:
     type: raw
     default: {}
     version_added: 0.2.0
+  expected:
+    description: The result of M(k8n.cluster.settings_expected), or the name of the registered variable.
+    type: raw
+    default: {}
+    version_added: 0.3.0
+  observed:
+    description: The result of M(k8n.cluster.settings_probe) for each host, or the name of the registered variable.
+    type: raw
+    default: {}
+    version_added: 0.3.0
   forecast:
     description:
       - The M(k8n.cluster.drain_forecast) results for nodes that are not in the inventory, or for all nodes before an

@@ -495,6 +495,21 @@ pause_image:
   type: str
   version_added: 0.2.0
   sample: registry.example.org/pause:3.10.1
+not_loaded:
+  description: The configuration files that changed after their component started.
+  returned: always
+  type: list
+  elements: dict
+  version_added: 0.3.0
+  sample: [{component: kube-scheduler, source: /etc/kubernetes/kubescheduler-config.yaml}]
+config_maps:
+  description: The ConfigMaps that changed after the pods of kube-proxy or the network plugin started.
+    V(null) if that is not known.
+  returned: always
+  type: list
+  elements: dict
+  version_added: 0.3.0
+  sample: [{component: kube-proxy, source: kube-proxy}]
 failures:
   description: The return values that are V(null) after a timeout or an internal error, each with C(part) and C(reason).
   returned: always

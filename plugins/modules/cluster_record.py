@@ -43,6 +43,16 @@ options:
     type: list
     elements: str
     default: []
+  expected:
+    description: The result of M(k8n.cluster.settings_expected), or the name of the registered variable.
+    type: raw
+    default: {}
+    version_added: 0.3.0
+  observed:
+    description: The result of M(k8n.cluster.settings_probe) for each host, or the name of the registered variable.
+    type: raw
+    default: {}
+    version_added: 0.3.0
   installed:
     description:
       - Whether the installed Kubespray has just run. If V(false), the recorded host settings are kept. The recorded

@@ -32,12 +32,16 @@ def first_missing(expected: Mapping[str, Any]) -> str | None:
             intact = False
         if not intact:
             return str(file["path"])
+    return next(iter(missing_images(expected)), None)
+
+
+def missing_images(expected: Mapping[str, Any]) -> list[str]:
     try:
         names = images.names(expected["crictl"], _TIMEOUT_SECONDS) if expected["images"] else {}
     except CommandTimeoutError:
         names = {}
     present = {str(reference.parse(name)) for name in names}
-    return next((name for name in expected["images"] if name not in present), None)
+    return [name for name in expected["images"] if name not in present]
 
 
 def _is_intact(path: Path, checksum: str, extracted: bool) -> bool:
@@ -48,7 +52,7 @@ def _is_intact(path: Path, checksum: str, extracted: bool) -> bool:
     ):
         return False
     algorithm, digest = checksum.split(":")
-    return _matches(path, algorithm, digest) and (not extracted or _is_extracted(path))
+    return matches(path, algorithm, digest) and (not extracted or _is_extracted(path))
 
 
 def _is_extracted(path: Path) -> bool:
@@ -70,7 +74,7 @@ def _equals(path: Path, content: IO[bytes]) -> bool:
         return not file.read(1)
 
 
-def _matches(path: Path, algorithm: str, digest: str) -> bool:
+def matches(path: Path, algorithm: str, digest: str) -> bool:
     if not path.is_file():
         return False
     found = hashlib.new(algorithm)

@@ -19,17 +19,20 @@ from .._host import failures
 from . import (
     certificates,
     components,
+    config_maps,
     dns,
     etcd,
     images,
     kubelet,
     kubernetes,
+    loaded,
     registries,
     restore_probe,
     service,
     settings,
     sysctl,
 )
+from .ask import ask_all
 
 T = TypeVar("T")
 
@@ -50,6 +53,8 @@ PARTS = (
     "not_enabled",
     "installed",
     "pause_image",
+    "not_loaded",
+    "config_maps",
     "failures",
 )
 
@@ -86,6 +91,7 @@ def collect(wanted: Wanted) -> dict[str, Any]:
         "settings": lambda: _settings(wanted),
         "clock": lambda: now,
         "installed": lambda: restore_probe.collect(vars(wanted)),
+        "not_loaded": lambda: _not_loaded(wanted),
         "not_enabled": lambda: service.not_enabled(units, wanted.timeout),
     }
     if wanted.etcd:
@@ -103,6 +109,7 @@ def collect(wanted: Wanted) -> dict[str, Any]:
             lambda: kubernetes.collect(there, wanted.timeout), _is_settled, wait
         )
         if os.path.exists(there.kubectl) and os.path.exists(there.kubeconfig):
+            parts["config_maps"] = lambda: _config_maps(there, wanted.timeout)
             parts["control_plane"] = lambda: settle(
                 lambda: components.collect(there, wanted.timeout), components.settled, wait
             )
@@ -153,6 +160,22 @@ def _reaches(found: dict[str, Any]) -> bool:
 
 def _answers(found: dict[str, Any] | None) -> bool:
     return found is None or all(answer["error"] is None for answer in found["answers"])
+
+
+def _not_loaded(wanted: Wanted) -> list[dict[str, str]]:
+    running = loaded.components(
+        wanted.bin_dir, wanted.kube_config_dir, wanted.containerd_cfg_dir, wanted.timeout
+    )
+    return [{"component": each.name, "source": path} for each in running for path in each.changed]
+
+
+def _config_maps(places: kubernetes.Places, timeout: float) -> list[dict[str, str]] | None:
+    found = ask_all({"stale": lambda: config_maps.not_loaded(places, timeout)})["stale"]
+    return (
+        None
+        if found is None
+        else [{"component": name, "source": each} for name, each in found.items()]
+    )
 
 
 def _settings(wanted: Wanted) -> list[dict[str, str]]:

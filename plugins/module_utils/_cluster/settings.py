@@ -67,6 +67,15 @@ def settings(content: str) -> dict[str, str]:
     Hosts have no parser of YAML or TOML for certain. Values of the same name are one, in any order.
     """
     found: dict[str, list[str]] = {}
+    for name, value in pairs(content):
+        found.setdefault(name, []).append(value)
+    return {
+        name: _value(name, values) for name, values in found.items() if not name.endswith(_CHECKSUM)
+    }
+
+
+def pairs(content: str) -> Iterator[tuple[str, str]]:
+    """Each name and value in a configuration file, secrets included."""
     table, parents = "", []  # type: str, list[tuple[int, str]]
     for raw in content.splitlines():
         line = raw.strip()
@@ -85,10 +94,7 @@ def settings(content: str) -> dict[str, str]:
             parents.append((column, name))
             continue
         path = table + ".".join([*(parent for _column, parent in parents), name]).rstrip(".")
-        found.setdefault(name if name.startswith("--") else path, []).append(value.rstrip(" \\"))
-    return {
-        name: _value(name, values) for name, values in found.items() if not name.endswith(_CHECKSUM)
-    }
+        yield name if name.startswith("--") else path, value.rstrip(" \\")
 
 
 def _value(name: str, values: list[str]) -> str:

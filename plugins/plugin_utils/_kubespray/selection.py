@@ -83,7 +83,7 @@ class Selection:
         }
         found: set[str] = set()
         for task in (self._tasks[number] for number in sorted(whole)):
-            if task.role in roles and _reads(task, names):
+            if task.role in roles and task.reads(names):
                 names = names | task.facts | ({task.register} - {""})
                 parts = {
                     each: self._selected({each})
@@ -128,11 +128,3 @@ class Selection:
             for name in task.facts:
                 earlier = [each for each in setters.get(name, ()) if each.source != task.source]
                 setters[name] = [*earlier, task]
-
-
-def _reads(task: Task, names: set[str]) -> bool:
-    if task.words & names:
-        return True
-    # lookup('vars', ...) builds a name from parts.
-    parts = {part for word in task.words for part in word.split("_")}
-    return "vars" in task.words and any({*name.split("_")} <= parts for name in names)

@@ -9,7 +9,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import NamedTuple
 
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix
@@ -33,7 +33,7 @@ class Changes(NamedTuple):
 
     drifted are hosts that are no longer what was deployed. refused is what no run of Kubespray does. compared is
     whether it is known what was set before. repair is the drift by host, if the user requested its repair.
-    full_run is whether the user requested all of Kubespray.
+    full_run is whether the user requested all of Kubespray. elsewhere are changed variables that need no run.
     """
 
     reached: Mapping[str, Reach]
@@ -43,29 +43,39 @@ class Changes(NamedTuple):
     compared: bool = True
     repair: Mapping[str, Sequence[Difference]] | None = None
     full_run: bool = False
+    elsewhere: Sequence[str] = ()
 
 
 NOTHING = Changes({}, {}, (), ())
 
 
-def to_record(chosen: History, before: Digests | None, installed: bool) -> Digests:
+def to_record(
+    chosen: History,
+    before: Digests | None,
+    installed: bool,
+    pending: Collection[str] = (),
+    in_effect: Collection[str] = (),
+) -> Digests:
     """What is written down of a cluster that was verified; installed: all of Kubespray has just run.
 
-    What has not come to the cluster stays as it was before.
+    What has not come to the cluster stays as it was before. pending and in_effect are what the cluster has shown.
     """
     hosts = {host: dict(now) for host, now in chosen.digests.items()}
+    kept = {name: [*hosts] for name in pending}
     if before is not None and not installed:
         hosts |= {host: dict(was) for host, was in before.items() if host in hosts}
     elif before is not None and (changed := chosen.changed(before)):
         roles = Roles(chosen.root)
         for name, on in changed.items():
-            if _off(name, on, chosen, roles) or (
+            if (_off(name, on, chosen, roles) and name not in in_effect) or (
                 roles.reach(name).upgrades and not chosen.values(on[0]).flag(UPGRADE_SETUP)
             ):
-                for host in on:
-                    hosts[host].pop(name, None)
-                    if name in before[host]:
-                        hosts[host][name] = before[host][name]
+                kept[name] = on
+    for name, on in kept.items():
+        for host in on:
+            hosts[host].pop(name, None)
+            if before and name in before.get(host, ()):
+                hosts[host][name] = before[host][name]
     return hosts
 
 
@@ -95,19 +105,28 @@ def unset_facts(live: Mapping[str, Settings]) -> frozenset[str]:
 
 
 def find(
-    chosen: History, before: Digests, drifted: Sequence[str], unset: frozenset[str] = frozenset()
+    chosen: History,
+    before: Digests,
+    drifted: Sequence[str],
+    unset: frozenset[str] = frozenset(),
+    *,
+    unused: Collection[str] = (),
+    removable: Collection[str] = (),
 ) -> Changes:
-    """What is set otherwise than before; drifted are hosts that are no longer what was deployed."""
-    changed = chosen.changed(before)
+    """What is set otherwise than before; drifted are hosts that are no longer what was deployed.
+
+    Variables in unused need no run. Those in removable disable an add-on that apply can delete.
+    """
+    changed = {name: hosts for name, hosts in chosen.changed(before).items() if name not in unused}
     if not changed:
-        return NOTHING
+        return NOTHING._replace(drifted=drifted)
     # Which reads all of Kubespray's files.
     roles = Roles(chosen.root)
     selection = Selection(roles, unset)
     reached: dict[str, Reach] = {}
-    refused = []
+    refused, elsewhere = [], []
     for name, hosts in [*changed.items()]:
-        if addon := _off(name, hosts, chosen, roles):
+        if name not in removable and (addon := _off(name, hosts, chosen, roles)):
             config = str(chosen.values(hosts[0]).text("kube_config_dir"))
             refused.append(_stays(name, *addon, config))
         elif (reach := selection.reach(name)).tags != frozenset():
@@ -115,7 +134,8 @@ def find(
         else:
             # Only another playbook reads it, so it is no difference to the cluster.
             del changed[name]
-    return Changes(reached, changed, drifted, tuple(refused))
+            elsewhere.append(name)
+    return Changes(reached, changed, drifted, tuple(refused), elsewhere=tuple(elsewhere))
 
 
 def come_too(names: Iterable[str]) -> str:

@@ -25,6 +25,8 @@ from .model import Plan
 from .options import CONFIRM
 
 _NOT_MOVED = "Kubespray does not move the existing data."
+_RECREATED = "If the registry's PersistentVolumeClaim cannot be updated, Kubespray deletes it with the stored images."
+_CLAIM = ("registry_disk_size", "registry_storage_access_mode", "registry_storage_class")
 # Any change of these strands data, if the variable beside it has that value.
 _STORAGE: dict[str, tuple[str, object] | None] = {
     "calico_datastore": ("kube_network_plugin", "calico"),
@@ -33,6 +35,7 @@ _STORAGE: dict[str, tuple[str, object] | None] = {
     "crio_root": ("container_manager", "crio"),
     "docker_daemon_graph": ("container_manager", "docker"),
     "etcd_events_data_dir": ("etcd_events_cluster_setup", True),
+    **dict.fromkeys(_CLAIM, ("registry_enabled", True)),
     "etcd_cert_dir": None,
     "etcd_config_dir": None,
     "kube_cert_dir": None,
@@ -77,7 +80,13 @@ def recorded(history: History, api_server_seen: bool) -> Iterator[Risk]:
     """The risks that only settings.json shows. It also stands in for API servers that could not be read."""
     for name, hosts in history.changed(history.recorded.hosts).items():
         if name in _STORAGE:
-            when, consequence = _STORAGE[name], _NOT_MOVED
+            when, consequence = _STORAGE[name], _RECREATED if name in _CLAIM else _NOT_MOVED
+            # Without a storage class there is no claim yet.
+            hosts = [
+                host
+                for host in hosts
+                if name not in _CLAIM or _CLAIM[2] in history.recorded.hosts[host]
+            ]
             hosts = [
                 host for host in hosts if not when or history.values(host).get(when[0]) == when[1]
             ]

@@ -24,6 +24,7 @@ from .steps import (
     remove,
     renew,
     repair,
+    restart,
     restore,
     settings,
     settle,
@@ -49,6 +50,7 @@ KINDS: list[type[Step]] = [
     forget.Forget,
     remove.Remove,
     settings.Settings,
+    restart.Restart,
 ]
 
 

@@ -22,8 +22,8 @@ NO_NODES: Refusal = (
 )  # fmt: skip
 MORE_PODS = "Scale up the affected workloads, or allow one disruption, then plan again."
 WHOLE_RUN = (
-    "An etcd snapshot is taken first. Kubespray runs in full on all hosts, and the etcd members restart one at a "
-    "time."
+    "An etcd snapshot is taken first. Kubespray runs in full on all hosts, and the etcd members may restart in "
+    "turn."
 )
 NODES_GUIDE = "Kubespray's docs/operations/nodes.md"
 FIX_TASK = "Fix the error of the failed task above."

@@ -43,9 +43,9 @@ class Options(NamedTuple):
 def read(extra: Mapping[str, Any], variables: Mapping[str, Any]) -> Options:
     """Only extra variables confirm or repair: in group_vars they would apply to every run. Raises RefusedError."""
     return Options(
-        _names(extra, CONFIRM, "VARIABLE"),
+        name_list(extra, CONFIRM, "VARIABLE"),
         flag(extra, REPAIR),
-        _names(variables, ACCEPT_BUDGETS, "NAMESPACE/NAME"),
+        name_list(variables, ACCEPT_BUDGETS, "NAMESPACE/NAME"),
         flag(variables, FULL_RUN),
     )
 
@@ -60,7 +60,7 @@ def flag(variables: Mapping[str, Any], name: str) -> bool:
         ) from exc
 
 
-def _names(variables: Mapping[str, Any], variable: str, form: str) -> tuple[str, ...]:
+def name_list(variables: Mapping[str, Any], variable: str, form: str) -> tuple[str, ...]:
     value = variables.get(variable) or []
     names = value.replace(",", " ").split() if isinstance(value, str) else value
     if not isinstance(names, (list, tuple)) or not all(

@@ -13,7 +13,7 @@ import json
 
 Command = list[str]
 KUBESPRAY, SNAPSHOT = "k8n.cluster.kubespray", "k8n.cluster.snapshot"
-DEPLOY = "k8n.cluster.deploy"
+DEPLOY, ACTIVATE = "k8n.cluster.deploy", "k8n.cluster.activate"
 PREPARE, PREFLIGHT = "k8n.cluster.prepare", "k8n.cluster.preflight"
 # Preflight, and in the same run Kubespray, or the facts that a later run with --limit needs.
 RECONFIGURE, PREFLIGHT_WITH_FACTS = "k8n.cluster.reconfigure", "k8n.cluster.preflight_with_facts"

@@ -38,6 +38,7 @@ from .._text.words import some
 from . import (
     cert_manager,
     changes,
+    disruption,
     drains,
     guard,
     health,
@@ -51,6 +52,8 @@ from . import (
     way_back,
 )
 from .api_risks import Risk
+from .effects.planning import Effects
+from .effects.verdicts import Verdict
 from .step import Step
 from .steps import repair
 from .steps.reinstall import Reinstall
@@ -64,6 +67,8 @@ class SettingsDiff(NamedTuple):
     risks: Sequence[Risk] = ()
     lines: Sequence[str] = ()
     uncompared: Sequence[str] = ()
+    history: History | None = None
+    open: Mapping[str, Verdict] = {}
 
 
 class Proposal(NamedTuple):
@@ -104,8 +109,18 @@ def propose(
     drifted = drift.changed(baseline, arguments["probes"])
     findings = health.evaluate(cluster, lost, drifted, wishes.levels, host_checks)
     given = options.read(load_extra_vars(loader), Settled(hostvars[next(iter(cluster.hosts))]))
-    settings = _settings(task, loader, folder, cluster, [*drifted], wanted.settings, arguments)
     upgrades = is_upgrade(record, wanted)
+    expected = arguments["expected"].get("settings", {})
+    # Drift is repaired only on request, and an upgrade changes the templates.
+    trusted = {
+        name: each
+        for name, each in expected.items()
+        if each["is_changed"] or not (drifted or upgrades)
+    }
+    effects = Effects(trusted, arguments["observed"])
+    settings = _settings(
+        task, loader, folder, cluster, [*drifted], wanted.settings, arguments, effects
+    )
     offered = None if upgrades else repair.step(drifted)
     changed = settings.changed._replace(
         repair=drifted if given.repair else None, full_run=given.full_run
@@ -124,7 +139,14 @@ def propose(
         made = upgrade.make(cluster, lost, record, *found, release)
     else:
         made = plan.make(cluster, lost, record, *found)
-    made = guard.restrict(made, guard.refusals(settings.risks, given.confirmed))
+    made = guard.restrict(
+        made, [*guard.refusals(settings.risks, given.confirmed), *effects.refusals()]
+    )
+    if settings.history:
+        made = made._replace(
+            steps=disruption.described(made.steps, settings.history, [*changed.reached], cluster)
+        )
+    made = made._replace(steps=effects.attach(made.steps, [*changed.reached]))
     if any(step.configures_cluster for step in made.steps):
         kept = cert_manager.namespace(task, loader, groups[roles.CONTROL_PLANE][0])
         made = made._replace(steps=tuple(cert_manager.protected(step, kept) for step in made.steps))
@@ -239,6 +261,7 @@ def _settings(
     drifted: Sequence[str],
     others: Iterable[str],
     arguments: Mapping[str, Any],
+    effects: Effects,
 ) -> SettingsDiff:
     before = recorded.STATE.read(folder)
     try:
@@ -248,13 +271,39 @@ def _settings(
         history = History(found, before, recorded.KEY.read(folder))
         risks = guard.of_task(task, loader, cluster.control_plane, arguments["states"], history)
         if before is None:
-            return SettingsDiff(found.digests, changes.NOTHING._replace(compared=False), risks)
+            return SettingsDiff(
+                found.digests,
+                changes.NOTHING._replace(compared=False, drifted=drifted),
+                risks,
+                history=history,
+            )
         unset = changes.unset_facts(drift.said(arguments["probes"]))
-        changed = changes.find(history, before.hosts, drifted, unset)
+        changed = changes.find(
+            history,
+            effects.corrected(before.hosts),
+            drifted,
+            unset,
+            unused=effects.unused,
+            removable=effects.removable,
+        )
         lines = [
-            line for name, hosts in changed.hosts.items() for line in history.describe(name, hosts)
+            f"{name}: recorded as deployed, but {why}" for name, why in effects.contradicted.items()
         ]
-        return SettingsDiff(found.digests, changed, risks, lines, history.uncompared())
+        for name, hosts in changed.hosts.items():
+            lines += () if name in effects.contradicted else history.describe(name, hosts)
+        lines += (
+            f"{name}: needs no step, because it only affects how later runs work"
+            for name in changed.elsewhere
+        )
+        return SettingsDiff(
+            found.digests,
+            changed,
+            risks,
+            lines,
+            history.uncompared(),
+            history,
+            dict(effects.open(changed.reached)),
+        )
     except (collection.KubesprayError, OSError, ValueError) as exc:
         raise RefusedError("", str(exc)) from exc
 

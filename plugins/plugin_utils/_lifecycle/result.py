@@ -21,13 +21,15 @@ STATE = StateFile(
 )
 
 
-def of(plan: Plan, health: Health, settings: Sequence[str]) -> dict[str, Any]:
+def of(
+    plan: Plan, health: Health, settings: Sequence[str], has_pending: bool = False
+) -> dict[str, Any]:
     """The outcome is the first that applies."""
     outcomes = {
         "refused": plan.refused,
         "changes": plan.steps,
         "unhealthy": health.blocking,
-        "drifted": health.drift,
+        "drifted": health.drift or has_pending,
     }
     return {
         "outcome": next((name for name, found in outcomes.items() if found), "no_changes"),

@@ -57,7 +57,9 @@ class Review:
             )
         made = left
         self._show(made, proposal)
-        summary = result.of(made, findings, settings.lines)
+        summary = result.of(
+            made, findings, settings.lines, any(each.fix for each in settings.open.values())
+        )
         self._report(folder, summary)
         if made.refused and not made.steps:
             raise RefusedError(
@@ -115,7 +117,9 @@ class Review:
             planned = now.diagnosis.blocks or made.steps
             self.say(f"\nDIAGNOSIS: {now.message}" if planned else f"\n{now.text}")
         times = run.times(proposal.folder)
-        lines = text.lines(made, times, settings.changed.compared, proposal.findings, review)
+        lines = text.lines(
+            made, times, settings.changed.compared, proposal.findings, review, settings.open
+        )
         self.say("\n".join(["", *lines, *text.offer(made, proposal.optional_step), ""]))
         if proposal.recovery_advice:
             self.say("\n".join(["", *proposal.recovery_advice, ""]))

@@ -22,9 +22,12 @@ from .._files import private_file
 from .._files.state import operation
 from .._files.state.store import DIRECTORY, StateError, StateFile, deleting
 from .._text.fixes import extended
+from .._text.words import some
 from . import cert_manager
 from .commands import commands, with_checks
 from .distributed import OnRunners, Runners, divide
+from .effects import outcome, planning
+from .effects.verdicts import Status
 from .model import STATE, Plan
 from .playbooks import CHECKS
 from .step import Step
@@ -93,7 +96,9 @@ def execute(
         divided = with_checks(step, divide(step, local, runners.groups), folder) if runners else []
         work = next((each for each in divided if isinstance(each, OnRunners)), None)
         send = runners.prepare(work) if runners and work else None
-        for arguments in cert_manager.commands(step, divided if send else local):
+        for arguments in planning.commands(
+            step, cert_manager.commands(step, divided if send else local)
+        ):
             if code := send() if send and arguments is work else call(arguments):
                 for cleanup in step.cleanup(arguments):
                     call(cleanup)
@@ -132,5 +137,12 @@ def run(
         if plan.steps[-1].verifies
         else Fix(". The cluster's hosts do not match the inventory yet.", [on_control_node(PLAN)])
     )
-    say(f"\nDONE: {len(plan.steps)} of {len(plan.steps)} steps{end}")
+    if settings := outcome.load(folder):
+        say(outcome.text(settings))
+    if pending := [name for name, each in settings.items() if each.status is Status.PENDING]:
+        say(
+            f"\nPENDING: all steps have run, but these settings are not in effect yet: {some(pending)}."
+        )
+    else:
+        say(f"\nDONE: {len(plan.steps)} of {len(plan.steps)} steps{end}")
     return 0

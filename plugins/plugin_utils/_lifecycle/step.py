@@ -69,6 +69,9 @@ class Step(ABC):
     verifies: bool = True
     # See cert_manager.py.
     kept_namespace: str = field(default="", metadata=OPTIONAL)
+    # See effects/planning.py.
+    activates: tuple[str, ...] = field(default=(), metadata=OPTIONAL)
+    follow_ups: tuple[Mapping[str, Any], ...] = field(default=(), metadata=OPTIONAL)
 
     @classmethod
     def plan_urgent(cls, cluster: Cluster) -> Step | None:
@@ -162,6 +165,8 @@ class Step(ABC):
         """What remains of a saved step, or None if that step does not approve this one."""
         if self.resumes_by_host and {*self.hosts} <= {*saved.hosts}:
             saved = replace(saved, hosts=self.hosts, through=self.through)
+        # A plan of 0.2.0 approves the restarts, but no follow-up.
+        saved = replace(saved, activates=self.activates)
         same = replace(self, effects=(), loses=()) == replace(saved, effects=(), loses=())
         return self if same and {*self.loses} <= {*saved.loses} else None
 

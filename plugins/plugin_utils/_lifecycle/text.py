@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Iterable, Iterator, Mapping, Sequence
+from types import MappingProxyType
 
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, on_control_node
 
@@ -21,6 +22,7 @@ from .._text.lines import counted
 from .._text.outside import printable
 from .._text.words import some
 from . import changes, health
+from .effects.verdicts import Verdict
 from .messages import Refusal
 from .model import Plan
 from .options import REPAIR
@@ -33,22 +35,10 @@ def lines(
     compared: bool = True,
     found: health.Health = health.HEALTHY,
     review: Iterable[str] = (),
+    not_in_effect: Mapping[str, Verdict] = MappingProxyType({}),
 ) -> Iterator[str]:
     """times has by the kind of a step how many seconds it took the last time; compared is as in changes.Changes."""
-    if plan.steps:
-        yield f"PLAN: {counted(len(plan.steps), 'step')}. Nothing was changed."
-    elif plan.refused:
-        yield "PLAN: no step can run. See the reasons below."
-    elif found.blocking:
-        yield "PLAN: no steps, but the cluster is unhealthy."
-    elif found.drift:
-        yield f"PLAN: no steps, but there is drift on {counted(len(found.drift), 'host')}."
-    else:
-        has = "hosts and the settings" if compared else "hosts"
-        warnings = (
-            f" See {counted(len(found.warnings), 'warning')} below." if found.warnings else ""
-        )
-        yield f"PLAN: nothing to do. The cluster matches the {has} in the inventory.{warnings}"
+    yield _headline(plan, compared, found, any(each.fix for each in not_in_effect.values()))
     for number, step in enumerate(plan.steps, 1):
         yield f"\n{number}. {step.title}"
         variables = f" -e '{json.dumps(step.variables)}'" if step.variables else ""
@@ -64,6 +54,9 @@ def lines(
             minutes, seconds = divmod(round(times[step.kind]), 60)
             yield f"   The last step of this kind took {minutes}:{seconds:02}."
     yield from review
+    if not_in_effect:
+        yield "\nSettings that are not in effect:"
+        yield from (line for name, each in not_in_effect.items() for line in each.lines(name))
     if plan.steps:
         moves = any(step.changes_etcd_members for step in plan.steps)
         yield f"\netcd: {plan.etcd}{'' if moves else ' No step changes its members.'}"
@@ -78,6 +71,22 @@ def lines(
         yield from health.lines("WARNING", found.warnings)
     yield from health.lines("DRIFT", found.drift)
     yield from refusals(plan.refused)
+
+
+def _headline(plan: Plan, compared: bool, found: health.Health, has_pending: bool) -> str:
+    if plan.steps:
+        return f"PLAN: {counted(len(plan.steps), 'step')}. Nothing was changed."
+    if plan.refused:
+        return "PLAN: no step can run. See the reasons below."
+    if found.blocking:
+        return "PLAN: no steps, but the cluster is unhealthy."
+    if found.drift:
+        return f"PLAN: no steps, but there is drift on {counted(len(found.drift), 'host')}."
+    if has_pending:
+        return "PLAN: no steps, but not every setting is in effect."
+    has = "hosts and the settings" if compared else "hosts"
+    warnings = f" See {counted(len(found.warnings), 'warning')} below." if found.warnings else ""
+    return f"PLAN: nothing to do. The cluster matches the {has} in the inventory.{warnings}"
 
 
 def settings(changed: Sequence[str], uncompared: Sequence[str]) -> Iterator[str]:

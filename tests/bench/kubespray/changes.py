@@ -2,13 +2,14 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Time three operations, checks included, against Kubespray with its own ansible.cfg.
+"""Time four operations, checks included, against Kubespray with its own ansible.cfg.
 
 As root; see tests/bench/README.md.
 """
 
 from __future__ import annotations
 
+import shutil
 import sys
 import tempfile
 from contextlib import ExitStack
@@ -55,17 +56,34 @@ def worker(bench: Bench) -> tuple[float, float]:
     runs = (["kubernetes_sigs.kubespray.facts"], ["kubernetes_sigs.kubespray.scale", *limit])
     baseline = sum(bench.run("b", ["-b", *run]).wall for run in runs)
     assert_ready(cluster)
-    # cluster.yml pulls more images than scale.yml, which would slow the next baseline.
-    bench.run("d", ["-b", PLAYBOOK, "--tags", "download"])
-    well(cluster.run(*ADOPT))
-    nothing = cluster.run(*APPLY)
-    assert "PLAN: nothing to do." in well(nothing)
-    print(f"apply with nothing to do, three hosts: {nothing.seconds:.1f} s")
     return ours, baseline
 
 
-def deploy_again(bench: Bench) -> tuple[float, float]:
-    return timed(bench, *DEPLOY), bench.run("b", ["-b", PLAYBOOK]).wall
+def control_plane_setting(bench: Bench) -> tuple[float, float]:
+    cluster = bench.cluster
+    settings = cluster.directory / "group_vars" / "k8s_cluster" / "zz-bench-api.yml"
+    first = next(iter(cluster.hosts))
+    settings.write_text("event_ttl_duration: 2h\n", encoding="utf-8")
+    ours = applied(bench)
+    assert "--event-ttl=2h" in cluster.said(first, "pgrep -a kube-apiserver")
+    settings.write_text("event_ttl_duration: 3h\n", encoding="utf-8")
+    baseline = bench.run("b", ["-b", PLAYBOOK, "-e", '{"upgrade_cluster_setup": true}']).wall
+    assert "--event-ttl=3h" in cluster.said(first, "pgrep -a kube-apiserver")
+    well(cluster.run(*ADOPT))
+    return ours, baseline
+
+
+def first_deployment(bench: Bench) -> tuple[float, float]:
+    cluster = bench.cluster
+    cluster.listed(ADDRESSES[:1])
+    bench.run("d", ["k8n.cluster.prepare"])
+    baseline = bench.run("b", ["-b", PLAYBOOK]).wall
+    assert_ready(cluster)
+    cluster.reinstall(next(iter(cluster.hosts)))
+    shutil.copyfile(cluster.state / "known_hosts", cluster.directory / "known_hosts")
+    ours = timed(bench, *DEPLOY)
+    assert_ready(cluster)
+    return ours, baseline
 
 
 def kubelet_setting(bench: Bench) -> tuple[float, float]:
@@ -76,6 +94,7 @@ def kubelet_setting(bench: Bench) -> tuple[float, float]:
     settings.write_text("kubelet_max_pods: 98\n", encoding="utf-8")
     baseline = bench.run("b", ["-b", PLAYBOOK, "--tags", "download,facts,node"]).wall
     assert_max_pods(bench.cluster, 98)
+    well(bench.cluster.run(*ADOPT))
     return ours, baseline
 
 
@@ -86,9 +105,10 @@ def assert_max_pods(cluster: LabCluster, count: int) -> None:
 
 # With their target ratios. Each starts from the cluster that the previous one leaves.
 OPERATIONS = (
-    ("one more worker", worker, 0.65),
-    ("deploy again, nothing changed", deploy_again, 0.5),
-    ("one kubelet setting", kubelet_setting, 0.35),
+    ("first deployment", first_deployment, 0.65),
+    ("one control plane setting", control_plane_setting, 0.3),
+    ("one kubelet setting", kubelet_setting, 0.3),
+    ("one more worker", worker, 0.6),
 )
 
 
@@ -102,8 +122,6 @@ def main() -> int:
         hosts = LabCluster(folder, "bench-changes", ADDRESSES)
         cluster = _closed.cluster(stack, _place.make(print), kubespray, hosts, {})
         bench = Bench(cluster, folder, kubespray, whole=True)
-        cluster.listed(ADDRESSES[:1])
-        well(cluster.run(*DEPLOY))
         for name, measure, target in OPERATIONS:
             ours, baseline = measure(bench)
             rows.append(

@@ -68,6 +68,7 @@ def test_deploy_checks_before_and_after_prepare_strictly_and_verifies_in_the_end
         "k8n.cluster.prepare",
         "k8n.cluster.preflight",
         "k8n.cluster.kubespray",
+        "k8n.cluster.activate",
         "k8n.cluster.verify",
         "k8n.cluster.unlock",
     ]

@@ -25,6 +25,7 @@ from . import (
     dns,
     etcd,
     kubelet,
+    loaded,
     nodes,
     pods,
     readable,
@@ -64,6 +65,7 @@ def judge(
         (certificates, certificates.judge, cluster.hosts, "certificates"),
         (sysctl, sysctl.judge, cluster.hosts, "sysctl"),
         (boot, boot.evaluate, cluster.hosts, "not_enabled"),
+        (loaded, loaded.evaluate, cluster.hosts, "not_loaded"),
         (clock, clock.judge, cluster.hosts, None),
     ):
         checks = {**dict.fromkeys(about, each.HOST_CHECKS), CLUSTER: each.CLUSTER_CHECKS}

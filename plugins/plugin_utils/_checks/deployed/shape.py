@@ -116,5 +116,7 @@ PROBE = {
     # Validated by _live/installed.py.
     "installed": Added({}),
     "pause_image": Added(str),
+    "not_loaded": Added([{"component": str, "source": str}]),
+    "config_maps": Added([{"component": str, "source": str}]),
     "failures": Added([{"part": str, "reason": str}]),
 }

@@ -61,6 +61,7 @@ class Situation(NamedTuple):
     hosts: Hosts
     diagnosis: Diagnosis
     fix: str
+    record: deployed.Deployed | None = None
 
     @property
     def message(self) -> str:
@@ -134,8 +135,8 @@ def of_run(
         known = known._replace(backup=Backup.COMPLETE if complete else Backup.WITHOUT_KEYS)
     diagnosis = diagnose(hosts, known)
     if diagnosis.action is Action.START_API:
-        return Situation(hosts, diagnosis, _start_api(hosts, hostvars))
-    return Situation(hosts, diagnosis, advice(diagnosis, snapshot))
+        return Situation(hosts, diagnosis, _start_api(hosts, hostvars), record)
+    return Situation(hosts, diagnosis, advice(diagnosis, snapshot), record)
 
 
 def _unfinished(directory: Path, record: deployed.Deployed, cluster: Cluster | None) -> Action:

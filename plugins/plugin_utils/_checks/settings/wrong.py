@@ -135,15 +135,15 @@ def _urls(wrong: Mapping[str, str]) -> Iterator[Problem]:
 
 def _unread(variables: Sequence[unread.Unread]) -> Iterator[Problem]:
     for each in variables[:_MOST]:
-        fix = (
+        fix = each.advice or (
             f"If you meant {each.meant}, rename the variable; otherwise remove it."
             if each.meant
             else "Remove the variable, or look for its new name in Kubespray's sample group_vars."
         )
+        reason = each.reason or "this Kubespray release does not use it"
         yield warn(
             "variable_unread",
-            f"{each.name}{_where(each.places)} is set, but this Kubespray release does not use it, so it has no "
-            "effect.",
+            f"{each.name}{_where(each.places)} is set, but {reason}, so it has no effect.",
             f"{fix} If your own plays use it, add its name to the list k8n_own_variables.",
         )
     if len(variables) > _MOST:

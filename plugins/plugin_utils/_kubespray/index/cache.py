@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Keep the parsed files of a Kubespray between runs. A cache that cannot be used is ignored."""
+"""Keep what is derived from Kubespray's source between runs. A cache that cannot be used is ignored."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from typing import Any
 
 from ..._files import private_file
 
-_KEPT = 8
+_KEPT = 16
 
 
 def cached(key: str, build: Callable[[], dict[str, Any]]) -> dict[str, Any]:

@@ -25,7 +25,7 @@ from .parsing import parse, words_of
 
 INCLUDES = ("import_tasks", "include_tasks", "import_role", "include_role")
 YAML = (".yml", ".yaml")
-# Raise it whenever Index._parsed changes its form.
+# Raise it whenever the code changes that computes something cached.
 _FORMAT = 1
 _KINDS = ("defaults", "vars", "tasks", "handlers", "templates", "meta", "files", "molecule")
 _EXPRESSION = re.compile(r"(?:\{\{.*?\}\})+", re.DOTALL)
@@ -119,14 +119,21 @@ class Index:
         return beside if self.matching(beside) else in_role
 
     @cached_property
+    def digest(self) -> str:
+        """The key of whatever is cached about this content."""
+        found = hashlib.sha256()
+        for file, content in self.contents.items():
+            found.update(
+                b"%s\0%s\0" % (os.fsencode(file), content if isinstance(content, bytes) else b"")
+            )
+        return f"{_FORMAT}-{found.hexdigest()}"
+
+    @cached_property
     def _parsed(self) -> dict[str, Any]:
-        readable = {file: each for file, each in self.contents.items() if isinstance(each, bytes)}
-        digest = hashlib.sha256()
-        for file, content in readable.items():
-            digest.update(b"%s %d\n%s" % (os.fsencode(file), len(content), content))
+        files = self.contents.items()
         return cache.cached(
-            f"{_FORMAT}-{digest.hexdigest()}",
-            lambda: {file: _parse(file, each) for file, each in readable.items()},
+            self.digest,
+            lambda: {file: _parse(file, each) for file, each in files if isinstance(each, bytes)},
         )
 
 

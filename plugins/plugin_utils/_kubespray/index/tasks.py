@@ -58,6 +58,17 @@ class Task(NamedTuple):
     def name(self) -> str:
         return str(self.entry.get("name", ""))
 
+    def reads(self, names: AbstractSet[str]) -> bool:
+        if not self.words.isdisjoint(names):
+            return True
+        # lookup('vars', ...) builds a name from parts.
+        parts = (
+            {part for word in self.words for part in word.split("_")}
+            if "vars" in self.words
+            else None
+        )
+        return parts is not None and any({*name.split("_")} <= parts for name in names)
+
     def runs_with(self, tags: AbstractSet[str]) -> bool:
         """Whether --tags selects it."""
         return all("always" in each or each & tags for each in (self.tags, *self.gates))
@@ -230,10 +241,12 @@ class Playbook:
         return task._replace(facts=names)
 
 
-@lru_cache(maxsize=4)
+_playbook = lru_cache(maxsize=4)(Playbook)
+
+
 def playbook(index: Index, name: str = "cluster") -> Playbook:
     """Raises KubesprayError."""
-    return Playbook(index, name)
+    return _playbook(index, name)
 
 
 def tag_set(value: object) -> frozenset[str]:

@@ -75,7 +75,7 @@ class Chosen:
         """
         self.root = root
         self._known = variable_names.known(root)
-        self._others = frozenset(others)
+        self.others = frozenset(others)
         # Facts are there in one run and not in the next.
         written = without_facts.as_written(manager)
         given = {host: written.get_vars(host=written._inventory.get_host(host)) for host in hosts}
@@ -118,7 +118,7 @@ class Chosen:
     def _counts(self, name: str) -> bool:
         """Whether it is Kubespray's. A single word may stand there by chance."""
         is_read = name in self._known.names or ("_" in name and name in self._known.words)
-        return is_read and not _OF_RUNS.fullmatch(name) and name not in self._others
+        return is_read and not _OF_RUNS.fullmatch(name) and name not in self.others
 
     def digest(self, value: object, is_set: bool = False) -> str:
         """The same wherever the inventory lies: each who works with it may have it in another folder."""

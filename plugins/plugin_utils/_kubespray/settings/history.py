@@ -46,6 +46,18 @@ class History:
             for host, plain in chosen.digests.items()
         }
 
+    @property
+    def fingerprint(self) -> list[object]:
+        """Changes with any setting, also one that deployed.json records."""
+        values = self.values(next(iter(self.digests)))
+        return [
+            self.digests,
+            [
+                show(values.raw(name), _LONGEST)
+                for name in ("kube_version", *sorted(self._chosen.others))
+            ],
+        ]
+
     def _mac(self, text: str) -> str:
         return hmac.new(self._key or b"", text.encode(), "sha256").hexdigest()[:32]
 

@@ -33,8 +33,11 @@ class UnverifiableError(Exception):
     """No probe can prove that the role is unnecessary."""
 
 
-def expected(values: Values) -> dict[str, Any]:
-    """The option of download_probe. It has no URL, which may hold a password. Raises UnverifiableError."""
+def expected(values: Values, urls: dict[str, Any] | None = None) -> dict[str, Any]:
+    """The option of download_probe. Raises UnverifiableError.
+
+    It has no URL, which may hold a password. urls is filled with them, by checksum.
+    """
     for name in _OVERRIDES:
         if values.flag(name):
             raise UnverifiableError(f"{name} is set")
@@ -57,6 +60,8 @@ def expected(values: Values) -> dict[str, Any]:
             images.append(f"{_value(values, name, entry, 'repo')}{version}")
             continue
         files.append(_file(values, name, entry))
+        if urls is not None:
+            urls[files[-1]["checksum"]] = str(values.evaluate(entry.get("url")))
         # On the control plane, the download role also installs it.
         if name == "kubeadm" and "kube_control_plane" in groups:
             files.append({**files[-1], "path": f"{bin_dir}/kubeadm"})
@@ -67,6 +72,27 @@ def expected(values: Values) -> dict[str, Any]:
         "images": [str(reference.parse(each) or each) for each in images],
         "crictl": f"{bin_dir}/crictl",
     }
+
+
+def sources(values: Values, urls: Mapping[str, str]) -> dict[str, Any] | None:
+    """What the host needs to fetch them itself; None if only Kubespray can."""
+    # network_facts computes no_proxy during the run.
+    if (
+        values.text("http_proxy")
+        or values.text("https_proxy")
+        or values.text("container_manager") != "containerd"
+    ):
+        return None
+    pull = values.text("image_pull_command")
+    return (
+        {
+            "urls": urls,
+            "pull": pull,
+            "validate_certs": values.flag("download_validate_certs") is not False,
+        }
+        if pull
+        else None
+    )
 
 
 def _kubeadm_images(values: Values, groups: set[str]) -> list[str]:

@@ -45,6 +45,9 @@ class Unread(NamedTuple):
     name: str
     meant: str
     places: tuple[str, ...]
+    # For a variable that Kubespray knows.
+    reason: str = ""
+    advice: str = ""
 
 
 def find(
@@ -60,18 +63,23 @@ def find(
     if not strange:
         return []
     used = set(words_of_templates(given))
-    own = " ".join(strings(given.get("k8n_own_variables"))).replace(",", " ").split()
     found = {
         name: meant
         for name in strange
         if name not in used
-        and not any(fnmatchcase(name, pattern) for pattern in own)
+        and not is_own(name, given)
         and (meant := _meant(name, kubespray.names)) is not None
         # Nothing is what comes of it, and nothing is what is wanted: Kubespray's own sample has such a one.
         and (meant or given[name] not in NOTHING)
     }
     where = places(directory, found)
     return [Unread(name, meant, tuple(where.get(name, ()))) for name, meant in found.items()]
+
+
+def is_own(name: str, given: Mapping[str, Any]) -> bool:
+    """Whether k8n_own_variables lists it."""
+    own = " ".join(strings(given.get("k8n_own_variables"))).replace(",", " ").split()
+    return any(fnmatchcase(name, pattern) for pattern in own)
 
 
 def _meant(name: str, names: Collection[str]) -> str | None:

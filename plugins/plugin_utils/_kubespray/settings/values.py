@@ -13,7 +13,7 @@ Evaluating is Ansible's own. What is not defined, or cannot be evaluated, is Non
 from __future__ import annotations
 
 import contextlib
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Any
 
 from ansible.module_utils.parsing.convert_bool import boolean
@@ -22,6 +22,7 @@ from ansible.template import Templar
 from ..._ansible.templates import ERRORS, trusted
 from ..._text.outside import is_vaulted, is_word
 from ..assertions.judge import truth
+from ..assertions.names import closure
 
 # Many download URLs and checksums refer to these. Later ones refer to earlier ones.
 _COMMON = (
@@ -72,6 +73,14 @@ class Values:
         """The same with more variables, which are stronger."""
         return Values({**self._variables, **more}, self._loader)
 
+    def edited(self, edit: Callable[[Mapping[str, Any]], Mapping[str, Any]]) -> Values:
+        """The variables that edit makes of these."""
+        return Values(edit(self._variables), self._loader)
+
+    def read_by(self, templates: Iterable[str]) -> set[str]:
+        """The names that these templates read, directly or through other variables."""
+        return closure(templates, self._variables)
+
     def names(self) -> list[str]:
         """The names of all variables."""
         return list(self._variables)
@@ -80,10 +89,10 @@ class Values:
         """A variable as it is written; None if there is none."""
         return self._variables.get(name)
 
-    def evaluate(self, value: Any) -> Any:
+    def evaluate(self, value: Any, **options: bool) -> Any:
         """A value with its templates filled in."""
         try:
-            return self._templar.template(value)
+            return self._templar.template(value, **options)
         except ERRORS:
             return None
 

@@ -45,8 +45,8 @@ _EFFECTS = {
     "haproxy": _BALANCER,
     "nginx": _BALANCER,
     "kube-vip": "kube-vip restarts if its configuration changes.",
-    "node-label": "Node labels are added or updated, never removed.",
-    "node-taint": "Node taints are added or updated, never removed. A NoExecute taint evicts pods.",
+    "node-label": "Node labels are updated.",
+    "node-taint": "Node taints are updated. A NoExecute taint evicts pods.",
 }
 _WITH_ETCD_PODS = "An etcd snapshot is taken first. Kubespray runs on all hosts, and may restart all etcd pods at once."
 _ADDONS = "Add-on pods are replaced if their manifests change."
@@ -106,9 +106,15 @@ class Settings(Step):
     def left_of(self, saved: Step) -> Step | None:
         """An interrupted run with tags looks like drift, but the saved tags are still enough."""
         interrupted = saved == replace(
-            self, tags=saved.tags, limited=bool(saved.limited_to), effects=saved.effects
+            self,
+            tags=saved.tags,
+            limited=bool(saved.limited_to),
+            effects=saved.effects,
+            activates=saved.activates,
         )
-        return super().left_of(saved) or (saved if interrupted else None)
+        return super().left_of(saved) or (
+            replace(saved, activates=self.activates) if interrupted else None
+        )
 
     def commands(self, context: RunContext) -> Iterator[Command]:
         tags = ["--tags", self.tags] if self.tags else []
@@ -126,7 +132,9 @@ class Settings(Step):
         elif self.limited:
             yield from ([PREFLIGHT_WITH_FACTS], [KUBESPRAY, *tags, *limit(*self.hosts)], verify)
         else:
-            yield from ([RECONFIGURE, *tags], verify)
+            given = extra_vars(**self.variables)
+            yield from [self._snapshot()] if self.variables.get(UPGRADE_SETUP) else []
+            yield from ([RECONFIGURE, *tags, *given], [*verify, *given])
 
     def advice(self) -> str:
         return SETTINGS_KEPT
@@ -138,12 +146,18 @@ def _step(reached: Mapping[str, Reach], changes: Changes, cluster: Cluster) -> S
     variables = {FULL_RUN: True} if changes.full_run else {}
     step = Settings(hosts, "cluster", variables, settings=tuple(reached))
     tags = {tag for reach in reached.values() for tag in reach.tags or ()}
-    others = tags - {*_EFFECTS, FACTS, DOWNLOAD, _CONTROL_PLANE}
+    of_tags = _effects(tags)
     if any(reach.upgrades for reach in reached.values()):
         if len(cluster.control_plane) == 1 or any(
             name.startswith(_NOT_ROLLING) for name in reached
         ):
-            return _at_once(step, cluster)
+            is_narrow = not (
+                changes.full_run or changes.drifted or cluster.etcd_state.in_pods
+            ) and all(reach.tags is not None for reach in reached.values())
+            # kubeadm renews admin.conf, and points kube-proxy at the first control plane host.
+            return _at_once(
+                step, cluster, tags | {"client", FACTS, "kube-proxy"} if is_narrow else set()
+            )
         step = replace(
             step, rolling=True, variables={**variables, UPGRADE_SETUP: False}, effects=(_ROLLING,)
         )
@@ -158,24 +172,39 @@ def _step(reached: Mapping[str, Reach], changes: Changes, cluster: Cluster) -> S
             "k8n.cluster.verify shows the details."
         )
         return replace(step, effects=(WHOLE_RUN, *step.effects, why))
-    effects = [*step.effects, *{text: None for tag, text in _EFFECTS.items() if tag in tags}]
-    if others:
-        effects.append(_ADDONS)
     limited = (
         all(reach.per_host for reach in reached.values())
         and not {*cluster.node_of} <= {*hosts}
         and len(",".join(hosts)) < _MAX_LIMIT_BYTES
     )
-    return replace(step, tags=",".join(sorted(tags)), limited=limited, effects=tuple(effects))
+    return replace(
+        step, tags=",".join(sorted(tags)), limited=limited, effects=(*step.effects, *of_tags)
+    )
 
 
-def _at_once(step: Settings, cluster: Cluster) -> Step:
+def _effects(tags: set[str]) -> list[str]:
+    others = tags - {*_EFFECTS, FACTS, DOWNLOAD, _CONTROL_PLANE}
+    return [
+        *{text: None for tag, text in _EFFECTS.items() if tag in tags},
+        *([_ADDONS] if others else []),
+    ]
+
+
+def _at_once(step: Settings, cluster: Cluster, tags: set[str]) -> Step:
     where = " on all its hosts at once" if len(cluster.control_plane) > 1 else ""
     restarts = (
         f"The control plane restarts{where}, and the API is down for a few seconds. The step sets "
         f"{UPGRADE_SETUP} so that Kubespray reconfigures it."
     )
     first = _WITH_ETCD_PODS if cluster.etcd_state.in_pods else WHOLE_RUN
+    effects = (
+        "An etcd snapshot is taken first." if tags else first,
+        restarts,
+        *_effects(tags - {"client", "kube-proxy"}),
+    )
     return replace(
-        step, variables={**step.variables, UPGRADE_SETUP: True}, effects=(first, restarts)
+        step,
+        variables={**step.variables, UPGRADE_SETUP: True},
+        tags=",".join(sorted(tags)),
+        effects=effects,
     )

@@ -43,8 +43,8 @@ FRESH = {
 NAMES = {ONE: "etcd1", TWO: "etcd2", HEAD: "etcd3", NEW: "etcd4", OTHER: "etcd5"}
 IDS = {each["name"]: each["id"] for each in RECORDED["whole"][ONE]["etcd"]["members"]}
 WHOLE_RUN = (
-    "An etcd snapshot is taken first. Kubespray runs in full on all hosts, and the etcd members restart one at a "
-    "time. Then the API servers restart with the new etcd endpoints, with a few seconds of API downtime, because "
+    "An etcd snapshot is taken first. Kubespray runs in full on all hosts, and the etcd members may restart in "
+    "turn. Then the API servers restart with the new etcd endpoints, with a few seconds of API downtime, because "
     "there is only one API server."
 )
 

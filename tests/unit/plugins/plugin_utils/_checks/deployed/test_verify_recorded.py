@@ -79,8 +79,11 @@ def broken(name: str) -> dict[str, Any]:
 def test_nothing_is_found_in_a_whole_cluster() -> None:
     for place, said in judged(recorded()["whole"]).items():
         assert said.problems == said.skipped == [], place
-        # The recording has no data for this check.
-        assert {each.id for each in said.unknown} <= {"referenced_file_missing"}, place
+        # The recording has no data for these checks.
+        assert {each.id for each in said.unknown} <= {
+            "referenced_file_missing",
+            "configuration_not_loaded",
+        }, place
 
 
 @pytest.mark.parametrize("path", FAULTS, ids=lambda path: path.stem)

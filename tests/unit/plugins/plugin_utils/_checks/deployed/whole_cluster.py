@@ -129,6 +129,8 @@ def probe(host: str) -> dict[str, Any]:
         if host == "n1"
         else None,
         "not_enabled": [],
+        "not_loaded": [],
+        "config_maps": [],
         "installed": {"control_plane": False, "fingerprints": {}, "missing_files": []},
         "pause_image": "10.0.0.9:5000/pause:3.10.1",
         "failures": [],

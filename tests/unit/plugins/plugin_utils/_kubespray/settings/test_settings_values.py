@@ -92,9 +92,7 @@ def test_a_file_that_is_no_yaml_is_named(
         f"{root}/roles/kubespray_defaults: cannot read the variables of this Kubespray role: "
     )
     assert "-m pip install distlib && ansible-galaxy collection" in said
-    with pytest.raises(
-        KubesprayError, match=r"main\.yml: cannot read this Kubespray file: while parsing"
-    ):
+    with pytest.raises(KubesprayError, match=r"main\.yml, line 2: .* is not YAML"):
         files.tasks(root / "roles/network_facts/tasks/main.yml")
 
 

@@ -1,0 +1,30 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Send a host its own checks only."""
+
+from __future__ import annotations
+
+from typing import Any, ClassVar
+
+from ansible_collections.k8n.cluster.plugins.module_utils._arguments import CONFIGURED
+from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import ControllerAction
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.effects.model import checks_of
+
+
+class ActionModule(ControllerAction):
+    """Glue: the result of settings_expected to the module of the same name."""
+
+    _requires_connection = True
+    spec: ClassVar = {"expected": {"type": "raw", "required": True}, **CONFIGURED}
+    results = ("expected",)
+
+    def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+        checks = checks_of(arguments["expected"]["settings"], task_vars["inventory_hostname"])
+        options = {
+            **arguments,
+            "expected": {name: {**each, "hosts": []} for name, each in checks.items()},
+        }
+        result = self._execute_module("k8n.cluster.settings_probe", options, task_vars=task_vars)
+        return {"states": result.get("states", {})}

@@ -1,0 +1,177 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""Finish what Kubespray leaves undone: remove leftovers, and restart components. Functions raise AskError."""
+
+from __future__ import annotations
+
+import os
+import shlex
+from contextlib import suppress
+from pathlib import Path
+from typing import Mapping
+
+from .._host.files import text
+from . import components, entries, restarts
+from .ask import AskError, do, output
+from .loaded import Component
+from .observation import Host, is_rolling, sets_key
+from .waiting import until_well
+
+_WAIT_SECONDS = 300.0
+_ROLLOUT_SECONDS = 1800.0
+
+
+def follow_up(host: Host, entry: Mapping[str, str], check_mode: bool) -> bool:
+    """Returns whether there was anything to do."""
+    action, target = entry["action"], entry["target"]
+    if action in ("file", "line"):
+        return _edit(action, target, check_mode)
+    if action == "rewrite":
+        if not check_mode:
+            until_well(lambda: _rewrite(host, target), _WAIT_SECONDS, AskError)
+        return True
+    if action == "rollout":
+        if not check_mode:
+            _wait_for_rollout(host, target)
+        return False
+    argv = _command(host, action, target)
+    if argv and not check_mode:
+        do(argv, AskError)
+        if action == "recreate":
+            until_well(
+                lambda: None if host.get(target) else f"{target} was not recreated",
+                _WAIT_SECONDS,
+                AskError,
+            )
+    return bool(argv)
+
+
+def _command(host: Host, action: str, target: str) -> list[str]:
+    if action == "unit":
+        is_enabled = any(Path("/etc/systemd/system").glob(f"*.wants/{target}"))
+        return ["systemctl", "disable", "--now", target] if is_enabled else []
+    if action in ("label", "taint"):
+        name, _equals, key = target.partition("=")
+        node = host.get(f"Node/default/{name}") or {"metadata": {}, "spec": {}}
+        taints = [f"{each['key']}:{each['effect']}" for each in node["spec"].get("taints") or ()]
+        present = taints if action == "taint" else node["metadata"].get("labels", ())
+        return host.kubectl(action, "node", name, f"{key}-") if key in present else []
+    found = host.get(target)
+    # The operator has replaced Kubespray's add-on with one of the same name.
+    if not found or any(
+        "meta.helm.sh/release-name" in name for name, _value in entries.of_object(found["metadata"])
+    ):
+        return []
+    kind, namespace, name = target.split("/")
+    return host.kubectl("delete", "-n", namespace, "--ignore-not-found", "--", kind, name)
+
+
+def _edit(action: str, target: str, check_mode: bool) -> bool:
+    path, _equals, key = target.partition("=")
+    content = text(path)
+    if content is None:
+        return False
+    kept = "".join(line for line in content.splitlines(True) if not sets_key(line, key))
+    if check_mode or (action == "line" and kept == content):
+        return action == "file" or kept != content
+    if action == "line":
+        restarts.replace(Path(path).resolve(), kept)
+    else:
+        os.unlink(path)
+        # An empty directory would hide the _default mirror.
+        if path.endswith("/hosts.toml"):
+            with suppress(OSError):
+                os.rmdir(os.path.dirname(path))
+    return True
+
+
+def _rewrite(host: Host, resource: str) -> str | None:
+    """An update that changes nothing still stores an object again if its encryption is outdated."""
+    try:
+        if do(host.kubectl("get", "-A", "-o", "name", resource), AskError):
+            commands = (
+                host.kubectl("get", "-A", "-o", "json", resource),
+                host.kubectl("replace", "-f", "-"),
+            )
+            output(
+                ["sh", "-c", " | ".join(map(shlex.join, commands))],
+                _ROLLOUT_SECONDS,
+                "kubectl",
+                AskError,
+            )
+    except AskError:
+        # The error of kubectl may quote a Secret.
+        return f"kubectl could not replace all {resource}"
+    return None
+
+
+def _wait_for_rollout(host: Host, target: str) -> None:
+    """The time limit starts again whenever another pod is replaced."""
+
+    def progress() -> object:
+        found = host.get(target)
+        if not found or not is_rolling(found):
+            return None
+        return [found["status"].get(key) for key in ("updatedNumberScheduled", "updatedReplicas")]
+
+    def is_stuck() -> str | None:
+        return f"the rollout of {target} makes no progress" if progress() == last else None
+
+    while (last := progress()) is not None:
+        until_well(is_stuck, _WAIT_SECONDS, AskError)
+
+
+def restart_daemon_sets(host: Host, check_mode: bool) -> list[str]:
+    """Those that have not loaded their ConfigMap, each by its own update strategy. Returns their names."""
+    stale = [*host.stale_daemon_sets()]
+    for name in () if check_mode else stale:
+        do(host.kubectl("rollout", "restart", "-n", "kube-system", f"daemonset/{name}"), AskError)
+        _wait_for_rollout(host, f"DaemonSet.apps/kube-system/{name}")
+    return stale
+
+
+def restart_components(host: Host, check_mode: bool) -> list[str]:
+    """Those that have not loaded their files. Returns their names."""
+    stale = [each for each in host.components() if each.changed]
+    for each in () if check_mode else stale:
+        _restart(host, each)
+    return [each.name for each in stale]
+
+
+def _restart(host: Host, old: Component) -> None:
+    """Return once the new process is healthy. systemctl waits until etcd and the container runtime are ready."""
+    if old.sandbox:
+        bin_dir = host.options["bin_dir"]
+        until_well(lambda: _not_removed(f"{bin_dir}/crictl", old.sandbox), _WAIT_SECONDS, AskError)
+    else:
+        do(["systemctl", "daemon-reload"], AskError)
+        do(["systemctl", "restart", old.name], AskError)
+    until_well(lambda: _not_ready(host, old), _WAIT_SECONDS, AskError)
+
+
+def _not_removed(crictl: str, sandbox: str) -> str | None:
+    try:
+        if do([crictl, "pods", "-q", "--id", sandbox], AskError):
+            do([crictl, "rmp", "-f", sandbox], AskError)
+    except AskError as exc:
+        return str(exc)
+    return None
+
+
+def _not_ready(host: Host, old: Component) -> str | None:
+    if not any(each.name == old.name and each.pid != old.pid for each in host.components()):
+        return f"{old.name} is not running"
+    if not old.name.startswith("kube-"):
+        return None
+    found = components.collect(host.api, 10.0)
+    errors = (each["log"] or each["error"] for each in found["components"] or () if each["error"])
+    return (
+        next(errors, None)
+        if found["readyz"] == "ok"
+        else f"the API server is not ready: {found['readyz']}"
+    )

@@ -1,0 +1,75 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""Configuration as a set of names and values, in the same form on the control node and on the hosts."""
+
+from __future__ import annotations
+
+import hashlib
+import re
+from typing import Any, Iterable, Iterator, Mapping, Tuple
+
+from .settings import pairs
+
+Entry = Tuple[str, str]
+_SECONDS = {"h": 3600, "m": 60, "s": 1, "ms": 0.001}
+_QUANTITIES = {
+    "m": 0.001,
+    "": 1,
+    "k": 1e3,
+    "M": 1e6,
+    "G": 1e9,
+    "Ki": 2**10,
+    "Mi": 2**20,
+    "Gi": 2**30,
+}
+_DURATION = re.compile(r"(\d+(?:\.\d+)?)(ms|h|m|s)")
+_QUANTITY = re.compile(rf"(\d+(?:\.\d+)?)({'|'.join(_QUANTITIES)})")
+
+
+def of_text(content: str, prefix: str = "") -> Iterator[Entry]:
+    return ((prefix + name, _normal(name, value)) for name, value in pairs(content))
+
+
+def of_object(value: Any, path: str = "") -> Iterator[Entry]:
+    """List items are identified by their names, not their positions."""
+    if isinstance(value, Mapping):
+        for key, each in value.items():
+            if key == "taints":
+                each = [
+                    f"{taint['key']}={taint.get('value', '')}:{taint['effect']}"
+                    for taint in each or ()
+                ]
+            yield from of_object(each, f"{path}.{key}")
+    elif isinstance(value, list):
+        for each in value:
+            yield from of_object(
+                each, f"{path}.{each.get('name', '')}" if isinstance(each, Mapping) else path
+            )
+    elif isinstance(value, str) and path.startswith(".data."):
+        # One line of JSON becomes one line for each member.
+        text = (
+            re.sub(r"[{},]", "\n", value).replace('":', '": ') if value.startswith('{"') else value
+        )
+        yield from of_text(text, f"{path}:")
+    elif value is not None:
+        yield path, _normal(path, str(value))
+
+
+def digests(entries: Iterable[Entry]) -> set[str]:
+    return {hashlib.sha256(f"{name}\n{value}".encode()).hexdigest()[:12] for name, value in entries}
+
+
+def _normal(name: str, value: str) -> str:
+    """The API server and kubeadm write quantities and durations in their own form."""
+    value = value.strip("\"'")
+    quantity = _QUANTITY.fullmatch(value)
+    if quantity and "resources." in name:
+        return f"{float(quantity[1]) * _QUANTITIES[quantity[2]]:.3f}"
+    if value and not _DURATION.sub("", value):
+        return f"{sum(float(number) * _SECONDS[unit] for number, unit in _DURATION.findall(value)):.3f}s"
+    return value.lower() if value in ("True", "False") else " ".join(value.split())

@@ -1,0 +1,66 @@
+#!/usr/bin/python
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: settings_probe
+short_description: Observe settings in the running components (building block)
+version_added: 0.3.0
+author:
+  - The k8n maintainers (@k8n)
+description:
+  - Reads files, process arguments and API objects, and returns only whether they match. It needs C(become).
+extends_documentation_fragment:
+  - k8n.cluster.attributes.host
+  - k8n.cluster.places.login
+  - k8n.cluster.building_block
+options:
+  expected:
+    description: The name of the variable in which M(k8n.cluster.settings_expected) is registered.
+    type: raw
+    required: true
+  containerd_cfg_dir:
+    description: Kubespray's variable C(containerd_cfg_dir).
+    type: path
+    default: /etc/containerd
+"""
+
+EXAMPLES = r"""
+- name: Observe settings in the running components
+  k8n.cluster.settings_probe:
+    expected: expected
+  become: true
+  no_log: true
+"""
+
+RETURN = r"""
+states:
+  description: By check, V(active), V(written), V(stale), V(differs), V(missing) or V(unseen).
+  returned: success
+  type: dict
+  sample: {kubelet_max_pods/0: active}
+"""
+
+from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.k8n.cluster.plugins.module_utils._arguments import CONFIGURED
+from ansible_collections.k8n.cluster.plugins.module_utils._cluster.observation import Host, Observer
+
+
+def main() -> None:
+    """The action plugin has replaced the variable's name with this host's checks."""
+    module = AnsibleModule(
+        argument_spec={"expected": {"type": "raw", "required": True}, **CONFIGURED},
+        supports_check_mode=True,
+    )
+    observer = Observer(Host(module.params))
+    module.exit_json(
+        changed=False,
+        states={name: observer.state(each) for name, each in module.params["expected"].items()},
+    )
+
+
+if __name__ == "__main__":
+    main()

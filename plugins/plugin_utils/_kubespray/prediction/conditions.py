@@ -1,0 +1,175 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""Decide before a run whether one of Kubespray's tasks will run. What depends on the host stays unknown."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Mapping
+from collections.abc import Set as AbstractSet
+from functools import lru_cache
+from typing import Any
+
+from ..assertions.names import as_template, strings
+from ..index.source import Index, role_and_kind
+from ..index.tasks import Scope, Task, playbook
+from ..settings.files import as_templates
+from ..settings.values import Values
+
+# Stands in for a value that only the run knows.
+UNKNOWN = "k8n-unknown"
+OF_HOST = re.compile(r"ansible_\w+|inventory_hostname\w*|(?:access_)?ip6?|hostvars")
+# A lookup can generate a password or run a command.
+_LOOKUP = re.compile(
+    r"""\b(?:lookup|query|q)\s*\(\s*['"](?!(?:ansible\.builtin\.)?(?:vars|template)['"])"""
+)
+_NODES = {"kube_control_plane", "kube_node", "calico_rr"}
+_ADDRESSES = dict.fromkeys(("main_ip", "main_access_ip"), UNKNOWN)
+
+
+@lru_cache(maxsize=2)
+def defaults(index: Index) -> dict[str, Any]:
+    """The defaults of all roles."""
+    roles = {role_and_kind(file)[0]: None for file in index.files("defaults")}
+    return {
+        name: as_templates(each)
+        for role in roles
+        for name, each in index.variables(role, "defaults").items()
+    }
+
+
+@lru_cache(maxsize=2)
+def set_at_run_time(index: Index) -> frozenset[str]:
+    """Facts and registered results."""
+    return frozenset(
+        name for task in playbook(index).tasks for name in (*task.facts, task.register)
+    )
+
+
+def prepared(index: Index, values: Values) -> Values:
+    """A host's variables with the defaults of all roles, and without anything that is unsafe to evaluate."""
+
+    def edit(given: Mapping[str, Any]) -> dict[str, Any]:
+        groups, own = given.get("groups", {}), [*given.get("group_names", ())]
+        found = {**defaults(index), **given, "hostvars": {}, "vars": {}, "groups": {}}
+        nodes = {host: None for name in sorted(_NODES) for host in groups.get(name, ())}
+        core = (host for name in ("kube_control_plane", "etcd") for host in groups.get(name, ()))
+        return {
+            **{name: UNKNOWN if has_lookup(value) else value for name, value in found.items()},
+            "groups": {"k8s_cluster": [*nodes], **groups},
+            "group_names": [*own, "k8s_cluster"] if _NODES & {*own} else own,
+            "hostvars": dict.fromkeys([*core, UNKNOWN], _ADDRESSES),
+            "inventory_hostname": UNKNOWN,
+        }
+
+    return values.edited(edit)
+
+
+def has_lookup(value: object) -> bool:
+    """Whether evaluating it may have side effects."""
+    try:
+        return any("(" in text and _LOOKUP.search(text) for text in strings(value))
+    except RecursionError:
+        return True
+
+
+def conditions(entry: Mapping[str, Any]) -> list[Any]:
+    when = entry.get("when", [])
+    return when if isinstance(when, list) else [when]
+
+
+def is_loop(entry: Mapping[str, Any]) -> bool:
+    return any(key == "loop" or key.startswith("with_") for key in entry)
+
+
+def loop_items(entry: Mapping[str, Any], values: Values) -> list[Any] | None:
+    """None if they cannot be predicted."""
+    found = values.evaluate(as_templates(entry.get("loop", entry.get("with_items"))))
+    if not isinstance(found, list) or "loop_var" in entry.get("loop_control", ()):
+        return None
+    flatten = "with_items" in entry
+    return [
+        item for each in found for item in (each if flatten and isinstance(each, list) else [each])
+    ]
+
+
+class Conditions:
+    """values come from prepared(). A condition that reads one of the names in ignored counts as true."""
+
+    def __init__(
+        self, index: Index, values: Values, ignored: AbstractSet[str] = frozenset()
+    ) -> None:
+        self._values, self._unknown, self._ignored = values, set_at_run_time(index), ignored
+        self._decided: dict[tuple[int, str], bool | None] = {}
+
+    def runs(self, task: Task) -> bool | None:
+        """Conditions on the items of the task's own loop are left to the caller."""
+        result: bool | None = True
+        for number, scope in enumerate(task.scopes):
+            key = id(scope.entry), scope.choice
+            if key not in self._decided:
+                local = {
+                    name for each in task.scopes[: number + 1] for name in _variables(each.entry)
+                }
+                self._decided[key] = _all(self._answers(scope, local))
+            if self._decided[key] is False:
+                return False
+            result = result and self._decided[key]
+        return result
+
+    def is_known(self, template: str, values: Values | None = None) -> bool:
+        """Whether the inventory alone decides its value."""
+        values = values or self._values
+        return not has_lookup(template) and not any(
+            name in self._unknown or OF_HOST.fullmatch(name) or values.raw(name) is UNKNOWN
+            for name in values.read_by([template])
+        )
+
+    def _answers(self, scope: Scope, local: AbstractSet[str]) -> Iterator[bool | None]:
+        for condition in conditions(scope.entry):
+            template = as_template(condition)
+            names = self._values.read_by([template])
+            # A condition on the host's name only selects where the task runs.
+            if names & self._ignored or "item" in names or "inventory_hostname" in template:
+                continue
+            yield (
+                self._values.holds(condition)
+                if self.is_known(template) and not names & local
+                else None
+            )
+        if scope.template:
+            yield self._is_chosen(scope)
+
+    def _is_chosen(self, scope: Scope) -> bool | None:
+        values = self._values.beside(as_templates(scope.entry.get("vars", {})))
+        items = loop_items(scope.entry, values) if is_loop(scope.entry) else [None]
+        if items is None or not self.is_known(scope.template, values):
+            return None
+        for item in items:
+            bound = values.beside({"item": item})
+            target = bound.evaluate(as_templates(scope.template))
+            if target is None:
+                return None
+            if target == scope.choice:
+                switched = values.read_by(strings(scope.entry.get("loop"))) & self._ignored
+                return True if item is None or switched else bound.holds(conditions(scope.entry))
+        return False
+
+
+def _variables(entry: Mapping[str, Any]) -> list[str]:
+    """Any key of a role entry may be a parameter."""
+    return [*entry.get("vars", ()), *(entry if "role" in entry else ())]
+
+
+def _all(answers: Iterator[bool | None]) -> bool | None:
+    result: bool | None = True
+    for answer in answers:
+        if answer is False:
+            return False
+        result = result and answer
+    return result

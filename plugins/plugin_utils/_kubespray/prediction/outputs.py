@@ -1,0 +1,130 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""What a rendered file or manifest leads to in the running cluster."""
+
+from __future__ import annotations
+
+import io
+import json
+import re
+from collections.abc import Iterable, Iterator, Mapping
+from typing import Any, NamedTuple
+
+import yaml
+from ansible_collections.k8n.cluster.plugins.module_utils._cluster.entries import (
+    Entry,
+    of_object,
+    of_text,
+)
+
+from ..index.parsing import Loader
+from ..settings.values import Values
+
+_COMPONENTS = {
+    "apiServer": "kube-apiserver", "controllerManager": "kube-controller-manager", "scheduler": "kube-scheduler",
+}  # fmt: skip
+# calicoctl stores its objects as custom resources.
+_GROUPS = {"projectcalico.org": "crd.projectcalico.org"}
+_MTU = {"calico": "calico_mtu", "cilium": "cilium_mtu"}
+# What of_variables() reads.
+VARIABLES = ("node_labels", "node_taints", *_MTU.values())
+
+
+class Output(NamedTuple):
+    """kind is one that settings_probe observes. The target of an object is KIND/NAMESPACE/NAME.
+
+    is_certain: no condition that only the run can decide stands before it.
+    """
+
+    kind: str
+    target: str
+    entries: frozenset[Entry] = frozenset()
+    is_certain: bool = True
+    role: str = ""
+
+
+def of_file(path: str, text: str) -> Iterator[Output]:
+    """path is empty for the input of kubectl."""
+    try:
+        documents = (
+            [*yaml.load_all(io.StringIO(text), Loader=Loader)]
+            if re.search(r"^kind:", text, re.MULTILINE)
+            else []
+        )
+    except (ValueError, yaml.YAMLError):
+        documents = []
+    found = [output for each in documents for output in of_document(each)]
+    if path and not found:
+        found.append(_output("file", path, of_text(text)))
+    yield from found
+
+
+def of_document(document: Any) -> Iterator[Output]:
+    if not isinstance(document, Mapping):
+        return
+    kind, metadata = document.get("kind"), document.get("metadata")
+    if kind == "ClusterConfiguration":
+        for section, component in _COMPONENTS.items():
+            yield _output("flags", component, of_text(_flags(document.get(section) or {})))
+    elif kind == "KubeProxyConfiguration":
+        yield _config_map("kube-proxy", {"config.conf": yaml.safe_dump(document)})
+    elif kind and kind != "Pod" and isinstance(metadata, Mapping) and metadata.get("name"):
+        group = str(document.get("apiVersion", "")).rpartition("/")[0]
+        resource = f"{kind}.{_GROUPS.get(group, group)}".rstrip(".")
+        compared = {
+            key: value for key, value in document.items() if key not in ("apiVersion", "stringData")
+        }
+        compared["metadata"] = {key: value for key, value in metadata.items() if key != "namespace"}
+        target = f"{resource}/{metadata.get('namespace') or 'kube-system'}/{metadata['name']}"
+        output = _output("object", target, of_object(compared))
+        yield from (output, *_autoscaler(output))
+
+
+def of_variables(values: Values) -> Iterator[Output]:
+    """What Kubespray sets with commands, and what follows from a setting without any task."""
+    labels, taints = values.get("node_labels"), values.get("node_taints")
+    for key, value in labels.items() if isinstance(labels, Mapping) else ():
+        yield _output("label", str(key), of_object({"metadata": {"labels": {key: value}}}))
+    for each in taints if isinstance(taints, list) else ():
+        if match := re.fullmatch(r"([^=:]+)=?([^:]*):(\w+)", str(each)):
+            taint = dict(zip(("key", "value", "effect"), match.groups()))
+            yield _output(
+                "taint", f"{match[1]}:{match[3]}", of_object({"spec": {"taints": [taint]}})
+            )
+    if mtu := values.number(_MTU.get(values.text("kube_network_plugin") or "", "")):
+        yield Output("pod_mtu", str(mtu))
+
+
+def _flags(section: Mapping[str, Any]) -> str:
+    given = section.get("extraArgs") or []
+    flags = (
+        given.items()
+        if isinstance(given, Mapping)
+        else [(each.get("name"), each.get("value")) for each in given]
+    )
+    return "\n".join(f"--{name}={value}" for name, value in flags)
+
+
+def _autoscaler(deployment: Output) -> Iterator[Output]:
+    """The DNS autoscaler copies --default-params to its ConfigMap once, and reads only that afterwards."""
+    flags = dict(value.partition("=")[::2] for _name, value in deployment.entries)
+    try:
+        data = {
+            mode: json.dumps(each) for mode, each in json.loads(flags["--default-params"]).items()
+        }
+        yield _config_map(flags["--configmap"], data)
+    except (KeyError, ValueError):
+        return
+
+
+def _config_map(name: str, data: Mapping[str, str]) -> Output:
+    return _output("object", f"ConfigMap/kube-system/{name}", of_object({"data": data}))
+
+
+def _output(kind: str, target: str, entries: Iterable[Entry]) -> Output:
+    return Output(kind, target, frozenset(entries))

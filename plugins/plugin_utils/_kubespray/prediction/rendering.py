@@ -1,0 +1,200 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""Render Kubespray's tasks on the control node, with placeholders for what only the run knows."""
+
+from __future__ import annotations
+
+import ast
+import re
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import suppress
+from typing import Any
+
+from ansible_collections.k8n.cluster.plugins.module_utils._cluster.entries import of_text
+
+from ..assertions.names import strings
+from ..index.parsing import words_of
+from ..index.source import Index
+from ..index.tasks import Task
+from ..settings.files import as_templates
+from ..settings.values import Values
+from . import outputs
+from .conditions import (
+    OF_HOST,
+    UNKNOWN,
+    Conditions,
+    conditions,
+    has_lookup,
+    is_loop,
+    loop_items,
+    set_at_run_time,
+)
+from .outputs import Output
+
+_PIPED = re.compile(r"lookup\('template', *([^)]+)\)")
+_APPENDED = re.compile(r"echo '(([\w:]+) .+)' >> (/\S+)")
+_SERVICES = ("systemd_service", "systemd", "service")
+_RESULT = {"rc": 0, "stdout": UNKNOWN, "stat": {"exists": True}}
+_MAX_ITEMS = 100
+
+
+class _UnpredictableError(Exception):
+    """Only the run can evaluate this task."""
+
+
+def has_output(task: Task) -> bool:
+    """Whether Renderer understands it."""
+    entry = task.entry
+    return bool(
+        {"template", "sysctl", "set_fact", *_SERVICES} & entry.keys()
+        or "content" in entry.get("copy", ())
+        or _PIPED.search(" ".join(strings(entry.get("command"))))
+        or _APPENDED.match(str(entry.get("raw")))
+    )
+
+
+class Renderer:
+    """values come from prepared()."""
+
+    def __init__(self, index: Index, values: Values) -> None:
+        self._index, self._values = index, values.resolved()
+        self._conditions = Conditions(index, self._values)
+        self._rendered: dict[int, list[Output] | None] = {}
+        self._facts: dict[str, Any] = {}
+
+    def may_run(self, task: Task) -> bool:
+        groups = {"all", *self._values.raw("group_names")}
+        return (
+            bool(words_of(str(task.play.get("hosts"))) & groups)
+            and self._conditions.runs(task) is not False
+        )
+
+    def render(self, tasks: Sequence[Task]) -> list[list[Output] | None]:
+        """The outputs of each task; None if they cannot be predicted."""
+        for task in (each for each in tasks if id(each) not in self._rendered):
+            try:
+                self._rendered[id(task)] = [*self._task(task)] if self.may_run(task) else []
+            except _UnpredictableError:
+                self._rendered[id(task)] = None
+        return [self._rendered[id(task)] for task in tasks]
+
+    def _task(self, task: Task) -> Iterator[Output]:
+        local = self._index.variables(task.role, "vars")
+        for scope in task.scopes:
+            local |= scope.entry.get("vars", {})
+        local = {
+            name: UNKNOWN if has_lookup(value) else as_templates(value)
+            for name, value in local.items()
+        }
+        search = {"ansible_search_path": [f"{self._index.root}/roles/{task.role}"]}
+        values = self._values.beside({**local, **self._facts, **search})
+        is_certain = bool(self._conditions.runs(task))
+        if "set_fact" in task.entry:
+            yield from self._set_facts(task, values, is_certain)
+            return
+        items = loop_items(task.entry, values) if is_loop(task.entry) else [None]
+        if items is None or len(items) > _MAX_ITEMS:
+            raise _UnpredictableError
+        on_some_hosts = any(
+            "inventory_hostname" in str(conditions(scope.entry)) for scope in task.scopes
+        )
+        for item in items:
+            bound = values.beside({"item": item})
+            holds = bound.holds(
+                [each for each in conditions(task.entry) if "item" in words_of(str(each))]
+            )
+            for output in () if holds is False else self._module(task, bound):
+                everywhere = output.kind == "object" or not on_some_hosts
+                yield output._replace(
+                    is_certain=is_certain and bool(holds) and everywhere, role=task.role
+                )
+
+    def _set_facts(self, task: Task, values: Values, is_certain: bool) -> Iterator[Output]:
+        for name in task.facts:
+            self._facts.pop(name, None)
+            if is_certain and not is_loop(task.entry):
+                value = self._facts[name] = self._evaluate(task.entry["set_fact"][name], values)
+                # From ansible-core 2.19 on, a template that looks like a dictionary stays a string.
+                with suppress(SyntaxError, TypeError, ValueError):
+                    value = (
+                        ast.literal_eval(value)
+                        if isinstance(value, str) and '"kind"' in value
+                        else value
+                    )
+                yield from (each._replace(role=task.role) for each in outputs.of_document(value))
+
+    def _module(self, task: Task, values: Values) -> Iterator[Output]:
+        entry = task.entry
+
+        def option(module: str, name: str) -> str:
+            return str(
+                self._evaluate(
+                    entry[module].get(name) if isinstance(entry[module], Mapping) else None, values
+                )
+            )
+
+        if "template" in entry:
+            yield from outputs.of_file(
+                option("template", "dest"), self._file(task, option("template", "src"), values)
+            )
+        elif "copy" in entry:
+            yield from outputs.of_file(
+                option("copy", "dest"), self._text(entry["copy"]["content"], values)
+            )
+        elif "sysctl" in entry:
+            yield Output(
+                "sysctl", option("sysctl", "name"), frozenset(of_text(option("sysctl", "value")))
+            )
+        elif piped := _PIPED.search(" ".join(strings(entry.get("command")))):
+            yield from outputs.of_file(
+                "", self._file(task, self._evaluate(f"{{{{ {piped[1]} }}}}", values), values)
+            )
+        elif line := _APPENDED.match(str(entry.get("raw"))):
+            yield Output(
+                "line", f"{line[3]}={line[2]}", frozenset(of_text(self._text(line[1], values)))
+            )
+        for module in entry.keys() & _SERVICES:
+            if isinstance(entry[module], Mapping) and entry[module].get("enabled") is True:
+                yield Output("unit", option(module, "name"))
+
+    def _file(self, task: Task, name: str, values: Values) -> str:
+        file = f"roles/{task.role}/templates/{name}"
+        if file not in self._index.contents:
+            raise _UnpredictableError
+        return self._text(self._index.text(file), values)
+
+    def _text(self, template: str, values: Values) -> str:
+        # The comment keeps Ansible from converting the result.
+        return str(self._evaluate(f"#\n{template}", values, escape_backslashes=False))
+
+    def _evaluate(self, template: Any, values: Values, **options: bool) -> Any:
+        if has_lookup(template):
+            raise _UnpredictableError
+        text, later = " ".join(strings(template)), set_at_run_time(self._index)
+        if "{" not in text and template is not None:
+            return template
+        names = words_of(text)
+        unset = [
+            name
+            for name in (*names, "main_ip", "main_access_ip")
+            if values.raw(name) is None and (name in later or OF_HOST.fullmatch(name))
+        ]
+        values = values.beside(
+            {name: _RESULT if re.search(rf"{name}\.(rc|st)", text) else UNKNOWN for name in unset}
+        )
+        found = values.evaluate(as_templates(template), **options)
+        if found is None:
+            failing = [
+                name for name in names if values.raw(name) is not None and values.get(name) is None
+            ]
+            found = values.beside(dict.fromkeys(failing, UNKNOWN)).evaluate(
+                as_templates(template), **options
+            )
+        if found is None:
+            raise _UnpredictableError
+        return found

@@ -1,0 +1,81 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""What a setting should lead to, as it passes between the tasks of a playbook."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import TypedDict
+
+# The extra variable with which apply tells a child run the settings and the follow-ups of its step.
+STEP = "k8n_step_settings"
+IGNORED = "k8n_ignore_live_settings"
+
+
+class Check(TypedDict):
+    """For settings_probe. added and removed are digests of entries; label names the place for a person."""
+
+    kind: str
+    target: str
+    label: str
+    hosts: list[str]
+    added: list[str]
+    removed: list[str]
+    is_certain: bool
+    is_leftover: bool
+
+
+class FollowUp(TypedDict):
+    """For settings_activate. It applies to all hosts if hosts is empty."""
+
+    action: str
+    target: str
+    hosts: list[str]
+    before_run: bool
+
+
+class Expected(TypedDict):
+    """Of one variable.
+
+    is_changed: it differs from settings.json. unused is why it has no effect. notes are sentences for the plan.
+    advice and commands, for a control plane host, are what the operator has to do; before the run if is_precondition.
+    """
+
+    is_changed: bool
+    unused: str
+    is_dormant: bool
+    checks: list[Check]
+    follow_ups: list[FollowUp]
+    notes: list[str]
+    advice: str
+    commands: list[str]
+    is_precondition: bool
+
+
+Expectations = Mapping[str, Expected]
+
+
+def nothing(is_changed: bool) -> Expected:
+    return Expected(
+        is_changed=is_changed, unused="", is_dormant=False, checks=[], follow_ups=[], notes=[], advice="", commands=[],
+        is_precondition=False,
+    )  # fmt: skip
+
+
+def checks_of(expected: Expectations, host: str) -> dict[str, Check]:
+    """The checks for one host, by id."""
+    return {
+        check_id(name, number): check
+        for name, each in expected.items()
+        for number, check in enumerate(each["checks"])
+        if host in check["hosts"]
+    }
+
+
+def check_id(name: str, number: int) -> str:
+    return f"{name}/{number}"

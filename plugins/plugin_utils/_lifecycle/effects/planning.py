@@ -1,0 +1,123 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""Bring the expected effects of settings into a plan."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
+from typing import Any
+
+from ..._kubespray.settings.chosen import Digests
+from ..._text.fixes import extended
+from ..messages import Refusal
+from ..playbooks import ACTIVATE, CHECKS, DEPLOY, SNAPSHOT, Command, extra_vars
+from ..step import Step
+from . import remedies, verdicts
+from .model import STEP, Expectations
+from .verdicts import Status
+
+_RESTARTS = (
+    "Components that have not loaded their new configuration then restart, one host at a time."
+)
+
+
+class Effects:
+    """The expectations of settings_expected, and what settings_probe has observed before any change."""
+
+    def __init__(self, expected: Expectations, observed: Mapping[str, Any]) -> None:
+        self._expected, self._observed = expected, observed
+        self._verdicts = verdicts.decide(expected, observed)
+        self.unused = {name for name, each in expected.items() if each["unused"]}
+        self.removable = {
+            name
+            for name, each in expected.items()
+            if any(one["action"] == "object" for one in each["follow_ups"])
+        }
+        self.contradicted = {
+            name: each.detail
+            for name, each in self._verdicts.items()
+            if each.needs_run and not expected[name]["is_changed"]
+        }
+
+    def corrected(self, recorded: Digests) -> Digests:
+        """The record, except for the values that the running cluster contradicts."""
+        return {
+            host: {
+                name: "differs" if name in self.contradicted else digest
+                for name, digest in own.items()
+            }
+            for host, own in recorded.items()
+        }
+
+    def open(self, planned: Mapping[str, object]) -> Iterator[tuple[str, verdicts.Verdict]]:
+        """The settings that are not in effect, and that no step applies."""
+        for name, each in self._verdicts.items():
+            if each.status is Status.NO_EFFECT or (
+                each.status is Status.PENDING
+                and name not in planned
+                and not self._expected[name]["is_changed"]
+            ):
+                yield name, each
+
+    def refusals(self) -> Iterator[Refusal]:
+        for name, each in self._expected.items():
+            if verdicts.unmet(name, each, self._observed):
+                yield (
+                    f"{name} needs a manual step.",
+                    extended(verdicts.remedy(each), " Then plan again."),
+                )
+
+    def attach(self, steps: Sequence[Step], names: Sequence[str]) -> tuple[Step, ...]:
+        """The last step that applies settings gets the follow-ups of all of them."""
+        last = max(
+            (number for number, step in enumerate(steps) if step.configures_cluster), default=None
+        )
+        if last is None or not names:
+            return tuple(steps)
+        known = [self._expected[name] for name in names if name in self._expected]
+        follow_ups = [*{str(one): one for each in known for one in each["follow_ups"]}.values()]
+        # A ConfigMap is recreated by the new pods.
+        follow_ups.sort(key=lambda each: each["action"] != "rollout")
+        effects = [
+            *(remedies.sentence(each["action"], each["target"]) for each in follow_ups),
+            _RESTARTS,
+            *(note for each in known for note in each["notes"]),
+            *(
+                verdicts.remedy(each)
+                for each in known
+                if each["commands"] and not each["is_precondition"]
+            ),
+        ]
+        step = replace(
+            steps[last],
+            effects=(*steps[last].effects, *dict.fromkeys(effects)),
+            activates=tuple(names),
+            follow_ups=tuple(follow_ups),
+        )
+        return (*steps[:last], step, *steps[last + 1 :])
+
+
+def commands(step: Step, runs: Sequence[Command]) -> list[Command]:
+    """The runs of a step with its follow-ups and restarts."""
+    if not step.activates:
+        return [*runs]
+
+    def given(before_run: bool) -> list[str]:
+        follow_ups = [each for each in step.follow_ups if each["before_run"] == before_run]
+        return extra_vars(
+            **{STEP: {"names": step.activates, "follow_ups": follow_ups, "restart": not before_run}}
+        )
+
+    found = [[*run, *given(False)] if run[0] in (*CHECKS, DEPLOY) else run for run in runs]
+    # deploy imports it.
+    if not any(run[0] == DEPLOY for run in runs):
+        found.insert(-1 if found[-1][0] in CHECKS else len(found), [ACTIVATE, *given(False)])
+    if any(each["before_run"] for each in step.follow_ups):
+        found.insert(int(found[0][0] == SNAPSHOT), [ACTIVATE, *given(True)])
+    return found

@@ -1,0 +1,137 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""What has to happen beside Kubespray's run for a change to take effect, and whether apply may do it."""
+
+from __future__ import annotations
+
+import json
+import re
+import shlex
+from collections.abc import Iterator, Sequence
+
+from ..._kubespray.prediction.difference import Change
+from ..._kubespray.prediction.outputs import Output
+from ..._kubespray.settings.values import Values
+
+# Any other file is either unused without its setting, or existed before Kubespray wrote it.
+_ACTIVE_FILE = re.compile(
+    r".*/(certs\.d/[^/]+/hosts\.toml|[\w-]+\.service\.d/http-proxy\.conf|manifests/[\w-]+\.yml)"
+)
+_STATELESS = frozenset(
+    {
+        "APIService", "ClusterRole", "ClusterRoleBinding", "ConfigMap", "DaemonSet", "Deployment", "Endpoints",
+        "PodDisruptionBudget", "Role", "RoleBinding", "Service", "ServiceAccount",
+    }
+)  # fmt: skip
+# Running pods depend on these.
+_IN_USE = re.compile(
+    r"coredns|nodelocaldns|network_plugin|csi|cloud_controller|provisioner|metallb"
+)
+_POOL_MODES = (".spec.vxlanMode", ".spec.ipipMode")
+_ENCRYPTION = ("kube_encrypt_secret_data", "kube_encryption_resources")
+_SENTENCES = {
+    "file": "The file {} is deleted.",
+    "line": "{1} is removed from {0}.",
+    "unit": "{} is disabled.",
+    "label": "The label {1} is removed from {0}.",
+    "taint": "The taint {1} is removed from {0}.",
+    "object": "{} is deleted.",
+    "recreate": "{} is recreated from the new settings; manual edits to it are lost.",
+    "rewrite": "All existing {} are stored again, so that they are encrypted.",
+    "rollout": "The pods of {} are replaced.",
+}
+
+
+def kind_of(output: Output) -> str:
+    """Such as Deployment; empty for anything but an object."""
+    return re.split("[./]", output.target)[0] if output.kind == "object" else ""
+
+
+def described(target: str) -> str:
+    """An object as kubectl's users name it."""
+    kind, namespace, name = target.split("/")
+    return (
+        f"{kind.partition('.')[0]} {name if namespace == 'kube-system' else f'{namespace}/{name}'}"
+    )
+
+
+def sentence(action: str, target: str) -> str:
+    is_object = action in ("object", "recreate", "rollout")
+    return _SENTENCES[action].format(*([described(target)] if is_object else target.split("=", 1)))
+
+
+def stays_active(leftover: Output) -> bool:
+    """Whether it keeps the old value in effect. Objects that may hold data never count, and are never deleted."""
+    if leftover.kind == "file":
+        return bool(_ACTIVE_FILE.fullmatch(leftover.target))
+    if leftover.kind == "unit":
+        return leftover.target.endswith(".timer")
+    return kind_of(leftover) in _STATELESS or leftover.kind in ("label", "line", "sysctl", "taint")
+
+
+def may_delete(objects: Sequence[Output]) -> bool:
+    """All leftover objects of a variable, or none."""
+    return all(
+        each.is_certain
+        and kind_of(each) in _STATELESS
+        and not _IN_USE.search(f"{each.role} {each.target}")
+        for each in objects
+    )
+
+
+def deletion(leftover: Output) -> str:
+    kind, namespace, name = leftover.target.split("/")
+    return shlex.join(["kubectl", "delete", "-n", namespace, "--ignore-not-found", kind, name])
+
+
+def after_change(change: Change) -> str:
+    """The action that a changed output needs, if any."""
+    output = change.output
+    if kind_of(output) in ("DaemonSet", "Deployment"):
+        return (
+            "rollout"
+            if any(".template." in name for name, _value in change.added | change.removed)
+            else ""
+        )
+    if (
+        output.target.startswith("ConfigMap/kube-system/dns-autoscaler")
+        and change.added | change.removed
+    ):
+        return "recreate"
+    # Kubespray appends the line only if there is none.
+    return "line" if output.kind == "line" else ""
+
+
+def to_rewrite(name: str, values: Values) -> Iterator[str]:
+    """The API server encrypts an object only when it writes it."""
+    if name in _ENCRYPTION and values.flag(_ENCRYPTION[0]):
+        yield from map(str, values.get(_ENCRYPTION[1]) or ())
+
+
+def pool_patch(change: Change, values: Values) -> str:
+    """Kubespray stops if the encapsulation of Calico's pool differs from the inventory."""
+    if kind_of(change.output) != "IPPool" or not any(
+        name in _POOL_MODES for name, _value in change.added
+    ):
+        return ""
+    spec = {
+        name.rpartition(".")[2]: value
+        for name, value in sorted(change.output.entries)
+        if name in _POOL_MODES
+    }
+    pool = change.output.target.rpartition("/")[2]
+    return shlex.join(
+        [
+            f"{values.text('bin_dir')}/calicoctl.sh",
+            "patch",
+            "ippool",
+            pool,
+            "-p",
+            json.dumps({"spec": spec}),
+        ]
+    )

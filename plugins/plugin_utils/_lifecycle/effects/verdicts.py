@@ -1,0 +1,153 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""Whether each setting is in effect, by what the hosts have observed."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping
+from enum import Enum
+from typing import Any, NamedTuple
+
+from ansible_collections.k8n.cluster.plugins.module_utils._cluster.observation import (
+    ACTIVE,
+    DIFFERS,
+    MISSING,
+    STALE,
+    STATES,
+    UNSEEN,
+    WRITTEN,
+)
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, on_control_plane
+
+from ..._checks.commands import playbook
+from ..._text.words import some
+from .model import IGNORED, Check, Expectations, Expected, check_id
+
+_LEFT = "left"
+_REBOOT = playbook("maintain", "-e", "k8n_maintain_reboot=always")
+
+
+class Status(Enum):
+    IN_EFFECT = "in effect"
+    PENDING = "pending"
+    NO_EFFECT = "no effect"
+    NOT_OBSERVABLE = "not observable"
+
+
+class Verdict(NamedTuple):
+    """needs_run: settings.json must not count it as deployed."""
+
+    status: Status
+    detail: str
+    fix: str = ""
+    needs_run: bool = False
+
+    def lines(self, name: str) -> Iterator[str]:
+        yield f"   {name}: {self.status.value}: {self.detail}."
+        yield from (f"      {line}" for line in self.fix.splitlines())
+
+
+def decide(expected: Expectations, observed: Mapping[str, Any]) -> dict[str, Verdict]:
+    """observed has the result of settings_probe by host."""
+    return {
+        name: _verdict(name, each, _states(name, each, observed)) for name, each in expected.items()
+    }
+
+
+def remedy(expected: Expected) -> Fix:
+    return Fix(expected["advice"], map(on_control_plane, expected["commands"]))
+
+
+def unmet(name: str, expected: Expected, observed: Mapping[str, Any]) -> bool:
+    """Whether the operator has yet to run the commands that must precede Kubespray."""
+    differing = _states(name, expected, observed).get(DIFFERS, ())
+    return expected["is_precondition"] and any(
+        each["target"].startswith("IPPool") for each in differing
+    )
+
+
+def _states(name: str, expected: Expected, observed: Mapping[str, Any]) -> dict[str, list[Check]]:
+    found: dict[str, list[Check]] = {}
+    for number, check in enumerate(expected["checks"]):
+        for host in check["hosts"]:
+            states = (observed.get(host) or {}).get("states")
+            state = states.get(check_id(name, number)) if isinstance(states, Mapping) else None
+            state = state if state in STATES else UNSEEN
+            if check["is_leftover"] and state != UNSEEN:
+                state = ACTIVE if state in (MISSING, DIFFERS) else _LEFT
+            # The task may not apply to this host.
+            if check["is_certain"] or state not in (MISSING, DIFFERS):
+                found.setdefault(str(state), []).append(check)
+    return found
+
+
+def _verdict(name: str, expected: Expected, states: Mapping[str, list[Check]]) -> Verdict:
+    if expected["unused"]:
+        is_wrong = not expected["is_dormant"]
+        return Verdict(
+            Status.NO_EFFECT, expected["unused"], expected["advice"] if is_wrong else "", is_wrong
+        )
+    if pending := _pending(name, expected, states):
+        return pending
+    if unseen := [*states.get(UNSEEN, ()), *states.get(MISSING, ())]:
+        return Verdict(Status.NOT_OBSERVABLE, f"could not read {_places(unseen)}")
+    if WRITTEN in states:
+        also = f"seen in {_places(states[ACTIVE])}; " if ACTIVE in states else ""
+        return Verdict(
+            Status.NOT_OBSERVABLE,
+            f"{also}written to {_places(states[WRITTEN])}, whose use cannot be checked",
+        )
+    if ACTIVE not in states:
+        return Verdict(
+            Status.NOT_OBSERVABLE, "it changes no file, flag or object that can be predicted"
+        )
+    parts = {
+        "loaded from": [
+            each for each in states[ACTIVE] if not each["is_leftover"] and each["kind"] == "file"
+        ],
+        "seen in": [
+            each for each in states[ACTIVE] if not each["is_leftover"] and each["kind"] != "file"
+        ],
+        "nothing is left of the old value in": [
+            each for each in states[ACTIVE] if each["is_leftover"]
+        ],
+    }
+    return Verdict(
+        Status.IN_EFFECT, "; ".join(f"{how} {_places(each)}" for how, each in parts.items() if each)
+    )
+
+
+def _pending(name: str, expected: Expected, states: Mapping[str, list[Check]]) -> Verdict | None:
+    # An operator may have replaced an add-on, so a missing object does not contradict a recorded value.
+    if wrong := [
+        *states.get(DIFFERS, ()),
+        *(states.get(MISSING, ()) if expected["is_changed"] else ()),
+    ]:
+        text = f"Apply it. If something else manages this value, add {name} to the list {IGNORED}."
+        return Verdict(
+            Status.PENDING, f"not seen in {_places(wrong)}", Fix(text, [playbook("plan")]), True
+        )
+    if _LEFT in states:
+        fix = Fix("Apply it.", [playbook("plan")])
+        if expected["commands"]:
+            fix = Fix(remedy(expected), [playbook("adopt", purpose="Then")])
+        return Verdict(
+            Status.PENDING, f"the old value remains in {_places(states[_LEFT])}", fix, True
+        )
+    if stale := [each for each in states.get(STALE, ()) if each["kind"] != "pod_mtu"]:
+        fix = Fix("Let the rollout finish, or restart the component.", [playbook("plan")])
+        return Verdict(Status.PENDING, f"not loaded from {_places(stale)} yet", fix)
+    if STALE in states:
+        return Verdict(
+            Status.PENDING, "running pods have the old value", Fix("Replace the pods.", [_REBOOT])
+        )
+    return None
+
+
+def _places(checks: Iterable[Check]) -> str:
+    return some([*{each["label"]: None for each in checks}])

@@ -1,0 +1,142 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Settings of the default cluster take effect. Each is read back from the running component."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+
+import pytest
+import yaml
+from _cluster import APPLY, ETCDCTL, PLAN, VERIFY, well
+from _default import FIRST, SECOND
+from _fixes import printed
+from _kubernetes import items, kubectl, settles
+
+MORE = yaml.safe_load(Path(__file__).with_name("more_settings.yml").read_text())
+LASTING = {
+    "kube_scheduler_leader_elect_lease_duration": "25s",
+    "dns_min_replicas": 3,
+    "kube_encrypt_secret_data": True,
+    "calico_vxlan_mode": "CrossSubnet",
+    "calico_mtu": 1400,
+}
+LEFTOVERS = (
+    "test -e /etc/containerd/certs.d/quay.io",
+    "systemctl is-active k8s-certs-renew.timer",
+    "grep tcp_fin_timeout /etc/sysctl.d/99-sysctl.conf",
+    "kubectl get nodes -l rack -o name | grep .",
+    "kubectl get nodes -o yaml | grep PreferNoSchedule",
+    "kubectl -n kube-system get deployment dns-autoscaler",
+)
+
+
+@pytest.fixture
+def cluster(default_cluster):
+    if default_cluster.network_plugin != "calico":
+        pytest.skip("K8N_E2E_BUNDLE supplies no Calico.")
+    return default_cluster
+
+
+def configure(cluster, **variables):
+    (cluster.directory / "group_vars/k8s_cluster/zz-settings.yml").write_text(
+        yaml.safe_dump(variables)
+    )
+
+
+def statuses(cluster):
+    applied = json.loads((cluster.directory / ".k8n/plan-result.json").read_text())["applied"]
+    return {name: each["status"] for name, each in applied.items()}
+
+
+def lease_is(cluster, seconds):
+    read = "-n kube-system get lease kube-scheduler -o jsonpath={.spec.leaseDurationSeconds}"
+    return settles(lambda: kubectl(cluster, read) == str(seconds))
+
+
+def test_a_full_run_puts_the_samples_into_effect(cluster):
+    cluster.on_host(FIRST, "kubectl create secret generic older --from-literal=word=abc")
+    mirror = [
+        {
+            "host": "http://{{ registry_host }}",
+            "capabilities": ["pull", "resolve"],
+            "skip_verify": True,
+        }
+    ]
+    configure(
+        cluster,
+        **LASTING,
+        containerd_registry_auth=[
+            {"registry": "images.example.org", "username": "a", "password": "b"}
+        ],
+        containerd_registries_mirrors=[
+            {"prefix": each, "mirrors": mirror} for each in ("{{ registry_host }}", "quay.io")
+        ],
+        auto_renew_certificates=True,
+        additional_sysctl=[{"name": "net.ipv4.tcp_fin_timeout", "value": 45}],
+        node_labels={"rack": "one"},
+        node_taints=["old=yes:PreferNoSchedule"],
+    )
+    planned = cluster.run(*PLAN)
+    for command in (each for each in printed(planned.output) if "calicoctl" in each.line):
+        cluster.said(FIRST, command.line)
+        planned = cluster.run(*PLAN)
+    assert "containerd_registry_auth: no effect" in well(planned)
+
+    well(cluster.run(*APPLY))
+
+    assert lease_is(cluster, 25)
+    assert settles(lambda: len(items(cluster, "pods -n kube-system -l k8s-app=kube-dns")) == 3)
+    cluster.said(
+        FIRST, f"{ETCDCTL} get /registry/secrets/default/older | grep -ac k8s:enc:secretbox"
+    )
+    assert "via 10.107.70.12 " in cluster.said(FIRST, "ip route")
+    assert "1450" in "".join(
+        cluster.on_host(host, "cat /sys/class/net/cali*/mtu").stdout for host in cluster.hosts
+    )
+    assert [each for each in LEFTOVERS if cluster.on_host(FIRST, each).returncode] == []
+    found = statuses(cluster)
+    assert (found["calico_mtu"], found["containerd_registry_auth"]) == ("pending", "no effect")
+    assert {found[name] for name in LASTING if name != "calico_mtu"} == {"in effect"}
+    later = well(cluster.run(*PLAN))
+    assert "PLAN: no steps, but not every setting is in effect." in later
+    assert "calico_mtu: pending" in later
+
+
+def test_removed_settings_leave_nothing_and_ten_more_take_effect(cluster):
+    more = {name: value for each in MORE for name, value in each["variables"].items()}
+    configure(cluster, **LASTING, **more, enable_dns_autoscaler=False)
+    well(cluster.run(*PLAN))
+
+    well(cluster.run(*APPLY))
+
+    assert [each for each in LEFTOVERS if not cluster.on_host(FIRST, each).returncode] == []
+    hosts = {"control_plane": FIRST, "worker": SECOND}
+    assert [
+        each["variables"]
+        for each in MORE
+        if cluster.on_host(hosts[each["host"]], each["check"]).returncode
+    ] == []
+
+
+def test_a_file_that_was_never_loaded_is_found_and_the_running_value_outranks_the_record(cluster):
+    cluster.said(
+        FIRST,
+        "sed -i 's/leaseDuration: 25s/leaseDuration: 20s/' /etc/kubernetes/kubescheduler-config.yaml",
+    )
+    assert "configuration_not_loaded" in cluster.run(*VERIFY).output
+    assert "kube_scheduler_leader_elect_lease_duration: recorded as deployed, but" in well(
+        cluster.run(*PLAN)
+    )
+
+    ignoring = ("-e", "k8n_ignore_live_settings=kube_scheduler_leader_elect_lease_duration")
+    assert "1. Load the changed configuration" in well(cluster.run(*PLAN, *ignoring))
+    well(cluster.run(*APPLY, *ignoring))
+    assert lease_is(cluster, 20)
+
+    well(cluster.run(*PLAN))
+    well(cluster.run(*APPLY))
+    assert lease_is(cluster, 25)

@@ -1,0 +1,32 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The variables of a one-host cluster under the real Kubespray."""
+
+from __future__ import annotations
+
+from functools import cache
+
+from ansible.inventory.manager import InventoryManager
+from ansible.parsing.dataloader import DataLoader
+from ansible.vars.manager import VariableManager
+from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.reach import Roles
+from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings.chosen import Chosen
+
+from .real_kubespray import ROOT
+
+
+@cache
+def roles():
+    return Roles(ROOT)
+
+
+def chosen(**variables):
+    loader = DataLoader()
+    inventory = InventoryManager(loader, "one,")
+    for group in ("kube_control_plane", "kube_node", "etcd"):
+        inventory.add_group(group)
+        inventory.add_host("one", group)
+    inventory.get_host("one").vars.update(variables)
+    return Chosen(ROOT, VariableManager(loader, inventory), loader, {}, ["one"], ())
