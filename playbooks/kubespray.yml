@@ -259,6 +259,52 @@
         | selectattr('__k8n_downloads.complete') | list | length == ansible_play_hosts_all | length
       run_once: true
 
+- name: Guard against feature gates and flags that Kubernetes rejects
+  hosts: >-
+    {{ 'k8s_cluster:kube_control_plane:kube_node'
+       if k8n_playbook | default('cluster') in ['cluster', 'scale', 'upgrade_cluster'] else 'all:!all' }}
+  gather_facts: false
+  become: true
+  any_errors_fatal: true
+  ignore_unreachable: true
+  strategy: linear
+  tags: [control-plane, kubelet, node]
+  tasks:
+    - name: Try them on the downloaded binaries
+      k8n.cluster.argument_guard:
+        bin_dir: "{{ bin_dir | default(omit) }}"
+
+- name: Protect the workloads during an upgrade
+  hosts: >-
+    {{ 'kube_control_plane:kube_node:calico_rr'
+       if k8n_playbook | default('cluster') == 'upgrade_cluster' else 'all:!all' }}
+  gather_facts: false
+  become: true
+  any_errors_fatal: true
+  strategy: linear
+  tags: [pre-upgrade]
+  vars:
+    _k8n_nodes: "{{ __k8n_roll.nodes.values() | list }}"
+    _k8n_gate: "{{ __k8n_roll.gate }}"
+  tasks:
+    - name: Read the options of the roll
+      k8n.cluster.roll_settings:
+      run_once: true
+      register: __k8n_roll
+
+    - name: Wait for the workloads that an interrupted run has evicted
+      ansible.builtin.import_tasks: tasks/await_workloads.yml
+
+    - name: Note the workloads
+      ansible.builtin.import_tasks: tasks/record_workloads.yml
+
+    - name: Give pods their own grace period, and wait after each node
+      ansible.builtin.set_fact:
+        drain_grace_period: "{{ drain_grace_period | default(-1) }}"
+        drain_fallback_grace_period: "{{ drain_fallback_grace_period | default(-1) }}"
+        post_upgrade_hooks: "{{ (post_upgrade_hooks | default([]) + [__k8n_roll.hook]) | unique }}"
+        __k8n_upgraded: false
+
 # Resolved before anything runs: where Kubespray is not usable this names check_kubespray, which has then stopped the
 # run above.
 - name: Run Kubespray

@@ -13,6 +13,8 @@
   vars: &variables
     _k8n_maintain: {}
     _k8n_host: "{{ _k8n_maintain.hosts[inventory_hostname] }}"
+    _k8n_nodes: "{{ _k8n_maintain.hosts.values() | map(attribute='node') | select | list }}"
+    _k8n_gate: "{{ _k8n_maintain.gate }}"
   tasks:
     - name: Read the pods and disruption budgets
       k8n.cluster.drain_forecast:
@@ -36,10 +38,24 @@
   strategy: linear
   vars: *variables
   tasks:
+    - name: Confirm the drain
+      ansible.builtin.pause:
+        prompt: Ready to drain {{ ansible_play_hosts | join(', ') }}? Press Enter to continue
+      when: _k8n_host.confirms[0]
+
+    - name: Pause before the drain
+      ansible.builtin.pause:
+        seconds: "{{ _k8n_host.pauses[0] }}"
+      when: _k8n_host.pauses[0] > 0 and not _k8n_host.confirms[0]
+
+    - name: Note the workloads
+      ansible.builtin.import_tasks: tasks/record_workloads.yml
+
     - name: Cordon and drain the node
       k8n.cluster.node_drain:
         node: "{{ _k8n_host.node }}"
         state: drained
+        progress: true
         pod_selector: "{{ _k8n_host.pod_selector }}"
         attempts: "{{ _k8n_host.attempts }}"
         bin_dir: "{{ hostvars[_k8n_maintain.api_host].bin_dir | default(omit) }}"
@@ -117,6 +133,20 @@
   strategy: linear
   vars: *variables
   tasks:
+    - name: Confirm the uncordon
+      ansible.builtin.pause:
+        prompt: Ready to uncordon {{ ansible_play_hosts | join(', ') }}? Press Enter to continue
+      when: _k8n_host.confirms[1]
+
+    - name: Pause before the uncordon
+      ansible.builtin.pause:
+        seconds: "{{ _k8n_host.pauses[1] }}"
+      when: _k8n_host.pauses[1] > 0 and not _k8n_host.confirms[1]
+
+    - name: Run the post_upgrade_hooks
+      ansible.builtin.include_tasks: "{{ item }}"
+      loop: "{{ _k8n_host.hooks }}"
+
     - name: Uncordon the node
       k8n.cluster.node_drain:
         node: "{{ _k8n_host.node }}"
@@ -124,6 +154,19 @@
         bin_dir: "{{ hostvars[_k8n_maintain.api_host].bin_dir | default(omit) }}"
         kube_config_dir: "{{ hostvars[_k8n_maintain.api_host].kube_config_dir | default(omit) }}"
       delegate_to: "{{ _k8n_maintain.api_host }}"
+
+    - *report
+
+- name: Wait for the workloads
+  hosts: "{{ _k8n_maintain.recover | default('all:!all', true) }}"
+  gather_facts: false
+  become: true
+  any_errors_fatal: true
+  strategy: linear
+  vars: *variables
+  tasks:
+    - name: Wait for the evicted workloads and the operator's gate
+      ansible.builtin.import_tasks: tasks/await_workloads.yml
 
     - *report
 

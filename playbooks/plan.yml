@@ -86,6 +86,19 @@
       run_once: true
       register: __k8n_forecast
 
+    - name: List the deprecated APIs in use
+      k8n.cluster.deprecated_apis:
+        bin_dir: "{{ bin_dir | default(omit) }}"
+        kube_config_dir: "{{ kube_config_dir | default(omit) }}"
+      become: true
+      when:
+        - __k8n_deployed.upgrade | default(false)
+        - "'kube_control_plane' in group_names"
+      # The plan says which metrics could not be read.
+      ignore_errors: true
+      ignore_unreachable: true
+      register: __k8n_apis
+
     - name: Compare the settings with the running components
       ansible.builtin.import_tasks: tasks/observe.yml
       vars:
@@ -95,6 +108,7 @@
       k8n.cluster.cluster_plan:
         expected: __k8n_expected
         observed: __k8n_observed
+        apis: __k8n_apis
         probes: "{{ _k8n_probes }}"
         left_out: "{{ _k8n_left_out }}"
         settings: __k8n_settings

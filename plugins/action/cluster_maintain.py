@@ -61,7 +61,9 @@ class ActionModule(ControllerAction):
             request,
             directory,
             partial(_child, call),
-            partial(survey.read, task_vars["groups"], task_vars["hostvars"]),
+            partial(
+                survey.read, task_vars["groups"], task_vars["hostvars"], dead=request.options.dead
+            ),
             lambda text: streams.say(fix_options.added(text)),
         )
         started = False

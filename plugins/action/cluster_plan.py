@@ -31,6 +31,7 @@ class ActionModule(ControllerAction):
         "states": {"type": "raw", "default": {}},
         "expected": {"type": "raw", "default": {}},
         "observed": {"type": "raw", "default": {}},
+        "apis": {"type": "raw", "default": {}},
         "forecast": {"type": "dict", "default": {}},
         "left_out": {"type": "list", "elements": "str", "default": []},
         "checks": {"type": "dict", "default": {}},
@@ -40,7 +41,7 @@ class ActionModule(ControllerAction):
         "apply": {"type": "bool", "default": False},
     }
     results = ("settings", "differences", "expected")
-    results_of_hosts = ("states", "observed")
+    results_of_hosts = ("states", "observed", "apis")
 
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         limited = bool(context.CLIARGS.get("subset"))

@@ -20,14 +20,38 @@ extends_documentation_fragment:
   - k8n.cluster.building_block
 options:
   node:
-    description: The name of the node.
+    description: The name of the node. Required to drain or uncordon.
     type: str
-    required: true
   state:
-    description: Whether to cordon and drain the node, or to uncordon it.
+    description:
+      - Whether to cordon and drain the node, or to uncordon it.
+      - V(recorded) notes on this host how ready the workloads of O(nodes) are. V(recovered) waits until they are that
+        ready again, and deletes the note. Both were added in 0.3.0.
     type: str
     required: true
-    choices: [drained, uncordoned]
+    choices: [drained, uncordoned, recorded, recovered]
+  nodes:
+    description: The nodes for V(recorded) and V(recovered).
+    type: list
+    elements: str
+    default: []
+    version_added: 0.3.0
+  wait:
+    description: The time limit of V(recovered) in seconds. With V(0), the workloads are not checked.
+    type: int
+    default: 600
+    version_added: 0.3.0
+  accept:
+    description: Workloads for which V(recovered) does not wait, as C(NAMESPACE/NAME).
+    type: list
+    elements: str
+    default: []
+    version_added: 0.3.0
+  progress:
+    description: Whether to print the pods, budgets or workloads that take longer than a few seconds.
+    type: bool
+    default: false
+    version_added: 0.3.0
   pod_selector:
     description: A label selector that limits the drain.
     type: str
@@ -75,14 +99,26 @@ node:
   description: The name of the node.
   returned: success
   type: str
+waiting:
+  description: What the module was waiting for.
+  returned: failure
+  type: list
+  elements: str
+  version_added: 0.3.0
+  sample: [StatefulSet shop/db (1 of 2 ready)]
 """
 
-from typing import Any, Sequence
+from contextlib import suppress
+from typing import Any, Callable, Sequence
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.k8n.cluster.plugins.module_utils._arguments import LOGIN
-from ansible_collections.k8n.cluster.plugins.module_utils._cluster import node_drain
-from ansible_collections.k8n.cluster.plugins.module_utils._cluster.ask import BARE
+from ansible_collections.k8n.cluster.plugins.module_utils._cluster import evicted, node_drain
+from ansible_collections.k8n.cluster.plugins.module_utils._cluster.ask import (
+    BARE,
+    AskError,
+    ask_pages,
+)
 from ansible_collections.k8n.cluster.plugins.module_utils._cluster.kubernetes import Places
 
 
@@ -97,12 +133,21 @@ def main() -> None:
     }
     module = AnsibleModule(
         argument_spec={
-            "node": {"type": "str", "required": True},
-            "state": {"type": "str", "required": True, "choices": ["drained", "uncordoned"]},
+            "node": {"type": "str"},
+            "nodes": {"type": "list", "elements": "str", "default": []},
+            "wait": {"type": "int", "default": 600},
+            "accept": {"type": "list", "elements": "str", "default": []},
+            "progress": {"type": "bool", "default": False},
+            "state": {
+                "type": "str",
+                "required": True,
+                "choices": ["drained", "uncordoned", "recorded", "recovered"],
+            },
             "pod_selector": {"type": "str", "default": ""},
             "attempts": {"type": "list", "elements": "dict", "default": [], "options": attempt},
             **LOGIN,
         },
+        required_if=[("state", "drained", ["node"]), ("state", "uncordoned", ["node"])],
         supports_check_mode=True,
     )
     given = module.params
@@ -112,14 +157,33 @@ def main() -> None:
     def kubectl(arguments: Sequence[str]) -> Any:
         return module.run_command([*BARE, *places.command, *arguments, *flags])
 
-    node = given["node"]
+    def listed(path: str, keep: Callable[[Any], Any]) -> Any:
+        return ask_pages(places.get(20.0), path, keep, 20.0)["items"]
+
+    node, state, changed = given["node"], given["state"], False
+    records, waiting = evicted.Records(given["kube_config_dir"], listed), []
     try:
-        if given["state"] == "drained":
+        if state == "drained":
             changed = node_drain.drain(kubectl, node, given["pod_selector"], given["attempts"])
-        else:
+        elif state == "uncordoned":
             changed = node_drain.uncordon(kubectl, node)
-    except node_drain.KubectlError as exc:
-        module.fail_json(msg=str(exc))
+        elif state == "recorded" and not module.check_mode:
+            records.record(given["nodes"])
+        elif not module.check_mode and (
+            waiting := records.wait(given["nodes"], given["accept"], given["wait"])
+        ):
+            module.fail_json(
+                msg=f"Evicted workloads are not ready again: {', '.join(waiting[:10])}.",
+                waiting=waiting,
+            )
+    except (node_drain.KubectlError, AskError, OSError) as exc:
+        with suppress(AskError):
+            waiting = (
+                [*evicted.holding_up(node, listed)]
+                if state == "drained" and given["progress"]
+                else []
+            )
+        module.fail_json(msg=str(exc), waiting=waiting)
     module.exit_json(changed=changed, node=node)
 
 

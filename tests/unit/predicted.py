@@ -6,6 +6,9 @@
 
 from __future__ import annotations
 
+import atexit
+import json
+import tempfile
 from functools import cache
 
 from ansible.inventory.manager import InventoryManager
@@ -16,6 +19,9 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings.ch
 
 from .real_kubespray import ROOT
 
+_DIRECTORY = tempfile.TemporaryDirectory()
+atexit.register(_DIRECTORY.cleanup)
+
 
 @cache
 def roles():
@@ -24,9 +30,11 @@ def roles():
 
 def chosen(**variables):
     loader = DataLoader()
-    inventory = InventoryManager(loader, "one,")
-    for group in ("kube_control_plane", "kube_node", "etcd"):
-        inventory.add_group(group)
-        inventory.add_host("one", group)
-    inventory.get_host("one").vars.update(variables)
-    return Chosen(ROOT, VariableManager(loader, inventory), loader, {}, ["one"], ())
+    groups = {name: {"hosts": {"one": {}}} for name in ("kube_control_plane", "kube_node", "etcd")}
+    with tempfile.NamedTemporaryFile(
+        "w", suffix=".json", dir=_DIRECTORY.name, delete=False
+    ) as file:
+        json.dump({"all": {"vars": variables, "children": groups}}, file)
+    return Chosen(
+        ROOT, VariableManager(loader, InventoryManager(loader, file.name)), loader, {}, ["one"], ()
+    )

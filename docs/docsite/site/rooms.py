@@ -248,7 +248,7 @@ def _box(name: str, x: float, y: float) -> Iterator[str]:
     # Two lines of sub-rooms where one would be too long for the box.
     cut = inside.rfind(", ", 0, len(inside) // 2 + 8) + 1 if len(inside) > 24 else len(inside)
     lines = [each.strip() for each in (inside[:cut], inside[cut:]) if each]
-    wide = max([_BOX, *(7 * len(each) + 16 for each in lines), 9 * len(name) + 16])
+    wide = max([_BOX, *(min(7 * len(each) + 16, 230) for each in lines), 9 * len(name) + 16])
     kind = "box" if name == BASE else "own"
     yield (
         f'  <rect class="{kind}" x="{x - wide / 2:.0f}" y="{y - _HEIGHT / 2:.0f}" '

@@ -16,7 +16,7 @@ from .._cluster.images import pause_image
 from .._commands import CommandTimeoutError
 from .._host.files import text
 from .._peer_agent import NONCE_BYTES
-from . import lifecycle, listener, objects, pod, probes
+from . import egress, lifecycle, listener, objects, pod, probes
 from .api import Api, ApiError
 
 Request = Mapping[str, Any]
@@ -56,7 +56,12 @@ def _probe(request: Request) -> dict[str, Any]:
         for table in ("udp", "udp6")
     ):
         raise pod.PodError("the test pod or its listener was stopped during the test")
-    return {"probes": results}
+    outside = (
+        egress.compare(pid, request["image"], request["kube_config_dir"])
+        if pid and request.get("image")
+        else []
+    )
+    return {"probes": results, "egress": outside}
 
 
 def _delete(request: Request) -> dict[str, Any]:

@@ -33,6 +33,7 @@ KNOWN = frozenset(
         "k8n_snapshots_kept", "k8n_thresholds", "k8n_trust_host_keys", "k8n_upgrade_from", "k8n_user",
         "k8n_verify_after_deploy", "k8n_verify_after_step", "k8n_verify_wait_seconds", "k8n_waivers", "k8n_zone",
         "k8n_verify_workload", "k8n_zones", "k8n_ignore_live_settings", "k8n_step_settings",
+        "k8n_accept_dead", "k8n_accept_workloads", "k8n_workload_gate", "k8n_workload_timeout",
         "k8n_apply_result", "k8n_break_lock", "k8n_lock_dir", "k8n_up_result",
     }
 )  # fmt: skip

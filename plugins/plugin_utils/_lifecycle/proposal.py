@@ -48,6 +48,7 @@ from . import (
     plan,
     recovery,
     releases,
+    removed_apis,
     upgrade,
     way_back,
 )
@@ -137,6 +138,9 @@ def propose(
     if record and upgrades:
         release = _release(arguments["settings"], wanted, wishes)
         made = upgrade.make(cluster, lost, record, *found, release)
+        made = removed_apis.checked(
+            made, arguments["apis"], cluster.control_plane, release.kubernetes, given.confirmed
+        )
     else:
         made = plan.make(cluster, lost, record, *found)
     made = guard.restrict(

@@ -45,8 +45,8 @@ def check(values: Values, upgrade: bool) -> None:
     for name, reason in {**_LOCAL_FLAGS, **(_LOCAL_IN_UPGRADES if upgrade else {})}.items():
         if values.flag(name):
             raise UnsupportedError(f"{name} {reason}")
-    if upgrade and values.raw("post_upgrade_hooks"):
-        raise UnsupportedError("post_upgrade_hooks names files on the control node")
+    for name in filter(values.raw, ("post_upgrade_hooks", "k8n_workload_gate") if upgrade else ()):
+        raise UnsupportedError(f"{name} names files on the control node")
     if (plugin := values.text("kube_network_plugin") or "") in _LOCAL_PLUGINS:
         raise UnsupportedError(f"the network plugin {plugin} {_LOCAL_PLUGINS[plugin]}")
 

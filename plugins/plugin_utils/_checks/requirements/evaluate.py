@@ -19,7 +19,7 @@ from ..._text.outside import OutsideError, printable
 from ..._text.secrets import without_url_secrets
 from ..isolation import isolated
 from ..model import Finding, Judged, Unknown
-from . import api_endpoint, components, dns, formats, networking
+from . import api_endpoint, components, dns, feature_gates, formats, networking
 from .model import CHECKS, Rule, UnresolvedError, Variables
 
 TABLES = {
@@ -27,7 +27,7 @@ TABLES = {
     "api_endpoint_misconfigured": api_endpoint.RULES,
     "dns_misconfigured": dns.RULES,
     "network_misconfigured": networking.RULES,
-    "component_misconfigured": components.RULES,
+    "component_misconfigured": (*components.RULES, *feature_gates.RULES),
 }
 _PLACEHOLDER = re.compile(r"<([\w.]+)>")
 _MAX_SHOWN = 120

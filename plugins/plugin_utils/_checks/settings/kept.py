@@ -107,14 +107,21 @@ def check(
 ) -> dict[str, Any]:
     """What deployed_check returns; folder is that of the inventory, None where its record does not count.
 
-    planned has the hosts that some groups are about to get, in their order: that is no difference. The rest is as for
-    wanted_by() and judge().
+    planned has the hosts that some groups are about to get, in their order: that is no difference. With the key
+    upgrade, neither are the versions. The rest is as for wanted_by() and judge().
     """
     unreadable = dict(_unreadable(folder)) if folder else {}
     record = STATE.read(folder) if folder and FILE not in unreadable else None
     wanted = wanted_by(groups, addresses, found)
     checks = {**dict.fromkeys(states, (_RUNS,)), CLUSTER: CLUSTER_CHECKS}
     said = by_place(isolated_by_place(checks, judge, wanted, record, states, planned))
+    if "upgrade" in planned:
+        said = {
+            place: [
+                each for each in found if not (isinstance(each, dict) and each["id"] in BY_UPGRADE)
+            ]
+            for place, found in said.items()
+        }
     if FILE in unreadable:
         said.setdefault(CLUSTER, []).append(Unknown(_MOVED, f"{FILE} cannot be read."))
     hosts = {host: Judged() for host, state in states.items() if live.control_plane(state)}

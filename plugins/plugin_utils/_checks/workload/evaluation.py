@@ -14,14 +14,14 @@ from collections.abc import Iterator
 from ..deployed.model import CLUSTER, Cluster
 from ..isolation import isolated_by_place
 from ..model import Finding, Judged, by_place
-from . import layers, startup, traffic
+from . import egress, layers, startup, traffic
 from .records import Workload
 
 
 def evaluate(cluster: Cluster, workload: Workload) -> dict[str, Judged]:
     """The results by place. Consequences are suppressed later, together with those of the other checks."""
     checks = {
-        **dict.fromkeys(workload.nodes, startup.HOST_CHECKS + layers.CHECKS),
+        **dict.fromkeys(workload.nodes, startup.HOST_CHECKS + layers.CHECKS + egress.CHECKS),
         CLUSTER: startup.CLUSTER_CHECKS,
     }
     found = by_place(_findings(cluster, workload))
@@ -36,6 +36,9 @@ def evaluate(cluster: Cluster, workload: Workload) -> dict[str, Judged]:
 def _findings(cluster: Cluster, workload: Workload) -> Iterator[tuple[str, Finding]]:
     checks = {**dict.fromkeys(workload.nodes, startup.HOST_CHECKS), CLUSTER: startup.CLUSTER_CHECKS}
     yield from isolated_by_place(checks, startup.evaluate, cluster, workload)
+    yield from isolated_by_place(
+        dict.fromkeys(workload.nodes, egress.ID), egress.evaluate, workload
+    )
     for check in layers.CHECKS:
         yield from isolated_by_place(
             dict.fromkeys(workload.nodes, check.id), traffic.evaluate, workload, check.id

@@ -9,15 +9,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
-from dataclasses import dataclass
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
 from ansible_collections.k8n.cluster.plugins.module_utils._workload import kinds, states
 
 from ..deployed.model import Cluster
 from ..deployed.shape import fits
-from .steps import why_failed
+from .steps import EGRESS, why_failed
 
 _PROBE = {
     "kind": str, "source": str, "target": str, "address": str, "port": int, "attempts": int, "failed": int,
@@ -30,6 +30,7 @@ _RECORD = {
     "fault": str,
     "policies": [str],
     "probes": [_PROBE],
+    "egress": EGRESS,
 }
 
 
@@ -63,17 +64,20 @@ class Workload:
     policies: list[str]
     # A workload controller that created no pod; empty if all did.
     fault: str
+    # By host, the pod's error for each external destination that the host reaches.
+    egress: Mapping[str, Sequence[Mapping[str, str]]] = field(default_factory=dict)
 
 
 def read(cluster: Cluster, results: Mapping[str, Any]) -> Workload:
     """results are the registered results of the probe step, by host."""
-    nodes, records = {}, []
+    nodes, records, egress = {}, [], {}
     for host in cluster.kubelets:
         if host not in cluster.found:
             continue
         result: Any = results.get(host)
         if fits(result, _RECORD):
             records.append(result)
+            egress[host] = result.get("egress") or ()
             nodes[host] = Outcome(result["state"], result["reason"])
         elif result == {}:
             nodes[host] = Outcome(
@@ -94,4 +98,4 @@ def read(cluster: Cluster, results: Mapping[str, Any]) -> Workload:
     notes = dict.fromkeys(record["note"] for record in records if record["note"])
     policies = dict.fromkeys(name for record in records for name in record["policies"])
     fault = next((record["fault"] for record in records if record["fault"]), "")
-    return Workload(nodes, probes, list(notes), list(policies), fault)
+    return Workload(nodes, probes, list(notes), list(policies), fault, egress)

@@ -20,7 +20,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._workload import state
 
 from ..._ssh.module_failure import one_line
 from ..._text.outside import printable
-from ..deployed.shape import Maybe, fits
+from ..deployed.shape import Added, Maybe, fits
 from . import runs, targets
 
 Result = Mapping[str, Any]
@@ -36,6 +36,7 @@ _CREATED = {
     "other_runs": [{"namespace": str, "owner": str, "expired": bool}], "fault": str,
 }  # fmt: skip
 _PROBED = {"attempts": int, "failed": int, "error": str}
+EGRESS = Added([{"destination": str, "error": str}])
 _MAX_REASON = 500
 _NAMED_POLICIES = 5
 
@@ -150,11 +151,17 @@ def probe(
         "patience": plan["patience"],
         "container": container,
         "probes": wanted,
+        "image": plan["hosts"][host].get("image")
+        if listens and "." in "".join(workload["pods"][host]["ips"])
+        else None,
     }
     try:
-        results = _found(execute("probe", request), {"probes": [_PROBED]}, states.SKIPPED)["probes"]
+        found = _found(
+            execute("probe", request), {"probes": [_PROBED], "egress": EGRESS}, states.SKIPPED
+        )
     except _StepError as exc:
         return {**record, **exc.outcome}
+    results, record["egress"] = found["probes"], found.get("egress")
     if len(results) != len(wanted):
         return {**record, **_outcome(states.INTERRUPTED, why_failed(None))}
     record["probes"] += [

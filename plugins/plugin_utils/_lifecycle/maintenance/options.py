@@ -24,7 +24,9 @@ from .. import options as plan_options
 
 ALWAYS, IF_REQUIRED, NEVER = "always", "if_required", "never"
 RESTART = "k8n_maintain_restart"
+DEAD = "k8n_accept_dead"
 _TASKS = "k8n_maintain_tasks"
+_GATE = "k8n_workload_gate"
 # The value of a variable for one host, or None.
 Reader = Callable[[str], object]
 
@@ -52,6 +54,18 @@ class HostOptions(NamedTuple):
     attempts: Sequence[Mapping[str, Any]]
     pod_selector: str
     reboot_timeout: int
+    # Kubespray's variables for before the drain and before the uncordon.
+    confirms: tuple[bool, bool] = (False, False)
+    pauses: tuple[int, int] = (0, 0)
+    hooks: Sequence[str] = ()
+
+
+class Gate(NamedTuple):
+    """What must hold before the next drain. accepted are NAMESPACE/NAME; tasks is an absolute path, or empty."""
+
+    timeout: int = 600
+    accepted: Sequence[str] = ()
+    tasks: str = ""
 
 
 class Options(NamedTuple):
@@ -62,6 +76,9 @@ class Options(NamedTuple):
     max_unavailable: str
     budgets: Sequence[str]
     restart: bool
+    gate: Gate = Gate()
+    # Workers that are known to be down. They are not in hosts.
+    dead: Sequence[str] = ()
 
     def batch_size(self, workers: int) -> int:
         number = int(self.max_unavailable.rstrip("%"))
@@ -109,15 +126,47 @@ def read(
         )
     if work.tasks:
         work = work._replace(tasks=_task_file(work.tasks, search, errors))
-    hosts = {host: _of_host(each) for host, each in variables.items()}
+    first = readers[min(readers)]
+    dead = plan_options.name_list({DEAD: first(DEAD)}, DEAD, "HOST")
+    hosts = {
+        host: _of_host(each)._replace(hooks=_hooks(readers[host], search, errors))
+        for host, each in variables.items()
+        if host not in dead
+    }
     # Only an extra variable: in group_vars it would prevent every resume.
     restart = _Variables(extra.get, errors).flag(RESTART, False)
+    _refuse(errors)
+    name = plan_options.ACCEPT_BUDGETS
+    budgets = plan_options.read({}, {name: first(name)}).budgets
+    return Options(work, hosts, max_unavailable, budgets, restart, gate(first, search), dead)
+
+
+def gate(get: Reader, search: Sequence[Path]) -> Gate:
+    """Raises RefusedError."""
+    errors: list[str] = []
+    given, name = _Variables(get, errors), "k8n_accept_workloads"
+    tasks = given.text(_GATE, "", expected="a path")
+    found = Gate(
+        given.number("k8n_workload_timeout", Gate().timeout),
+        [*plan_options.name_list({name: get(name)}, name, "NAMESPACE/NAME")],
+        tasks and _task_file(tasks, search, errors, _GATE),
+    )
+    _refuse(errors)
+    return found
+
+
+def _refuse(errors: Sequence[str]) -> None:
     if errors:
         listed = "\n".join(f"- {each}" for each in dict.fromkeys(errors))
         raise RefusedError(listed, "Correct the variables above. Nothing changed.")
-    name = plan_options.ACCEPT_BUDGETS
-    budgets = plan_options.read({}, {name: readers[min(readers)](name)}).budgets
-    return Options(work, hosts, max_unavailable, budgets, restart)
+
+
+def _hooks(get: Reader, search: Sequence[Path], errors: list[str]) -> list[str]:
+    files = get(name := "post_upgrade_hooks") or []
+    return [
+        _task_file(str(each), search, errors, name)
+        for each in (files if isinstance(files, list) else [files])
+    ]
 
 
 def _shared(given: _Variables) -> tuple[Work, str]:
@@ -139,11 +188,11 @@ def _shared(given: _Variables) -> tuple[Work, str]:
 
 
 def _of_host(given: _Variables) -> HostOptions:
-    """The defaults are those of Kubespray's role upgrade/pre-upgrade."""
+    """The defaults are those of Kubespray's role upgrade/pre-upgrade, except that a pod keeps its grace period."""
 
     def attempt(prefix: str, retries: int) -> dict[str, Any]:
         return {
-            "grace_period": given.number(f"{prefix}_grace_period", 300, r"-?\d{1,6}"),
+            "grace_period": given.number(f"{prefix}_grace_period", -1, r"-?\d{1,6}"),
             "timeout": given.text(
                 f"{prefix}_timeout", "360s", r"0|(\d+[hms])+", "a duration such as 360s"
             ),
@@ -159,25 +208,33 @@ def _of_host(given: _Variables) -> HostOptions:
         attempts if given.flag("drain_nodes", True) else [],
         given.text("drain_pod_selector", ""),
         given.number("k8n_maintain_reboot_timeout", 600, r"[1-9]\d{0,5}"),
+        (
+            given.flag("upgrade_node_confirm", False),
+            given.flag("upgrade_node_post_upgrade_confirm", False),
+        ),
+        (
+            given.number("upgrade_node_pause_seconds", 0),
+            given.number("upgrade_node_post_upgrade_pause_seconds", 0),
+        ),
     )
 
 
-def _task_file(name: str, search: Sequence[Path], errors: list[str]) -> str:
+def _task_file(name: str, search: Sequence[Path], errors: list[str], variable: str = _TASKS) -> str:
     candidates = [directory / os.path.expanduser(name) for directory in search]
     path = next(filter(os.path.isfile, candidates), candidates[0]).resolve()
     try:
         content = path.read_bytes()
         if not content.startswith(b"$ANSIBLE_VAULT") and not _is_task_list(content):
             errors.append(
-                f"{_TASKS}: {path} is not a list of tasks. Use the format of include_tasks, without plays."
+                f"{variable}: {path} is not a list of tasks. Use the format of include_tasks, without plays."
             )
     except OSError as exc:
-        errors.append(f"{_TASKS}: cannot read {path}: {exc.strerror}.")
+        errors.append(f"{variable}: cannot read {path}: {exc.strerror}.")
     except yaml.YAMLError as exc:
         # The parser's message quotes the line, which may hold a secret.
         mark = getattr(exc, "problem_mark", None)
         errors.append(
-            f"{_TASKS}: {path} is not valid YAML{f' at line {mark.line + 1}' if mark else ''}."
+            f"{variable}: {path} is not valid YAML{f' at line {mark.line + 1}' if mark else ''}."
         )
     return str(path)
 

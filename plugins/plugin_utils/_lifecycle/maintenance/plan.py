@@ -120,6 +120,8 @@ def describe(plan: Plan, forecast: Mapping[str, Any]) -> Iterator[str]:
     if pending:
         yield f"\netcd: {plan.survey.cluster.etcd_state.standing}"
         yield _downtime(plan.survey, pending)
+        if seconds := plan.request.options.gate.timeout:
+            yield f"Before each next drain, the evicted workloads have {seconds} s to become as ready as they were."
 
 
 def _role(plan: Plan, host: str) -> str:

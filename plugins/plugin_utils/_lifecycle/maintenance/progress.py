@@ -20,7 +20,7 @@ from ..._files.state import git
 from ..._files.state.store import DIRECTORY, StateFile, deleting
 from ..._live.shape import fits
 from ..._text.words import some
-from .options import RESTART, Options, Work
+from .options import DEAD, RESTART, Options, Work
 
 # After this time, the finished hosts need maintenance again.
 _MAX_AGE_SECONDS = 7 * 86400
@@ -123,7 +123,8 @@ def load(
     if outside := [host for host in active if host not in options.hosts]:
         raise RefusedError(
             "",
-            f"The maintenance of {some(outside)} is unfinished and must be completed first. Include it in --limit.",
+            f"The maintenance of {some(outside)} is unfinished and must be completed first. Include it in --limit. "
+            f"If it is a dead worker, add: -e {DEAD}={','.join(outside)}",
         )
     if options.restart or obsolete:
         saved, active = fresh, {host: Active(each.uncordon) for host, each in active.items()}

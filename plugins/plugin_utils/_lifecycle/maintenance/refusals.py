@@ -21,29 +21,74 @@ from ..._text.fixes import for_host
 from ..._text.words import some
 from .. import drains
 from ..messages import VERIFY, Refusal
-from .options import NEVER
+from .options import DEAD, NEVER
 from .plan import Plan
 from .survey import Survey
 
+# A drained node explains these on other nodes, because CoreDNS may have run there.
+_EXPLAINED = ("cluster_dns_silent", "pod_dns_failed")
+
 
 def at_start(plan: Plan, forecast: Mapping[str, Any]) -> Iterator[Refusal]:
-    """An interrupted host can itself cause findings and exhaust budgets, so those do not refuse a resume."""
+    """A resume tolerates only the findings and the exhausted budgets that the interrupted hosts explain."""
     survey, pending = plan.survey, plan.pending
+    for host in plan.request.options.dead:
+        node = survey.cluster.node_of.get(host)
+        if (
+            host not in plan.request.zones
+            or host in plan.request.core
+            or (node and node.ready == "True")
+        ):
+            yield (
+                f"{host} is not a dead worker: it is Ready, unknown, or runs etcd or the control plane.",
+                f"Remove it from {DEAD}.",
+            )
     if missing := [host for host in pending if host not in plan.systems]:
         yield (
             f"Cannot inspect {some(missing)}.",
-            "If a host is down, start it. Otherwise fix the error above. Then run the same command again.",
+            "If a host is down, start it. Otherwise fix the error above. Then run the same command again."
+            + _accepting(plan),
         )
     for host in pending:
         if host in plan.systems:
             yield from _of_host(plan, host)
     if pending:
         yield from before_batch(plan, plan.batches()[0])
-    if plan.progress.active or not pending:
-        return
-    if survey.findings.blocking:
-        yield "The cluster is unhealthy.", "Fix the findings above before you take hosts down."
-        return
+    if pending and _is_unhealthy(plan):
+        yield (
+            "The cluster is unhealthy.",
+            f"Fix the findings above before you take hosts down.{_accepting(plan)}",
+        )
+    elif pending and not plan.progress.active:
+        yield from _of_drains(plan, forecast)
+
+
+def _is_unhealthy(plan: Plan) -> bool:
+    active, blocking = plan.progress.active, plan.survey.findings.blocking
+    # The verification of the interrupted hosts covers every finding.
+    if active and not any(map(plan.needs_downtime, active)):
+        return False
+    is_drained = not all(map(plan.survey.is_schedulable, active))
+    return any(
+        place not in active
+        and not (is_drained and (place not in plan.request.zones or problem["id"] in _EXPLAINED))
+        for place, problem in blocking
+    )
+
+
+def _accepting(plan: Plan) -> str:
+    nodes = plan.survey.cluster.node_of
+    down = [
+        host
+        for host, node in nodes.items()
+        if node.ready != "True" and host not in plan.request.core
+    ]
+    is_new = {*down} - {*plan.request.options.dead}
+    return f" To continue without dead workers, add: -e {DEAD}={','.join(down)}" if is_new else ""
+
+
+def _of_drains(plan: Plan, forecast: Mapping[str, Any]) -> Iterator[Refusal]:
+    survey, pending = plan.survey, plan.pending
     yield from untested(survey, pending)
     for host in filter(survey.node_name, pending):
         drain = plan.drain(host, forecast)

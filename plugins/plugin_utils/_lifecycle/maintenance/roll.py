@@ -36,6 +36,8 @@ _VERIFY_RETRIES, _RETRY_SECONDS = 2, 10
 _LOAD_BALANCER_SECONDS = 30
 # A system pod may fit only on the node that is still cordoned.
 _EXPECTED = "system_pod_not_placed"
+# So may a webhook, which then also stops the workload test.
+_WEBHOOK = "webhook_silent"
 
 
 @dataclass(frozen=True)
@@ -67,6 +69,7 @@ class Roll:
             raise RefusedError(
                 survey.situation.text, "The maintenance was refused. Nothing changed."
             )
+        active = {host: each for host, each in active.items() if host not in request.options.dead}
         cordoned = [host for host in active if not survey.is_schedulable(host)]
         in_service = [host for host, each in active.items() if each.worked and host not in cordoned]
         obsolete = stored is not None and progress.is_obsolete(self.directory, stored, in_service)
@@ -74,7 +77,8 @@ class Roll:
             self.say(
                 f"The maintenance started at {stored.started} was finished by hand or abandoned. A new one starts."
             )
-        saved = progress.load(self.directory, request.options, request.zones, obsolete, cordoned)
+        alive = [host for host in request.zones if host not in request.options.dead]
+        saved = progress.load(self.directory, request.options, alive, obsolete, cordoned)
         plan = Plan(request, saved, survey, systems(results))
         forecast = self._forecast(plan)
         findings = health.lines("UNHEALTHY", plan.survey.findings.blocking)
@@ -102,6 +106,8 @@ class Roll:
                 time.sleep(_LOAD_BALANCER_SECONDS)
         saved.save(self.directory)
         self.say(f"\nDONE: {counted(len(maintained))} maintained.")
+        if dead := self.request.options.dead:
+            self.say(f"Not maintained, and not uncordoned: {some(dead)}.")
         if saved.remaining:
             self.say(f"Hosts outside --limit still need maintenance: {some(saved.remaining)}.")
         return maintained
@@ -137,8 +143,12 @@ class Roll:
         plan.progress.verifying = True
         plan.progress.save(self.directory)
         survey = self._reboot_and_verify(plan, batch, reboot, early)
-        if ours and not early and self._run(plan, uncordon=ours) is None:
-            raise self._stopped(plan, f"Cannot uncordon {some(ours)}.")
+        late = [host for host in ours if host not in (*early, *survey.uncordoned)]
+        if self._run(plan, uncordon=late, recover=batch) is None:
+            raise self._stopped(
+                plan,
+                f"{some(batch)} or the evicted workloads are not back in service: see the error above.",
+            )
         return plan._replace(survey=survey._replace(uncordoned=ours))
 
     def _work(self, plan: Plan, hosts: list[str]) -> Plan:
@@ -185,6 +195,10 @@ class Roll:
         }
         results = self._run(plan, reboot=reboot, uncordon=uncordon, settle=reboot, **step)
         retries = _VERIFY_RETRIES
+        cordoned = [
+            host for host in batch if plan.progress.active[host].uncordon and host not in uncordon
+        ]
+        released: list[str] = []
         while results is not None:
             survey = self.evaluate(results)
             blocking = [each for each in survey.findings.blocking if each[1]["id"] != _EXPECTED]
@@ -194,7 +208,15 @@ class Roll:
             ]
             now = plan._replace(systems=systems(results))
             if not failures and not any(map(now.needs_downtime, batch)):
-                return survey
+                return survey._replace(uncordoned=released)
+            ids = {problem["id"] for _place, problem in blocking}
+            if cordoned and not released and _WEBHOOK in ids and "node_not_ready" not in ids:
+                self.say(
+                    f"\nA webhook does not respond, and may need {some(cordoned)}. Verifying after the uncordon."
+                )
+                released = cordoned
+                results = self._run(plan, uncordon=released, recover=batch, **step)
+                continue
             if not retries:
                 raise self._stopped(plan, f"{some(batch)} did not pass verification.", failures)
             retries -= 1
@@ -226,7 +248,13 @@ class Roll:
         }
         excluded = [*RUNTIME_PACKAGES, "docker-ce-*"]
         return self.child(
-            {**step, "hosts": hosts, "api_host": plan.survey.api_host(active), "exclude": excluded}
+            {
+                **step,
+                "hosts": hosts,
+                "api_host": plan.survey.api_host(active),
+                "exclude": excluded,
+                "gate": self.request.options.gate._asdict(),
+            }
         )
 
     def _stopped(self, plan: Plan, cause: str, details: Iterable[str] = ()) -> RefusedError:

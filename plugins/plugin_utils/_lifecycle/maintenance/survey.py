@@ -12,10 +12,12 @@ from __future__ import annotations
 import re
 import time
 from collections.abc import Collection, Mapping, Sequence
+from contextlib import suppress
 from typing import Any, NamedTuple
 
 from ansible_collections.k8n.cluster.plugins.module_utils._workload import states
 
+from ..._ansible.settled import Settled
 from ..._checks import levels
 from ..._checks.deployed import gather
 from ..._checks.deployed.situation import Situation, installed, of_run
@@ -117,9 +119,12 @@ def systems(results: Results) -> dict[str, System]:
 
 
 def read(
-    groups: Mapping[str, Sequence[str]], hostvars: Mapping[str, Any], results: Results
+    groups: Mapping[str, Sequence[str]],
+    hostvars: Mapping[str, Any],
+    results: Results,
+    dead: Collection[str] = (),
 ) -> Survey:
-    """Evaluate the checks of verify that need no Kubespray."""
+    """Evaluate the checks of verify that need no Kubespray. Findings on the hosts in dead do not block."""
     wanted, probes, now = results["wanted"], results["cluster_probe"], time.time()
     thresholds = levels.read(None, wanted["run"]["thresholds"]).thresholds
     left_out = {*groups["all"]} - {*probes}
@@ -135,6 +140,14 @@ def read(
             elif tested[host].unknown and not any(tested[each].problems for each in workload.nodes):
                 # If a node has a finding, the level of that finding decides.
                 untested[host] = tested[host].unknown[0][1].rstrip(".")
-    findings = health.evaluate(cluster, lost, {}, wanted["run"]["levels"], wanted["levels"], tested)
+    host_levels = {**wanted["levels"]}
+    for host in left_out:
+        with suppress(levels.LevelsError):
+            if own := Settled(hostvars[host]).get("k8n_checks"):
+                host_levels[host] = levels.read(own, None).levels
+    findings = health.evaluate(cluster, lost, {}, wanted["run"]["levels"], host_levels, tested)
+    findings = findings._replace(
+        blocking=[each for each in findings.blocking if each[0] not in dead]
+    )
     situation = of_run(groups, hostvars, installed(probes))
     return Survey(cluster, findings, untested, situation=situation)

@@ -10,11 +10,13 @@
 from __future__ import annotations
 
 from ..messages import FIX_TASK
-from ..playbooks import Command, extra_vars
+from ..playbooks import PREFLIGHT, Command, extra_vars
 from ..step import Step
 
 # By default each run makes etcd's certificates again, and restarts its members for that.
 VARIABLES = {"force_etcd_cert_refresh": False}
+# The requirements of the target release, on every host.
+CHECK_HOSTS = [PREFLIGHT, *extra_vars(k8n_planned={"upgrade": []})]
 
 
 class Upgrading(Step):

@@ -17,12 +17,12 @@ from .. import changes, interrupts, obstacles, playbooks
 from ..context import RunContext, UpgradeContext
 from ..playbooks import AFTER_FULL_RUN, KUBESPRAY, Command, extra_vars
 from ..step import Step
-from ._upgrading import VARIABLES, Upgrading
+from ._upgrading import CHECK_HOSTS, VARIABLES, Upgrading
 from .upgrade_etcd import UpgradeEtcd
 
 # Without etcd the controller manager ends, and its next one leads half a minute after etcd is back. Kubespray drains
 # at once: nobody would take the evicted pods out of their Services.
-_PAUSE = {"upgrade_node_pause_seconds": 60}
+_PAUSE = "upgrade_node_pause_seconds"
 _KUBE_PROXY = [KUBESPRAY, "--tags", "facts,kube-proxy"]
 # As Kubespray sets it for that run: the control plane has its new settings, too.
 _ADOPT = [playbooks.ADOPT, *extra_vars(**AFTER_FULL_RUN, upgrade_cluster_setup=True)]
@@ -61,7 +61,9 @@ class Upgrade(Upgrading):
             )
         variables: dict[str, object] = {**VARIABLES}
         if not losses(len(cluster.etcd)):
-            variables |= _PAUSE
+            # As an extra variable, it would shorten the user's own pause.
+            own = str(cluster.hosts[cluster.control_plane[0]].variables.get(_PAUSE, 0))
+            variables[_PAUSE] = max(60, int(own) if own.isdigit() else 0)
             effects.append(
                 "Each drain is delayed by a minute, because the controller manager restarts when etcd does."
             )
@@ -72,7 +74,7 @@ class Upgrade(Upgrading):
         return True
 
     def commands(self, context: RunContext) -> Iterator[Command]:
-        yield from (self._snapshot(), self._kubespray())
+        yield from (CHECK_HOSTS, self._snapshot(), self._kubespray())
         if self.control_plane:
             yield _KUBE_PROXY
         yield _ADOPT
@@ -81,7 +83,7 @@ class Upgrade(Upgrading):
         self, workers: Command, others: Sequence[str], control_plane: Sequence[str]
     ) -> Iterator[Command]:
         """The same upgrade, with a separate command for the workers."""
-        yield from (self._snapshot(), playbooks.FACTS, self._kubespray(*others))
+        yield from (CHECK_HOSTS, self._snapshot(), playbooks.FACTS, self._kubespray(*others))
         # Otherwise the first batches would race to replace the ConfigMap that kubeadm has just reset.
         yield [*_KUBE_PROXY, *playbooks.limit(*control_plane)]
         yield from (workers, _ADOPT)

@@ -61,9 +61,11 @@ def test_a_task_without_a_decision_is_named(tree):
 @needs_kubespray
 def test_every_include_is_resolved():
     index = source.of(ROOT)
-    assert [
-        each.place for each in catalog.read(ROOT).includes if not index.matching(each.target)
-    ] == []
+    unresolved = {
+        each.target for each in catalog.read(ROOT).includes if not index.matching(each.target)
+    }
+    # That role has only variables.
+    assert unresolved <= {"roles/kubespray_defaults/tasks/main.y*ml"}
 
 
 @needs_kubespray

@@ -114,7 +114,7 @@ def test_the_version_of_a_download_gets_a_run():
 
 
 def test_only_an_observation_counts_as_in_effect():
-    found = expected({}, {"system_memory_reserved": "1Gi"})
+    found = expected({}, {"kube_scheduler_leader_elect_lease_duration": "25s"})
     states = {
         "active": "in effect",
         "stale": "pending",

@@ -1,0 +1,30 @@
+---
+# SPDX-FileCopyrightText: 2026 k8n contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# The last of Kubespray's post_upgrade_hooks. Kubespray has no hook after its own uncordon.
+- name: Uncordon the node
+  k8n.cluster.node_drain:
+    node: "{{ __k8n_roll.nodes[inventory_hostname] }}"
+    state: uncordoned
+    bin_dir: "{{ hostvars[groups['kube_control_plane'][0]].bin_dir | default(omit) }}"
+    kube_config_dir: "{{ hostvars[groups['kube_control_plane'][0]].kube_config_dir | default(omit) }}"
+  delegate_to: "{{ groups['kube_control_plane'][0] }}"
+  when: needs_cordoning | default(false) | bool
+
+- name: Wait for the workloads
+  ansible.builtin.import_tasks: await_workloads.yml
+  vars:
+    _k8n_nodes: "{{ ansible_play_batch | map('extract', __k8n_roll.nodes) | list }}"
+    _k8n_gate: "{{ __k8n_roll.gate }}"
+
+- name: Mark the node as upgraded
+  ansible.builtin.set_fact:
+    __k8n_upgraded: true
+
+# The evicted pods have moved to them.
+- name: Note the workloads of the remaining nodes
+  ansible.builtin.import_tasks: record_workloads.yml
+  vars:
+    _k8n_nodes: >-
+      {{ __k8n_roll.nodes | map('extract', hostvars) | rejectattr('__k8n_upgraded')
+         | map(attribute='inventory_hostname') | map('extract', __k8n_roll.nodes) | list }}

@@ -1,0 +1,13 @@
+---
+# SPDX-FileCopyrightText: 2026 k8n contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Before the nodes in _k8n_nodes are drained, by maintain or by an upgrade.
+- name: Note how ready the workloads are
+  k8n.cluster.node_drain:
+    state: recorded
+    nodes: "{{ _k8n_nodes }}"
+    bin_dir: "{{ hostvars[groups['kube_control_plane'][0]].bin_dir | default(omit) }}"
+    kube_config_dir: "{{ hostvars[groups['kube_control_plane'][0]].kube_config_dir | default(omit) }}"
+  delegate_to: "{{ groups['kube_control_plane'][0] }}"
+  when: _k8n_nodes | length > 0
+  run_once: true

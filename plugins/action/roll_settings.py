@@ -1,0 +1,43 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Read the options that protect workloads in an upgrade."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import Any
+
+from ansible.utils.vars import load_extra_vars
+from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.settled import Settled
+from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.audit import waiver_variable
+from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import (
+    ControllerAction,
+    say,
+)
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.maintenance import options
+
+_HOOK = Path(__file__).resolve().parents[2] / "playbooks/tasks/after_node_upgrade.yml"
+
+
+class ActionModule(ControllerAction):
+    """Glue: the inventory to plugin_utils/_lifecycle/maintenance/options."""
+
+    def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+        if "post_upgrade_hooks" in load_extra_vars(self._loader):
+            say(
+                "WARNING: -e post_upgrade_hooks disables the wait for evicted workloads. Set it in group_vars instead."
+            )
+        reader = waiver_variable.readers(self, task_vars)(task_vars["inventory_hostname"])
+        nodes = {
+            host: str(
+                Settled(task_vars["hostvars"][host]).get("kube_override_hostname") or host
+            ).lower()
+            for host in task_vars["ansible_play_hosts"]
+        }
+        return {
+            "gate": options.gate(reader, [Path.cwd()])._asdict(),
+            "nodes": nodes,
+            "hook": str(_HOOK),
+        }

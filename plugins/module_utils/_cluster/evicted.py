@@ -1,0 +1,159 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""Remember how ready the workloads of a node are before its drain, and find those that have not recovered.
+
+The records stay on the first control plane host, so that a resumed run finds them. Functions raise AskError.
+"""
+
+from __future__ import annotations
+
+import json
+import time
+from collections import Counter
+from pathlib import Path
+from typing import Any, Callable, Collection, Iterator, NamedTuple, Sequence
+from urllib.parse import quote
+
+from .ask import AskError
+
+# Lists an API path, and keeps of each item what the second argument returns.
+Lister = Callable[[str, Callable[[Any], Any]], Sequence[Any]]
+_NOT_REPLACED = ("DaemonSet", "Job", "Node")
+_SCALED = {"ReplicaSet": "replicasets", "StatefulSet": "statefulsets"}
+_POLL_SECONDS = 3.0
+_MAX_AGE_SECONDS = 7 * 86400
+
+
+class Pod(NamedTuple):
+    """workload is KIND/NAMESPACE/NAME of its controller, and empty if a drain leads to no new pod."""
+
+    workload: str
+    node: str
+    is_ready: bool
+
+
+def _pod(item: Any) -> Pod:
+    metadata = item["metadata"]
+    owner = next(
+        (each for each in metadata.get("ownerReferences") or () if each.get("controller")), None
+    )
+    # A pod that runs to completion is not expected back.
+    is_replaced = (
+        owner
+        and owner["kind"] not in _NOT_REPLACED
+        and item["spec"].get("restartPolicy", "Always") == "Always"
+    )
+    conditions = {each["type"]: each["status"] for each in item["status"].get("conditions") or ()}
+    return Pod(
+        f"{owner['kind']}/{metadata['namespace']}/{owner['name']}" if owner and is_replaced else "",
+        item["spec"].get("nodeName", ""),
+        conditions.get("Ready") == "True" and "deletionTimestamp" not in metadata,
+    )
+
+
+class Records:
+    """One file for each node, with the number of ready pods by workload."""
+
+    def __init__(self, kube_config_dir: str, listed: Lister) -> None:
+        self._directory, self._listed = Path(kube_config_dir, "k8n-evicted"), listed
+
+    def record(self, nodes: Collection[str]) -> None:
+        """A resumed drain keeps the higher number."""
+        selector = f"?fieldSelector=spec.nodeName%3D{quote(min(nodes))}" if len(nodes) == 1 else ""
+        pods = [
+            pod
+            for pod in (self._listed(f"/api/v1/pods{selector}", _pod) if nodes else ())
+            if pod.workload and pod.is_ready
+        ]
+        totals, found = (
+            Counter(pod.workload for pod in pods),
+            {node: self._read(node) for node in nodes},
+        )
+        for workload, node, _is_ready in {pod for pod in pods if pod.node in found}:
+            ready = self._state(workload)[0] if selector else totals[workload]
+            found[node][workload] = max(ready, found[node].get(workload, 0))
+        self._directory.mkdir(mode=0o700, exist_ok=True)
+        for node, counts in found.items():
+            new = self._directory / f".{node}"
+            new.write_text(json.dumps(counts), encoding="utf-8")
+            new.replace(self._directory / node)
+
+    def waiting(self, nodes: Collection[str], accepted: Collection[str]) -> Iterator[str]:
+        """One request for each recorded workload. accepted are NAMESPACE/NAME."""
+        before = {workload: count for node in nodes for workload, count in self._read(node).items()}
+        for workload, count in before.items():
+            kind, _slash, name = workload.partition("/")
+            # A Deployment's ReplicaSet has its name and a hash.
+            if name not in accepted and not (
+                kind == "ReplicaSet" and name.rpartition("-")[0] in accepted
+            ):
+                ready, wanted = self._state(workload)
+                needed = count if wanted is None else min(count, wanted)
+                if ready < needed:
+                    yield f"{kind} {name} ({ready} of {needed} ready)"
+
+    def wait(self, nodes: Collection[str], accepted: Collection[str], seconds: float) -> list[str]:
+        """What is still not ready after this time. If that is nothing, the records are deleted."""
+        deadline = time.monotonic() + seconds
+        while seconds:
+            try:
+                waiting = [*self.waiting(nodes, accepted)]
+            except AskError as exc:
+                waiting = [f"unknown ({exc})"]
+            if not waiting:
+                break
+            if time.monotonic() > deadline:
+                return waiting
+            time.sleep(_POLL_SECONDS)
+        for node in nodes:
+            (self._directory / node).unlink(missing_ok=True)
+        return []
+
+    def _state(self, workload: str) -> tuple[int, int | None]:
+        """Ready and desired pods. An operator's own kind has no standard field for either."""
+        kind, namespace, name = workload.split("/")
+        if kind in _SCALED:
+            path = f"/apis/apps/v1/namespaces/{namespace}/{_SCALED[kind]}?fieldSelector=metadata.name%3D{quote(name)}"
+            found = self._listed(
+                path,
+                lambda each: (each["status"].get("readyReplicas", 0), each["spec"]["replicas"]),
+            )
+            return found[0] if found else (0, 0)
+        pods = self._listed(f"/api/v1/namespaces/{namespace}/pods", _pod)
+        return sum(pod.is_ready and pod.workload == workload for pod in pods), None
+
+    def _read(self, node: str) -> dict[str, int]:
+        path = self._directory / node
+        try:
+            is_current = path.exists() and time.time() - path.stat().st_mtime < _MAX_AGE_SECONDS
+            return dict(json.loads(path.read_bytes())) if is_current else {}
+        except (TypeError, ValueError) as exc:
+            raise AskError(
+                f"{path} is damaged; check the workloads yourself, then delete it"
+            ) from exc
+
+
+def holding_up(node: str, listed: Lister) -> Iterator[str]:
+    """The pods that a drain has not removed yet, and the exhausted budgets in their namespaces."""
+    blocked = set()
+    for metadata in listed(
+        f"/api/v1/pods?fieldSelector=spec.nodeName%3D{quote(node)}", lambda each: each["metadata"]
+    ):
+        if not any(
+            each["kind"] in ("DaemonSet", "Node") for each in metadata.get("ownerReferences") or ()
+        ):
+            grace = metadata.get("deletionGracePeriodSeconds")
+            blocked |= {metadata["namespace"]} if grace is None else set()
+            state = "not evicted" if grace is None else f"terminating, grace period {grace} s"
+            yield f"pod {metadata['namespace']}/{metadata['name']} ({state})"
+    for namespace in sorted(blocked):
+        for budget in listed(
+            f"/apis/policy/v1/namespaces/{namespace}/poddisruptionbudgets", lambda each: each
+        ):
+            if not budget["status"].get("disruptionsAllowed"):
+                yield f"PodDisruptionBudget {namespace}/{budget['metadata']['name']}"

@@ -1,0 +1,61 @@
+#!/usr/bin/python
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: argument_guard
+short_description: Try feature gates and flags on the binaries to be installed (building block)
+version_added: 0.3.0
+author:
+  - The k8n maintainers (@k8n)
+description:
+  - Fails if the downloaded kubelet, or a control plane image in containerd, rejects a feature gate, a flag or an
+    admission plugin of this host's variables. It needs C(become).
+extends_documentation_fragment:
+  - k8n.cluster.attributes.host
+  - k8n.cluster.places.programs
+  - k8n.cluster.building_block
+options:
+  trials:
+    description: What to try. The action plugin sets this option.
+    type: list
+    elements: dict
+"""
+
+EXAMPLES = r"""
+- name: Try feature gates and flags on the binaries to be installed
+  k8n.cluster.argument_guard:
+  become: true
+"""
+
+RETURN = r"""
+rejected:
+  description: For each trial, what was rejected. V(null) if the binary is not on the host yet.
+  returned: success
+  type: list
+  elements: str
+  sample: [""]
+"""
+
+from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.k8n.cluster.plugins.module_utils._arguments import PROGRAMS
+from ansible_collections.k8n.cluster.plugins.module_utils._cluster.arguments import rejected
+
+
+def main() -> None:
+    """Ask each binary."""
+    module = AnsibleModule(
+        argument_spec={"trials": {"type": "list", "elements": "dict"}, **PROGRAMS},
+        supports_check_mode=True,
+    )
+    module.exit_json(
+        changed=False,
+        rejected=[rejected(each, module.params["bin_dir"]) for each in module.params["trials"]],
+    )
+
+
+if __name__ == "__main__":
+    main()
