@@ -95,7 +95,6 @@
         - __k8n_deployed.upgrade | default(false)
         - "'kube_control_plane' in group_names"
       # The plan says which metrics could not be read.
-      ignore_errors: true
       ignore_unreachable: true
       register: __k8n_apis
 

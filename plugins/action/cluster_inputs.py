@@ -101,6 +101,8 @@ class ActionModule(ControllerAction):
         return wishes.given(found)
 
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+        for line in user_variables.warnings(load_extra_vars(self._loader)):
+            Display().warning(line)
         mistakes = user_variables.unknown({}, load_extra_vars(self._loader))
 
         def tried(call: Callable[[], _T]) -> _T | None:

@@ -11,6 +11,7 @@ import sys
 from pathlib import Path
 from typing import Any, ClassVar
 
+from ansible.utils.display import Display
 from ansible.utils.vars import load_extra_vars
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible import deprecations
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.refused import RefusedError
@@ -44,6 +45,8 @@ class ActionModule(ControllerAction):
     }
 
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+        for line in user_variables.warnings(load_extra_vars(self._loader)):
+            Display().warning(line)
         if strange := user_variables.unknown({}, load_extra_vars(self._loader)):
             raise RefusedError(bulleted(strange), "Nothing was changed; see the error above.")
         try:

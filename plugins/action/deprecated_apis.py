@@ -2,12 +2,22 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Run the module, and ignore any facts in its response."""
+"""Run the module. If it fails, the metrics count as unread."""
 
 from __future__ import annotations
 
-from ansible_collections.k8n.cluster.plugins.plugin_utils._host_module import HostModule
+from typing import Any, ClassVar
+
+from ansible_collections.k8n.cluster.plugins.module_utils._arguments import LOGIN
+from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import ControllerAction
 
 
-class ActionModule(HostModule):
+class ActionModule(ControllerAction):
     """Glue: the module of the same name."""
+
+    _requires_connection = True
+    spec: ClassVar = LOGIN
+
+    def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+        result = self._execute_module("k8n.cluster.deprecated_apis", arguments, task_vars=task_vars)
+        return {"requested": result.get("requested")}

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from typing import Any, ClassVar
 
+from ansible.utils.display import Display
 from ansible.utils.vars import load_extra_vars
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.refused import RefusedError
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks import targets, user_variables
@@ -38,4 +39,8 @@ class ActionModule(ControllerAction):
             said = mistakes[0] if len(mistakes) == 1 else bulleted(mistakes)
             raise RefusedError("" if len(mistakes) == 1 else said, " ".join(mistakes))
         first = groups.hosts(task_vars["groups"])[0]
+        for line in user_variables.warnings(
+            {**task_vars["hostvars"].raw_get(first), **load_extra_vars(self._loader)}
+        ):
+            Display().warning(line)
         return {"directory": str(task_vars["hostvars"][first]["inventory_dir"])}

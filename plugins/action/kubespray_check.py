@@ -13,6 +13,7 @@ from ansible import constants as C
 from ansible import context
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.release import __version__ as core_version
+from ansible.utils.display import Display
 from ansible.utils.vars import load_extra_vars
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.refused import RefusedError
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks import targets, user_variables
@@ -62,6 +63,8 @@ class ActionModule(ControllerAction):
         mistakes += targets.mistakes(self._task, task_vars, all_hosts=True)
         cluster = groups.hosts(task_vars["groups"])
         of_inventory = inventory.mistakes(task_vars["groups"])
+        for line in user_variables.warnings(load_extra_vars(self._loader)):
+            Display().warning(line)
         mistakes += of_inventory + user_variables.of(task_vars, load_extra_vars(self._loader))
         if not of_inventory and not set(cluster) & set(task_vars["ansible_play_hosts_all"]):
             mistakes.append(

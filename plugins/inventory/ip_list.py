@@ -49,6 +49,7 @@ options:
       - Text file with entries as in O(nodes), one or more per line. V(#) starts a comment.
       - It can also be a table with a header row (CSV), C(/etc/hosts) lines, JSON, a Terraform list or a shell array.
         The format is detected from the content. A multi-line string in O(nodes) is read in the same way.
+      - C(FILE#A,B) reads only the columns or Terraform outputs A and B.
       - A relative path is resolved from the directory of the source file.
     type: str
   exclude:

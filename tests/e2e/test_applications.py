@@ -14,7 +14,7 @@ import pytest
 from _cluster import VERIFY, well
 from _default import FIRST, SECOND, THIRD
 from _kubernetes import apply, items, kubectl, settles
-from test_maintain import QUICK_SHUTDOWN, Power, repeated
+from test_maintain import QUICK_SHUTDOWN, Firmware, repeated
 
 MAINTAIN = ("ansible-playbook", "k8n.cluster.maintain", "-b", "-e", "k8n_maintain_reboot=always")
 UPGRADE = ("ansible-playbook", "k8n.cluster.kubespray", "-b", "-e", "k8n_playbook=upgrade_cluster")
@@ -84,7 +84,7 @@ def always_served(cluster):
 
 def powered(cluster):
     """Starts rebooted hosts again. A real host would also reset the control node's old connections."""
-    power = Power(cluster)
+    power = Firmware(cluster, "")
 
     def poll():
         power.poll()

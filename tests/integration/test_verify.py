@@ -289,7 +289,7 @@ def test_a_whole_cluster_is_not_worth_a_word(whole: Members, cluster: Path) -> N
     }
     # Every other check was made: the control plane's five only on ver1.
     passed = {place: len(checks) for place, checks in said(cluster, "passed").items()}
-    of_a_host = 27 - len(NO_KUBESPRAY)
+    of_a_host = 28 - len(NO_KUBESPRAY)
     assert passed == {"(cluster)": 20, "ver1": of_a_host + 5, "ver2": of_a_host, "ver3": of_a_host}
     assert SECRET not in ran.output
     assert not (cluster / "artifacts").exists()

@@ -9,10 +9,14 @@
 
 from __future__ import annotations
 
+import difflib
 import re
 from collections.abc import Iterable, Iterator, Mapping
+from functools import cache
+from pathlib import Path
 from typing import Any
 
+from .._kubespray.settings.unread import is_own
 from .._text.words import did_you_mean, some
 
 PREFIX = "k8n_"
@@ -40,6 +44,8 @@ KNOWN = frozenset(
 # Those of them whose text may have commas in place of blanks.
 _LISTS = ("k8n_nodes", "k8n_control_plane", "k8n_etcd")
 _ADDRESS = re.compile(r"[0-9A-Fa-f]*[.:][0-9A-Fa-f.:,/-]*")
+_OPTION = re.compile(r"^ {6}(\w+_\w+):$", re.MULTILINE)
+_NEAR = 0.92
 # What Ansible calls the words without a "=".
 _REST = "_raw_params"
 
@@ -65,6 +71,23 @@ def of(task_vars: Mapping[str, Any], extra: Mapping[str, Any]) -> list[str]:
     hostvars = task_vars.get("hostvars") or {}
     hosts = (task_vars.get("groups") or {}).get("all", ())
     return unknown({host: list(hostvars[host]) for host in hosts}, extra)
+
+
+def warnings(variables: Mapping[str, Any]) -> Iterator[str]:
+    """A sentence for each name without the prefix k8n_ that closely resembles a variable of this collection."""
+    ours = _all_ours()
+    for name in map(str, variables):
+        if name in ours or name.startswith((PREFIX, "_", "ansible_")) or is_own(name, variables):
+            continue
+        if near := difflib.get_close_matches(name, ours, n=1, cutoff=_NEAR):
+            yield f"{name} is ignored; did you mean {near[0]}? If it is your own, list it in k8n_own_variables."
+
+
+@cache
+def _all_ours() -> frozenset[str]:
+    specs = (Path(__file__).resolve().parents[3] / "roles").glob("*/meta/argument_specs.yml")
+    options = (name for path in specs for name in _OPTION.findall(path.read_text(encoding="utf-8")))
+    return KNOWN | {"kubespray_version", *options}
 
 
 def _left_over(extra: Mapping[str, Any]) -> Iterator[str]:

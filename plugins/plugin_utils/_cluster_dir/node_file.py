@@ -26,7 +26,7 @@ from .mistakes import InitError
 
 # Neither an entry nor a DNS name looks like this, so it is a path even if the file is missing.
 _PATH = re.compile(
-    r"^[@~./]|^[A-Za-z][\w.-]*/|\.(txt|csv|tsv|json|lst|list|ya?ml|ini|xlsx?)$", re.IGNORECASE
+    r"^[@~./]|^[A-Za-z][\w.-]*/|\.(txt|csv|tsv|json|lst|list|ya?ml|ini|xlsx?)(#.+)?$", re.IGNORECASE
 )
 
 
@@ -62,7 +62,9 @@ def _is_path(value: str) -> bool:
     if _PATH.search(value):
         return True
     # Path.is_file() raises an error for a list that is longer than a file name can be.
-    if not os.path.isfile(value) or all(map(valid_entry, split_words(value))):
+    if not any(map(os.path.isfile, (value, value.rpartition("#")[0]))) or all(
+        map(valid_entry, split_words(value))
+    ):
         return False
     # A hostname keeps its meaning if a file happens to have the same name.
     try:

@@ -13,6 +13,7 @@ from .._text.outside import printable
 
 # Nothing is worth reading that is longer.
 _LONGEST = 2000
+_MAX_SHOWN = 20
 
 
 class IpListError(Exception):
@@ -30,18 +31,21 @@ class IpListError(Exception):
 
 
 class Mistakes:
-    """Collects mistakes, so that the user sees all of them at once."""
+    """Collects mistakes, so that the user sees many of them at once."""
 
     def __init__(self) -> None:
         self._found: list[str] = []
+        self._count = 0
         self.warnings: list[str] = []
 
     def __len__(self) -> int:
-        return len(self._found)
+        return self._count
 
     def add(self, place: str, message: str) -> None:
         # What was written comes with it, such as a name with a terminal's escapes.
-        self._found.append(printable(f"{place}: {message}", _LONGEST))
+        if self._count < _MAX_SHOWN:
+            self._found.append(printable(f"{place}: {message}", _LONGEST))
+        self._count += 1
 
     def warn(self, place: str, message: str) -> None:
         """Record input that is valid but probably not what the user meant."""
@@ -49,7 +53,10 @@ class Mistakes:
 
     def raise_if_any(self) -> None:
         if self._found:
-            raise IpListError(self._found)
+            more = self._count - len(self._found)
+            raise IpListError(
+                [*self._found, *([f"and {more} more: fix the errors above first"] if more else [])]
+            )
 
 
 class AddressMistakes:

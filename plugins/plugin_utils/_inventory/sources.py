@@ -8,16 +8,17 @@
 from __future__ import annotations
 
 import codecs
+import os.path
 import re
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 
 from .._text.outside import OutsideError, read_bytes
 from .._text.words import describe
 from .formats.lines import is_plain, read_lines
-from .formats.literals import read_literal
+from .formats.literals import is_json, read_literal
 from .formats.table import read_table
-from .items import Item, numbered, split_words
+from .items import Item, numbered, split_words, valid_entry
 from .mistakes import Mistakes
 
 _LINE_END = re.compile(r"\r\n|\r|\n")
@@ -25,6 +26,8 @@ _LINE_END = re.compile(r"\r\n|\r|\n")
 _INVISIBLE = re.compile("[\ufeff\u200b\x1a]")
 # Markdown code fences, and comment lines of JSONC and HCL.
 _MARKUP = re.compile(r"\s*(```\w*\s*|//.*)")
+# A longer file is read only if its beginning has few errors.
+_SAMPLE_LENGTH, _MAX_SAMPLE_ERRORS = 2**16, 200
 _NO_TEMPLATES = (
     "templates are not evaluated here; write the addresses themselves, or give them in nodes_file"
     " or the environment variable K8N_NODES"
@@ -79,7 +82,14 @@ def _read_item(item: object, place: str, mistakes: Mistakes) -> Iterator[Item]:
 def read_nodes_file(
     name: str, folder: Path, mistakes: Mistakes, option: str = "nodes_file", strict: bool = False
 ) -> list[Item]:
-    """The entries of a file in any supported format. With strict, an ambiguous plain list is an error."""
+    """The entries of a file in any supported format. With strict, an ambiguous plain list is an error.
+
+    FILE#A,B reads only the columns or outputs A and B.
+    """
+    only: list[str] = []
+    if "#" in name and not os.path.exists(os.path.join(folder, os.path.expanduser(name))):
+        name, _mark, chosen = name.rpartition("#")
+        only = chosen.split(",")
     try:
         path = folder / Path(name).expanduser()
         raw = read_bytes(path)
@@ -98,20 +108,46 @@ def read_nodes_file(
     if "\0" in re.sub("#.*", "", text):
         mistakes.add(option, f"{name} is not a text file; save it as CSV or plain text in UTF-8")
         return []
+    if (
+        len(text) > _SAMPLE_LENGTH
+        and not is_json(text)
+        and _errors_in(text[:_SAMPLE_LENGTH], only) > _MAX_SAMPLE_ERRORS
+    ):
+        mistakes.add(
+            option, f"{name} is not an address list; expected one address per line, a table or JSON"
+        )
+        return []
     before = len(mistakes)
-    items = _read_text(text, name, mistakes, strict)
+    items = _read_text(text, name, mistakes, strict, only)
     if not items and len(mistakes) == before:
         mistakes.add(option, f"{path} contains no nodes; add at least one address")
     return items
 
 
-def _read_text(text: str, source: str, mistakes: Mistakes, strict: bool) -> list[Item]:
+def _errors_in(sample: str, only: Sequence[str]) -> int:
+    """A single word on a line may be a DNS name, and an array that is cut off leaves its quotes."""
+    found = Mistakes()
+    words = (
+        str(item.value)
+        for item in _read_text(sample, "", found, False, only)
+        if ", word " in item.place
+    )
+    return sum(not valid_entry(word.strip("\"',")) for word in words) + len(found)
+
+
+def _read_text(
+    text: str, source: str, mistakes: Mistakes, strict: bool, only: Sequence[str] = ()
+) -> list[Item]:
     lines = _LINE_END.split(_INVISIBLE.sub("", text))
     items = None
     # A valid plain list is never read as another format.
     if not all(map(is_plain, lines)):
         lines = ["" if _MARKUP.fullmatch(line) else line for line in lines]
-        items = read_literal("\n".join(lines), source, mistakes)
+        items = read_literal("\n".join(lines), source, mistakes, only)
         if items is None:
-            items = read_table(lines, source, mistakes)
+            items = read_table(lines, source, mistakes, only)
+    if only and items is None:
+        mistakes.add(
+            source, "this file has no named columns or outputs; remove the # and what follows it"
+        )
     return list(read_lines(lines, source, mistakes, strict)) if items is None else items

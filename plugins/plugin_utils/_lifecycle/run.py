@@ -52,6 +52,10 @@ TIMES = StateFile(
 
 def _stopped(step: Step, arguments: Sequence[str]) -> str:
     """What is so after a run of a step that has failed, and what to do."""
+    if tuple(arguments) == step.first_run:
+        return (
+            f"This run has changed nothing. Fix the errors above, then run {step.resumed_by} again."
+        )
     if arguments[0] in CHECKS:
         # By apply the whole step would run again: an upgrade would drain each node once more.
         again = shlex.join(["ansible-playbook", arguments[0], "-b", *arguments[1:]])
@@ -96,9 +100,8 @@ def execute(
         divided = with_checks(step, divide(step, local, runners.groups), folder) if runners else []
         work = next((each for each in divided if isinstance(each, OnRunners)), None)
         send = runners.prepare(work) if runners and work else None
-        for arguments in planning.commands(
-            step, cert_manager.commands(step, divided if send else local)
-        ):
+        runs = planning.commands(step, cert_manager.commands(step, divided if send else local))
+        for arguments in [[*step.first_run], *runs] if step.first_run and number == 1 else runs:
             if code := send() if send and arguments is work else call(arguments):
                 for cleanup in step.cleanup(arguments):
                     call(cleanup)

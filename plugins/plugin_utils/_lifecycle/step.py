@@ -51,6 +51,8 @@ class Step(ABC):
     changes_etcd_members: ClassVar[bool] = False
     # The user must then confirm with the cluster name.
     resets_hosts: ClassVar[bool] = False
+    # A command that comes before the others if this is the first step of the plan.
+    first_run: ClassVar[tuple[str, ...]] = ()
     needs_ready_hosts: ClassVar[bool] = True
     needs_valid_certificates: ClassVar[bool] = True
 

@@ -132,6 +132,7 @@ def test_what_blocks_ends_the_run(where: str, counted: str) -> None:
     after = list(tasks(where))[list(tasks(where)).index(last) + 1 :]
     actions = [[key for key in task if "." in key] for task in after]
     told = [[f"k8n.cluster.{name}"] for name in ("host_drift", "cluster_record", "cluster_summary")]
+    told.insert(1, ["ansible.builtin.import_tasks"])
     assert actions == told * (where == "tasks/judge")
     assert (last["when"], last["run_once"], last["any_errors_fatal"]) == (counted, True, True)
     # The plays themselves go on where a host cannot be looked at.

@@ -150,8 +150,9 @@ _WORDS = {
         "set that one as access_ip.",
     ),
     "stop_if_access_ip_is_not_pingable": Words(
-        "The host cannot ping its own access_ip.",
-        "Fix access_ip or the network; set ping_access_ip: false if ICMP is filtered on purpose.",
+        "The host cannot ping its own access_ip, or has no ping.",
+        "If the shell on the host finds no ping, install iputils-ping or iputils. Otherwise fix access_ip or the "
+        "network; set ping_access_ip: false if ICMP is filtered on purpose.",
     ),
     "stop_if_kernel_version_is_too_low_for_cilium": Words(
         "Cilium needs a newer kernel than the host runs.",

@@ -13,7 +13,12 @@ import ipaddress
 from collections.abc import Collection, Iterator, Sequence
 
 from ansible_collections.k8n.cluster.plugins.module_utils._host.ruleset import Place
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import Problem, block, on_host
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
+    Fix,
+    Problem,
+    block,
+    on_host,
+)
 
 from ..._text.words import some
 from .. import firewall_commands
@@ -159,11 +164,18 @@ def _blocked(tried: dict[str, dict[Port, str]]) -> Iterator[tuple[str, list[Port
 def _problem(
     name: str, measured: Measured, result: str, ports: list[Port], sources: list[str]
 ) -> Problem:
+    fix, peer = Fix(_fix(name, measured, ports, sources)), measured.peers[name]
+    if result == "refused" and peer.bind and peer.bind != peer.address:
+        fix = Fix(
+            f"Services such as etcd listen on ip ({peer.bind}), but other hosts connect to access_ip ({peer.address}). "
+            f"Unless NAT translates one to the other, remove access_ip or make both equal. With NAT: {fix.text}",
+            fix.commands,
+        )
     return block(
         "port_blocked",
         f"{_labels(ports)} on this host ({measured.addresses[name]}) cannot be reached from {some(sources)}: "
         f"{_say(result)}.",
-        _fix(name, measured, ports, sources),
+        fix,
     )
 
 

@@ -16,6 +16,7 @@ from typing import Any
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import Problem, block
 
+from ..._text.outside import printable
 from ..listed import ESSENTIAL, OF_ACCESS, OF_SUDO
 from ..model import Finding, Judged, Skipped, Stage, Unknown, finding_id
 from ..reasons import NOT_RUN
@@ -57,6 +58,14 @@ def become_failed(method: str, error: str) -> Problem:
         "Check ansible_become_method, and give the password with -K or in ansible_become_password. "
         "su needs the password of root.",
     )
+
+
+def become_user_wrong(user: object, origin: str) -> list[Problem]:
+    """The checks of sudo ask for root, but Kubespray's tasks run as the become user."""
+    if str(user or "root") in ("root", "0", "#0"):
+        return []
+    message = f"The become user is {printable(user)}, but Kubespray needs root."
+    return [block("become_failed", message, f"Remove {origin}, or set it to root.")]
 
 
 def _without_sudo(findings: Iterator[Finding]) -> Iterator[Finding]:

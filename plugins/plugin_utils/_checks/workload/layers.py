@@ -55,6 +55,7 @@ _KUBE_PROXY = (
     "Check the log of kube-proxy, or of its replacement, and the firewall on the affected nodes. If all nodes are "
     "affected, also check that kube-controller-manager creates EndpointSlices."
 )
+_NO_OFFLOAD = "ip -br link show type vxlan | cut -d ' ' -f 1 | xargs -I % ethtool -K % tx-checksum-ip-generic off"
 _MTU_FIX = (
     "Set the MTU of the CNI plugin to the smallest MTU between the nodes minus the encapsulation overhead, or fix "
     "the device or rule that drops large packets. If the MTUs are right, check the segmentation offload of the "
@@ -65,10 +66,15 @@ LAYERS = (
     Layer(
         NETWORK, (kinds.POD, kinds.LOSS), "Pod network: traffic fails", _PODS,
         Fix(
-            "Allow forwarding of pod traffic, and the traffic of the CNI plugin between the nodes (VXLAN, Geneve, "
-            "IP-in-IP or BGP), in every firewall. Then check the routes and the log of the CNI pod on the affected "
-            "nodes.",
-            [on_host("ip route", "the affected nodes", purpose=DIAGNOSE)],
+            "To tell the causes apart, ping a pod of another node from this one. If ping fails too, allow forwarding "
+            "of pod traffic, and the traffic of the CNI plugin between the nodes (VXLAN, Geneve, IP-in-IP or BGP), in "
+            "every firewall, then check the routes and the log of the CNI pod. If ping works over VXLAN, checksum "
+            "offload may be broken. If switching it off helps with Calico, set calico_feature_detect_override: "
+            "ChecksumOffloadBroken=true.",
+            [
+                on_host("ip route", "the affected nodes", purpose=DIAGNOSE),
+                on_host(_NO_OFFLOAD, "the affected nodes", purpose="To switch off checksum offload until the reboot"),
+            ],
         ),
     ),
     Layer(_MTU, (kinds.MTU,), "MTU: small packets arrive, but full-size packets do not,", _PODS, _MTU_FIX),

@@ -10,10 +10,11 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from typing import NamedTuple
 
 from ..._text.outside import show
+from ..._text.words import some
 from ..items import Item, host_item, is_address, mentions_address
 from ..mistakes import Mistakes
 from ..names import name_mistake
@@ -44,6 +45,9 @@ _OPTIONS = {
     "port": "vars",
     "user": "vars",
 }
+# Beside a column of virtual machines, the first three may be their hypervisors.
+_PLACEMENTS, _GUESTS = ("host", "node", "server"), ("vm", "vmname", "instancename", "machinename")
+_NOT_NODES = _OTHER_ADDRESSES | {"bastion", "jump", "cidr", "network", "lb", "balancer"}
 _EMPTY = ("", "-", "<none>")
 
 
@@ -75,8 +79,41 @@ def is_heading(text: str) -> bool:
     return known or any(map(_ADDRESS_WORD.fullmatch, words))
 
 
-def read_rows(header: Row, rows: Sequence[Row], mistakes: Mistakes) -> Iterator[Item]:
+def names_nodes(key: str) -> bool | None:
+    """Whether the name of an output says that it holds the nodes' addresses. None if it says neither."""
+    words = {word.removesuffix("s") if word != "dns" else word for word in _words(key)}
+    return (
+        False if words & _NOT_NODES else is_heading(key) or bool(words & {*_NAME_HEADINGS}) or None
+    )
+
+
+def choosing(*names: str) -> str:
+    """How to select columns or outputs."""
+    return (
+        f"to choose, append their names to the file name, as in FILE#{','.join(map(_key, names))}"
+    )
+
+
+def selected(names: Row, only: Sequence[str], mistakes: Mistakes) -> list[int]:
+    """The positions of the chosen names; none if one is missing."""
+    keys = [*map(_key, names.cells)]
+    if missing := [each for each in only if _key(each) not in keys]:
+        mistakes.add(
+            names.place, f"there is no {show(missing[0])}; expected one of {some(keys, 20)}"
+        )
+        return []
+    return [keys.index(_key(each)) for each in only]
+
+
+def read_rows(
+    header: Row, rows: Sequence[Row], mistakes: Mistakes, only: Sequence[str] = ()
+) -> Iterator[Item]:
     """One item per row. A row without an address is an error, so that no host is dropped."""
+    if only:
+        kept, width = selected(header, only, mistakes), len(header.cells)
+        header, *rows = (
+            Row(row.place, [*map(row.cell, kept), *row.cells[width:]]) for row in (header, *rows)
+        )
     columns = _address_columns(header, rows, mistakes)
     if not columns:
         return
@@ -87,6 +124,13 @@ def read_rows(header: Row, rows: Sequence[Row], mistakes: Mistakes) -> Iterator[
     }
     if name := next((key for key in _NAME_HEADINGS if key in unused), None):
         columns["name"] = unused[name]
+    if rivals := _rivals(header, rows, columns):
+        example = choosing(
+            *(header.cells[rivals[1] if each == rivals[0] else each] for each in columns.values())
+        )
+        first, second = (show(header.cells[each]) for each in rivals)
+        mistakes.add(header.place, f"both {first} and {second} could be meant; {example}")
+        return
     for key, column in unused.items():
         ignored = f"the column {show(header.cells[column])} is ignored"
         if option := _OPTIONS.get(
@@ -111,6 +155,22 @@ def read_rows(header: Row, rows: Sequence[Row], mistakes: Mistakes) -> Iterator[
             mistakes.add(row.place, "this row has no address; add one or remove the row")
 
 
+def _rivals(header: Row, rows: Sequence[Row], columns: Mapping[str, int]) -> tuple[int, int] | None:
+    """A chosen column that may describe the hypervisor, and the one that would describe the guest."""
+    for field, chosen in columns.items():
+        for column, heading in (
+            enumerate(header.cells) if _key(header.cells[chosen]) in _PLACEMENTS else ()
+        ):
+            cells = [row.cell(column) for row in rows if row.cell(column) != row.cell(chosen)]
+            if column not in columns.values() and (
+                _key(heading) in _GUESTS and any(cells)
+                if field == "name"
+                else names_nodes(heading) and any(map(mentions_address, cells))
+            ):
+                return chosen, column
+    return None
+
+
 def _address_columns(header: Row, rows: Sequence[Row], mistakes: Mistakes) -> dict[str, int]:
     """The column of each address field; empty after an error."""
     columns: dict[str, int] = {}
@@ -126,7 +186,7 @@ def _address_columns(header: Row, rows: Sequence[Row], mistakes: Mistakes) -> di
                 header.place,
                 f"there are two address columns, {show(header.cells[columns[field]])} and {show(heading)}; name the"
                 " node's own address ip, and either remove the other column or name it ansible_host (for SSH only)"
-                " or access_ip (for SSH and the other nodes)",
+                f" or access_ip (for SSH and the other nodes); {choosing(heading)}",
             )
             return {}
         columns[field] = column

@@ -11,14 +11,14 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from typing import Any
 
 from ..._text.outside import show
-from ..._text.words import describe
+from ..._text.words import describe, some
 from ..items import Item, host_item, mentions_address, numbered, split_words
 from ..mistakes import Mistakes
-from .columns import Row, is_heading, read_rows
+from .columns import Row, choosing, is_heading, names_nodes, read_rows, selected
 
 _JSON = re.compile(r"""\s*(\{|\[\s*["{\[\]])""")
 _SHELL = re.compile(
@@ -35,15 +35,26 @@ _ELEMENT = re.compile(r""""([^"]*)"|'([^']*)'|([^\s,]+)""")
 _SHELL_SYNTAX = re.compile(r"""["']|\\\n|\[\d+\]=""")
 
 
-def read_literal(text: str, source: str, mistakes: Mistakes) -> list[Item] | None:
+def is_json(text: str) -> bool:
+    return bool(_JSON.match(text))
+
+
+def read_literal(
+    text: str, source: str, mistakes: Mistakes, only: Sequence[str] = ()
+) -> list[Item] | None:
     """The entries of the list, or None if the text is in none of these formats."""
-    if not _JSON.match(text):
-        return _read_array(text, source, mistakes)
+    if not is_json(text):
+        return None if only else _read_array(text, source, mistakes)
     try:
-        return list(_read_json(json.loads(text, object_pairs_hook=_unique), source, mistakes))
+        value = json.loads(text, object_pairs_hook=_unique)
+        return list(
+            _read_chosen(value, source, mistakes, only)
+            if only
+            else _read_json(value, source, mistakes)
+        )
     except json.JSONDecodeError as error:
         # Without -json, Terraform prints a comma after the last element.
-        if (items := _read_array(text, source, mistakes)) is not None:
+        if not only and (items := _read_array(text, source, mistakes)) is not None:
             return items
         mistakes.add(
             f"{source}, line {error.lineno}",
@@ -85,6 +96,26 @@ def _read_array(text: str, source: str, mistakes: Mistakes) -> list[Item] | None
     return [Item(f"{source}, item {number}", word) for number, word in enumerate(words, 1)]
 
 
+def _read_chosen(value: Any, place: str, mistakes: Mistakes, only: Sequence[str]) -> Iterator[Item]:
+    if isinstance(value, dict):
+        keys = [*value]
+        for position in selected(Row(place, keys), only, mistakes):
+            yield from _read_json(value[keys[position]], f"{place}, {keys[position]}", mistakes)
+    else:
+        records = {
+            f"{place}, item {number}": each if isinstance(each, dict) else {}
+            for number, each in enumerate(value, 1)
+        }
+        yield from _read_records(records, place, mistakes, only)
+
+
+def _is_doubtful(key: str, value: dict[str, Any]) -> bool:
+    """The only member with addresses need not be the nodes: theirs may be names, or not assigned yet."""
+    if (named := names_nodes(key)) is not None:
+        return not named and len(value) > 1
+    return any((each["value"] if _is_output(each) else each) == [] for each in value.values())
+
+
 def _read_json(value: Any, place: str, mistakes: Mistakes) -> Iterator[Item]:
     if isinstance(value, str) and value.strip():
         yield from numbered(place, split_words(value))
@@ -116,7 +147,13 @@ def _read_object(value: dict[str, Any], place: str, mistakes: Mistakes) -> Itera
             mistakes.add(
                 place,
                 f"both {show(keys[0])} and {show(keys[1])} contain addresses; keep one list that contains all nodes"
-                " (with Terraform, select one output by name)",
+                f" (with Terraform, select one output by name); {choosing(*keys[:2])}",
+            )
+        elif keys and _is_doubtful(keys[0], value):
+            others = some(show(key) for key in value if key != keys[0])
+            mistakes.add(
+                place,
+                f"only {show(keys[0])} contains addresses, but {others} could be meant; {choosing(keys[0])}",
             )
         elif keys:
             yield from _read_json(value[keys[0]], f"{place}, {keys[0]}", mistakes)
@@ -140,11 +177,11 @@ def _is_output(value: object) -> bool:
 
 
 def _read_records(
-    records: dict[str, dict[str, Any]], place: str, mistakes: Mistakes
+    records: dict[str, dict[str, Any]], place: str, mistakes: Mistakes, only: Sequence[str] = ()
 ) -> Iterator[Item]:
     keys = list(dict.fromkeys(key for record in records.values() for key in record))
     rows = [
         Row(where, [str(record.get(key) or "") for key in keys])
         for where, record in records.items()
     ]
-    return read_rows(Row(place, keys), rows, mistakes)
+    return read_rows(Row(place, keys), rows, mistakes, only)

@@ -29,9 +29,12 @@ class _Table(NamedTuple):
     titles: list[Row]
     header: Row
     rows: list[Row]
+    is_aligned: bool = False
 
 
-def read_table(lines: Sequence[str], source: str, mistakes: Mistakes) -> list[Item] | None:
+def read_table(
+    lines: Sequence[str], source: str, mistakes: Mistakes, only: Sequence[str] = ()
+) -> list[Item] | None:
     """The hosts of a table, or None if the lines have no header row."""
     table = _detect(["" if _COMMENT.match(line) else line for line in lines], source)
     if table is None:
@@ -52,7 +55,27 @@ def read_table(lines: Sequence[str], source: str, mistakes: Mistakes) -> list[It
                 row.place,
                 "a quoted value continues into a line with an address; close the quote on this line",
             )
-    return list(read_rows(table.header, table.rows, mistakes))
+    # Spaces do not show which cell is empty.
+    most = max(map(len, map(_addresses, table.rows)), default=0) if table.is_aligned else 0
+    for row in table.rows if most > 1 else ():
+        if (
+            len(row.cells) < len(table.header.cells)
+            and 0 < len(_addresses(row)) < most
+            and _is_shifted(row, table, lines)
+        ):
+            mistakes.add(
+                row.place, "a cell before the address is empty; write - in each empty cell"
+            )
+    return list(read_rows(table.header, table.rows, mistakes, only))
+
+
+def _is_shifted(row: Row, table: _Table, lines: Sequence[str]) -> bool:
+    """Whether its first address stands below a later heading."""
+    column, (header, line) = (
+        _addresses(row)[0],
+        (lines[int(each.place.rpartition(" ")[2]) - 1] for each in (table.header, row)),
+    )
+    return line.find(row.cell(column)) >= header.rfind(table.header.cells[column + 1])
 
 
 def _detect(lines: Sequence[str], source: str) -> _Table | None:
@@ -61,7 +84,7 @@ def _detect(lines: Sequence[str], source: str) -> _Table | None:
         return max(tables, key=lambda table: len(table.header.cells))
     for gap in (r"\s{2,}", r"\s+"):
         if table := _parse([re.sub(gap, "\t", line.strip()) for line in lines], "\t", source):
-            return table
+            return table._replace(is_aligned=True)
     return None
 
 

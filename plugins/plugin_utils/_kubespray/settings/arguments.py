@@ -34,8 +34,8 @@ VARIABLES = frozenset({"kube_feature_gates", *GATES.values(), *_FLAGS.values(), 
 
 def to_try(values: Values) -> Iterator[dict[str, Any]]:
     """For one host. The values of flags are left out, because they may be secret."""
-    is_control_plane = "kube_control_plane" in values.raw("group_names")
-    for component in _FLAGS if is_control_plane else ("kubelet",):
+    runs_api = "kube_control_plane" in values.raw("group_names")
+    for component in _FLAGS if runs_api else ("kubelet",):
         gates = GATES[component] if values.get(GATES[component]) else "kube_feature_gates"
         kinds = {gates: "gates", _FLAGS[component]: "flags"}
         kinds |= dict.fromkeys(_PLUGINS if component == "kube-apiserver" else (), "plugins")

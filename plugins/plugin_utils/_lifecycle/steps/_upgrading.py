@@ -15,11 +15,12 @@ from ..step import Step
 
 # By default each run makes etcd's certificates again, and restarts its members for that.
 VARIABLES = {"force_etcd_cert_refresh": False}
-# The requirements of the target release, on every host.
-CHECK_HOSTS = [PREFLIGHT, *extra_vars(k8n_planned={"upgrade": []})]
 
 
 class Upgrading(Step):
+    # The requirements of the target release, on every host.
+    first_run = (PREFLIGHT, *extra_vars(k8n_planned={"upgrade": []}))
+
     def _snapshot(self) -> Command:
         # Keep all: each attempt takes one, and only the first has the data from before the upgrade.
         return [*super()._snapshot(), *extra_vars(k8n_snapshots_kept=0)]

@@ -17,7 +17,7 @@ from .. import changes, interrupts, obstacles, playbooks
 from ..context import RunContext, UpgradeContext
 from ..playbooks import AFTER_FULL_RUN, KUBESPRAY, Command, extra_vars
 from ..step import Step
-from ._upgrading import CHECK_HOSTS, VARIABLES, Upgrading
+from ._upgrading import VARIABLES, Upgrading
 from .upgrade_etcd import UpgradeEtcd
 
 # Without etcd the controller manager ends, and its next one leads half a minute after etcd is back. Kubespray drains
@@ -74,7 +74,7 @@ class Upgrade(Upgrading):
         return True
 
     def commands(self, context: RunContext) -> Iterator[Command]:
-        yield from (CHECK_HOSTS, self._snapshot(), self._kubespray())
+        yield from (self._snapshot(), self._kubespray())
         if self.control_plane:
             yield _KUBE_PROXY
         yield _ADOPT
@@ -83,7 +83,7 @@ class Upgrade(Upgrading):
         self, workers: Command, others: Sequence[str], control_plane: Sequence[str]
     ) -> Iterator[Command]:
         """The same upgrade, with a separate command for the workers."""
-        yield from (CHECK_HOSTS, self._snapshot(), playbooks.FACTS, self._kubespray(*others))
+        yield from (self._snapshot(), playbooks.FACTS, self._kubespray(*others))
         # Otherwise the first batches would race to replace the ConfigMap that kubeadm has just reset.
         yield [*_KUBE_PROXY, *playbooks.limit(*control_plane)]
         yield from (workers, _ADOPT)

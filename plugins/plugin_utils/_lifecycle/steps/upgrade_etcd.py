@@ -16,7 +16,7 @@ from ..._kubespray import versions
 from ..context import RunContext, UpgradeContext
 from ..playbooks import FACTS, Command, limit
 from ..step import Step
-from ._upgrading import CHECK_HOSTS, VARIABLES, Upgrading
+from ._upgrading import VARIABLES, Upgrading
 
 
 class UpgradeEtcd(Upgrading):
@@ -48,6 +48,5 @@ class UpgradeEtcd(Upgrading):
             )
 
     def commands(self, context: RunContext) -> Iterator[Command]:
-        yield CHECK_HOSTS
         yield from (self._snapshot(), FACTS, ["k8n.cluster.etcd_v2_off", *limit(*self.hosts)])
         yield from ([*self._kubespray(host), "--tags", self.tags] for host in self.hosts)

@@ -101,7 +101,7 @@ TABLE = (
     Known(
         r"groupadd: Permission denied|cannot lock /etc/(group|passwd)|are you root\?|must be (run as )?root"
         r"|This command has to be run under the root user",
-        "The task needs root, but become is off.",
-        BECOME,
+        "The task needs root, but did not run as root.",
+        f"{BECOME} If become is already on, set the become user to root.",
     ),
 )

@@ -134,6 +134,7 @@ def make(monkeypatch):
             check_mode=True,
             delegate_to=delegate_to,
             become_method="sudo",
+            become_user=None,
         )
         action = plugin.ActionModule(
             task=task,

@@ -30,6 +30,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed impor
     etcd,
     gather,
     kubelet,
+    loaded,
     nodes,
     pods,
     readable,
@@ -43,7 +44,7 @@ from whole_cluster import ADDRESSES, DAY, NOW, lose, probe, whole
 
 JUDGES = (
     etcd, control_plane, kubelet, nodes, pods, rules, dns, registries, certificates, sysctl, clock,
-    components, readable, boot,
+    components, readable, boot, loaded,
 )  # fmt: skip
 RENEW = "Run on the control node:\n  ansible-playbook k8n.cluster.renew -b"
 CERTIFICATES = {

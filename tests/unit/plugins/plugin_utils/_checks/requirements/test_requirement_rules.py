@@ -197,6 +197,23 @@ VALID = [
 ]
 
 
+ROWS += [
+    (
+        f"kube_version: 1.35.4, {prefix}_feature_gates: [{gate}]",
+        ("component_misconfigured", "block"),
+    )
+    for prefix in (
+        "kube",
+        "kube_apiserver",
+        "kube_controller",
+        "kube_scheduler",
+        "kube_proxy",
+        "kubelet",
+    )
+    for gate in ("UserNamespacesPodSecurityStandards=true", "CPUManagerPolicyOptions=false")
+]
+
+
 def values(text="", **more):
     return Values({**DEFAULTS, **yaml.safe_load(f"{{{text}}}"), **more}, DataLoader())
 

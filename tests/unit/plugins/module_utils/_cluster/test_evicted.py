@@ -1,0 +1,105 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The wait for evicted workloads, against a mock API."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.k8n.cluster.plugins.module_utils._cluster import deprecated_apis, evicted
+from ansible_collections.k8n.cluster.plugins.module_utils._cluster.ask import AskError
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import removed_apis
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.model import Plan
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.steps.upgrade import Upgrade
+
+
+class Api:
+    """db has a pod on the nodes a and b. Each other workload has its own node and namespace."""
+
+    def __init__(self, kind="StatefulSet", others=0):
+        self.kind, self.wanted, self.requests = kind, 2, 0
+        self.ready = [
+            ("db", "a"),
+            ("db", "b"),
+            *((f"app{each}", f"node{each}") for each in range(others)),
+        ]
+
+    def __call__(self, path, keep):
+        self.requests += 1
+        selected = path.partition("%3D")[2]
+        if "/pods" not in path:
+            status = {"readyReplicas": sum(name == selected for name, _node in self.ready)}
+            return [keep({"spec": {"replicas": self.wanted}, "status": status})]
+        return [
+            keep(
+                {
+                    "metadata": {
+                        "namespace": name,
+                        "ownerReferences": [{"kind": self.kind, "name": name, "controller": True}],
+                    },
+                    "spec": {"nodeName": node},
+                    "status": {"conditions": [{"type": "Ready", "status": "True"}]},
+                }
+            )
+            for name, node in self.ready
+            if selected in ("", node)
+        ]
+
+
+def drained(directory, api, nodes=("a",)):
+    records = evicted.Records(directory, api)
+    records.record(nodes)
+    api.ready.remove(("db", "a"))
+    return records
+
+
+@pytest.mark.parametrize("nodes", [["a"], ["a", "b"]])
+@pytest.mark.parametrize("kind", ["StatefulSet", "ReplicaSet", "OperatorsOwn"])
+def test_a_resumed_drain_still_waits_for_the_replacement(tmp_path, kind, nodes):
+    api = Api(kind)
+    records = drained(tmp_path, api, nodes)
+    records.record(nodes)
+    assert [*records.waiting(["a"], ())] == [f"{kind} db/db (1 of 2 ready)"]
+    assert [*records.waiting(["a"], ["db/db"])] == []
+    api.ready.append(("db", "c"))
+    assert records.wait(["a"], (), 1) == []
+    assert not (tmp_path / "k8n-evicted/a").exists()
+
+
+def test_a_workload_that_was_scaled_down_is_not_awaited(tmp_path):
+    api = Api()
+    records, api.wanted = drained(tmp_path, api), 1
+    assert [*records.waiting(["a"], ())] == []
+
+
+@pytest.mark.parametrize("others", [0, 5000])
+def test_the_requests_do_not_grow_with_the_cluster(tmp_path, others):
+    api = Api(others=others)
+    assert [*drained(tmp_path, api).waiting(["a"], ())]
+    assert api.requests == 3
+
+
+def test_a_damaged_record_is_not_overwritten(tmp_path):
+    records = drained(tmp_path, Api())
+    (tmp_path / "k8n-evicted/a").write_text("{")
+    with pytest.raises(AskError, match="is damaged"):
+        records.record(["a"])
+
+
+@pytest.mark.parametrize(
+    ("target", "confirmed", "steps"),
+    [("1.35.4", (), 1), ("1.36.0", (), 0), ("1.36.0", ["removed_apis"], 1)],
+)
+def test_an_upgrade_that_removes_a_requested_api(target, confirmed, steps):
+    series = 'apiserver_requested_deprecated_apis{group="%s",removed_release="%s",resource="things",version="v1"} 1\n'
+    results = {
+        "one": {
+            "requested": deprecated_apis.parse(series % ("old.k8s.io", "1.36") + series % ("", ""))
+        }
+    }
+    plan = removed_apis.checked(
+        Plan((Upgrade((), "upgrade_cluster"),), (), "", ""), results, ["one"], target, confirmed
+    )
+    assert len(plan.steps) == steps
+    assert ("things.v1.old.k8s.io" in plan.text()) == (target == "1.36.0")

@@ -1,0 +1,70 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""A list that could mean several things is refused, and the printed selector reads it."""
+
+from __future__ import annotations
+
+import re
+
+import pytest
+from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory.mistakes import (
+    IpListError,
+    Mistakes,
+)
+from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory.nodes import read_nodes
+from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory.sources import read_nodes_file
+
+
+def read(directory, text, selector=""):
+    (directory / "list").write_text(text)
+    mistakes = Mistakes()
+    items = read_nodes_file(f"list{selector}", directory, mistakes)
+    read_nodes(items, mistakes)
+    mistakes.raise_if_any()
+    return [item.value for item in items]
+
+
+@pytest.mark.parametrize(
+    ("text", "hosts"),
+    [
+        ("VM,Primary IP Address,Host\none,192.0.2.11,esx1", ["one,192.0.2.11"]),
+        ('[{"VM name": "one", "Node": "pve1", "IP": "192.0.2.11"}]', ["one,192.0.2.11"]),
+        (
+            '{"masters": {"value": ["192.0.2.11"]}, "workers": {"value": ["192.0.2.12"]}}',
+            ["192.0.2.11", "192.0.2.12"],
+        ),
+        ('{"node_ips": {"value": []}, "bastion_ip": {"value": "192.0.2.7"}}', ["192.0.2.7"]),
+    ],
+)
+def test_the_printed_selector_works(tmp_path, text, hosts):
+    with pytest.raises(IpListError) as refused:
+        read(tmp_path, text)
+    assert read(tmp_path, text, re.search(r"FILE(#\S+)", str(refused.value))[1]) == hosts
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        '{"node_ips": ["192.0.2.11", "192.0.2.12"], "tags": []}',
+        "rack  ip          gateway\n1     192.0.2.11  192.0.2.1\n1     192.0.2.12",
+    ],
+)
+def test_a_clear_list_needs_none(tmp_path, text):
+    assert read(tmp_path, text) == ["192.0.2.11", "192.0.2.12"]
+
+
+@pytest.mark.parametrize(
+    "text", ["192.0.2.11", "ip\n192.0.2.11", '["192.0.2.11"]', "IPS=(192.0.2.11)"]
+)
+def test_a_selector_is_never_ignored(tmp_path, text):
+    with pytest.raises(IpListError, match=r"has no named|there is no 'other'"):
+        read(tmp_path, text, "#other")
+
+
+@pytest.mark.parametrize("lines", [100, 100_000])
+def test_a_log_is_refused_briefly(tmp_path, lines):
+    with pytest.raises(IpListError) as refused:
+        read(tmp_path, "Dec 31 sshd[7]: Connection closed by 192.0.2.3 port 22\n" * lines)
+    assert len(str(refused.value)) < 10_000
