@@ -127,6 +127,7 @@ def answers() -> dict[str, object]:
             ("validatingwebhookconfigurations", "mutatingwebhookconfigurations"), nothing
         ),
         "apiservices": nothing,
+        "configmaps": nothing,
         "readyz": "ok",
         "deployments": {"metadata": {}, "items": [dns]},
         "version": {"gitVersion": "v1.35.4"},

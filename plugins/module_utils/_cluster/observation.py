@@ -55,7 +55,7 @@ class Host:
         return config_maps.not_loaded(self.api, _TIMEOUT_SECONDS)
 
     def kubectl(self, *arguments: str) -> list[str]:
-        return [*self.api.command, "--cache-dir=", *arguments]
+        return [*self.api.command, "--cache-dir=/dev/null", *arguments]
 
     def get(self, target: str) -> Any:
         """The object KIND/NAMESPACE/NAME, or None if it does not exist. Raises AskError."""
