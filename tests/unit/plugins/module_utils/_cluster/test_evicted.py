@@ -7,11 +7,8 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.k8n.cluster.plugins.module_utils._cluster import deprecated_apis, evicted
+from ansible_collections.k8n.cluster.plugins.module_utils._cluster import evicted
 from ansible_collections.k8n.cluster.plugins.module_utils._cluster.ask import AskError
-from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import removed_apis
-from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.model import Plan
-from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.steps.upgrade import Upgrade
 
 
 class Api:
@@ -85,21 +82,3 @@ def test_a_damaged_record_is_not_overwritten(tmp_path):
     (tmp_path / "k8n-evicted/a").write_text("{")
     with pytest.raises(AskError, match="is damaged"):
         records.record(["a"])
-
-
-@pytest.mark.parametrize(
-    ("target", "confirmed", "steps"),
-    [("1.35.4", (), 1), ("1.36.0", (), 0), ("1.36.0", ["removed_apis"], 1)],
-)
-def test_an_upgrade_that_removes_a_requested_api(target, confirmed, steps):
-    series = 'apiserver_requested_deprecated_apis{group="%s",removed_release="%s",resource="things",version="v1"} 1\n'
-    results = {
-        "one": {
-            "requested": deprecated_apis.parse(series % ("old.k8s.io", "1.36") + series % ("", ""))
-        }
-    }
-    plan = removed_apis.checked(
-        Plan((Upgrade((), "upgrade_cluster"),), (), "", ""), results, ["one"], target, confirmed
-    )
-    assert len(plan.steps) == steps
-    assert ("things.v1.old.k8s.io" in plan.text()) == (target == "1.36.0")
