@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 import yaml
-from _cluster import APPLY, ETCDCTL, PLAN, VERIFY, well
+from _cluster import ADOPT, APPLY, ETCDCTL, PLAN, VERIFY, well
 from _default import FIRST, SECOND
 from _fixes import printed
 from _kubernetes import items, kubectl, settles
@@ -23,6 +23,17 @@ LASTING = {
     "kube_encrypt_secret_data": True,
     "calico_vxlan_mode": "CrossSubnet",
     "calico_mtu": 1400,
+}
+# A mock: the lab has no images of cert-manager, so its webhook never responds.
+CERT_MANAGER = {
+    "cert_manager_enabled": True,
+    "k8n_checks": {"webhook_silent": "warn"},
+    "k8n_verify_wait_seconds": 30,
+    **{
+        f"cert_manager_{name}_image_{part}": f"{{{{ pod_infra_image_{part} }}}}"
+        for name in ("controller", "cainjector", "webhook")
+        for part in ("repo", "tag")
+    },
 }
 LEFTOVERS = (
     "test -e /etc/containerd/certs.d/quay.io",
@@ -108,12 +119,21 @@ def test_a_full_run_puts_the_samples_into_effect(cluster):
 
 def test_removed_settings_leave_nothing_and_ten_more_take_effect(cluster):
     more = {name: value for each in MORE for name, value in each["variables"].items()}
-    configure(cluster, **LASTING, **more, enable_dns_autoscaler=False)
+    cluster.on_host(
+        FIRST,
+        "kubectl create namespace cert-manager; kubectl -n cert-manager create secret generic ca",
+    )
+    configure(cluster, **LASTING, **more, **CERT_MANAGER, enable_dns_autoscaler=False)
     well(cluster.run(*PLAN))
 
     well(cluster.run(*APPLY))
 
     assert [each for each in LEFTOVERS if not cluster.on_host(FIRST, each).returncode] == []
+    kubectl(cluster, "-n cert-manager get secret/ca deployment/cert-manager")
+    assert "cert_manager_enabled" in (cluster.directory / ".k8n/settings.json").read_text()
+    kubectl(cluster, "delete --ignore-not-found -f /etc/kubernetes/addons/cert_manager")
+    configure(cluster, **LASTING, **more, enable_dns_autoscaler=False)
+    well(cluster.run(*ADOPT))
     hosts = {"control_plane": FIRST, "worker": SECOND}
     assert [
         each["variables"]

@@ -25,7 +25,16 @@ from .._kubespray.settings.variables import KubesprayVariables
 from .distributed import OnRunners
 from .messages import Refusal
 from .options import CONFIRM
-from .playbooks import CHECKS, DEPLOY, KUBESPRAY, RECONFIGURE, Command
+from .playbooks import (
+    AFTER_DEPLOY,
+    CHECKS,
+    DEPLOY,
+    KUBESPRAY,
+    RECONFIGURE,
+    VERIFY,
+    Command,
+    extra_vars,
+)
 from .step import Step
 
 VARIABLE = "cert_manager_namespace"
@@ -84,6 +93,9 @@ def commands(step: Step, runs: Sequence[Command]) -> list[Command]:
         else run
         for run in runs
     ]
+    # A deploy that skips tags records no settings.
+    if found[-1][0] == DEPLOY:
+        found.append([VERIFY, *AFTER_DEPLOY, *extra_vars(**step.variables)])
     found.insert(-1 if found[-1][0] in CHECKS else len(found), [KUBESPRAY, *_UPDATE])
     return found
 

@@ -26,7 +26,7 @@ from .parsing import parse, words_of
 INCLUDES = ("import_tasks", "include_tasks", "import_role", "include_role")
 YAML = (".yml", ".yaml")
 # Raise it whenever the code changes that computes something cached.
-_FORMAT = 1
+_FORMAT = 2
 _KINDS = ("defaults", "vars", "tasks", "handlers", "templates", "meta", "files", "molecule")
 _EXPRESSION = re.compile(r"(?:\{\{.*?\}\})+", re.DOTALL)
 

@@ -31,7 +31,7 @@ class History:
     """Extends the digests of Chosen with keyed ones of secrets. The key stays out of git, so they cannot be guessed."""
 
     def __init__(self, chosen: Chosen, recorded: Recorded | None, key: bytes | None) -> None:
-        self.root, self.values = chosen.root, chosen.values
+        self.root, self.values, self.own = chosen.root, chosen.values, chosen.own
         self.recorded = recorded or Recorded({}, {}, {}, ())
         self._chosen, self._key = chosen, key
         self._prefix = f"{_KEYED}{self._mac('key id')[:8]}:"

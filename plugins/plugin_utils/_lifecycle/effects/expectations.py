@@ -67,14 +67,22 @@ class Builder:
                     hosts_of.setdefault(name, []).append(host)
 
         def build() -> dict[str, Any]:
-            return {name: self._variable(name, hosts, False) for name, hosts in hosts_of.items()}
+            found = {name: self._variable(name, hosts, False) for name, hosts in hosts_of.items()}
+            return found if names is not None else {**found, **dict(self._unused())}
 
-        if names is not None or not hosts_of:
+        if names is not None:
             return build()
         values = history.values(self._first)
         inputs = [self._roles.index.digest, history.fingerprint, hosts_of, values.raw("groups")]
         key = hashlib.sha256(json.dumps(inputs, sort_keys=True, default=str).encode()).hexdigest()
         return cache.cached(f"expected-{key}", build)
+
+    def _unused(self) -> Iterator[tuple[str, Expected]]:
+        history = self._history
+        for each in usage.among(
+            history.root, history.own(self._first), history.values(self._first), None
+        ):
+            yield each.name, {**nothing(False), "unused": each.reason, "advice": each.advice}
 
     def _predictor(self, host: str) -> Predictor:
         values = self._history.values(host)

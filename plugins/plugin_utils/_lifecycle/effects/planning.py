@@ -42,7 +42,7 @@ class Effects:
         self.contradicted = {
             name: each.detail
             for name, each in self._verdicts.items()
-            if each.needs_run and not expected[name]["is_changed"]
+            if each.needs_run and not expected[name]["is_changed"] and name not in self.unused
         }
 
     def corrected(self, recorded: Digests) -> Digests:
@@ -116,7 +116,7 @@ def commands(step: Step, runs: Sequence[Command]) -> list[Command]:
 
     found = [[*run, *given(False)] if run[0] in (*CHECKS, DEPLOY) else run for run in runs]
     # deploy imports it.
-    if not any(run[0] == DEPLOY for run in runs):
+    if runs[-1][0] != DEPLOY:
         found.insert(-1 if found[-1][0] in CHECKS else len(found), [ACTIVATE, *given(False)])
     if any(each["before_run"] for each in step.follow_ups):
         found.insert(int(found[0][0] == SNAPSHOT), [ACTIVATE, *given(True)])

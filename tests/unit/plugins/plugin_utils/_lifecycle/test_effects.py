@@ -108,6 +108,12 @@ def test_a_variable_without_effect(name, value, stays):
     assert (found.status.value, found.needs_run) == ("no effect", stays)
 
 
+def test_a_deployed_variable_without_effect_stays_in_the_plan():
+    given = {"containerd_registry_auth": [{"registry": "a", "password": "b"}]}
+    effects = planning.Effects(Builder(history(given, given), "one").unchanged(), {})
+    assert ([*dict(effects.open({}))], effects.contradicted) == ([*given], {})
+
+
 def test_the_version_of_a_download_gets_a_run():
     found = history({}, {"cilium_cli_version": "0.18.0"})
     assert [*changes.find(found, found.recorded.hosts, ()).reached] == ["cilium_cli_version"]
