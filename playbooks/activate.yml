@@ -37,10 +37,8 @@
     - name: Update the API objects, and restart the DaemonSets that need it
       k8n.cluster.settings_activate:
         follow_ups: "{{ k8n_step_settings.follow_ups | reject('in', _k8n_on_hosts) | list }}"
-        restart: daemon_sets
+        restart: "{{ 'daemon_sets' if k8n_step_settings.restart else omit }}"
         bin_dir: "{{ bin_dir | default(omit) }}"
         kube_config_dir: "{{ kube_config_dir | default(omit) }}"
         containerd_cfg_dir: "{{ containerd_cfg_dir | default(omit) }}"
-      when:
-        - k8n_step_settings.restart
-        - inventory_hostname == groups['kube_control_plane'] | first
+      when: inventory_hostname == groups['kube_control_plane'] | first

@@ -41,7 +41,6 @@ LEFTOVERS = (
     "grep tcp_fin_timeout /etc/sysctl.d/99-sysctl.conf",
     "kubectl get nodes -l rack -o name | grep .",
     "kubectl get nodes -o yaml | grep PreferNoSchedule",
-    "kubectl -n kube-system get deployment dns-autoscaler",
 )
 
 
@@ -123,7 +122,7 @@ def test_removed_settings_leave_nothing_and_ten_more_take_effect(cluster):
         FIRST,
         "kubectl create namespace cert-manager; kubectl -n cert-manager create secret generic ca",
     )
-    configure(cluster, **LASTING, **more, **CERT_MANAGER, enable_dns_autoscaler=False)
+    configure(cluster, **LASTING, **more, **CERT_MANAGER)
     well(cluster.run(*PLAN))
 
     well(cluster.run(*APPLY))
@@ -132,7 +131,7 @@ def test_removed_settings_leave_nothing_and_ten_more_take_effect(cluster):
     kubectl(cluster, "-n cert-manager get secret/ca deployment/cert-manager")
     assert "cert_manager_enabled" in (cluster.directory / ".k8n/settings.json").read_text()
     kubectl(cluster, "delete --ignore-not-found -f /etc/kubernetes/addons/cert_manager")
-    configure(cluster, **LASTING, **more, enable_dns_autoscaler=False)
+    configure(cluster, **LASTING, **more)
     well(cluster.run(*ADOPT))
     hosts = {"control_plane": FIRST, "worker": SECOND}
     assert [
@@ -160,3 +159,18 @@ def test_a_file_that_was_never_loaded_is_found_and_the_running_value_outranks_th
     well(cluster.run(*PLAN))
     well(cluster.run(*APPLY))
     assert lease_is(cluster, 25)
+
+
+def test_the_autoscaler_is_removed_before_coredns_gets_its_fixed_size(cluster):
+    path = cluster.directory / "group_vars/k8s_cluster/zz-settings.yml"
+    for enabled, replicas in ((True, "3"), (False, "2")):
+        configure(cluster, **{**yaml.safe_load(path.read_text()), "enable_dns_autoscaler": enabled})
+        well(cluster.run(*PLAN))
+        well(cluster.run(*APPLY))
+        assert (
+            kubectl(cluster, "-n kube-system get deployment coredns -o jsonpath={.spec.replicas}")
+            == replicas
+        )
+        assert (
+            "dns-autoscaler" in kubectl(cluster, "-n kube-system get deployments,configmaps")
+        ) == enabled

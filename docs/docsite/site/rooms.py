@@ -30,7 +30,7 @@ ROOMS = {
     "_ssh": "connections, latency, become, interpreter discovery, module results and connection errors",
     "_ansible": "task variables, registered results, templates, settings and the speed callbacks",
     "_progress": "the progress callback and its known failure causes",
-    "_kubespray": "the installed Kubespray: its `settings`, `assertions`, `installation` and offline `bundle`",
+    "_kubespray": "Kubespray's `index`, `settings`, `assertions`, `installation`, `bundle`, and `prediction` of a run",
     "_cluster_dir": "the files of a cluster directory",
     "_checks": "the check registry, severity levels and all evaluators; `audit` applies waivers to assertions",
     "_lifecycle": "planning and applying changes, upgrades, maintenance and restore; `steps` one file per step kind",

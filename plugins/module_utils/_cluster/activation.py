@@ -68,7 +68,9 @@ def _command(host: Host, action: str, target: str) -> list[str]:
     ):
         return []
     kind, namespace, name = target.split("/")
-    return host.kubectl("delete", "-n", namespace, "--ignore-not-found", "--", kind, name)
+    return host.kubectl(
+        "delete", "-n", namespace, "--ignore-not-found", "--cascade=foreground", "--", kind, name
+    )
 
 
 def _edit(action: str, target: str, check_mode: bool) -> bool:

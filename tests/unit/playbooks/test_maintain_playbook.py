@@ -68,10 +68,11 @@ def test_an_imported_limited_roll_stops_and_resumes(tmp_path):
     files = {
         "log": "",
         "ansible.cfg": "[defaults]\nstdout_callback = k8n.cluster.progress\n",
-        "hosts": f"[kube_control_plane]\na bin_dir={tmp_path}\n[etcd]\na\n[kube_node]\na\nb\n[all:vars]\n"
+        "hosts": f"[kube_control_plane]\na bin_dir={tmp_path} kube_config_dir={tmp_path}\n"
+        "[etcd]\na\n[kube_node]\na\nb\n[all:vars]\n"
         f"ansible_connection=local\nansible_become=false\nk8n_lock_dir={tmp_path}\n"
         "ansible_python_interpreter={{ ansible_playbook_python }}\n",
-        "kubectl": f"#!/bin/sh\necho $3 $4 >> {log}\n",
+        "kubectl": f"""#!/bin/sh\n[ $4 = get ] && echo '{{"items": []}}' || echo $3 $4 >> {log}\n""",
         "work.yml": json.dumps(
             [{"raw": f"echo {{{{ greeting }}}} {{{{ ansible_facts.system }}}} >> {log}"}]
         ),

@@ -101,7 +101,7 @@ def among(
         if name in known and name not in code and name not in used and not is_own(name, given)
         if value not in (known[name], *NOTHING)
     ]
-    if not suspects:
+    if not suspects or not index.matching("playbooks/cluster.yml"):
         return []
     roles, hosts = Roles(root), [prepared(index, values)]
     found = {

@@ -232,8 +232,12 @@ class Builder:
             None,
         )
         if entry is None:
-            # Kubespray can then write the new line, or one that another variable needs.
-            entry = FollowUp(action=action, target=target, hosts=[], before_run=action == "line")
+            entry = FollowUp(
+                action=action,
+                target=target,
+                hosts=[],
+                before_run=remedies.comes_first(action, target),
+            )
             found["follow_ups"].append(entry)
         entry["hosts"] += hosts
         if len({*entry["hosts"]}) == len(self._history.digests):

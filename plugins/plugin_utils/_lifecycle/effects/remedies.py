@@ -107,6 +107,13 @@ def after_change(change: Change) -> str:
     return "line" if output.kind == "line" else ""
 
 
+def comes_first(action: str, target: str) -> bool:
+    """Kubespray can then write the new line, and the autoscaler cannot undo the replicas that Kubespray sets."""
+    return action == "line" or (
+        action == "object" and target.startswith("Deployment.apps/kube-system/dns-autoscaler")
+    )
+
+
 def to_rewrite(name: str, values: Values) -> Iterator[str]:
     """The API server encrypts an object only when it writes it."""
     if name in _ENCRYPTION and values.flag(_ENCRYPTION[0]):

@@ -99,9 +99,8 @@ def test_the_playbook_skips_for_all_hosts_or_none(tmp_path, expected, second, sk
     (tmp_path / "hosts.yml").write_text(
         yaml.safe_dump({"etcd": {"hosts": {"a": {}, "b": second}, "vars": variables}})
     )
-    probe, _kubespray, reset = yaml.safe_load(
-        (apart.CHECKOUT / "playbooks/kubespray.yml").read_text()
-    )[-3:]
+    plays = yaml.safe_load((apart.CHECKOUT / "playbooks/kubespray.yml").read_text())
+    probe, reset = (play for play in plays if play.get("tags") == ["download"])
     during, after = (
         {
             "hosts": "all",
