@@ -28,6 +28,7 @@ from ..index.parsing import BLOCKS, LINE, sets
 from .names import slug
 
 _MENTION = re.compile(rf"\b{SWITCH}\b")
+_DOWNLOAD = "roles/download/"
 _INCLUDES = {*source.INCLUDES}
 # Tasks that measure, set or include; they are not made to stop a run.
 _HELPERS = _INCLUDES | {
@@ -64,6 +65,14 @@ class Include:
     place: Place
     target: str
     gated: bool
+    files: frozenset[str] = frozenset()
+
+    def leads_to(self, files: set[str]) -> bool:
+        """Many roles include the tasks for one download. The download role has the same, so they are left out."""
+        is_borrowed = self.target.startswith(_DOWNLOAD) and not self.place.file.startswith(
+            _DOWNLOAD
+        )
+        return not is_borrowed and not self.files.isdisjoint(files)
 
 
 @dataclass(frozen=True)
@@ -100,12 +109,10 @@ class Catalog:
     def leading_to(self, files: set[str]) -> set[str]:
         """Those files, and all whose includes lead to one of them, however far."""
         found = set(files)
-        while more := {
-            include.place.file
-            for include in self.includes
-            if include.place.file not in found
-            and any(fnmatch(file, include.target) for file in found)
-        }:
+        while (
+            more := {include.place.file for include in self.includes if include.leads_to(found)}
+            - found
+        ):
             found |= more
         return found
 
@@ -130,7 +137,10 @@ def read(root: Path) -> Catalog:
         ):
             texts.append(text)
             if action(text.task) in _INCLUDES:
-                includes.append(Include(text.place, index.target(file, text.task), text.gated))
+                target = index.target(file, text.task)
+                includes.append(
+                    Include(text.place, target, text.gated, frozenset(index.matching(target)))
+                )
     gated_files = _gated_files(includes, {text.place.file for text in texts})
     _refuse_what_is_not_understood(index)
     switched = [text for text in texts if text.gated or text.place.file in gated_files]

@@ -15,7 +15,6 @@ reads.
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
-from fnmatch import fnmatch
 from inspect import signature
 from pathlib import Path
 from typing import Any
@@ -139,12 +138,12 @@ class Reader:
     ) -> Iterator[Step]:
         """The steps of a dynamic include, once for each target that it has on a host."""
         place = self._place(flow.catalog.root, include)
-        pattern = next((each.target for each in flow.catalog.includes if each.place == place), None)
-        if pattern is None or not any(fnmatch(file, pattern) for file in wanted):
+        known = next((each for each in flow.catalog.includes if each.place == place), None)
+        if known is None or not known.leads_to(wanted):
             return
         targets = self._targets(part, include)
         if not targets:
-            flow.unresolved.append((place, pattern))
+            flow.unresolved.append((place, known.target))
         for target in targets:
             if not _is_there(flow.catalog.root, include, target):
                 continue  # such as the role of kube_network_plugin: none, which no host comes to

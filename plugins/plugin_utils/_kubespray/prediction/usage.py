@@ -15,13 +15,13 @@ from collections.abc import Set as AbstractSet
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from ..index import source
+from ..index import cache, source
 from ..index.parsing import words_of
 from ..index.source import role_and_kind
 from ..index.tasks import Task
 from ..reach import Roles
 from ..settings.files import as_templates
-from ..settings.unread import NOTHING, Unread, is_own, places, words_of_templates
+from ..settings.unread import NOTHING, OURS, Unread, is_own, places, words_of_templates
 from ..settings.values import Values
 from .conditions import Conditions, defaults, is_loop, prepared
 
@@ -93,15 +93,19 @@ def among(
 ) -> list[Unread]:
     """Those of the user's variables that differ from their defaults and can have no effect. Raises KubesprayError."""
     index = source.of(root)
-    known, used = defaults(index), {*words_of_templates(given)}
-    code = frozenset().union(*map(index.words, index.files("tasks", "meta")))
+    if not index.matching("playbooks/cluster.yml"):
+        return []
+    doubtful = cache.cached(f"doubtful-{index.digest}", lambda: _doubtful(Roles(root)))
     suspects = [
         name
         for name, value in given.items()
-        if name in known and name not in code and name not in used and not is_own(name, given)
-        if value not in (known[name], *NOTHING)
+        if name in doubtful and value not in (doubtful[name], *NOTHING) and not is_own(name, given)
+        # Offline setups point all repositories at the mirror, whether an image uses them or not.
+        if not name.startswith(OURS)
+        and not name.endswith("_image_repo")
+        and name not in words_of_templates(given)
     ]
-    if not suspects or not index.matching("playbooks/cluster.yml"):
+    if not suspects:
         return []
     roles, hosts = Roles(root), [prepared(index, values)]
     found = {
@@ -112,6 +116,25 @@ def among(
         Unread(name, "", tuple(where.get(name, ())), why.reason, why.advice)
         for name, why in found.items()
     ]
+
+
+def _doubtful(roles: Roles) -> dict[str, Any]:
+    """The defaults that nothing reads, or that only some of the templates read between which a task chooses."""
+    index = roles.index
+    files = {
+        *index.files("tasks", "handlers", "templates", "meta"),
+        *index.matching("playbooks/*.yml"),
+    }
+    read: set[str] = set()
+    for task in roles.playbook.tasks:
+        options = str(task.entry.get("template"))
+        choices = [file for file in task.templates if f"'{file.rpartition('/')[2]}'" in options]
+        if len(choices) > 1:
+            files -= {*choices}
+            read |= frozenset.intersection(*map(index.words, choices))
+    read = roles.sources(read.union(*map(index.words, files)))
+    read |= roles.sources(f"downloads.{name}" for name in defaults(index).get("downloads", ()))
+    return {name: value for name, value in defaults(index).items() if name not in read}
 
 
 def _other_template(

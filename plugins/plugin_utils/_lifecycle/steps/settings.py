@@ -133,7 +133,14 @@ class Settings(Step):
             yield from ([PREFLIGHT_WITH_FACTS], [KUBESPRAY, *tags, *limit(*self.hosts)], verify)
         else:
             given = extra_vars(**self.variables)
-            yield from [self._snapshot()] if self.variables.get(UPGRADE_SETUP) else []
+            if self.variables.get(UPGRADE_SETUP):
+                yield self._snapshot()
+                # Its slow facts are only for the container engine's own tasks.
+                tags += (
+                    []
+                    if "container-engine" in self.tags
+                    else ["--skip-tags", "validate-container-engine"]
+                )
             yield from ([RECONFIGURE, *tags, *given], [*verify, *given])
 
     def advice(self) -> str:
