@@ -1,4 +1,6 @@
 ---
+# SPDX-FileCopyrightText: 2026 k8n contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
 minor_changes:
   - ip_list, init and up - ``FILE#A,B`` selects the columns or Terraform outputs of an address list.
   - A variable that closely resembles one of this collection gets a warning.

@@ -1,4 +1,6 @@
 ---
+# SPDX-FileCopyrightText: 2026 k8n contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
 minor_changes:
   - apply - checks each changed setting in the running cluster, restarts components that have not loaded it, and removes
     what the old value left behind. A setting that is not in effect stays in later plans.

@@ -1,4 +1,6 @@
 ---
+# SPDX-FileCopyrightText: 2026 k8n contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
 minor_changes:
   - maintain and upgrades - wait until evicted workloads are ready again before the next drain. See
     ``k8n_workload_timeout``, ``k8n_accept_workloads`` and ``k8n_workload_gate``.

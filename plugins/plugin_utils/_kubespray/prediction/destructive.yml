@@ -21,6 +21,11 @@
 - announce: The API server restarts if its audit or admission files change.
   on_change: true
   tasks: ["kubernetes/control-plane/handlers/*: *Remove apiserver container*"]
+- announce: The scheduler and the controller manager restart if their API endpoint changes.
+  on_change: true
+  tasks: ["kubernetes/control-plane/handlers/*: *Remove * container*"]
+- announce: Cilium's old objects are deleted, and the pod network is down until it is installed again.
+  tasks: ["network_plugin/cilium/*: *Delete Old Resource"]
 - announce: The kubelet restarts if its configuration changes; pods keep running.
   on_change: true
   tasks: ["kubernetes/*/handlers/*: *re* kubelet"]
