@@ -11,7 +11,7 @@ import time
 from contextlib import contextmanager
 
 import pytest
-from _cluster import VERIFY, well
+from _cluster import PLAN, VERIFY, well
 from _default import FIRST, SECOND, THIRD
 from _kubernetes import apply, items, kubectl, settles
 from test_maintain import QUICK_SHUTDOWN, Firmware, repeated
@@ -119,12 +119,28 @@ def test_the_binaries_reject_arguments_before_anything_changes(cluster):
         "plugins: PodSecurityPolicy.",
     ):
         assert text in ran.output
-    assert (
-        cluster.on_host(
-            SECOND, "grep DynamicKubelet /etc/kubernetes/kubelet-config.yaml"
-        ).returncode
-        == 1
-    )
+    assert "DynamicKubelet" not in cluster.said(SECOND, "cat /etc/kubernetes/kubelet-config.yaml")
+
+
+def test_an_upgrade_is_planned_and_its_preflight_accepts_other_versions(cluster):
+    """A mock of an older cluster: only the record is edited."""
+    path = cluster.directory / ".k8n/deployed.json"
+    recorded = path.read_text()
+    path.write_text(recorded.replace("2.31.0", "2.30.0"))
+    try:
+        assert "removes: none seen. The metric" in well(cluster.run(*PLAN))
+        well(
+            cluster.run(
+                "ansible-playbook",
+                "k8n.cluster.preflight",
+                "-b",
+                "-e",
+                '{"k8n_planned": {"upgrade": []}}',
+            )
+        )
+    finally:
+        path.write_text(recorded)
+        (path.parent / "plan.json").unlink(missing_ok=True)
 
 
 def test_the_drains_of_an_upgrade_wait(cluster):
