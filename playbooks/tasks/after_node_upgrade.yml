@@ -25,6 +25,7 @@
 - name: Note the workloads of the remaining nodes
   ansible.builtin.import_tasks: record_workloads.yml
   vars:
+    _k8n_gate: "{{ __k8n_roll.gate }}"
     _k8n_nodes: >-
       {{ __k8n_roll.nodes | map('extract', hostvars) | rejectattr('__k8n_upgraded')
          | map(attribute='inventory_hostname') | map('extract', __k8n_roll.nodes) | list }}

@@ -9,5 +9,5 @@
     bin_dir: "{{ hostvars[groups['kube_control_plane'][0]].bin_dir | default(omit) }}"
     kube_config_dir: "{{ hostvars[groups['kube_control_plane'][0]].kube_config_dir | default(omit) }}"
   delegate_to: "{{ groups['kube_control_plane'][0] }}"
-  when: _k8n_nodes | length > 0
+  when: _k8n_nodes | length > 0 and _k8n_gate.timeout > 0
   run_once: true

@@ -29,7 +29,7 @@ _LOOKUP = re.compile(
     r"""\b(?:lookup|query|q)\s*\(\s*['"](?!(?:ansible\.builtin\.)?(?:vars|template)['"])"""
 )
 _NODES = {"kube_control_plane", "kube_node", "calico_rr"}
-_ADDRESSES = dict.fromkeys(("main_ip", "main_access_ip"), UNKNOWN)
+_OF_OTHERS = dict.fromkeys(("main_ip", "main_access_ip", "container_manager"), UNKNOWN)
 
 
 @lru_cache(maxsize=2)
@@ -63,7 +63,7 @@ def prepared(index: Index, values: Values) -> Values:
             **{name: UNKNOWN if has_lookup(value) else value for name, value in found.items()},
             "groups": {"k8s_cluster": [*nodes], **groups},
             "group_names": [*own, "k8s_cluster"] if _NODES & {*own} else own,
-            "hostvars": dict.fromkeys([*core, UNKNOWN], _ADDRESSES),
+            "hostvars": dict.fromkeys([*core, *nodes, UNKNOWN], _OF_OTHERS),
             "inventory_hostname": UNKNOWN,
         }
 

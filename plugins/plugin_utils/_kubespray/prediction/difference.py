@@ -37,6 +37,7 @@ class Change(NamedTuple):
     added: frozenset[Entry] = frozenset()
     removed: frozenset[Entry] = frozenset()
     is_leftover: bool = False
+    is_new: bool = False
 
 
 class Difference(NamedTuple):
@@ -103,7 +104,9 @@ def _compare(before: Iterable[Output], after: Iterable[Output]) -> Iterator[Chan
         if key not in old:
             # A whole file has too many parts that depend on the host.
             yield Change(
-                output, frozenset() if output.kind in ("file", "object") else _known(output.entries)
+                output,
+                frozenset() if output.kind in ("file", "object") else _known(output.entries),
+                is_new=True,
             )
             continue
         added, removed = output.entries - old[key].entries, old[key].entries - output.entries

@@ -17,6 +17,7 @@ from typing import Any
 
 from ansible_collections.k8n.cluster.plugins.module_utils._cluster.entries import of_text
 
+from ..._ansible.templates import ERRORS
 from ..assertions.names import strings
 from ..index.parsing import words_of
 from ..index.source import Index
@@ -38,6 +39,7 @@ from .outputs import Output
 
 _PIPED = re.compile(r"lookup\('template', *([^)]+)\)")
 _APPENDED = re.compile(r"echo '(([\w:]+) .+)' >> (/\S+)")
+_REQUIRED = re.compile(r"\{\{ (\w+_\w+)")
 _SERVICES = ("systemd_service", "systemd", "service")
 _RESULT = {"rc": 0, "stdout": UNKNOWN, "stat": {"exists": True}}
 _MAX_ITEMS = 100
@@ -56,6 +58,10 @@ def has_output(task: Task) -> bool:
         or _PIPED.search(" ".join(strings(entry.get("command"))))
         or _APPENDED.match(str(entry.get("raw")))
     )
+
+
+def _is_optional(name: str, template: str) -> bool:
+    return bool(re.search(rf"\b{name}( is |\s*\|\s*d(efault)?\b| %\}})", template))
 
 
 class Renderer:
@@ -79,7 +85,8 @@ class Renderer:
         for task in (each for each in tasks if id(each) not in self._rendered):
             try:
                 self._rendered[id(task)] = [*self._task(task)] if self.may_run(task) else []
-            except _UnpredictableError:
+            # A value of the wrong type can fail anywhere. Preflight and Kubespray report that.
+            except (_UnpredictableError, RecursionError, *ERRORS):
                 self._rendered[id(task)] = None
         return [self._rendered[id(task)] for task in tasks]
 
@@ -191,6 +198,12 @@ class Renderer:
         if found is None:
             failing = [
                 name for name in names if values.raw(name) is not None and values.get(name) is None
+            ]
+            # Such a variable may have been removed together with the one that enabled this task.
+            failing += [
+                name
+                for name in _REQUIRED.findall(text)
+                if values.raw(name) is None and not _is_optional(name, text)
             ]
             found = values.beside(dict.fromkeys(failing, UNKNOWN)).evaluate(
                 as_templates(template), **options

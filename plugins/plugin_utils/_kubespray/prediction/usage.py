@@ -53,8 +53,13 @@ def readers(roles: Roles, names: AbstractSet[str]) -> Iterator[Task]:
             yield task
 
 
-def unused(roles: Roles, name: str, hosts: Sequence[Values]) -> Unused | None:
-    """None if it may have an effect. hosts come from prepared()."""
+def unused(
+    roles: Roles, name: str, hosts: Sequence[Values], changed: AbstractSet[str] = frozenset()
+) -> Unused | None:
+    """None if it may have an effect.
+
+    hosts come from prepared(). A task that a changed variable disables still counts.
+    """
     index, names = roles.index, roles.derived({name})
     advice = _ALTERNATIVES.get(name, "Remove it.")
     code = [
@@ -76,7 +81,7 @@ def unused(roles: Roles, name: str, hosts: Sequence[Values]) -> Unused | None:
         return None
     skipped = None
     for values in hosts:
-        decided = Conditions(index, values, names | {"group_names"})
+        decided = Conditions(index, values, names | changed | {"group_names"})
         for task in (each for each in tasks if decided.runs(each) is not False):
             if not (skipped := _other_template(roles, task, names, values, decided)):
                 return None

@@ -45,6 +45,7 @@ class Builder:
 
     def __init__(self, history: History, first: str) -> None:
         self._history, self._first = history, first
+        self._changed: set[str] = set()
         self._predictors: dict[int, Predictor] = {}
 
     @cached_property
@@ -53,6 +54,7 @@ class Builder:
 
     def changed(self, changed: Mapping[str, Sequence[str]]) -> dict[str, Expected]:
         """Against the recorded values, on these hosts."""
+        self._changed = {*changed}
         return {name: self._variable(name, hosts, True) for name, hosts in changed.items()}
 
     def unchanged(self, names: Collection[str] | None = None) -> dict[str, Expected]:
@@ -110,7 +112,10 @@ class Builder:
             )
         elif is_changed and (
             why := usage.unused(
-                self._roles, name, [self._predictor(each[0]).values for each in groups]
+                self._roles,
+                name,
+                [self._predictor(each[0]).values for each in groups],
+                self._changed,
             )
         ):
             is_set = any(name in self._history.digests[host] for host in hosts)

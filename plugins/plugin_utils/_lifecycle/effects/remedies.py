@@ -103,8 +103,8 @@ def after_change(change: Change) -> str:
         and change.added | change.removed
     ):
         return "recreate"
-    # Kubespray appends the line only if there is none.
-    return "line" if output.kind == "line" else ""
+    # Kubespray appends the line only if there is none. One that the old value did not write is the user's.
+    return "line" if output.kind == "line" and not change.is_new else ""
 
 
 def comes_first(action: str, target: str) -> bool:

@@ -108,6 +108,13 @@ def test_a_variable_without_effect(name, value, stays):
     assert (found.status.value, found.needs_run) == ("no effect", stays)
 
 
+def test_a_feature_is_removed_together_with_its_settings():
+    old = {"kube_vip_enabled": True, "kube_vip_arp_enabled": True, "kube_vip_address": "192.0.2.9"}
+    assert [each["action"] for each in expected(old, {})["kube_vip_enabled"]["follow_ups"]] == [
+        "file"
+    ]
+
+
 def test_a_deployed_variable_without_effect_stays_in_the_plan():
     given = {"containerd_registry_auth": [{"registry": "a", "password": "b"}]}
     effects = planning.Effects(Builder(history(given, given), "one").unchanged(), {})

@@ -95,7 +95,10 @@ class MockCluster:
             dict.fromkeys(limit or self.zones, given.get), given, [self.directory]
         )
         evaluate = partial(
-            survey.read, self.groups, {host: {"ansible_host": host} for host in self.zones}
+            survey.read,
+            self.groups,
+            {host: {"ansible_host": host} for host in self.zones},
+            dead=wanted.dead,
         )
         request = plan.Request(wanted, self.zones, self.core, OWN, self.in_pod)
         rolling = roll.Roll(request, self.directory, self.child, evaluate, self.output.append)
@@ -304,3 +307,38 @@ def test_an_abandoned_roll_starts_again_and_removes_its_cordon(cluster):
     cluster.kill_at("drain c")
     os.utime(cluster.directory / ".k8n/maintain.json", (0, 0))
     assert (cluster.run(), cluster.cordoned) == ("cba", set())
+
+
+def test_a_worker_that_dies_during_its_turn_can_be_left_out(tmp_path):
+    cluster = MockCluster(tmp_path, "a", "a", "xyz")
+    cluster.hooks["reboot x"] = partial(cluster.down.add, "x")
+    cluster.fails()
+    assert "-e k8n_accept_dead=x" in cluster.fails()
+    assert "y is not a dead worker" in cluster.fails(variables={"k8n_accept_dead": "x,y"})
+    assert (cluster.run(variables={"k8n_accept_dead": "x"}), cluster.cordoned) == ("yz", {"x"})
+
+
+def test_a_resume_does_not_drain_while_another_worker_is_down(tmp_path):
+    cluster = MockCluster(tmp_path, "a", "a", "xyz")
+    cluster.kill_at("drain x", limit="x")
+    cluster.down.add("z")
+    assert "The cluster is unhealthy" in cluster.fails(limit="x")
+    assert cluster.order("drain") == "x"
+
+
+def test_a_webhook_that_is_pinned_to_the_node_does_not_stop_the_roll(tmp_path):
+    cluster = MockCluster(tmp_path, "a", "a", "xy")
+    webhook = {
+        "kind": "webhooks",
+        "configuration": "policy",
+        "target": "it",
+        "error": "refused",
+        "rules": [],
+    }
+    api = mock.probe(cluster.groups, "a", "a", ["x"])["kubernetes"]
+    silent = {"kubernetes": {**api, "webhooks": {"found": [webhook], "more": 0}}}
+    cluster.hooks = {
+        "drain x": partial(cluster.probes.update, a=silent),
+        "uncordon x": cluster.probes.clear,
+    }
+    assert cluster.run(limit="xy") == cluster.order("uncordon") == "xy"
