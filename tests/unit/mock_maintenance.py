@@ -54,6 +54,7 @@ def probe(groups, host, leader, cordoned=(), down=()):
             **node, "name": each, "addresses": [each], "cordoned": each in cordoned,
             "taints": ["node.kubernetes.io/unschedulable:NoSchedule"] * (each in cordoned),
             "roles": node["roles"] * (each in servers),
+            "ready": "Unknown" if each in down else "True",
         }
         for each in groups["k8s_cluster"]
     ]  # fmt: skip

@@ -30,7 +30,7 @@ _STATELESS = frozenset(
 )  # fmt: skip
 # Running pods depend on these.
 _IN_USE = re.compile(
-    r"coredns|nodelocaldns|network_plugin|csi|cloud_controller|provisioner|metallb"
+    r"coredns|nodelocaldns|network_plugin|csi|cloud_controller|provisioner|metallb|nvidia"
 )
 _POOL_MODES = (".spec.vxlanMode", ".spec.ipipMode")
 _ENCRYPTION = ("kube_encrypt_secret_data", "kube_encryption_resources")
