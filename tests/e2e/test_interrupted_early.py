@@ -18,9 +18,9 @@ HOST = "node-10-107-4-11"
 PLACES = [
     Place("preflight", '"task": "Inspect the host"'),
     Place("prepare", "/roles/prepare/tasks/hosts_line.yml:", power=HOST),
+    Place("download", '"task": "Check and fetch the files and images"'),
     Place("container engine", 'Containerd | Unpack containerd archive"', power=HOST),
-    # Within the next task, which goes on on the host: an image is pulled, certificates are made.
-    Place("download", 'Set pull_required if the desired image is not yet loaded"', later=1),
+    # Within the next task, which goes on on the host: certificates are made.
     Place("etcd certificates", 'Gen_certs | copy certs generation script"', later=0.5),
     Place("etcd start", 'Configure | reload systemd"'),
     # By this file Kubespray takes the kubelet for installed, and its systemd unit is not there yet.

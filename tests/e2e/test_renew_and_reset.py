@@ -98,7 +98,7 @@ def test_an_addon_that_is_switched_off_is_removed_by_hand(cluster: LabCluster) -
 def test_a_feature_gate_comes_to_the_control_plane(cluster: LabCluster) -> None:
     """By itself Kubespray's cluster.yml would leave the API server as it is."""
     set_to(cluster, "gates", f"kube_feature_gates: [{GATE}]")
-    assert "cluster.yml -e '{\"upgrade_cluster_setup\": true}'" in well(cluster.run(*PLAN))
+    assert ",kubelet -e '{\"upgrade_cluster_setup\": true}'" in well(cluster.run(*PLAN))
     applied = cluster.run(*APPLY)
     assert "DONE: 1 of 1 steps" in well(applied)
     _measured.keep(
