@@ -95,7 +95,11 @@ def in_place(request: Request) -> list[Phase]:
 
 def _verify(*before: Command, fetch: bool = False) -> Phase:
     kubeconfig = extra_vars(k8n_fetch_kubeconfig=True) if fetch else []
-    return _phase("verify", "Verify the cluster", [*before, [VERIFY, *AFTER_STEP, *kubeconfig]])
+    # Pods that crashed during the outage restart after a back-off of up to five minutes.
+    patience = extra_vars(_k8n_settle_seconds=360)
+    return _phase(
+        "verify", "Verify the cluster", [*before, [VERIFY, *AFTER_STEP, *patience, *kubeconfig]]
+    )
 
 
 def _keys(request: Request) -> list[Phase]:
