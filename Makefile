@@ -74,5 +74,5 @@ e2e-online: setup ## deploy on four machines with internet access; see tests/e2e
 vm: setup ## preflight, prepare, firewalls and reboots on a Debian VM; needs qemu-system-x86
 	@.venv/bin/nox -s vm
 
-bench: setup ## three changes on three hosts against plain Kubespray; BENCH="checks many" selects the long runs
+bench: setup ## a deployment and three changes against plain Kubespray; BENCH="checks many" selects the long runs
 	@.venv/bin/nox -s bench -- $(BENCH)
