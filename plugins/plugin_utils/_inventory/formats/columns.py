@@ -9,6 +9,7 @@
 
 from __future__ import annotations
 
+import ipaddress
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from typing import NamedTuple
@@ -22,7 +23,7 @@ from ..names import name_mistake
 # In order of preference.
 _NAME_HEADINGS = (
     "inventoryhostname", "nodename", "hostname", "name", "host", "node", "servername", "server", "vmname", "vm",
-    "machinename", "machine", "computername", "instancename", "fqdn", "dnsname",
+    "machinename", "machine", "computername", "instancename", "virtualmachine", "fqdn", "dnsname",
 )  # fmt: skip
 _FIELDS = {
     "accessip": "access_ip",
@@ -142,7 +143,11 @@ def read_rows(
         ) == len(rows):
             mistakes.warn(header.place, f"{ignored}; if it holds the hostnames, rename it to name")
     for row in rows:
-        fields = {key: row.cell(column) for key, column in columns.items() if row.cell(column)}
+        fields = {
+            key: _without_prefix(row.cell(column))
+            for key, column in columns.items()
+            if row.cell(column)
+        }
         if any(row.cells[len(header.cells) :]):
             mistakes.add(
                 row.place,
@@ -153,6 +158,30 @@ def read_rows(
             yield host_item(row.place, fields)
         else:
             mistakes.add(row.place, "this row has no address; add one or remove the row")
+
+
+def _without_prefix(cell: str) -> str:
+    """IPAM tools write a host as 10.0.0.4/24. 10.0.0.0/24 stays a network."""
+    try:
+        found = ipaddress.ip_interface(cell) if "/" in cell else None
+    except ValueError:
+        return cell
+    is_host = found and (
+        found.ip != found.network.network_address or found.network.num_addresses == 1
+    )
+    return cell.partition("/")[0] if is_host else cell
+
+
+def _likely(header: Row, first: int, second: int) -> list[str]:
+    """The headings of the names, if any, and of the address that nodes usually use among themselves."""
+    is_private = {"private", "internal"} & {*_words(header.cells[first])}
+    others = {
+        _key(each) for column, each in enumerate(header.cells) if column not in (first, second)
+    }
+    names = sorted(
+        (key for key in _NAME_HEADINGS if key in others), key=lambda key: key in _PLACEMENTS
+    )
+    return [*names[:1], header.cells[first if is_private else second]]
 
 
 def _rivals(header: Row, rows: Sequence[Row], columns: Mapping[str, int]) -> tuple[int, int] | None:
@@ -186,7 +215,7 @@ def _address_columns(header: Row, rows: Sequence[Row], mistakes: Mistakes) -> di
                 header.place,
                 f"there are two address columns, {show(header.cells[columns[field]])} and {show(heading)}; name the"
                 " node's own address ip, and either remove the other column or name it ansible_host (for SSH only)"
-                f" or access_ip (for SSH and the other nodes); {choosing(heading)}",
+                f" or access_ip (for SSH and the other nodes); {choosing(*_likely(header, columns[field], column))}",
             )
             return {}
         columns[field] = column

@@ -20,7 +20,9 @@ from .columns import Row, is_heading, read_rows
 
 # "#" alone is also the heading of a column of row numbers.
 _COMMENT = re.compile(r"\s*#(?![,;\t])")
+_MOST_COLUMNS = 40
 _RULE = re.compile(r"[-=+:|\s]*")
+_CELL = re.compile(r"\S+(?: \S+)*")
 # A title may name the network that the hosts are in.
 _NETWORK_IN_TITLE = re.compile(r"(?<=\w) \(?[0-9a-f.:]+/\d+")
 
@@ -55,6 +57,16 @@ def read_table(
                 row.place,
                 "a quoted value continues into a line with an address; close the quote on this line",
             )
+        if (
+            table.is_aligned
+            and not row.cell(0)
+            and _addresses(row)
+            and sum(map(bool, row.cells)) == 1
+        ):
+            mistakes.add(
+                row.place,
+                "this may be a second address of the host above; remove the line, or fill its first cell",
+            )
     # Spaces do not show which cell is empty.
     most = max(map(len, map(_addresses, table.rows)), default=0) if table.is_aligned else 0
     for row in table.rows if most > 1 else ():
@@ -80,12 +92,40 @@ def _is_shifted(row: Row, table: _Table, lines: Sequence[str]) -> bool:
 
 def _detect(lines: Sequence[str], source: str) -> _Table | None:
     tables = [table for delimiter in ",;\t|" if (table := _parse(lines, delimiter, source))]
+    if table := _parse(_by_position(lines), "\t", source):
+        tables.append(table._replace(is_aligned=True))
     if tables:
         return max(tables, key=lambda table: len(table.header.cells))
     for gap in (r"\s{2,}", r"\s+"):
         if table := _parse([re.sub(gap, "\t", line.strip()) for line in lines], "\t", source):
             return table._replace(is_aligned=True)
     return None
+
+
+def _by_position(lines: Sequence[str]) -> list[str]:
+    """The lines with tabs between their cells, the empty ones too. None unless each cell starts below a heading."""
+    first = next((number for number, line in enumerate(lines) if mentions_address(line)), 0)
+    header = next(
+        (number for number in reversed(range(first)) if not _RULE.fullmatch(lines[number])), None
+    )
+    if header is None:
+        return []
+    starts = dict.fromkeys((cell.start() for cell in _CELL.finditer(lines[header])), "")
+    found = [*lines[:header]]
+    for line in lines[header:]:
+        cells = (
+            {}
+            if _RULE.fullmatch(line)
+            else {cell.start(): cell[0] for cell in _CELL.finditer(line)}
+        )
+        if (
+            not 1 < len(starts) <= _MOST_COLUMNS
+            or cells.keys() - starts.keys()
+            or any(mark in line for mark in "\t|")
+        ):
+            return []
+        found.append("\t".join({**starts, **cells}.values()))
+    return found
 
 
 def _parse(lines: Sequence[str], delimiter: str, source: str) -> _Table | None:
