@@ -193,7 +193,8 @@ def test_faults_are_found_where_they_are(work: Path) -> None:
     # Nobody has told peer_probe of the rules.
     assert found["hosts"]["m2"]["problems"][0]["fix"] == (
         "Allow 2380/tcp from 10.104.2.11 to 10.104.1.12 in security groups, in routers and firewalls on the path, "
-        "and in the firewall of m2."
+        "and in the firewall of m2. To find where, capture these ports on m2 with tcpdump during "
+        "preflight: if the packets arrive, check its rules and its return route, otherwise the path."
     )
     assert messages(found, "m1") == [
         "TCP 6443 (Kubernetes API) on this host (10.104.1.11) cannot be reached from m2, w1: connection refused, "

@@ -528,7 +528,7 @@ faults:
           firewall drops the packets.
         fix: >-
           Allow ...4789/udp from ... to 10.106.1.250 in security groups, in routers and firewalls
-          on the path, and in the firewall of wrong-ip.
+          on the path, and in the firewall of wrong-ip. To find where, capture ...
         cure: {by: ip_not_on_interface}
   - fault: no_default_route
     finds:

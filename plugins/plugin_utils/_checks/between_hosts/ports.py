@@ -205,7 +205,9 @@ def _fix(name: str, measured: Measured, ports: Sequence[Port], sources: Sequence
         listed = ", ".join(f"{number}/{protocol}" for protocol, number in sorted(keys))
         return (
             f"Allow {listed} from {', '.join(origins)} to {measured.addresses[name]} in security groups, in routers "
-            f"and firewalls on the path, and in the firewall of {name}."
+            f"and firewalls on the path, and in the firewall of {name}. To find where, capture these ports on {name} "
+            "with tcpdump during preflight: if the packets arrive, check its rules and its return route, otherwise the "
+            "path."
         )
     return firewall_commands.fix(
         "Allow these ports in the host's firewall, and in any security group or router between the hosts.",

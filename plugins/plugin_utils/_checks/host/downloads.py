@@ -272,8 +272,8 @@ def _unreachable(
         )
         if offline
         else (
-            f"Allow access to {origin} in the proxy or firewall, or mirror the files that Kubespray downloads from "
-            "it."
+            "Request one of these URLs from another network. If it fails there too, correct the version or URL "
+            f"variable. Otherwise allow access to {origin} in the proxy or firewall, or mirror the files."
         ),
     )
 

@@ -52,8 +52,9 @@ class Layer(NamedTuple):
 
 _PODS = "from pods on {0} to pods on {1}"
 _KUBE_PROXY = (
-    "Check the log of kube-proxy, or of its replacement, and the firewall on the affected nodes. If all nodes are "
-    "affected, also check that kube-controller-manager creates EndpointSlices."
+    "If a new Service gets no EndpointSlice, check kube-controller-manager. If its ClusterIP is missing from the "
+    "node's iptables, nftables or IPVS rules, check the log of kube-proxy or of its replacement. If it is there, "
+    "check the node's firewall."
 )
 _NO_OFFLOAD = "ip -br link show type vxlan | cut -d ' ' -f 1 | xargs -I % ethtool -K % tx-checksum-ip-generic off"
 _MTU_FIX = (
@@ -82,7 +83,9 @@ LAYERS = (
     Layer(
         _HOST, (kinds.HOST_TO_POD,), "Host to pod (used by liveness probes and webhooks): connections fail",
         "from the host network of {0} to pods on {1}",
-        "Allow traffic between the hosts and the pod subnet in the hosts' firewalls, and check their routes to it.",
+        "Check that the host's route to the pod subnet uses the interface of the CNI plugin. If it does not, read the "
+        "log of the CNI pod. If it does, look for a host firewall rule or a cluster-wide network policy that drops "
+        "this traffic.",
     ),
     Layer(
         _SERVICE, (kinds.SERVICE,), "Service: connections to a new ClusterIP fail", "from pods on {0}", _KUBE_PROXY,

@@ -70,7 +70,8 @@ def test_one_port_from_one_host():
             "possibly because a firewall drops the packets.",
             # No chain of the host is known that drops it: no command, since that chain need not exist.
             "fix": "Allow 2380/tcp from 10.1.2.1 to 10.1.1.1 in security groups, in routers and firewalls on the "
-            "path, and in the firewall of a.",
+            "path, and in the firewall of a. To find where, capture these ports on a with tcpdump during "
+            "preflight: if the packets arrive, check its rules and its return route, otherwise the path.",
         }
     ]
     assert problems("b", found) == []

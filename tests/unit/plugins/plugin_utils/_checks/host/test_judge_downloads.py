@@ -176,8 +176,8 @@ def test_an_origin_that_answers_otherwise():
     assert problem == block(
         "download_unreachable",
         f"https://dl.k8s.io responds, but does not serve these files that Kubespray needs: {KUBELET} (status 403).",
-        "Allow access to https://dl.k8s.io in the proxy or firewall, or mirror the files that Kubespray downloads "
-        "from it.",
+        "Request one of these URLs from another network. If it fails there too, correct the version or URL variable. "
+        "Otherwise allow access to https://dl.k8s.io in the proxy or firewall, or mirror the files.",
     )
 
 
