@@ -74,7 +74,8 @@ jobs:
           - one_host second_control_plane renew_and_reset three_hosts workload narrow_runs imported broken members
           - three_control_planes in_batches two_members grows interrupted_early interrupted_late bundle
           - upgrade_three maintain rolling_settings recovery restore lost_hosts
-          - applications demo default_cluster drills settings plain_kubespray
+          - demo default_cluster drills settings plain_kubespray
+          - applications default_upgrade
           - runners runners_upgrade
           - upgrade next_release
     steps:

@@ -19,11 +19,13 @@ import _place
 import _supplied
 import yaml
 from _cluster import LAB, ROOT, RUN_AT_MOST, LabCluster, Ran, well
-from _release import REPOSITORY
+from _release import REPOSITORY, activated
 
 ADDRESSES = [f"10.107.70.{number}" for number in range(11, 15)]
 FIRST, SECOND, THIRD, SPARE = (f"node-{each.replace('.', '-')}" for each in ADDRESSES)
 RELEASE = "v2.31.0"
+# The ansible-core of older releases does not run on the hosts' Python.
+OLDER_PYTHON = "python3.12"
 PASSWORD = "sudo-password-of-the-operator"
 HOME = "/home/server"
 # The lab overrides these variables only because it cannot build the component beside them.
@@ -40,11 +42,17 @@ OFFLINE = (
 )
 
 
+def older_python():
+    """The directory of pyenv's build, which can be copied to a host; None without one."""
+    return next(Path.home().glob(".pyenv/versions/3.12*"), None)
+
+
 class DefaultCluster(LabCluster):
     """Three etcd members and a spare host. Commands run on FIRST."""
 
     def __init__(self, folder, place):
         super().__init__(folder, "e2e-default", ADDRESSES)
+        self.release, self.newest_place = RELEASE, place
         self.place, self.image, self.versions = place, place.tools(self.gateway), place.versions()
         self.network_plugin = "calico" if _supplied.read().has("calico/node") else "flannel"
 
@@ -103,12 +111,12 @@ class DefaultCluster(LabCluster):
         if (self.directory / "activate").exists():
             well(self.paste(f"{install} ../k8n-cluster"))
 
-    def set_up_control_node(self):
-        """The README's installation, from wheels and a Kubespray directory."""
-        self.attach()
-        self.unpack(["git", "-C", REPOSITORY, "archive", RELEASE], "kubespray")
-        python = self.said(FIRST, "python3 -V").split()[1]
-        wheels = _place.cache() / f"wheels-{RELEASE}-{python}"
+    def supply(self, release, interpreter="python3"):
+        """Put a Kubespray release and its wheels on the control node."""
+        well(self.shell("rm -rf kubespray"))
+        self.unpack(["git", "-C", REPOSITORY, "archive", release], "kubespray")
+        python = self.said(FIRST, f"{interpreter} -V").split()[1]
+        wheels = _place.cache() / f"wheels-{release}-{python}"
         download = [
             sys.executable,
             "-m",
@@ -122,19 +130,35 @@ class DefaultCluster(LabCluster):
         requirements = ["-r", self.home / "kubespray/requirements.txt", "distlib"]
         subprocess.run([*download, "--python-version", python, *requirements], check=True)
         self.unpack(["tar", "-c", "-C", wheels, "."], "wheels")
+
+    def set_up_control_node(self):
+        """The README's installation, from wheels and a Kubespray directory."""
+        self.attach()
+        self.supply(RELEASE)
+        if self.release != RELEASE:
+            self.unpack(["tar", "-c", "--exclude=test", "-C", older_python(), "."], "python")
+            self.said(FIRST, f"echo {HOME}/python/lib > /etc/ld.so.conf.d/e2e.conf && ldconfig")
+            # Through a symbolic link, its virtual environments would not find the standard library.
+            script = shlex.quote(f'#!/bin/sh\nexec {HOME}/python/bin/{OLDER_PYTHON} "$@"')
+            self.said(FIRST, f"echo {script} | install /dev/stdin /usr/local/bin/{OLDER_PYTHON}")
+            self.supply(self.release, OLDER_PYTHON)
         self.unpack(["tar", "-c", "-C", self.state, "id_ed25519"], ".ssh")
         install = "start/bin/pip install -q --no-index --find-links wheels ansible-core"
         well(self.shell(f"python3 -m venv start && {install}"))
         self.install_collection()
 
-    def deploy(self):
-        """The README's `up`, after the variables of the lab's mirror and kernel are in place."""
+    def configure(self, place, extra=""):
+        """Write the variables of the lab's mirror and kernel, and a test's own."""
         variables = self.folder / "variables"
         variables.mkdir(exist_ok=True)
-        for name, text in self.place.group_vars(self.gateway).items():
+        for name, text in {**place.group_vars(self.gateway), "z-test.yml": extra}.items():
             (variables / name).write_text(text, encoding="utf-8")
         well(self.shell("mkdir -p -m 700 prod"))
         self.unpack(["tar", "-c", "-C", variables, "."], "prod/group_vars/k8s_cluster")
+
+    def deploy(self, extra=""):
+        """The README's `up`."""
+        self.configure(self.place, extra)
         return self.shell(
             ". start/bin/activate && ansible-playbook k8n.cluster.up -K -e k8n_dir=prod "
             f"-e k8n_nodes={','.join(self.hosts.values())} -e k8n_user=server {OFFLINE}"
@@ -148,7 +172,7 @@ class DefaultCluster(LabCluster):
 
 
 @contextmanager
-def running(say):
+def running(say, release=RELEASE, extra=""):
     """The deployed cluster. With K8N_E2E_KEEP, its hosts stay up and the next run uses them again."""
     supplied, keep = _supplied.read(), os.environ.get("K8N_E2E_KEEP")
     available = [variable for variable, name in NEEDS.items() if supplied.has(name)]
@@ -161,6 +185,13 @@ def running(say):
     folder = ROOT / ".cache" / "e2e-default"
     folder.mkdir(exist_ok=True)
     cluster = DefaultCluster(folder, place)
+    cluster.release = release
+    if release != RELEASE:
+        local = LabCluster(folder, "older", ADDRESSES)
+        local.install(release)
+        cluster.place = _place.make(
+            say, activated(local.directory), defaults=[*NOT_FORCED, *available]
+        )
     with ExitStack() as stack:
         if keep and cluster.on_host(FIRST, f"test -d {HOME}/start").returncode == 0:
             cluster.attach()
@@ -175,7 +206,7 @@ def running(say):
         stack.enter_context(place.serve(cluster.gateway))
         del cluster.hosts[SPARE]
         if not cluster.is_deployed:
-            deployed = cluster.deploy()
+            deployed = cluster.deploy(extra)
             well(deployed)
             (folder / "up-seconds").write_text(f"{deployed.seconds:.0f}")
         yield cluster

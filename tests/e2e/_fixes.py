@@ -24,10 +24,12 @@ class Printed(NamedTuple):
 
 
 def printed(text: str) -> list[Printed]:
-    """Every command in a printed fix, report or plan."""
+    """Every command in a printed fix, report or plan. The summary of a run only repeats one."""
     return [
         Printed(line.strip(), where, user, purpose)
-        for _indent, purpose, where, user, lines in _SECTION.findall(text)
+        for _indent, purpose, where, user, lines in _SECTION.findall(
+            re.sub(r"\nCAUSE\n(  .+\n)+", "", text)
+        )
         for line in lines.strip().splitlines()
     ]
 

@@ -7,79 +7,30 @@
 from __future__ import annotations
 
 import json
-import time
-from contextlib import contextmanager
 
 import pytest
-from _cluster import PLAN, VERIFY, well
+from _cluster import VERIFY, well
 from _default import FIRST, SECOND, THIRD
-from _kubernetes import apply, items, kubectl, settles
+from _fixes import printed
+from _kubernetes import items, settles
+from _slow import always_served, stateful_set
 from test_maintain import QUICK_SHUTDOWN, Firmware, repeated
 
 MAINTAIN = ("ansible-playbook", "k8n.cluster.maintain", "-b", "-e", "k8n_maintain_reboot=always")
 UPGRADE = ("ansible-playbook", "k8n.cluster.kubespray", "-b", "-e", "k8n_playbook=upgrade_cluster")
-READY = "kubectl --request-timeout=2s get endpointslices -l kubernetes.io/service-name=slow -o json"
+# The next version of a package, in a repository on the host.
+PUBLISH = """set -e; mkdir -p /srv/updates/p/DEBIAN; cd /srv/updates
+printf 'Package: k8n-e2e\\nVersion: {0}\\nArchitecture: all\\nMaintainer: e2e\\nDescription: e2e\\n' > p/DEBIAN/control
+dpkg-deb -b p {0}.deb
+(cat p/DEBIAN/control; stat -c 'Size: %s' {0}.deb; echo Filename: ./{0}.deb) > Packages
+echo SHA256: $(sha256sum {0}.deb | head -c 64) >> Packages
+echo 'deb [trusted=yes] file:/srv/updates ./' > /etc/apt/sources.list.d/updates.list"""
 
 
 @pytest.fixture(scope="module")
 def cluster(default_cluster):
-    """Each replica has only its own node to return to."""
-    labels = {"app": "slow"}
-    container = {
-        "name": "main",
-        "image": default_cluster.image,
-        "command": ["sleep", "infinity"],
-        "readinessProbe": {
-            "exec": {"command": ["true"]},
-            "initialDelaySeconds": 45,
-            "timeoutSeconds": 20,
-        },
-    }
-    required = "requiredDuringSchedulingIgnoredDuringExecution"
-    on_workers = {"key": "kubernetes.io/hostname", "operator": "In", "values": [SECOND, THIRD]}
-    affinity = {
-        "nodeAffinity": {required: {"nodeSelectorTerms": [{"matchExpressions": [on_workers]}]}},
-        "podAntiAffinity": {
-            required: [{"topologyKey": on_workers["key"], "labelSelector": {"matchLabels": labels}}]
-        },
-    }
-    pod = {"containers": [container], "affinity": affinity, "terminationGracePeriodSeconds": 1}
-    replicas = {
-        "replicas": 2,
-        "podManagementPolicy": "Parallel",
-        "selector": {"matchLabels": labels},
-        "template": {"metadata": {"labels": labels}, "spec": pod},
-    }
-    named = {"metadata": {"name": "slow"}}
-    service = {
-        "apiVersion": "v1",
-        "kind": "Service",
-        **named,
-        "spec": {"selector": labels, "ports": [{"port": 80}]},
-    }
-    apply(
-        default_cluster,
-        [service, {"apiVersion": "apps/v1", "kind": "StatefulSet", **named, "spec": replicas}],
-    )
-    yield default_cluster
-    kubectl(default_cluster, "delete statefulset,service slow")
-
-
-def ready(cluster):
-    """None while the API is down."""
-    done = cluster.on_host(FIRST, READY)
-    slices = None if done.returncode else json.loads(done.stdout)["items"]
-    return slices and sum(
-        one["conditions"]["ready"] for each in slices for one in each["endpoints"] or ()
-    )
-
-
-@contextmanager
-def always_served(cluster):
-    assert settles(lambda: ready(cluster) == 2)
-    with repeated(lambda: time.sleep(3) or ready(cluster)) as seen:
-        yield
-    assert {*seen} - {None} == {1, 2}
+    with stateful_set(default_cluster):
+        yield default_cluster
 
 
 def powered(cluster):
@@ -122,25 +73,16 @@ def test_the_binaries_reject_arguments_before_anything_changes(cluster):
     assert "DynamicKubelet" not in cluster.said(SECOND, "cat /etc/kubernetes/kubelet-config.yaml")
 
 
-def test_an_upgrade_is_planned_and_its_preflight_accepts_other_versions(cluster):
-    """A mock of an older cluster: only the record is edited."""
-    path = cluster.directory / ".k8n/deployed.json"
-    recorded = path.read_text()
-    path.write_text(recorded.replace("2.31.0", "2.30.0"))
-    try:
-        assert "removes: none seen. The metric" in well(cluster.run(*PLAN))
-        well(
-            cluster.run(
-                "ansible-playbook",
-                "k8n.cluster.preflight",
-                "-b",
-                "-e",
-                '{"k8n_planned": {"upgrade": []}}',
-            )
-        )
-    finally:
-        path.write_text(recorded)
-        (path.parent / "plan.json").unlink(missing_ok=True)
+def test_a_second_container_runtime_is_not_uninstalled(cluster):
+    """A mock of Docker: only its unit runs."""
+    command = (*UPGRADE[:3], "--tags", "validate-container-engine")
+    cluster.said(SECOND, "systemd-run --unit docker sleep infinity")
+    refused = cluster.run(*command)
+    assert refused.code
+    assert cluster.said(SECOND, "systemctl is-active docker") == "active"
+    (fix,) = printed(refused.output)
+    cluster.said(fix.where, fix.line)
+    well(cluster.run(*command))
 
 
 def test_the_drains_of_an_upgrade_wait(cluster):
@@ -156,16 +98,29 @@ def test_the_drains_of_an_upgrade_wait(cluster):
     assert cluster.said(THIRD, "wc -l < /run/gate").strip() == "2"
 
 
-def test_maintenance_from_the_control_plane_host(cluster):
+@pytest.mark.parametrize("month", [1, 2])
+def test_maintenance_from_the_control_plane_host(cluster, month):
+    """The operator finishes the first roll by hand, and resumes the second."""
     for host in cluster.hosts:
         cluster.said(host, QUICK_SHUTDOWN)
+        cluster.said(host, f"{PUBLISH.format(0)}; dpkg -i 0.deb; {PUBLISH.format(month)}")
+    command = (*MAINTAIN, "-e", "k8n_maintain_update=true upgrade_node_pause_seconds=1")
+    logs = {*cluster.directory.glob("logs/*.log")}
     with always_served(cluster), powered(cluster):
-        stopped = cluster.run(*MAINTAIN).output
+        stopped = cluster.run(*command).output
         assert "so you must reboot it yourself" in stopped, stopped[-5000:]
+    (log,) = {*cluster.directory.glob("logs/*.log")} - logs
+    assert log.read_text().count("Pausing for 1 seconds") == len(cluster.hosts)
+    assert stopped.count("Full log: ") == 1
     cluster.off(FIRST)
     cluster.lab("on", FIRST)
     cluster.attach()
-    well(cluster.run(*MAINTAIN))
+    if month == 1:
+        assert settles(lambda: cluster.on_host(FIRST, f"kubectl uncordon {FIRST}").returncode == 0)
+    else:
+        well(cluster.run(*command))
+        assert not (cluster.directory / ".k8n/maintain.json").exists()
 
     assert not any(node["spec"].get("unschedulable") for node in items(cluster, "nodes"))
-    assert "MAINTENANCE PLAN for 3 hosts" in well(cluster.run(*MAINTAIN, "--check"))
+    for host in cluster.hosts:
+        assert cluster.said(host, "dpkg-query -W k8n-e2e").split()[1] == str(month)

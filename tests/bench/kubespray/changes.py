@@ -114,6 +114,9 @@ OPERATIONS = (
 
 def main() -> int:
     """Print the table. Returns 1 if a target is missed."""
+    chosen = [each for each in OPERATIONS if any(word in each[0] for word in sys.argv[1:] or [""])]
+    if not chosen:
+        sys.exit(f"No such operation. Choose from: {', '.join(each[0] for each in OPERATIONS)}")
     kubespray = set_up()
     rows = ["| operation | seconds | baseline | ratio | target |", "|---|---|---|---|---|"]
     missed = []
@@ -122,7 +125,10 @@ def main() -> int:
         hosts = LabCluster(folder, "bench-changes", ADDRESSES)
         cluster = _closed.cluster(stack, _place.make(print), kubespray, hosts, {})
         bench = Bench(cluster, folder, kubespray, whole=True)
-        for name, measure, target in OPERATIONS:
+        if OPERATIONS[0] not in chosen:
+            cluster.listed(ADDRESSES[:1])
+            well(cluster.run(*DEPLOY))
+        for name, measure, target in chosen:
             ours, baseline = measure(bench)
             rows.append(
                 f"| {name} | {ours:.0f} | {baseline:.0f} | {ours / baseline:.2f} | {target} |"
