@@ -5,6 +5,7 @@
 - name: Note how ready the workloads are
   k8n.cluster.node_drain:
     state: recorded
+    progress: true
     nodes: "{{ _k8n_nodes }}"
     bin_dir: "{{ hostvars[groups['kube_control_plane'][0]].bin_dir | default(omit) }}"
     kube_config_dir: "{{ hostvars[groups['kube_control_plane'][0]].kube_config_dir | default(omit) }}"

@@ -35,6 +35,8 @@ class ActionModule(HostModule):
         result = super().run(tmp, task_vars)
         self._task.args = given
         if not result.get("failed"):
+            if slow := result.get("waiting"):
+                say(f"The next drains may wait for {some(map(printable, slow), 10)}.")
             return result
         if waiting := result.get("waiting"):
             say(f"Waiting for {some(map(printable, waiting), 10)}.")

@@ -100,8 +100,8 @@ node:
   returned: success
   type: str
 waiting:
-  description: What the module was waiting for.
-  returned: failure
+  description: What the module was waiting for. With O(state=recorded), what a drain may wait for.
+  returned: always
   type: list
   elements: str
   version_added: 0.3.0
@@ -168,7 +168,7 @@ def main() -> None:
         elif state == "uncordoned":
             changed = node_drain.uncordon(kubectl, node)
         elif state == "recorded" and not module.check_mode:
-            records.record(given["nodes"])
+            waiting = records.record(given["nodes"])
         elif not module.check_mode and (
             waiting := records.wait(given["nodes"], given["accept"], given["wait"])
         ):
@@ -184,7 +184,7 @@ def main() -> None:
                 else []
             )
         module.fail_json(msg=str(exc), waiting=waiting)
-    module.exit_json(changed=changed, node=node)
+    module.exit_json(changed=changed, node=node, waiting=waiting)
 
 
 if __name__ == "__main__":

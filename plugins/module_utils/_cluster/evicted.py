@@ -26,6 +26,7 @@ Lister = Callable[[str, Callable[[Any], Any]], Sequence[Any]]
 _NOT_REPLACED = ("DaemonSet", "Job", "Node")
 _SCALED = {"ReplicaSet": "replicasets", "StatefulSet": "statefulsets"}
 _POLL_SECONDS = 3.0
+_DEFAULT_GRACE_SECONDS = 30
 _MAX_AGE_SECONDS = 7 * 86400
 
 
@@ -35,6 +36,7 @@ class Pod(NamedTuple):
     workload: str
     node: str
     is_ready: bool
+    grace_seconds: int
 
 
 def _pod(item: Any) -> Pod:
@@ -53,6 +55,7 @@ def _pod(item: Any) -> Pod:
         f"{owner['kind']}/{metadata['namespace']}/{owner['name']}" if owner and is_replaced else "",
         item["spec"].get("nodeName", ""),
         conditions.get("Ready") == "True" and "deletionTimestamp" not in metadata,
+        item["spec"].get("terminationGracePeriodSeconds", 0),
     )
 
 
@@ -62,8 +65,8 @@ class Records:
     def __init__(self, kube_config_dir: str, listed: Lister) -> None:
         self._directory, self._listed = Path(kube_config_dir, "k8n-evicted"), listed
 
-    def record(self, nodes: Collection[str]) -> None:
-        """A resumed drain keeps the higher number."""
+    def record(self, nodes: Collection[str]) -> list[str]:
+        """Returns the workloads that may be slow to stop. A resumed drain keeps the higher number."""
         selector = f"?fieldSelector=spec.nodeName%3D{quote(min(nodes))}" if len(nodes) == 1 else ""
         pods = [
             pod
@@ -74,7 +77,8 @@ class Records:
             Counter(pod.workload for pod in pods),
             {node: self._read(node) for node in nodes},
         )
-        for workload, node, _is_ready in {pod for pod in pods if pod.node in found}:
+        evicted = sorted({pod for pod in pods if pod.node in found})
+        for workload, node, *_rest in evicted:
             ready = self._state(workload)[0] if selector else totals[workload]
             found[node][workload] = max(ready, found[node].get(workload, 0))
         self._directory.mkdir(mode=0o700, exist_ok=True)
@@ -82,6 +86,11 @@ class Records:
             new = self._directory / f".{node}"
             new.write_text(json.dumps(counts), encoding="utf-8")
             new.replace(self._directory / node)
+        return [
+            f"{pod.workload.replace('/', ' ', 1)} on {pod.node} (grace period {pod.grace_seconds} s)"
+            for pod in evicted
+            if pod.grace_seconds > _DEFAULT_GRACE_SECONDS
+        ]
 
     def waiting(self, nodes: Collection[str], accepted: Collection[str]) -> Iterator[str]:
         """One request for each recorded workload. accepted are NAMESPACE/NAME."""
