@@ -158,13 +158,13 @@ class ActionModule(ControllerAction):
         if not installed and before and before.hosts.keys() == {*hosts} and not before.untracked:
             return
         key = recorded.KEY.read(folder)
+        verdicts = self._outcome(folder, arguments) if installed else {}
         try:
             found = chosen.of_task(self._task, self._loader, hosts, others)
             if found:
                 history = History(
                     found, before, key or recorded.create_key(folder, self._task.check_mode)
                 )
-                verdicts = self._outcome(folder, arguments) if installed else {}
                 digests = changes.to_record(
                     history,
                     before.hosts if before else None,
