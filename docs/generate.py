@@ -74,6 +74,23 @@ def thresholds() -> str:
     return _table(("Threshold", "Default"), rows)
 
 
+def variables() -> str:
+    options = _imported("plugins.plugin_utils._checks.playbook_options")
+    rows = [
+        (
+            f"`{name}`",
+            ", ".join(f"`{each}`" for each in spec.get("choices", ())) or spec["type"],
+            "`{}`".format(json.dumps(spec["default"]).replace('"', ""))
+            if "default" in spec
+            else "",
+            re.sub(r"C\((.+?)\)", r"`\1`", spec["description"]),
+            ", ".join(options.readers(name)),
+        )
+        for name, spec in sorted(options.declared().items())
+    ]
+    return _table(("Variable", "Type", "Default", "Meaning", "Playbooks"), rows)
+
+
 def plugins() -> str:
     """The plugins for users, then the building blocks."""
     public: list[Sequence[str]] = []
@@ -120,7 +137,12 @@ def between_markers(name: str) -> re.Pattern[str]:
 
 def documents() -> dict[Path, str]:
     """The current text of every file that has a generated part."""
-    tables = {"checks": checks(), "thresholds": thresholds(), "plugins": plugins()}
+    tables = {
+        "checks": checks(),
+        "thresholds": thresholds(),
+        "plugins": plugins(),
+        "variables": variables(),
+    }
     places = _imported("plugins.plugin_utils._checks.model").PLACES
     faults = _imported("tests.integration.faults.table")
     packages = runpy.run_path(str(ROOT / "docs/docsite/site/rooms.py"))

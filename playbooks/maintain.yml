@@ -16,6 +16,11 @@
         all_hosts: true
       run_once: true
 
+    - name: Check the maintenance options
+      k8n.cluster.cluster_maintain:
+        validate_only: true
+      run_once: true
+
 - name: Configure SSH access and lock the cluster
   ansible.builtin.import_playbook: k8n.cluster.lock
 

@@ -23,7 +23,6 @@ from ansible.parsing.dataloader import DataLoader
 from ansible.plugins.loader import inventory_loader
 from ansible.template import Templar
 from ansible.utils.display import Display
-from ansible.utils.vars import load_extra_vars
 from ansible.vars.manager import VariableManager
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, on_control_node
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible import (
@@ -32,7 +31,6 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible import (
     terminal,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.refused import RefusedError
-from ansible_collections.k8n.cluster.plugins.plugin_utils._checks import user_variables
 from ansible_collections.k8n.cluster.plugins.plugin_utils._cluster_dir import (
     ara,
     directory,
@@ -57,6 +55,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action imp
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory.given import BASTION
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import collection
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import validation
 from ansible_collections.k8n.cluster.plugins.plugin_utils._text.fixes import extended
 from ansible_collections.k8n.cluster.plugins.plugin_utils._text.lines import counted
 
@@ -101,9 +100,7 @@ class ActionModule(ControllerAction):
         return wishes.given(found)
 
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        for line in user_variables.warnings(load_extra_vars(self._loader)):
-            Display().warning(line)
-        mistakes = user_variables.unknown({}, load_extra_vars(self._loader))
+        mistakes = validation.without_inventory(self._loader)
 
         def tried(call: Callable[[], _T]) -> _T | None:
             try:
@@ -169,6 +166,7 @@ class ActionModule(ControllerAction):
                 f"Cannot create the cluster directory; {counted(len(mistakes), 'error')} to fix, listed above. "
                 "Nothing was written.",
             )
+        say(nodes.overview(hosts))
         if dropped:
             # Ansible wraps a warning, so the command is printed separately.
             say(str(dropped))
@@ -215,7 +213,7 @@ def _hosts(
 
 def _way(host: nodes.Target) -> dict[str, Any]:
     """The way to a host, as k8n.cluster.host_keys takes it."""
-    return {name: value for name, value in asdict(host).items() if name != "own"}
+    return {name: value for name, value in asdict(host).items() if name not in ("own", "groups")}
 
 
 def _known(path: Path) -> list[nodes.Target]:

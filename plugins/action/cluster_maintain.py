@@ -14,7 +14,6 @@ from functools import partial
 from pathlib import Path
 from typing import Any, ClassVar
 
-from ansible import context
 from ansible.utils.display import Display
 from ansible_collections.k8n.cluster.plugins.module_utils._cluster.maintenance import identity
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible import terminal
@@ -23,7 +22,6 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.settled impor
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.audit import waiver_variable
 from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import ControllerAction
 from ansible_collections.k8n.cluster.plugins.plugin_utils._execution import (
-    fix_options,
     processes,
     runs,
     streams,
@@ -31,6 +29,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._execution import (
 from ansible_collections.k8n.cluster.plugins.plugin_utils._execution.child import StoppedError
 from ansible_collections.k8n.cluster.plugins.plugin_utils._execution.parent import Parent
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import groups, quorum, roles
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import reset
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.maintenance import (
     options,
     survey,
@@ -44,7 +43,10 @@ display = Display()
 class ActionModule(ControllerAction):
     """Glue: the inventory and child runs to plugin_utils/_lifecycle/maintenance."""
 
-    spec: ClassVar = {"report_to": {"type": "path"}}
+    spec: ClassVar = {
+        "report_to": {"type": "path"},
+        "validate_only": {"type": "bool", "default": False},
+    }
 
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         if arguments["report_to"]:
@@ -52,6 +54,8 @@ class ActionModule(ControllerAction):
             return {"hosts": []}
         parent, check_mode = Parent(self._loader, self._task), self._task.check_mode
         request = self._request(parent, task_vars)
+        if arguments["validate_only"]:
+            return {"hosts": []}
         directory = Path(str(task_vars["hostvars"][request.core[0]]["inventory_dir"]))
         # kubectl and the quorum checks need hosts outside --limit.
         call = runs.caller(
@@ -64,12 +68,13 @@ class ActionModule(ControllerAction):
             partial(
                 survey.read, task_vars["groups"], task_vars["hostvars"], dead=request.options.dead
             ),
-            lambda text: streams.say(fix_options.added(text)),
+            runs.announce,
         )
         started = False
         try:
             plan = roll.prepare()
             hosts = [host for batch in plan.batches() for host in batch]
+            runs.announce(f"\n{reset.identity(directory, [*request.zones])}")
             if not check_mode:
                 asks = hosts and not streams.in_runner()
                 if asks and terminal.agreed(display, "Start the maintenance?", False) is False:
@@ -87,10 +92,9 @@ class ActionModule(ControllerAction):
         selected = {host: reader(host) for host in zones if host in task_vars["ansible_play_hosts"]}
         if not selected:
             raise RefusedError("", "No cluster host is selected. Check --limit.")
-        search = [Path.cwd(), *(Path(each).absolute().parent for each in context.CLIARGS["args"])]
         core = [*inventory[roles.CONTROL_PLANE], *roles.etcd_members(inventory, hostvars)]
         return Request(
-            options.read(selected, parent.extra_vars, search),
+            options.read(selected, parent.extra_vars, options.search_path()),
             zones,
             [*dict.fromkeys(core)],
             identity(),

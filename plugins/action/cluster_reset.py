@@ -48,7 +48,11 @@ class ActionModule(ControllerAction):
         for file in (drift.STATE, recorded.STATE, operation.STATE, progress.STATE, model.STATE):
             file.read(folder)
         name = reset.name_of(record, arguments["settings"])
-        say("\n" + "\n".join(reset.lines(name, hosts, record)) + "\n")
+        say(
+            "\n"
+            + "\n".join(reset.lines(name, hosts, record))
+            + f"\n\n{reset.identity(folder, hosts)}\n"
+        )
         if self._task.check_mode:
             return {"confirmed": False, "snapshot": False, "directory": str(folder)}
         # Only of the command line: in group_vars it would mean every run.

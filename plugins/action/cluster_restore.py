@@ -22,14 +22,13 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action imp
     say,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._execution import (
-    fix_options,
     runs,
     streams,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._execution.child import StoppedError
 from ansible_collections.k8n.cluster.plugins.plugin_utils._execution.parent import Parent
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import groups, roles
-from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import options, text
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import options, reset, text
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.restore import (
     model,
     refusals,
@@ -74,6 +73,7 @@ class ActionModule(ControllerAction):
                 "\n".join(text.refusals(refused)), "The restore was refused. Nothing changed."
             )
         streams.say("\n".join(run.describe(request, rebuild)))
+        streams.say(f"\n{reset.identity(directory, [*request.probes])}")
         if not self._task.check_mode:
             parent = Parent(self._loader, self._task)
             # Only an extra variable: in group_vars it would confirm every run.
@@ -87,7 +87,7 @@ class ActionModule(ControllerAction):
                     rebuild,
                     directory,
                     call,
-                    lambda text: streams.say(fix_options.added(text)),
+                    runs.announce,
                 )
             except StoppedError as exc:
                 raise RefusedError("", runs.INTERRUPTED, changed=True) from exc

@@ -14,7 +14,6 @@ from ansible.utils.display import Display
 from ansible.utils.vars import load_extra_vars
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible import terminal
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.refused import RefusedError
-from ansible_collections.k8n.cluster.plugins.plugin_utils._checks import user_variables
 from ansible_collections.k8n.cluster.plugins.plugin_utils._cluster_dir import (
     directory,
     nodes,
@@ -31,6 +30,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._execution.parent impo
     is_imported,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import collection
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import validation
 from ansible_collections.k8n.cluster.plugins.plugin_utils._progress.command import masked
 from ansible_collections.k8n.cluster.plugins.plugin_utils._text.lines import counted
 
@@ -54,7 +54,7 @@ class ActionModule(ControllerAction):
 
     def _decided(self, arguments: dict[str, Any]) -> dict[str, Any]:
         options = context.CLIARGS
-        mistakes = user_variables.unknown({}, load_extra_vars(self._loader))
+        mistakes = validation.without_inventory(self._loader)
         # An importing playbook may need an inventory for its own plays.
         inventories = [] if is_imported(up.PLAYBOOK) else whose_cluster.inventories()
         mistakes += up.mistakes(inventories, options.get("subset"))

@@ -11,11 +11,8 @@ import sys
 from pathlib import Path
 from typing import Any, ClassVar
 
-from ansible.utils.display import Display
-from ansible.utils.vars import load_extra_vars
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible import deprecations
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.refused import RefusedError
-from ansible_collections.k8n.cluster.plugins.plugin_utils._checks import user_variables
 from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import (
     ControllerAction,
     bulleted,
@@ -29,6 +26,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.installatio
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.installation import (
     plan as _plan,
 )
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import validation
 from ansible_collections.k8n.cluster.plugins.plugin_utils._text.lines import counted
 
 _TEXT = {"type": "str", "default": ""}
@@ -45,9 +43,7 @@ class ActionModule(ControllerAction):
     }
 
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        for line in user_variables.warnings(load_extra_vars(self._loader)):
-            Display().warning(line)
-        if strange := user_variables.unknown({}, load_extra_vars(self._loader)):
+        if strange := validation.without_inventory(self._loader):
             raise RefusedError(bulleted(strange), "Nothing was changed; see the error above.")
         try:
             plan = _plan.make(_plan.Wanted(**arguments), Path(sys.prefix))

@@ -8,10 +8,8 @@ from __future__ import annotations
 
 from typing import Any, ClassVar
 
-from ansible.utils.display import Display
-from ansible.utils.vars import load_extra_vars
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.refused import RefusedError
-from ansible_collections.k8n.cluster.plugins.plugin_utils._checks import targets, user_variables
+from ansible_collections.k8n.cluster.plugins.plugin_utils._checks import targets
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.control_node import inventory
 from ansible_collections.k8n.cluster.plugins.plugin_utils._cluster_dir import whose_cluster
 from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import (
@@ -19,6 +17,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action imp
     bulleted,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import groups
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import validation
 
 
 class ActionModule(ControllerAction):
@@ -33,14 +32,10 @@ class ActionModule(ControllerAction):
         mistakes = inventory.mistakes(task_vars["groups"], arguments["control_plane"])
         mistakes += whose_cluster.mistakes()
         mistakes += targets.mistakes(self._task, task_vars, arguments["all_hosts"])
-        mistakes += user_variables.of(task_vars, load_extra_vars(self._loader))
+        mistakes += validation.mistakes(self, task_vars, checks=arguments["all_hosts"])
         if mistakes:
             # All of it in the message too, which is what is left of a run that ends at its first task.
             said = mistakes[0] if len(mistakes) == 1 else bulleted(mistakes)
             raise RefusedError("" if len(mistakes) == 1 else said, " ".join(mistakes))
         first = groups.hosts(task_vars["groups"])[0]
-        for line in user_variables.warnings(
-            {**task_vars["hostvars"].raw_get(first), **load_extra_vars(self._loader)}
-        ):
-            Display().warning(line)
         return {"directory": str(task_vars["hostvars"][first]["inventory_dir"])}

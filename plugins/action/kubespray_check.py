@@ -13,10 +13,9 @@ from ansible import constants as C
 from ansible import context
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.release import __version__ as core_version
-from ansible.utils.display import Display
 from ansible.utils.vars import load_extra_vars
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.refused import RefusedError
-from ansible_collections.k8n.cluster.plugins.plugin_utils._checks import targets, user_variables
+from ansible_collections.k8n.cluster.plugins.plugin_utils._checks import targets
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.audit import waiver_variable
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.control_node import (
     inventory,
@@ -30,6 +29,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action imp
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import groups
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import collection, needs
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import validation
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ssh.become import logs_in_as_root
 from ansible_collections.k8n.cluster.plugins.plugin_utils._text.lines import counted
 
@@ -63,9 +63,7 @@ class ActionModule(ControllerAction):
         mistakes += targets.mistakes(self._task, task_vars, all_hosts=True)
         cluster = groups.hosts(task_vars["groups"])
         of_inventory = inventory.mistakes(task_vars["groups"])
-        for line in user_variables.warnings(load_extra_vars(self._loader)):
-            Display().warning(line)
-        mistakes += of_inventory + user_variables.of(task_vars, load_extra_vars(self._loader))
+        mistakes += of_inventory + validation.mistakes(self, task_vars)
         if not of_inventory and not set(cluster) & set(task_vars["ansible_play_hosts_all"]):
             mistakes.append(
                 f"--limit {context.CLIARGS.get('subset')} matches no host of the cluster. Include at least one, "

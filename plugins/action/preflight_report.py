@@ -13,6 +13,7 @@ from typing import Any, ClassVar
 
 from ansible import constants as C
 from ansible.release import __version__ as ansible_version
+from ansible.utils.display import Display
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible import deprecations
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.refused import RefusedError
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.settled import Settled
@@ -25,6 +26,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action imp
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import groups as _groups
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import quorum as _quorum
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import roles
+from ansible_collections.k8n.cluster.plugins.plugin_utils._progress import journal
 from ansible_collections.k8n.cluster.plugins.plugin_utils._report import (
     between,
     diagnosed,
@@ -102,7 +104,17 @@ class ActionModule(ControllerAction):
         # Printed, since a task's result shows a line break as \n.
         told = arguments["before"]
         before = None if told is None else [(each.get("host"), each.get("id")) for each in told]
-        say(f"\n{terminal.table(report, columns(), before, explained)}\n{last}\n")
+        blocks = bool(report.count(model.BLOCK))
+        say(
+            f"\n{terminal.table(report, columns(), before, blocks and not Display().verbosity)}\n{last}\n"
+        )
+        if explained and diagnosis.get("text"):
+            others = {row.problem["id"] for row in report.rows if row.severity == model.BLOCK}
+            journal.note_cause(
+                "\n".join([diagnosis["text"], *terminal.remainder(report, len(others) - 1)])
+            )
+        elif blocks:
+            journal.note_cause(terminal.cause(report))
         return {
             "ready": report.ready,
             "blocking": report.count(model.BLOCK),

@@ -12,20 +12,19 @@ from datetime import datetime, timezone
 from typing import Any, ClassVar
 
 from ansible.utils.display import Display
-from ansible.utils.vars import load_extra_vars
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible import without_facts
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.refused import RefusedError
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks import (
     levels,
     run_settings,
     targets,
-    user_variables,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.assertions import renamed
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.audit import waiver_variable
 from ansible_collections.k8n.cluster.plugins.plugin_utils._cluster_dir import whose_cluster
 from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import ControllerAction
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import roles
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import validation
 from ansible_collections.k8n.cluster.plugins.plugin_utils._text.outside import printable, show
 from ansible_collections.k8n.cluster.plugins.plugin_utils._text.words import some
 
@@ -73,7 +72,7 @@ class ActionModule(ControllerAction):
         settings, mistakes = run_settings.read(reader(hosts[0]))
         wrong.update(dict.fromkeys(mistakes, hosts))
         # Here for verify, whose first task this is.
-        strange = user_variables.of(task_vars, load_extra_vars(self._loader))
+        strange = validation.mistakes(self, task_vars, checks=False)
         wrong.update(dict.fromkeys(strange, hosts))
         if wrong:
             lines = [f"- {mistake}{_where(found, len(hosts))}" for mistake, found in wrong.items()]

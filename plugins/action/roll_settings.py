@@ -37,7 +37,7 @@ class ActionModule(ControllerAction):
             for host in task_vars["ansible_play_hosts"]
         }
         return {
-            "gate": options.gate(reader, [Path.cwd()])._asdict(),
+            "gate": options.gate(reader, options.search_path())._asdict(),
             "nodes": nodes,
             "hook": str(_HOOK),
         }

@@ -30,6 +30,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._files.snapshots.optio
     StoreError,
     plain_str,
 )
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import validation
 
 
 class ActionModule(ControllerAction):
@@ -41,6 +42,8 @@ class ActionModule(ControllerAction):
     }
 
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+        if mistakes := validation.without_inventory(self._loader):
+            raise RefusedError("", " ".join(mistakes))
         if not all(arguments.values()):
             raise RefusedError(
                 "",

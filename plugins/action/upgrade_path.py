@@ -11,9 +11,7 @@ import tempfile
 from pathlib import Path
 from typing import Any, ClassVar
 
-from ansible.utils.vars import load_extra_vars
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.refused import RefusedError
-from ansible_collections.k8n.cluster.plugins.plugin_utils._checks import user_variables
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.control_node import inventory
 from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import (
     ControllerAction,
@@ -31,6 +29,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import (
     itinerary,
     releases,
     route,
+    validation,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._text.lines import counted
 from ansible_collections.k8n.cluster.plugins.plugin_utils._text.words import MistakesError
@@ -48,7 +47,7 @@ class ActionModule(ControllerAction):
 
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         groups, hostvars = task_vars["groups"], task_vars["hostvars"]
-        mistakes = user_variables.of(task_vars, load_extra_vars(self._loader))
+        mistakes = validation.mistakes(self, task_vars)
         mistakes += inventory.mistakes(groups)
         heads = groups.get("kube_control_plane") or []
         folder = Path(str(hostvars[heads[0]].get("inventory_dir") or "")) if heads else Path()

@@ -18,11 +18,11 @@ description:
     waiting hosts, and the current play and task. The estimate is based on the last completed run with the same plays,
     tags and limit and a similar number of hosts, so the first run has none.
   - Failures are printed immediately and in full, with host, task, file and line. Common Kubespray failures come with
-    an explanation and a fix. Ignored failures take one line.
+    an explanation and a fix. Ignored failures take one line, and Kubespray's go only to the log.
   - Results that are ok, changed or skipped are not shown, and a C(debug) message is shown once. Kubespray's own debug
     values and expected warnings go only to the log.
   - Without a terminal, or if E(CI) is set, it prints one line per play and one every 30 seconds.
-  - The final summary lists failures, how to resume, the slowest tasks and the log path. After a successful
+  - The final summary has the result, the cause, the log path and the next command. After a successful
     C(k8n.cluster.verify), it also shows the nodes, the kubeconfig path and next steps.
   - The log contains all results and warnings in the format of P(ansible.builtin.default#callback). With C(-v),
     results are also shown on the screen.
@@ -32,7 +32,7 @@ requirements:
 options:
   log_dir:
     description:
-      - Directory for the logs, one per run, and for C(timings.json), which the estimate is based on. It is created
+      - Directory for the logs, one per command, and for C(timings.json), which the estimate is based on. It is created
         with mode C(0700), and the files with C(0600). Logs are never deleted.
       - Defaults to C(logs) beside the active C(ansible.cfg). If there is none, or that location is not writable,
         C(logs) in the working directory is used.
@@ -72,7 +72,8 @@ from ansible.plugins.loader import callback_loader
 from ansible.release import __version__ as core_version
 from ansible_collections.k8n.cluster.plugins.plugin_utils._execution import fix_options
 from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state.store import StateError
-from ansible_collections.k8n.cluster.plugins.plugin_utils._progress import command, log
+from ansible_collections.k8n.cluster.plugins.plugin_utils._progress import command, log, summary
+from ansible_collections.k8n.cluster.plugins.plugin_utils._progress.family import Family
 from ansible_collections.k8n.cluster.plugins.plugin_utils._progress.report import Report, diffs
 from ansible_collections.k8n.cluster.plugins.plugin_utils._progress.run import Call, Run
 from ansible_collections.k8n.cluster.plugins.plugin_utils._progress.screen import Screen, is_live
@@ -104,11 +105,15 @@ class CallbackModule(CallbackBase):
             and not context.CLIARGS.get("step")
             and not C.ENABLE_TASK_DEBUGGER
         )
-        self._path = None
+        family = self._family = Family()
         stream = None
         try:
             folders = log.folder(self.get_option("log_dir"), C.CONFIG_FILE)
-            self._path, stream = log.open_log(folders, playbook._file_name, time.time())
+            family.log, stream = (
+                log.reopen(family.log)
+                if family.log
+                else log.open_log(folders, playbook._file_name, time.time())
+            )
         except OSError as exc:
             self._display.warning(f"Logging and time estimates are disabled for this run: {exc}")
         self._log = log.Log(stream, self._display.warning)
@@ -129,7 +134,7 @@ class CallbackModule(CallbackBase):
         self._run = Run(
             playbook,
             call,
-            self._path and self._path.parent,
+            family,
             report,
             None if live else self._say,
             columns,
@@ -179,6 +184,8 @@ class CallbackModule(CallbackBase):
         if self._run.state.waits_for_input:
             self._screen.pause()
         self._write("v2_playbook_on_task_start", task, is_conditional, echo=self._verbose())
+        if self._run.state.waits_for_input:
+            self._log.flush()
 
     def v2_playbook_on_handler_task_start(self, task: Any) -> None:
         self._run.task_started(task, handler=True)
@@ -264,8 +271,10 @@ class CallbackModule(CallbackBase):
 
     def _close(self, stats: Any | None) -> None:
         self._screen.stop()
-        closing = self._run.closing(stats, self._path)
-        for text, color in closing:
+        self._log_display.echo = self._verbose()
+        self._log_display.display(summary.slowest(self._run.state))
+        closing = self._run.closing(stats, [*self._screen.recent], fix_options.added)
+        for text, color in closing if self._family.prints_summary else ():
             self._say(text, color)
             self._log.write(text)
         if stats is not None:

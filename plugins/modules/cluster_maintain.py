@@ -23,6 +23,11 @@ options:
   report_to:
     description: In a child run, only write the registered results to this temporary file for the parent run.
     type: path
+  validate_only:
+    description: Only check the variables, without contacting a host.
+    type: bool
+    default: false
+    version_added: 0.3.0
 """
 
 EXAMPLES = r"""

@@ -25,6 +25,7 @@ from ._ansible.refused import RefusedError
 from ._execution import fix_options
 from ._files import private_file
 from ._files.state.store import StateError
+from ._progress import journal
 from ._text.outside import printable_lines
 
 display = Display()
@@ -93,6 +94,7 @@ class ControllerAction(ActionBase):
             if str(exc):
                 # Printed, since a task's result shows a line break as \n.
                 say(str(exc), C.COLOR_ERROR)
+                journal.note_cause(printable_lines(str(exc)))
             elif f" on {CONTROL_NODE}:\n" in exc.msg:
                 say(exc.msg, C.COLOR_ERROR)
             return {**result, **exc.values, "failed": True, "msg": printable_lines(exc.msg)}

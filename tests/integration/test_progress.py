@@ -93,15 +93,16 @@ WHERE IT FAILED
   node2  failed at Loop, 1 change
   node3  failed at Keep a secret, 1 change
 
+CAUSE
+  FAILED  node3  Keep a secret
+  the output has been hidden due to the fact that 'no_log: true' was specified
+  for this result
+
 Full log: DIR/logs/TIME-site.log
 
 TO GO ON, fix the error above, then run:
   ansible-playbook site.yml -f 1 -e db_password=HIDDEN
   HIDDEN hides a value that may be a secret: replace it with the real value.
-  This command runs the playbook again from the start, and completed work is
-  kept if the playbook is idempotent. --start-at-task and --limit are left out:
-  they are safe only if no task depends on another host or on an earlier task's
-  result.
 """
 
 
@@ -116,7 +117,6 @@ def stable(text: str, folder: Path) -> str:
     """A run's output without what differs from run to run: the folder, the time and what took a second."""
     text = text.replace(str(folder), "DIR")
     text = re.sub(r"\d{4}-\d\d-\d\dT\d\d-\d\d-\d\d(-\d)?", "TIME", text)
-    text = re.sub(r"\nSLOWEST TASKS\n(  .+\n)+", "", text)
     return re.sub(r"\b\d+:\d\d\b", "0:00", text)
 
 
@@ -346,10 +346,7 @@ def test_questions_and_ctrl_c(folder: Path) -> None:
         "[ERROR]: User interrupted execution\n\n"
         "INTERRUPTED after 0:00, at task 4 of 4, 3 changes on 3 hosts.\n\n"
         "Full log: DIR/logs/TIME-site.log\n\n"
-        "TO GO ON, run:\n  ansible-playbook site.yml\n"
-        "  This command runs the playbook again from the start, and completed work is kept if the playbook is\n"
-        "  idempotent. --start-at-task and --limit are left out: they are safe only if no task depends on\n"
-        "  another host or on an earlier task's result."
+        "TO GO ON, run:\n  ansible-playbook site.yml"
     )
 
 
@@ -419,7 +416,5 @@ def test_kubesprays_own_playbook(folder: Path, kubespray: Path) -> None:
         in text
     )
     assert "\nALL 3 HOSTS ARE UNREACHABLE: " in text
-    assert lines[-1] == (
-        "  --start-at-task is not safe here: Kubespray's tasks depend on the results of"
-    )
+    assert lines[-1] == "TO GO ON, fix the error above, then run:"
     assert f"\n  {command}\n" in ran.output

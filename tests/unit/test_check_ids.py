@@ -144,7 +144,7 @@ def named_in(text: str) -> Iterator[str]:
 def test_examples_of_levels_name_checks() -> None:
     found = {name: path for path, text in texts() for name in named_in(text)}
     assert len(found) > 10
-    known = REGISTRY.keys() | OTHER_WORDS | {"checks", "fault"}
+    known = REGISTRY.keys() | OTHER_WORDS | {"checks", "description", "fault", "type"}
     assert {name: path for name, path in found.items() if name not in known} == {}
 
 

@@ -34,7 +34,7 @@ def test_generated_documents_are_current():
 
 
 def test_a_new_verify_check_is_documented_without_any_setup(tmp_path):
-    for name in ("docs", "plugins", "tests/lab", "tests/integration/faults"):
+    for name in ("docs", "plugins", "roles", "tests/lab", "tests/integration/faults"):
         shutil.copytree(ROOT / name, tmp_path / name)
     shutil.copy(ROOT / "CONTRIBUTING.md", tmp_path)
     with (tmp_path / "plugins/plugin_utils/_checks/deployed/certificates.py").open("a") as source:

@@ -23,7 +23,7 @@ from .._inventory.mistakes import Mistakes
 from .._inventory.nodes import read_nodes
 from .._inventory.sources import read_list
 from .._live.addresses import ADDRESSES, addresses, normal
-from .._progress.command import STEP, TYPED
+from .._progress.command import INHERITED, STEP
 from .._text.outside import show
 from .._text.words import some
 
@@ -35,7 +35,7 @@ def mistakes(task: Any, task_vars: Mapping[str, Any], all_hosts: bool) -> Iterat
     manager, hostvars = task.get_variable_manager(), task_vars["hostvars"]
     hosts = groups.hosts(task_vars["groups"])
     # A step was checked by its parent run, and up has read the directory and the nodes for its child.
-    names = (HOSTS,) if TYPED in os.environ else VARIABLES
+    names = (HOSTS,) if INHERITED in os.environ else VARIABLES
     if not hosts or STEP in os.environ:
         return
     variables = Settled(hostvars[hosts[0]])

@@ -18,29 +18,18 @@ from typing import Any
 
 from .._kubespray.settings.unread import is_own
 from .._text.words import did_you_mean, some
+from . import playbook_options
 
 PREFIX = "k8n_"
-# The table in docs/reference.md says what each is for; of these that are not in it, ip_list sets the first two.
-KNOWN = frozenset(
-    {
-        "k8n_accept_budgets", "k8n_confirm", "k8n_full_run", "k8n_own_variables", "k8n_repair",
-        "k8n_adopt", "k8n_allow_even_etcd", "k8n_apply", "k8n_ara", "k8n_batch", "k8n_batch_playbook",
-        "k8n_batch_runners", "k8n_batch_size", "k8n_batches_dir", "k8n_between", "k8n_bundle", "k8n_bundle_machines",
-        "k8n_checks", "k8n_control_plane", "k8n_dir", "k8n_etcd", "k8n_etcd_pin", "k8n_fetch_kubeconfig", "k8n_hosts",
-        "k8n_images", "k8n_jump_host", "k8n_known_hosts",
-        "k8n_kubespray_source", "k8n_leave", "k8n_naming", "k8n_nodes", "k8n_planned", "k8n_playbook",
-        "k8n_port", "k8n_probe_timeout", "k8n_rejoin", "k8n_report_dir", "k8n_reset", "k8n_restore",
-        "k8n_maintain_max_unavailable", "k8n_maintain_reboot", "k8n_maintain_reboot_timeout", "k8n_maintain_restart",
-        "k8n_maintain_result", "k8n_maintain_tasks", "k8n_maintain_update",
-        "k8n_rebuild", "k8n_restore_cluster", "k8n_restore_data", "k8n_snapshot", "k8n_snapshot_hosts",
-        "k8n_snapshot_dir", "k8n_snapshot_identity", "k8n_snapshot_max_age_hours", "k8n_snapshot_recipients",
-        "k8n_snapshots_kept", "k8n_thresholds", "k8n_trust_host_keys", "k8n_upgrade_from", "k8n_user",
-        "k8n_verify_after_deploy", "k8n_verify_after_step", "k8n_verify_wait_seconds", "k8n_waivers", "k8n_zone",
-        "k8n_verify_workload", "k8n_zones", "k8n_ignore_live_settings", "k8n_step_settings",
-        "k8n_accept_dead", "k8n_accept_workloads", "k8n_workload_gate", "k8n_workload_timeout",
-        "k8n_apply_result", "k8n_break_lock", "k8n_lock_dir", "k8n_up_result",
-    }
+# Not options: ip_list, bundle_serve or a parent run sets them, or a playbook registers them.
+_INTERNAL = (
+    "k8n_adopt", "k8n_allow_even_etcd", "k8n_apply", "k8n_apply_result", "k8n_batch", "k8n_etcd_pin", "k8n_images",
+    "k8n_leave", "k8n_maintain_result", "k8n_planned", "k8n_rebuild", "k8n_rejoin", "k8n_restore", "k8n_step_settings",
+    "k8n_up_result", "k8n_verify_after_deploy", "k8n_verify_after_step",
 )  # fmt: skip
+KNOWN = frozenset(
+    name for name in (*_INTERNAL, *playbook_options.declared()) if name.startswith(PREFIX)
+)
 # Those of them whose text may have commas in place of blanks.
 _LISTS = ("k8n_nodes", "k8n_control_plane", "k8n_etcd")
 _ADDRESS = re.compile(r"[0-9A-Fa-f]*[.:][0-9A-Fa-f.:,/-]*")
@@ -64,13 +53,6 @@ def unknown(hostvars: Mapping[str, Iterable[str]], extra: Mapping[str, Any]) -> 
         *_left_over(extra),
         *(f"{name}{_where(hosts, len(hostvars))}: {_cure(name)}" for name, hosts in found.items()),
     ]
-
-
-def of(task_vars: Mapping[str, Any], extra: Mapping[str, Any]) -> list[str]:
-    """The same, from the variables of a task and the extra variables."""
-    hostvars = task_vars.get("hostvars") or {}
-    hosts = (task_vars.get("groups") or {}).get("all", ())
-    return unknown({host: list(hostvars[host]) for host in hosts}, extra)
 
 
 def warnings(variables: Mapping[str, Any]) -> Iterator[str]:

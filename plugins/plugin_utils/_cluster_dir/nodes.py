@@ -21,6 +21,7 @@ from .._inventory.cluster import build_cluster
 from .._inventory.items import split_words
 from .._inventory.mistakes import IpListError
 from .._inventory.model import Cluster
+from .._text.lines import counted, table
 from .._text.words import some
 from . import node_file, wishes
 from .mistakes import InitError
@@ -44,8 +45,11 @@ VARIABLES = (
     "ansible_user",
     "ip",
     "ip6",
+    "group_names",
 )
 _NAMED = 5
+_LISTED = 12
+_ROLES = {"kube_control_plane": "control plane", "etcd": "etcd", "kube_node": "worker"}
 
 NOTHING_GIVEN = (
     f"{VARIABLE}: not set, and {FILE} does not exist yet; list the host addresses, "
@@ -65,6 +69,7 @@ class Target:
     jump: str = ""
     # Its own addresses: the same machine has them under another name, port or access address.
     own: Sequence[str] = field(default=(), compare=False)
+    groups: Sequence[str] = field(default=(), compare=False)
 
     @property
     def known_as(self) -> str:
@@ -149,6 +154,28 @@ def target(name: str, variables: Mapping[str, Any], through: str = "") -> Target
         local=variables.get("ansible_connection") == "local",
         jump=through,
         own=tuple(str(variables[each]) for each in ("ip", "ip6") if variables.get(each)),
+        groups=tuple(variables.get("group_names", ())),
+    )
+
+
+def overview(hosts: Sequence[Target]) -> str:
+    """The hosts and roles that were read, control plane and etcd first."""
+    ordered = sorted(hosts, key=lambda host: [group not in host.groups for group in _ROLES])
+    rows = [
+        (
+            host.name,
+            host.known_as,
+            ", ".join(role for group, role in _ROLES.items() if group in host.groups),
+        )
+        for host in ordered[:_LISTED]
+    ]
+    more = [f"and {len(hosts) - len(rows)} more"] if hosts[_LISTED:] else []
+    return "\n".join(
+        [
+            f"The inventory has {counted(len(hosts))}:",
+            *table(("NAME", "ADDRESS", "ROLES"), rows),
+            *more,
+        ]
     )
 
 

@@ -18,10 +18,9 @@ from collections.abc import Collection
 from ansible import context
 
 from .._progress import command
+from .._progress.command import INHERITED
 from . import options
 
-# A child run has temporary inventories and passwords, so it prints the options of its parent.
-INHERITED = "K8N_FIX_OPTIONS"
 # Not --limit, --tags or --check, which apply to one run, nor SSH arguments, which can contain any secret.
 _REPEATED = frozenset({
     "inventory", "vault_ids", "vault_password_files", "ask_vault_pass", "remote_user", "private_key_file", "ask_pass",

@@ -20,6 +20,7 @@ from ansible import constants as C
 from ansible import context
 from ansible.utils.vars import load_extra_vars
 
+from .._progress import journal
 from .._progress.command import GENERATED
 from . import child, options, passwords, processes, streams, variables
 from .supervisor import Command
@@ -78,7 +79,7 @@ class Parent:
 
 
 def _environment() -> dict[str, str]:
-    found = {**os.environ, "PYTHONUNBUFFERED": "1"}
+    found = {**os.environ, "PYTHONUNBUFFERED": "1", journal.PARENT: str(journal.own())}
     if streams.in_runner():
         # ansible-runner would take the child's recap for that of the job.
         del found["ANSIBLE_STDOUT_CALLBACK"]

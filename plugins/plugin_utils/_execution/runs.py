@@ -25,13 +25,21 @@ from .._inventory import deployed
 from .._lifecycle import model, run
 from .._lifecycle.distributed import Runners
 from .._lifecycle.playbooks import SNAPSHOT
-from .._progress.command import STEP, TYPED
+from .._progress import journal
+from .._progress.command import INHERITED, STEP, TYPED
+from .._text.lines import clip
 from . import fix_options, streams
 from .child import StoppedError
 from .lock import holder
 from .parent import Parent
 
 INTERRUPTED = "Interrupted. To resume, run the same command again."
+
+
+def announce(text: str) -> None:
+    """Print a message between child runs. A summary ends with why the steps stopped, so that is left to it."""
+    if not (text.startswith(run.STOPPED) and journal.Operation.read(journal.own()).is_summarised):
+        streams.say(fix_options.added(text))
 
 
 def steps(
@@ -55,7 +63,7 @@ def steps(
 
     def say(text: str) -> None:
         messages.append(text.strip())
-        streams.say(fix_options.added(text))
+        announce(text)
 
     try:
         code = run.run(plan, list(context.CLIARGS["inventory"]), directory, call, say, runners)
@@ -79,7 +87,7 @@ def caller(
     command = [*up.program(program), *options, *([] if context.CLIARGS.get("become") else ["-b"])]
     environment = {
         STEP: "1",
-        fix_options.INHERITED: fix_options.of_run(),
+        INHERITED: fix_options.of_run(),
         **holder.shared(),
         **(fact_cache(directory) if cache_facts else {}),
     }
@@ -109,11 +117,14 @@ def site(parent: Parent, directory: Path, check_mode: bool = False) -> dict[str,
         become=bool(context.CLIARGS.get("become")),
         extra={**parent.variables, **parent.extra_vars},
     )
+    if not journal.Operation.read(journal.own()).is_summarised:
+        # An earlier import of up may have been for another cluster.
+        journal.Operation().write(journal.own())
     site_playbook = playbook = str(directory / up.SITE)
     environment = {
         **command.environment,
         TYPED: json.dumps(sys.argv),
-        fix_options.INHERITED: fix_options.of_run(without=("inventory",)),
+        INHERITED: fix_options.of_run(without=("inventory",)),
     }
     try:
         code = parent.run(command.argv, playbook, environment)
@@ -125,5 +136,9 @@ def site(parent: Parent, directory: Path, check_mode: bool = False) -> dict[str,
         raise RefusedError("", INTERRUPTED, **result) from exc
     if code:
         message = f"{playbook} exited with status {code}. Fix the error above, then run the same command again."
+        if (children := journal.Operation.read(journal.own())).cause:
+            message += (
+                f" Cause: {clip(children.cause.splitlines()[0], 200)} Full log: {children.log}"
+            )
         raise RefusedError("", message, **result, rc=code)
     return {**result, "rc": 0}

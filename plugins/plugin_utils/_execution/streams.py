@@ -20,6 +20,7 @@ import sys
 
 from ansible.utils.display import Display
 
+from .._progress import journal
 from .._text.outside import printable_lines
 
 
@@ -56,5 +57,6 @@ def say(text: str) -> None:
     """Print a message at once, in order with the output of child runs."""
     if is_direct():
         write(STANDARD[1], f"{printable_lines(text)}\n".encode())
+        journal.log(printable_lines(text))
     else:
         Display().display(printable_lines(text))

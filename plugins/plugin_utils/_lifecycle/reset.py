@@ -10,6 +10,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
+from pathlib import Path
 from typing import Any
 
 from .._ansible import terminal
@@ -28,6 +29,11 @@ def name_of(record: Deployed | None, settings: Mapping[str, Any]) -> str:
     """What the cluster was called when it was made, or else by what kubespray_settings returned."""
     known = record.settings.get("cluster_name") if record else None
     return str(known or settings["cluster_name"])
+
+
+def identity(directory: Path, hosts: Sequence[str]) -> str:
+    """For the line above a destructive prompt: most clusters have the same default name."""
+    return f"This is the cluster in {directory}, with the hosts {some(hosts, _MOST)}."
 
 
 def lines(name: str, hosts: Sequence[str], record: Deployed | None) -> Iterator[str]:

@@ -20,6 +20,7 @@ from .._ansible import terminal
 from .._ansible.refused import RefusedError
 from .._checks.deployed.model import APPLY, PLAN
 from .._files.state import git, operation
+from .._progress import journal
 from .._text.words import some
 from . import guard, model, reset, result, run, text
 from .proposal import Proposal
@@ -62,9 +63,12 @@ class Review:
         )
         self._report(folder, summary)
         if made.refused and not made.steps:
+            journal.note_cause("".join(text.refusals(made.refused[:1])))
             raise RefusedError(
                 "", "Nothing was changed. See REFUSED above for the reasons.", **summary
             )
+        if go and proposal.record:
+            self.say(reset.identity(folder, [host.name for host in proposal.record.hosts]))
         if go and saved is None:
             _ask(self.display)
         if not self.check_mode:

@@ -33,6 +33,7 @@ from .playbooks import CHECKS
 from .step import Step
 
 SAVED = STATE.path
+STOPPED = "\nSTOPPED"
 
 
 def _seconds(data: dict[str, Any]) -> dict[str, float]:
@@ -106,7 +107,7 @@ def execute(
                 for cleanup in step.cleanup(arguments):
                     call(cleanup)
                 say(
-                    f"\nSTOPPED in step {number} of {len(steps)} ({step.title}), at {arguments[0]}. "
+                    f"{STOPPED} in step {number} of {len(steps)} ({step.title}), at {arguments[0]}. "
                     f"{_stopped(step, arguments)}"
                 )
                 return code
@@ -115,7 +116,7 @@ def execute(
             took = {**times(folder), step.kind: round(time.monotonic() - began, 1)}
             TIMES.write(folder, TIMES.dumps({"seconds": took}))
         except StateError as exc:
-            say(f"\nSTOPPED after step {number} of {len(steps)}: {exc}")
+            say(f"{STOPPED} after step {number} of {len(steps)}: {exc}")
             return 1
     return 0
 

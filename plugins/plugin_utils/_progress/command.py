@@ -35,6 +35,8 @@ _NESTED = re.compile(r"=|:(?!//)")
 TYPED = "K8N_TYPED_COMMAND"
 # Set in the child runs of apply, which prints how to resume itself.
 STEP = "K8N_APPLY_STEP"
+# A child run has temporary inventories and passwords, so it prints the options of its parent.
+INHERITED = "K8N_FIX_OPTIONS"
 # The prefix of the temporary directory that holds the generated playbook of a child run.
 GENERATED = "k8n-child-"
 

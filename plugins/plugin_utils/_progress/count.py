@@ -81,6 +81,8 @@ class Count:
         self.more: dict[int, int] = {}
         # The same, as it is likely to be in the end.
         self.likely: Mapping[int, int] = {}
+        # The tasks of the other runs of this operation so far.
+        self.others = 0
 
     def play_started(self, identity: str) -> None:
         """A play starts, or another batch of hosts (serial) of the same one."""
@@ -115,14 +117,18 @@ class Count:
     @property
     def done(self) -> int:
         """The tasks that have started, and those of plays that have ended."""
-        return self._ended + len(self._started)
+        return self.others + self._ended + len(self._started)
 
     @property
     def total(self) -> int:
         """The tasks there will be: those known by now, and what the plays from this one on are likely to add."""
         known = sum(len(tasks) for _identity, tasks in self._known) + sum(self.more.values())
-        return known + sum(
-            max(0, likely - self.more.get(index, 0))
-            for index, likely in self.likely.items()
-            if index >= self._current
+        return (
+            self.others
+            + known
+            + sum(
+                max(0, likely - self.more.get(index, 0))
+                for index, likely in self.likely.items()
+                if index >= self._current
+            )
         )

@@ -140,6 +140,13 @@ def means(known: Known, columns: int) -> list[str]:
     ]
 
 
+def cause(kind: str, failure: Failure) -> str:
+    """For the summary: the explanation if there is one, else the task's output. It starts as full() does."""
+    known = [each for each in failure.known if not each.normal][:1]
+    explained = [line for each in known for line in (each.meaning, str(each.fix))]
+    return "\n".join([full(kind, failure)[0], *(explained or failure.said)])
+
+
 def same(kind: str, failure: Failure) -> str:
     """The line of a further host that failed in the same way."""
     item = f" (item: {failure.item})" if failure.item else ""

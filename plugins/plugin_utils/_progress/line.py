@@ -24,7 +24,7 @@ def position(count: Count) -> str:
 
 def times(state: State, rest: float | None) -> str:
     """Elapsed, and the estimated rest in seconds where an earlier run tells."""
-    elapsed = duration(state.elapsed)
+    elapsed = duration(state.seconds_before + state.elapsed)
     return elapsed if rest is None else f"{elapsed} ~{duration(rest)} left"
 
 

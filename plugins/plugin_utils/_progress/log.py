@@ -48,11 +48,18 @@ def open_log(folders: list[Path], playbook: str, now: float) -> tuple[Path, Text
     raise refused
 
 
+def reopen(path: Path) -> tuple[Path, TextIO]:
+    """The log of the parent run. Raises OSError."""
+    return path, os.fdopen(
+        os.open(path, os.O_WRONLY | os.O_APPEND), "w", encoding="utf-8", errors="replace"
+    )
+
+
 def _new_file(path: Path, name: str) -> tuple[Path, TextIO]:
     for number in range(1, 1000):
         file = path / f"{name}{f'-{number}' if number > 1 else ''}.log"
         try:
-            handle = os.open(file, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600)
+            handle = os.open(file, os.O_WRONLY | os.O_APPEND | os.O_CREAT | os.O_EXCL, 0o600)
         except FileExistsError:
             continue  # another run of this second
         return file, os.fdopen(handle, "w", encoding="utf-8", errors="replace")

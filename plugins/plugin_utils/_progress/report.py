@@ -55,6 +55,8 @@ class Report:
         self._ignored: dict[tuple[str, tuple[str, ...]], list[Failure]] = {}
         # Loops whose items have been reported one by one: their task and host.
         self._items: set[tuple[str, str]] = set()
+        # Of the first failure that is neither ignored nor rescued.
+        self.cause = ""
 
     def failed(self, result: Any, host: str, ignore: bool) -> None:
         """A host's failure of a task. Of a loop the items have been said already."""
@@ -83,8 +85,11 @@ class Report:
             rescue=not ignore and has_rescue(task),
         )
         if ignore:
-            self._ignored.setdefault((task._uuid, this.said), []).append(this)
+            if not quiet.of_kubespray(this.path):
+                self._ignored.setdefault((task._uuid, this.said), []).append(this)
             return
+        if not self.cause and (kind == "UNREACHABLE" or not this.rescue):
+            self.cause = failure.cause(kind, this)
         color = "unreachable" if kind == "UNREACHABLE" else "error"
         if self._first(kind, task._uuid, *this.said):
             self._say("\n".join(failure.full(kind, this)), color)

@@ -29,6 +29,11 @@ _LEAVES = frozenset(
 )  # fmt: skip
 # Kubespray's own variable of how often it looks whether they are Ready.
 _NO_WAIT = "control_plane_node_become_ready_tries=0"
+# Options whose absence is the cause.
+_MISSING = {
+    "-b": "Run the same command with -b",
+    "-K": "Add -K to the command|ansible-playbook with -K",
+}
 _OTHER_HOSTS = ("hostvars", "groups", "play_hosts", "ansible_play", "local_action")
 
 
@@ -90,6 +95,7 @@ class Failed:
     hosts: Sequence[str]
     others: bool
     task: str
+    cause: str = ""
 
 
 def advice(
@@ -97,7 +103,6 @@ def advice(
     hidden: bool,
     failed: Failed,
     *,
-    kubespray: bool,
     waits: bool = False,
     once: Sequence[str] = (),
     limit: bool = False,
@@ -112,6 +117,9 @@ def advice(
     limit = limit and failed.others and bool(failed.hosts)
     start = start and bool(failed.task)
     reasons = []
+    for option, symptom in _MISSING.items():
+        if re.search(symptom, failed.cause) and option not in command.split():
+            command += f" {option}"
     if hidden:
         reasons.append(
             f"{HIDDEN} hides a value that may be a secret: replace it with the real value."
@@ -133,30 +141,8 @@ def advice(
     if start:
         command += f" --start-at-task {shlex.quote(failed.task)}"
         reasons.append("Later tasks do not depend on the skipped ones.")
-    if not limit and not start:
-        reasons += _whole(failed, kubespray)
     first = "TO GO ON, fix the error above, then run:" if failed.hosts else "TO GO ON, run:"
     lines = [first, f"  {command}"]
     for reason in reasons:
         lines += wrapped(reason, columns, "  ")
     return lines
-
-
-def _whole(failed: Failed, kubespray: bool) -> list[str]:
-    """Why the whole playbook runs again."""
-    if not kubespray:
-        return [
-            "This command runs the playbook again from the start, and completed work is kept if the playbook is "
-            "idempotent. --start-at-task and --limit are left out: they are safe only if no task depends on another "
-            "host or on an earlier task's result."
-        ]
-    reasons = [
-        "This reruns the playbook from the beginning and applies only the remaining changes.",
-        "--start-at-task is not safe here: Kubespray's tasks depend on the results of earlier ones.",
-    ]
-    if failed.hosts and failed.others:
-        reasons.append(
-            f"--limit {some(list(failed.hosts))} is not safe here: each host needs "
-            "the facts of all hosts."
-        )
-    return reasons

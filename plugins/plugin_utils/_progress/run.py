@@ -10,15 +10,16 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from .._text.lines import short
-from . import line, quiet, resume, summary, timings
-from .command import GENERATED, STEP
+from .._text.lines import printable, short
+from . import journal, line, quiet, resume, summary, timings
+from .command import GENERATED
 from .count import Count, chosen, tasks_of
+from .family import Family
 from .included import INCLUDED, WITHOUT_DOWNLOADS
 from .masking import masked
 from .report import Report, has_rescue, once
@@ -27,6 +28,7 @@ from .state import State
 # Their child runs show their own progress, and a failure comes with its own advice.
 _PARENTS = tuple(f"k8n.cluster.cluster_{name}" for name in ("apply", "maintain", "restore", "site"))
 
+_SITE = _PARENTS[-1]
 # They wait for a person, or for a time: the line would come between.
 _PAUSE = frozenset(
     (
@@ -72,27 +74,30 @@ class Run:
         self,
         playbook: Any,
         call: Call,
-        logs: Path | None,
+        family: Family,
         report: Report,
         say_play: Callable[[str], None] | None,
         columns: int,
     ) -> None:
-        """logs is the folder of the timings; say_play prints a line for each play, where there is no live line.
+        """say_play prints a line for each play, where there is no live line.
 
         columns is how wide our own sentences may be.
         """
         self._columns = columns
         self._call = call
-        self._logs = logs
+        self._family = family
+        self._logs = family.log.parent if family.log else None
         self._report = report
         self._say_play = say_play
         self._name = os.path.abspath(playbook._file_name)
         if Path(self._name).parent.name.startswith(GENERATED):
             self._name = Path(self._name).name
-        self._advises = STEP not in os.environ
+        # How to resume, if the operation knows better than "the same command".
+        self._advice = ""
         self._plays = playbook.get_plays()
         self.count = Count([(play._uuid, self._tasks(play)) for play in self._plays])
         self.state = State()
+        family.start(self.state, self.count)
         self._estimate = timings.Estimate(None)
         self._key = ""
         self._starts: list[tuple[str, float]] = []
@@ -121,6 +126,7 @@ class Run:
     def play_started(self, play: Any) -> None:
         """A play, or the next batch of its hosts."""
         self._report.task_over()
+        journal.take_cause()
         self.count.play_started(play._uuid)
         self.state.play_started(masked(play.get_name().strip()))
         self._unsaid_play = self.state.play
@@ -150,6 +156,8 @@ class Run:
             key = timings.task_key(self.count.play, task.get_path() or "", name)
             self._starts.append((key, elapsed))
             self._estimate.task_started(key, elapsed)
+        if task.action in _PARENTS:
+            self._family.before_children(self.count)
         if self._unsaid_play and self._say_play:
             # Not before: a play that has no host to run on is none.
             self._say_play(
@@ -173,7 +181,9 @@ class Run:
     def ended(self, result: Any, host: str) -> None:
         """A host is done with a task, and well."""
         name = self._over(result)
-        if result._result.get("changed"):
+        if result._task.action in _PARENTS:
+            self._children_ended(result, name)
+        elif result._result.get("changed"):
             self.state.changed[name] += 1
         if result._task.action in _DEBUG:
             self._report.message(result, host)
@@ -210,28 +220,45 @@ class Run:
     def failed(self, result: Any, host: str, ignore: bool) -> None:
         """A host failed a task."""
         name = self._over(result)
-        # The child runs of such a task may have changed the cluster before one failed.
-        if result._task.action in _PARENTS and result._result.get("changed"):
-            self.state.changed[name] += 1
-        if not ignore and not has_rescue(result._task):
-            self._lost(self.state.failed, name, result._task)
-        self._report.failed(result, host, ignore)
+        noted, task = journal.take_cause(), result._task
+        if task.action in _PARENTS:
+            noted = self._children_ended(result, name) or noted
+        is_fatal = not ignore and not has_rescue(task)
+        if is_fatal and task.action in _PARENTS and not self._first_failed:
+            message = printable(str(result._result.get("msg", "")))
+            self._advice = "" if task.action == _SITE and noted else message
+            self.state.is_explained = True
+        else:
+            self._report.failed(result, host, ignore)
+        if is_fatal:
+            self._lost(self.state.failed, name, task, noted)
+
+    def _children_ended(self, result: Any, host: str) -> str:
+        """Returns why a child run failed."""
+        children = self._family.after_children(self.state, self.count)
+        if result._result.get("changed") and not children.changed:
+            self.state.changed[host] += 1
+        if result._task.action == _SITE:
+            self._summary = children.summary
+        elif children.hosts:
+            self.state.has_own_result = True
+        return children.cause
 
     def unreachable(self, result: Any, host: str) -> None:
         """A host could not be reached."""
         name = self._over(result)
+        self._report.unreachable(result, host)
         if not result._task.ignore_unreachable:
             # Of a task that is delegated it is the other host that does not answer.
             self._lost(self.state.unreachable, result._task.delegate_to or name, result._task)
-        self._report.unreachable(result, host)
 
-    def _lost(self, where: dict[str, str], host: str, task: Any) -> None:
+    def _lost(self, where: dict[str, str], host: str, task: Any, noted: str = "") -> None:
         where.setdefault(host, f"{task.get_name().strip()}{once(task)}")
-        if task.action in _PARENTS:
-            self._advises = False
         if not self._first_failed:
             self._first_failed = task.get_name().strip()
             self.state.first_failed_at = self.count.done
+            self.state.cause = noted or self._report.cause
+            self.state.is_explained |= bool(noted)
 
     def retried(self, result: Any, host: str) -> None:
         """A task is about to be tried again on a host."""
@@ -240,7 +267,9 @@ class Run:
         self._first_attempt = self._first_attempt or attempt
         self.state.retry = f"try {attempt - self._first_attempt + 1} of {attempts} on {host}"
 
-    def closing(self, stats: Any | None, log: Path | None) -> list[tuple[str, str]]:
+    def closing(
+        self, stats: Any | None, recent: Sequence[str], with_options: Callable[[str], str]
+    ) -> list[tuple[str, str]]:
         """The closing lines and their colours; stats are Ansible's, or None where the run was broken off."""
         self._report.task_over()
         state = self.state
@@ -249,14 +278,19 @@ class Run:
             state.failed = {host: state.failed.get(host, "?") for host in sorted(failed)}
         wrong = sorted(state.failed.keys() | state.unreachable.keys())
         self._well = stats is not None and not wrong
-        resume_lines = [] if self._well or not self._advises else self._resume(wrong)
+        self._family.end(state, self.count, self._summary)
+        state.cause = with_options(state.cause)
+        resume_lines = (
+            [] if self._well else with_options(self._advice).splitlines() or self._resume(wrong)
+        )
         lines = summary.closing(
             state,
             self.count,
-            log,
+            self._family.log,
             resume_lines,
             interrupted=stats is None,
             check=self._call.check,
+            recent=recent,
             columns=self._columns,
         )
         return [*lines, (f"\n{self._summary}", "plain")] if self._well and self._summary else lines
@@ -271,13 +305,13 @@ class Run:
         tasks = [task for play in self._plays for task in tasks_of(play)]
         steps = [resume.step(task) for task in tasks]
         plain = not self._call.of_another and all(resume.plain(play) for play in self._plays)
-        kubespray = any("kubespray" in (task.get_path() or "") for task in tasks)
-        failed = resume.Failed(wrong, bool(self.state.hosts - set(wrong)), self._first_failed)
+        failed = resume.Failed(
+            wrong, bool(self.state.hosts - set(wrong)), self._first_failed, self.state.cause
+        )
         return resume.advice(
             self._call.command,
             self._call.hidden,
             failed,
-            kubespray=kubespray,
             waits=not any(task.action == _KNOWS_OF_NETWORK for task in tasks),
             once=self._call.once,
             limit=plain and len(self._plays) == 1 and not any(step.shares for step in steps),

@@ -13,11 +13,13 @@ import os
 import sys
 import threading
 import time
+from collections import deque
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from typing import Any
 
 from .._ansible.terminal import unattended
+from .last_screen import ROWS
 
 # How often the line follows what happens.
 _LIVE_SECONDS = 0.1
@@ -68,6 +70,7 @@ class Screen:
         self._clock = clock
         self._pid = os.getpid()
         self._shown = ""
+        self.recent: deque[str] = deque(maxlen=ROWS)
         self._unseen = False
         self._printed = clock()
         self._stopped = threading.Event()
@@ -93,10 +96,13 @@ class Screen:
         with self._display._lock:
             self._erase()
             self._original(text, color=color)
+            self.recent.extend(text.splitlines())
             self._printed = self._clock()
 
     def pause(self) -> None:
         """Take the line away at once; it comes back when there is one again."""
+        # What a prompt or a child run prints does not pass through here.
+        self.recent.clear()
         with self._display._lock:
             self._erase()
 
@@ -109,6 +115,7 @@ class Screen:
             if not self._unseen and not self._fold(msg):
                 self._erase()
                 self._original(msg, *args, **kwargs)
+                self.recent.extend(msg.splitlines())
             self._copy(msg)
 
     @contextmanager

@@ -50,6 +50,13 @@ class State:
         self.unreachable: dict[str, str] = {}
         # Where in Count's sense the first of them was.
         self.first_failed_at = 0
+        # Of the first failure. If a task of this collection explains it, the failed task and hosts add nothing.
+        self.cause = ""
+        self.is_explained = False
+        # Whether an operation has printed its own result, which need not be DONE.
+        self.has_own_result = False
+        # In a child run: how long the operation had been running when this run started.
+        self.seconds_before = 0.0
 
     @property
     def elapsed(self) -> float:

@@ -13,8 +13,11 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from .._text.lines import clip, counted, duration, short, wrapped
+from . import last_screen
 from .count import Count
 from .state import State
+
+_MOST_HOSTS = 3
 
 
 def closing(
@@ -26,43 +29,54 @@ def closing(
     interrupted: bool = False,
     check: bool = False,
     columns: int = 79,
+    recent: Sequence[str] = (),
 ) -> list[tuple[str, str]]:
     """Texts and the kind of each (good, bad, interrupted, plain).
 
-    How it ended, where something is wrong, what took longest, where the log is and how to go on.
+    The result, the cause, the log and the next command. recent are the lines that were printed last.
     """
     wrong = sorted(state.failed.keys() | state.unreachable.keys())
     kind = "interrupted" if interrupted else "bad" if wrong else "good"
     sentences = [_headline(state, count, kind, check), *_no_host_left(state)]
     head = [line for sentence in sentences for line in wrapped(sentence, columns, "")]
     lines = []
-    if wrong:
-        wide = max(len(host) for host in wrong)
+    if wrong and not state.is_explained:
+        shown = wrong[:_MOST_HOSTS]
+        wide = max(len(host) for host in shown)
         lines += ["", "WHERE IT FAILED"]
-        lines += [f"  {host.ljust(wide)}  {_wrong(state, host)}" for host in wrong]
-    slowest = state.slowest()
-    if slowest:
-        lines += ["", "SLOWEST TASKS"]
-        lines += [
-            f"  {_took(seconds).rjust(7)}  {clip(short(name), 68)}" for seconds, name in slowest
-        ]
-    lines += ["", f"Full log: {log}" if log else "There is no log of this run."]
+        lines += [f"  {host.ljust(wide)}  {_wrong(state, host)}" for host in shown]
+        if more := len(wrong) - len(shown):
+            lines.append(f"  and {more} more")
+    end = ["", f"Full log: {log}" if log else "There is no log of this run."]
     if resume:
-        lines += ["", *resume]
-    return [("\n" + "\n".join(head), kind), ("\n".join(lines), "plain")]
+        end += ["", *resume]
+    if wrong:
+        free = last_screen.ROWS - last_screen.rows(["", *head, *lines, *end])
+        lines += last_screen.cause(state.cause, free, recent)
+    return [("\n" + "\n".join(head), kind), ("\n".join([*lines, *end]), "plain")]
+
+
+def slowest(state: State) -> str:
+    """For the log; empty if no task took a second."""
+    rows = [
+        f"  {_took(seconds).rjust(7)}  {clip(short(name), 68)}" for seconds, name in state.slowest()
+    ]
+    return "\n".join(["\nSLOWEST TASKS", *rows]) if rows else ""
 
 
 def _headline(state: State, count: Count, kind: str, check: bool) -> str:
     took = duration(state.elapsed) + (" in check mode, which changes nothing" if check else "")
     if kind == "good":
         return (
-            f"DONE in {took}: {counted(count.done, 'task')} on {counted(len(state.hosts), 'host')}, "
-            f"{_changes(state)}."
+            f"{'Finished' if state.has_own_result else 'DONE'} in {took}: {counted(count.done, 'task')} on "
+            f"{counted(len(state.hosts), 'host')}, {_changes(state)}."
         )
     if kind == "interrupted":
         return (
             f"INTERRUPTED after {took}, at task {count.done} of {count.total}, {_changes(state)}."
         )
+    if state.is_explained:
+        return f"FAILED after {took}; {_changes(state)}."
     return (
         f"FAILED after {took}, first failure at task {state.first_failed_at} of {count.total}: {len(state.failed)} "
         f"failed, {len(state.unreachable)} unreachable of {counted(len(state.hosts), 'host')}; {_changes(state)}."

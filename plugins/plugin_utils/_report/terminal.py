@@ -16,7 +16,7 @@ from dataclasses import replace
 from itertools import islice
 
 from .._checks.levels import SWITCHED_OFF
-from .._text.fixes import command_lines
+from .._text.fixes import command_lines, fix_lines
 from .._text.lines import counted
 from .._text.words import some
 from .findings import Finding, Fix, compact, findings
@@ -59,9 +59,32 @@ def table(report: Report, width: int, before: Told | None = None, brief: bool = 
             lines += ["", *_wrap(f"No findings on: {_named(report.ready)}.", width)]
     if fixes:
         lines += ["", "FIXES, in this order:", *_fix_list(fixes, width)]
-    footer = _footer(report) if before is None and not brief else islice(_footer(report), 1)
+    footer = islice(_footer(report, brief), None if before is None else 1)
     rest = [line for text in footer for line in _wrap(text, width)]
     return "\n".join([*lines, *([""] if found and rest else []), *rest])
+
+
+def cause(report: Report) -> str:
+    """The blocking finding to fix first, with its fix. There must be one."""
+    found, fixes = findings(report)
+    first, *others = sorted(
+        (each for each in found if each.severity == BLOCK), key=lambda each: each.fix or 0
+    )
+    return "\n".join(
+        [
+            f"{first.problem['id']} on {compact(first.hosts, _PARTS_IN_A_CELL)}: {first.problem['message']}",
+            *(line for fix in fixes if fix.number == first.fix for line in fix_lines(fix.text)),
+            *remainder(report, len(others)),
+        ]
+    )
+
+
+def remainder(report: Report, others: int) -> list[str]:
+    """One line that counts what the last screen leaves out, if anything."""
+    unknown = sum(len(place.judged.unknown) for place in report.places)
+    numbers = ((others, "more blocking finding"), (unknown, "unknown check"))
+    parts = [counted(number, noun) for number, noun in numbers if number]
+    return [f"Also in the report: {', '.join(parts)}."] if parts else []
 
 
 def _renumbered(found: list[Finding], fixes: list[Fix]) -> tuple[list[Finding], list[Fix]]:
@@ -144,7 +167,7 @@ def _fix_list(fixes: list[Fix], width: int) -> Iterator[str]:
         yield f"... and {len(fixes) - _MOST_ROWS} more fixes."
 
 
-def _footer(report: Report) -> Iterator[str]:
+def _footer(report: Report, brief: bool) -> Iterator[str]:
     places = report.places
     passed = sum(len(place.judged.passed) for place in places)
     unknown = [each for place in places for each in place.judged.unknown]
@@ -155,7 +178,9 @@ def _footer(report: Report) -> Iterator[str]:
         yield f"Checks: {passed} passed" + (f", {len(unknown)} unknown." if unknown else ".")
     # One line a reason: a host without root gives the same one for many checks.
     reasons: dict[str, list[tuple[str, str]]] = {}
-    for place in places:
+    if brief and unknown:
+        yield "The report and -v list the unknown checks."
+    for place in () if brief else places:
         for each in place.judged.unknown:
             said = clean(each.reason).rstrip(".")
             reasons.setdefault(said, []).append((clean(each.id), place.name))

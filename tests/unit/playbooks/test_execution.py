@@ -336,3 +336,19 @@ def test_the_deprecated_lookup_runs_the_steps_once(site):
     (site.directory / "old.yml").write_text(json.dumps([{"hosts": hosts, "gather_facts": False}]))
     assert "DEPRECATION" in site.run("old.yml", code=0)
     assert site.log() == ["step  1"]
+
+
+@pytest.mark.parametrize("fails", [False, True])
+def test_an_operation_has_one_log_and_one_summary(site, fails):
+    site.plan({"name": "Of a step", **LOGS}, {"fail": {"msg": "disk full"}, "when": fails}, steps=2)
+    output = site.run(
+        "k8n.cluster.apply", code=2 * fails, ANSIBLE_STDOUT_CALLBACK="k8n.cluster.progress"
+    )
+    (log,) = site.directory.glob("logs/*.log")
+    assert re.findall(r"^STEP|Of a step", log.read_text(), re.M)[:2] == ["STEP", "Of a step"]
+    assert re.findall("Full log: (.+)", output) == [str(log)]
+    assert re.findall("^(DONE|STOPPED|SLOWEST)", output, re.M) == ["STOPPED" if fails else "DONE"]
+    assert ("disk full" in output.partition("\nCAUSE\n")[2]) == fails
+    done = [*map(int, re.findall(r"^PLAY .* (\d+)/\d+  ", output, re.M))]
+    assert len(done) > 3
+    assert done == sorted(done)

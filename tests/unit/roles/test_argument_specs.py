@@ -14,7 +14,9 @@ from typing import Any
 import pytest
 import yaml
 
-ROLES = sorted(path for path in (Path(__file__).parents[3] / "roles").iterdir() if path.is_dir())
+ROLES = sorted(
+    path for path in (Path(__file__).parents[3] / "roles").iterdir() if (path / "tasks").is_dir()
+)
 
 
 def load(role: Path, path: str) -> Any:

@@ -16,6 +16,7 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 import yaml
+from ansible import context
 from ansible.module_utils.parsing.convert_bool import boolean
 
 from ..._ansible.refused import RefusedError
@@ -105,6 +106,11 @@ class _Variables:
     def flag(self, name: str, default: bool) -> bool:
         pattern = "(?i)true|false|yes|no|on|off|1|0"
         return bool(boolean(self.text(name, str(default), pattern, "true or false")))
+
+
+def search_path() -> list[Path]:
+    """Where a relative task file is looked up: the working directory, then beside the playbooks."""
+    return [Path.cwd(), *(Path(each).absolute().parent for each in context.CLIARGS.get("args", ()))]
 
 
 def read(

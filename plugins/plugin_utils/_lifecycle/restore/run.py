@@ -94,8 +94,14 @@ def execute(
         STATE.write(directory, STATE.dumps({"snapshot": rebuild.snapshot, "done": done}))
     else:
         (directory / STATE.path).unlink(missing_ok=True)
-    if run.execute(planned, (), directory, call, say, done=len(done)):
-        raise RefusedError("", "The restore did not finish. See STOPPED above.", changed=True)
+    messages = []
+
+    def remember(text: str) -> None:
+        messages.append(text.strip())
+        say(text)
+
+    if run.execute(planned, (), directory, call, remember, done=len(done)):
+        raise RefusedError("", f"The restore did not finish.\n{messages[-1]}", changed=True)
     (directory / STATE.path).unlink(missing_ok=True)
     kept = mode(request, rebuild) in (Mode.KEEP_DATA, Mode.KEYS)
     result = "etcd has kept its data" if kept else "the snapshot is restored"

@@ -34,6 +34,10 @@ NOISE = """\
 - name: Tell a developer
   ansible.builtin.debug:
     msg: "Pull x required is: False"
+- name: Expect a failure
+  ansible.builtin.fail:
+    msg: not installed yet
+  ignore_errors: true
 - name: Tell a user
   ansible.builtin.debug:
     msg: "WARNING! => gone"
@@ -65,6 +69,7 @@ def test_what_says_nothing_is_in_the_log_alone(tmp_path: Path) -> None:
         "required is: False",
         "Skipped '/nonexistent/patches' path due to this access issue",
         "ignoring: bastion",
+        "not installed yet",
     ):
         assert text in log, log
         assert text not in screen

@@ -75,33 +75,22 @@ def test_start_at_task() -> None:
 
 
 def test_the_same_command_of_kubespray() -> None:
-    assert resume.advice("ansible-playbook site.yml -b", False, ONE_OF_TWO, kubespray=True) == [
+    assert resume.advice("ansible-playbook site.yml -b", False, ONE_OF_TWO) == [
         "TO GO ON, fix the error above, then run:",
         "  ansible-playbook site.yml -b",
-        "  This reruns the playbook from the beginning and applies only the remaining",
-        "  changes.",
-        "  --start-at-task is not safe here: Kubespray's tasks depend on the results of",
-        "  earlier ones.",
-        "  --limit node2 is not safe here: each host needs the facts of all hosts.",
     ]
 
 
 def test_the_same_command_of_another_playbook() -> None:
-    assert resume.advice("ansible-playbook x.yml", True, ONE_OF_TWO, kubespray=False) == [
+    assert resume.advice("ansible-playbook x.yml", True, ONE_OF_TWO) == [
         "TO GO ON, fix the error above, then run:",
         "  ansible-playbook x.yml",
         "  HIDDEN hides a value that may be a secret: replace it with the real value.",
-        "  This command runs the playbook again from the start, and completed work is",
-        "  kept if the playbook is idempotent. --start-at-task and --limit are left out:",
-        "  they are safe only if no task depends on another host or on an earlier task's",
-        "  result.",
     ]
 
 
 def test_a_shorter_command_where_it_is_safe() -> None:
-    lines = resume.advice(
-        "ansible-playbook x.yml", False, ONE_OF_TWO, kubespray=False, limit=True, start=True
-    )
+    lines = resume.advice("ansible-playbook x.yml", False, ONE_OF_TWO, limit=True, start=True)
     assert lines == [
         "TO GO ON, fix the error above, then run:",
         "  ansible-playbook x.yml --limit node2 --start-at-task 'Run it'",
@@ -112,13 +101,13 @@ def test_a_shorter_command_where_it_is_safe() -> None:
 
 def test_no_limit_where_all_hosts_failed() -> None:
     lines = resume.advice(
-        "x", False, Failed(["a", "b"], others=False, task="t"), kubespray=False, limit=True, start=True
+        "x", False, Failed(["a", "b"], others=False, task="t"), limit=True, start=True
     )  # fmt: skip
     assert lines[1] == "  x --start-at-task t"
 
 
 def test_nothing_to_fix_after_ctrl_c() -> None:
-    lines = resume.advice("x", False, Failed([], others=True, task=""), kubespray=True, limit=True)
+    lines = resume.advice("x", False, Failed([], others=True, task=""), limit=True)
     assert lines[:2] == ["TO GO ON, run:", "  x"]
 
 
@@ -130,7 +119,7 @@ NOT_READY = Failed(
 
 
 def test_a_wait_that_would_come_again_is_left_out() -> None:
-    lines = resume.advice("ansible-playbook c.yml -b", False, NOT_READY, kubespray=True, waits=True)
+    lines = resume.advice("ansible-playbook c.yml -b", False, NOT_READY, waits=True)
     assert lines[1:5] == [
         "  ansible-playbook c.yml -b -e control_plane_node_become_ready_tries=0",
         "  If the network plugin is not installed yet, Kubespray would wait for Ready",
@@ -149,13 +138,20 @@ def test_a_wait_that_would_come_again_is_left_out() -> None:
     ],
 )
 def test_a_wait_that_is_left_alone(command: str, failed: Failed, waits: bool) -> None:
-    assert resume.advice(command, False, failed, kubespray=True, waits=waits)[1] == f"  {command}"
+    assert resume.advice(command, False, failed, waits=waits)[1] == f"  {command}"
 
 
 def test_what_the_shell_had_ready_is_given_again() -> None:
-    lines = resume.advice(
-        "x -i /dev/fd/63", False, ONE_OF_TWO, kubespray=True, once=["/dev/fd/63"], columns=200
-    )
+    lines = resume.advice("x -i /dev/fd/63", False, ONE_OF_TWO, once=["/dev/fd/63"], columns=200)
     assert lines[2] == (
         "  /dev/fd/63 is temporary shell input, valid only for this run: use what you originally typed."
     )
+
+
+@pytest.mark.parametrize(
+    ("cause", "option"),
+    [("Run the same command with -b, or", "-b"), ("Add -K to the command", "-K")],
+)
+def test_a_missing_option_is_added_once(cause, option):
+    for command in ("x", f"x {option}"):
+        assert resume.advice(command, False, Failed(["a"], False, "t", cause))[1] == f"  x {option}"

@@ -10,7 +10,7 @@ from pathlib import Path
 
 from ansible_collections.k8n.cluster.plugins.plugin_utils._progress.count import Count
 from ansible_collections.k8n.cluster.plugins.plugin_utils._progress.state import State
-from ansible_collections.k8n.cluster.plugins.plugin_utils._progress.summary import closing
+from ansible_collections.k8n.cluster.plugins.plugin_utils._progress.summary import closing, slowest
 
 LOG = Path("/prod/logs/a.log")
 
@@ -43,8 +43,9 @@ def test_a_good_end() -> None:
     state.changed["node1"] = 2
     assert closing(state, count, LOG, []) == [
         ("\nDONE in 1:07: 3 tasks on 3 hosts, 2 changes on 1 host.", "good"),
-        ("\nSLOWEST TASKS\n     1:05  Task c\n    2.3 s  Task b\n\nFull log: /prod/logs/a.log", "plain"),
-    ]  # fmt: skip
+        ("\nFull log: /prod/logs/a.log", "plain"),
+    ]
+    assert slowest(state) == "\nSLOWEST TASKS\n     1:05  Task c\n    2.3 s  Task b"
 
 
 def test_check_mode_is_told() -> None:
@@ -53,7 +54,7 @@ def test_check_mode_is_told() -> None:
     assert head[0][0] == (
         "\nDONE in 1:07 in check mode, which changes nothing: 3 tasks on 3 hosts, nothing\nchanged."
     )
-    assert head[1][0].endswith("\n\nThere is no log of this run.")
+    assert head[1][0].endswith("\nThere is no log of this run.")
 
 
 def test_a_bad_end_names_only_the_hosts_where_something_is_wrong() -> None:
@@ -68,7 +69,7 @@ def test_a_bad_end_names_only_the_hosts_where_something_is_wrong() -> None:
         "\nFAILED after 1:07, first failure at task 2 of 3: 1 failed, 1 unreachable of 3\nhosts; 3 changes on 2 hosts."
     )
     assert rest.startswith(
-        "\nWHERE IT FAILED\n  node10  unreachable at Task c\n  node2   failed at Task b, 1 change\n\nSLOWEST"
+        "\nWHERE IT FAILED\n  node10  unreachable at Task c\n  node2   failed at Task b, 1 change\n\nFull log"
     )
     assert rest.endswith("\n\nFull log: /prod/logs/a.log\n\nTO GO ON, run:\n  x")
 
@@ -107,3 +108,29 @@ def test_a_task_of_each_batch_has_its_own_time() -> None:
         clock.now += 5
         state.host_ended("node1", "a")
     assert state.slowest() == [(5.0, "Task a"), (5.0, "Task a")]
+
+
+def failed_screen(cause, recent=()):
+    state, count = ran()
+    state.failed, state.cause = {f"node{number}": "Task b" for number in range(300)}, cause
+    return "\n".join(
+        text for text, _kind in closing(state, count, LOG, ["TO GO ON, run:", "  x"], recent=recent)
+    )
+
+
+def test_the_last_screen_has_a_whole_fix_or_no_command():
+    command, seen = f"rm {'x' * 90}", set()
+    for words in range(1, 400, 7):
+        screen = failed_screen(
+            f"{'cause ' * words}\nRun on a as root:\n  {command}\nBack up first."
+        )
+        assert sum(max(1, -(-len(line) // 80)) for line in screen.splitlines()) < 24
+        assert "CAUSE\n  cause" in screen
+        assert screen.endswith("\n  x")
+        seen.add((f"\n    {command}\n" in screen, "Back up first." in screen))
+    assert seen == {(True, True), (False, False)}
+
+
+def test_a_cause_is_repeated_only_after_it_has_scrolled_away():
+    assert "CAUSE" not in failed_screen("no disk", ["no disk", "x"])
+    assert "CAUSE" in failed_screen("no disk", ["no disk", *"x" * 15])

@@ -1,0 +1,88 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""The declared options of each playbook, and what is wrong with the given ones."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from functools import cache
+from pathlib import Path
+from typing import Any
+
+import yaml
+from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
+
+from .._text.words import some
+
+Specs = Mapping[str, Mapping[str, Any]]
+HELP = "ansible-doc -t role k8n.cluster.playbooks -e"
+_FILE = Path(__file__).resolve().parents[3] / "roles/playbooks/meta/argument_specs.yml"
+_EXPECTED = {
+    "bool": "true or false",
+    "dict": "a dictionary",
+    "float": "a number",
+    "int": "an integer",
+    "list": "a list",
+    "path": "a path",
+    "str": "a string",
+}
+
+
+@cache
+def by_playbook() -> dict[str, Specs]:
+    entries = yaml.load(_FILE.read_bytes(), getattr(yaml, "CSafeLoader", yaml.SafeLoader))[
+        "argument_specs"
+    ]
+    return {playbook: entry["options"] for playbook, entry in entries.items()}
+
+
+def declared(playbook: str = "") -> Specs:
+    """Without a playbook, the options of all."""
+    chosen = [by_playbook()[playbook]] if playbook else by_playbook().values()
+    return {name: spec for options in chosen for name, spec in options.items()}
+
+
+def readers(option: str) -> list[str]:
+    return [playbook for playbook, options in by_playbook().items() if option in options]
+
+
+def named(arguments: Sequence[str]) -> str:
+    """The playbook, if the command line has only this one. A user's own playbook may import any."""
+    found = re.fullmatch(r"k8n\.cluster\.(\w+)(?:\.yml)?", " ".join(arguments))
+    return found[1] if found and found[1] in by_playbook() else ""
+
+
+def invalid(specs: Specs, get: Callable[[str], object]) -> Iterator[tuple[str, str]]:
+    """Each option whose value has the wrong type, with what is expected. An empty value counts as unset."""
+    for name, spec in specs.items():
+        if spec["type"] == "raw" or (value := get(name)) in (None, "", [], {}):
+            continue
+        rule = {key: spec[key] for key in ("type", "choices") if key in spec}
+        # Ansible would convert anything to a string.
+        is_collection = spec["type"] in ("str", "path") and isinstance(value, (list, Mapping))
+        if (
+            is_collection
+            or ArgumentSpecValidator({name: rule}).validate({name: value}).error_messages
+        ):
+            yield (
+                name,
+                f"one of {', '.join(spec['choices'])}"
+                if "choices" in spec
+                else _EXPECTED[spec["type"]],
+            )
+
+
+def unread(playbook: str, extra_arguments: Sequence[str]) -> dict[str, str]:
+    """A sentence for each option of another playbook that was typed with -e. Variable files may be shared."""
+    typed = " ".join(each for each in extra_arguments if not each.startswith("@"))
+    return {
+        name: f"{playbook} does not read {name}, which is an option of {some(readers(name))}."
+        for name in re.findall(r"""(\w+)["']?\s*[=:]""", typed)
+        if readers(name) and name not in declared(playbook)
+    }

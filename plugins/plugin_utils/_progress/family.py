@@ -1,0 +1,64 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""A run and its child runs as one operation: one log, one count, one clock and one summary."""
+
+from __future__ import annotations
+
+import os
+import time
+from collections import Counter
+from pathlib import Path
+
+from . import journal
+from .command import STEP
+from .count import Count
+from .journal import Operation
+from .state import State
+
+
+class Family:
+    """This run's place in its operation."""
+
+    def __init__(self) -> None:
+        self._parent = journal.of_parent()
+        self._before = Operation.read(self._parent) if self._parent else Operation()
+        self._began = self._before.began or time.time()
+        self.log = Path(self._before.log) if self._before.log else None
+        # The parent run of up has no progress callback yet, so its first child prints the summary.
+        self.prints_summary = not self._before.began and STEP not in os.environ
+
+    def start(self, state: State, count: Count) -> None:
+        state.seconds_before, count.others = time.time() - self._began, self._before.tasks
+
+    def before_children(self, count: Count) -> None:
+        Operation(str(self.log or ""), self._began, self.prints_summary, count.done).write(
+            journal.own()
+        )
+
+    def after_children(self, state: State, count: Count) -> Operation:
+        """Add their totals to those of this run."""
+        children = Operation.read(journal.own())
+        count.others += max(0, children.tasks - count.done)
+        state.hosts.update(children.hosts)
+        state.changed.update(children.changed)
+        return children
+
+    def end(self, state: State, count: Count, summary: str) -> None:
+        if not self._parent:
+            return
+        before = self._before
+        Operation(
+            str(self.log or ""),
+            self._began,
+            before.is_summarised,
+            count.done,
+            sorted({*before.hosts, *state.hosts}),
+            dict(Counter(before.changed) + state.changed),
+            before.cause or state.cause,
+            summary or before.summary,
+        ).write(self._parent)

@@ -1,0 +1,90 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""What the tasks and child runs of an operation tell its progress callback, through Ansible's temporary directory.
+
+All of it is for display only, so a file that cannot be read or written never fails a run.
+"""
+
+from __future__ import annotations
+
+import json
+import os
+from contextlib import suppress
+from dataclasses import asdict, dataclass, field
+from pathlib import Path
+
+from ansible import constants as C
+
+from .._text.lines import printable
+from .masking import masked
+
+# In a child run: the file of its parent's Operation.
+PARENT = "K8N_PARENT_JOURNAL"
+
+
+@dataclass
+class Operation:
+    """The totals of a run and its finished child runs."""
+
+    log: str = ""
+    # Seconds since the epoch; 0 until a progress callback has started.
+    began: float = 0.0
+    # Whether the parent run prints a summary.
+    is_summarised: bool = False
+    tasks: int = 0
+    hosts: list[str] = field(default_factory=list)
+    changed: dict[str, int] = field(default_factory=dict)
+    # Of the first child run that failed.
+    cause: str = ""
+    # The text of cluster_summary.
+    summary: str = ""
+
+    @classmethod
+    def read(cls, path: Path) -> Operation:
+        try:
+            return cls(**json.loads(path.read_bytes()))
+        except (OSError, TypeError, ValueError):
+            return cls()
+
+    def write(self, path: Path) -> None:
+        with suppress(OSError):
+            path.write_text(json.dumps(asdict(self)), encoding="utf-8")
+
+
+def own() -> Path:
+    """The file that this run shares with its child runs."""
+    return Path(C.DEFAULT_LOCAL_TMP, "k8n-journal")
+
+
+def of_parent() -> Path | None:
+    """Commands that this run starts do not inherit it."""
+    return Path(name) if (name := os.environ.pop(PARENT, "")) else None
+
+
+def log(text: str) -> None:
+    """Add a message that bypasses Display to the operation's log."""
+    with suppress(OSError), open(Operation.read(own()).log, "a", encoding="utf-8") as file:
+        file.write(f"{masked(text)}\n")
+
+
+def note_cause(text: str) -> None:
+    """Why the next failure in this play happens, with the fix."""
+    with suppress(OSError):
+        own().with_suffix(".cause").write_text(
+            masked(printable(text)).strip(), encoding="utf-8", errors="replace"
+        )
+
+
+def take_cause() -> str:
+    path = own().with_suffix(".cause")
+    try:
+        text = path.read_text(encoding="utf-8")
+        path.unlink()
+    except OSError:
+        return ""
+    return text
