@@ -274,6 +274,18 @@
       k8n.cluster.argument_guard:
         bin_dir: "{{ bin_dir | default(omit) }}"
 
+# kubeadm would start the new version with the old ones.
+- name: Drop stored arguments that are no longer configured
+  hosts: "{{ 'kube_control_plane[0]' if k8n_playbook | default('cluster') == 'upgrade_cluster' else 'all:!all' }}"
+  gather_facts: false
+  become: true
+  any_errors_fatal: true
+  strategy: linear
+  tags: [control-plane]
+  tasks:
+    - name: Update kubeadm's ConfigMaps
+      k8n.cluster.stored_arguments:
+
 - name: Protect the workloads during an upgrade
   hosts: >-
     {{ 'kube_control_plane:kube_node:calico_rr'

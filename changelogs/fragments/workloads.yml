@@ -11,3 +11,5 @@ minor_changes:
   - verify - the new check ``pod_egress_failed`` compares what pods and their hosts reach outside the cluster.
 bugfixes:
   - maintain - a resumed run no longer drains a node while other nodes are unhealthy.
+  - An upgrade no longer starts the new API server with a feature gate, flag or admission plugin that was removed from
+    the inventory.

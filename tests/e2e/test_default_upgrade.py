@@ -18,6 +18,12 @@ from _upgrade import OLD, cordoned, versions
 # Kubernetes 1.35 has removed it.
 GATE = "SizeMemoryBackedVolumes"
 SETTING = f"kube_feature_gates: [{GATE}=true]"
+# A mock of their siblings, because 1.35 removes no suitable flag or admission plugin.
+OTHER_REMOVALS = (
+    "kubectl -n kube-system get cm kubeadm-config -o yaml | sed 's/^ *- name: event-ttl/"
+    "      - {name: insecure-port, value: x}\\n      - {name: enable-admission-plugins, value: PodSecurityPolicy}\\n&/'"
+    " | kubectl replace -f -"
+)
 API_SERVER = "ps -ww -C kube-apiserver -o args="
 
 
@@ -53,6 +59,7 @@ def test_a_removed_gate_is_refused(cluster):
 
 def test_without_it_the_upgrade_keeps_an_endpoint(cluster):
     cluster.configure(cluster.newest_place)
+    cluster.said(FIRST, OTHER_REMOVALS)
     assert "removes: none seen. The metric" in well(cluster.run(*PLAN))
 
     with always_served(cluster):
@@ -65,5 +72,6 @@ def test_without_it_the_upgrade_keeps_an_endpoint(cluster):
         )
     assert GATE not in cluster.said(FIRST, API_SERVER)
     assert not cordoned(cluster)
+    assert "--insecure-port, PodSecurityPolicy" in output
     assert "(grace period 400 s)" in output
     assert "PLAN: nothing to do." in well(cluster.run(*PLAN))

@@ -29,7 +29,11 @@ def test_the_cordoned_node_is_finished_first(
     )
     cluster.listed(NODES)
     _runners.install(cluster, RUNNERS)
+    # The new version rejects this gate, so it must also leave kubeadm's ConfigMaps.
+    gate = cluster.directory / "group_vars/k8s_cluster/z-gate.yml"
+    gate.write_text("kube_feature_gates: [SizeMemoryBackedVolumes=true]")
     well(cluster.run(*DEPLOY))
+    gate.unlink()
     install(cluster, place, kubespray)
     well(cluster.run("python", "-m", "pip", "install", "ansible-runner"))
     well(cluster.run(*PLAN))

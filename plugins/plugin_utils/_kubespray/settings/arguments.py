@@ -22,22 +22,22 @@ GATES = {
     "kubelet": "kubelet_feature_gates",
     "kube-proxy": "kube_proxy_feature_gates",
 }
-_FLAGS = {
+FLAGS = {
     "kube-apiserver": "kube_kubeadm_apiserver_extra_args",
     "kube-controller-manager": "kube_kubeadm_controller_extra_args",
     "kube-scheduler": "kube_kubeadm_scheduler_extra_args",
     "kubelet": "kubelet_custom_flags",
 }
 _PLUGINS = ("kube_apiserver_enable_admission_plugins", "kube_apiserver_disable_admission_plugins")
-VARIABLES = frozenset({"kube_feature_gates", *GATES.values(), *_FLAGS.values(), *_PLUGINS})
+VARIABLES = frozenset({"kube_feature_gates", *GATES.values(), *FLAGS.values(), *_PLUGINS})
 
 
 def to_try(values: Values) -> Iterator[dict[str, Any]]:
     """For one host. The values of flags are left out, because they may be secret."""
     runs_api = "kube_control_plane" in values.raw("group_names")
-    for component in _FLAGS if runs_api else ("kubelet",):
+    for component in FLAGS if runs_api else ("kubelet",):
         gates = GATES[component] if values.get(GATES[component]) else "kube_feature_gates"
-        kinds = {gates: "gates", _FLAGS[component]: "flags"}
+        kinds = {gates: "gates", FLAGS[component]: "flags"}
         kinds |= dict.fromkeys(_PLUGINS if component == "kube-apiserver" else (), "plugins")
         for variable, kind in kinds.items():
             given = values.get(variable) or ()
