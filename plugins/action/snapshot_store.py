@@ -17,7 +17,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._cluster import archiv
 from ansible_collections.k8n.cluster.plugins.module_utils._host.installed import encryption_keys
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.refused import RefusedError
 from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import ControllerAction
-from ansible_collections.k8n.cluster.plugins.plugin_utils._execution import fix_options, processes
+from ansible_collections.k8n.cluster.plugins.plugin_utils._execution import processes
 from ansible_collections.k8n.cluster.plugins.plugin_utils._files import private_file
 from ansible_collections.k8n.cluster.plugins.plugin_utils._files.snapshots import (
     age,
@@ -32,6 +32,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._files.snapshots.optio
 from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state import git, operation
 from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state.store import StateError
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import deployed
+from ansible_collections.k8n.cluster.plugins.plugin_utils._progress.command import INHERITED
 
 
 class ActionModule(ControllerAction):
@@ -101,7 +102,7 @@ class ActionModule(ControllerAction):
             attached = cluster_files.collect(
                 options.inventory_dir, inventories, self._display.warning
             )
-            is_child_run = fix_options.INHERITED in os.environ
+            is_child_run = INHERITED in os.environ
             path, content = store.add(
                 staging, options.directory, name, options.recipients, attached, is_child_run
             )

@@ -5,7 +5,8 @@
 argument_specs:
   controller:
     short_description: Install Kubespray and its ansible-core into the cluster directory
-    description: The variables of the role C(k8n.cluster.controller) apply too.
+    description: Playbook C(k8n.cluster.controller); see C(docs/install.md).
+      The variables of the role C(k8n.cluster.controller) apply too.
     options: &controller
       <<:
         - &dir
@@ -29,7 +30,8 @@ argument_specs:
 
   init:
     short_description: Create or update the cluster directory
-    description: The variables of the role C(k8n.cluster.init) apply too.
+    description: Playbook C(k8n.cluster.init); see C(docs/install.md).
+      The variables of the role C(k8n.cluster.init) apply too.
     options: &init
       <<: [*controller]
       k8n_nodes:
@@ -69,7 +71,8 @@ argument_specs:
 
   prepare:
     short_description: Fix sudo, hostnames, Python and time synchronisation
-    description: The variables of the role C(k8n.cluster.prepare) apply too.
+    description: Playbook C(k8n.cluster.prepare); see C(docs/install.md).
+      The variables of the role C(k8n.cluster.prepare) apply too.
     options:
       <<:
         - &hosts
@@ -79,6 +82,7 @@ argument_specs:
 
   preflight:
     short_description: Find what would make Kubespray fail
+    description: Playbook C(k8n.cluster.preflight); see C(docs/checks.md).
     options: &preflight
       <<:
         - *hosts
@@ -118,6 +122,7 @@ argument_specs:
 
   audit:
     short_description: Evaluate Kubespray's assertions before it runs
+    description: Playbook C(k8n.cluster.audit); see C(docs/checks.md).
     options: &audit
       <<: [*levels]
       k8n_playbook:
@@ -127,6 +132,7 @@ argument_specs:
 
   verify:
     short_description: Compare a running cluster with the inventory
+    description: Playbook C(k8n.cluster.verify); see C(docs/checks.md).
     options: &verify
       <<:
         - *levels
@@ -162,6 +168,7 @@ argument_specs:
 
   adopt:
     short_description: Verify a cluster and record it in the state files
+    description: Playbook C(k8n.cluster.adopt); see C(docs/inventory.md).
     options: &adopt
       <<:
         - *verify
@@ -173,6 +180,7 @@ argument_specs:
 
   kubespray:
     short_description: Audit, then run any Kubespray playbook
+    description: Playbook C(k8n.cluster.kubespray); see C(docs/nodes.md).
     options: &kubespray
       <<:
         - *audit
@@ -202,6 +210,7 @@ argument_specs:
 
   deploy:
     short_description: Check and prepare the hosts, run Kubespray, verify
+    description: Playbook C(k8n.cluster.deploy); see C(docs/install.md).
     options: &deploy
       <<:
         - *adopt
@@ -219,6 +228,7 @@ argument_specs:
 
   snapshot:
     short_description: Back up etcd, the keys and the cluster directory
+    description: Playbook C(k8n.cluster.snapshot); see C(docs/backup.md).
     options: &snapshot
       <<: [*store]
       k8n_snapshot_recipients:
@@ -232,11 +242,13 @@ argument_specs:
 
   up:
     short_description: Create the cluster directory, deploy, then take a snapshot
+    description: Playbook C(k8n.cluster.up); see C(docs/install.md).
     options:
       <<: [*init, *deploy, *snapshot]
 
   plan:
     short_description: Show the steps that make the cluster match the inventory
+    description: Playbook C(k8n.cluster.plan); see C(docs/nodes.md).
     options: &plan
       <<:
         - *levels
@@ -257,6 +269,7 @@ argument_specs:
 
   restore:
     short_description: Restore a snapshot on installed or blank control plane hosts
+    description: Playbook C(k8n.cluster.restore); see C(docs/backup.md).
     options:
       <<:
         - *adopt
@@ -281,6 +294,7 @@ argument_specs:
 
   apply:
     short_description: Run the steps of the plan
+    description: Playbook C(k8n.cluster.apply); see C(docs/nodes.md).
     options:
       <<:
         - *plan
@@ -305,6 +319,7 @@ argument_specs:
 
   maintain:
     short_description: Drain, update, reboot and verify hosts in turn
+    description: Playbook C(k8n.cluster.maintain); see C(docs/nodes.md).
     options:
       <<: [*levels, *probes, *health, *budgets, *lock, *workloads]
       k8n_maintain_reboot:
@@ -338,21 +353,25 @@ argument_specs:
 
   reset:
     short_description: Remove the cluster from all hosts
+    description: Playbook C(k8n.cluster.reset); see C(docs/nodes.md).
     options:
       <<: [*levels, *snapshot, *lock, *wipe]
 
   renew:
     short_description: Renew certificates that expire soon
+    description: Playbook C(k8n.cluster.renew); see C(docs/backup.md).
     options:
       <<: [*probes, *lock]
 
   unpack:
     short_description: Create the cluster directory from a snapshot
+    description: Playbook C(k8n.cluster.unpack); see C(docs/backup.md).
     options:
       <<: [*dir, *opened, *identity]
 
   upgrade_path:
     short_description: List the Kubespray releases and commands of an upgrade
+    description: Playbook C(k8n.cluster.upgrade_path); see C(docs/upgrade.md).
     options:
       <<: [*source, *version]
       k8n_upgrade_from:
@@ -361,6 +380,7 @@ argument_specs:
 
   bundle:
     short_description: Collect files and images for air-gapped hosts
+    description: Playbook C(k8n.cluster.bundle); see C(docs/air-gapped.md).
     options:
       <<:
         - *source
@@ -376,12 +396,14 @@ argument_specs:
 
   bundle_serve:
     short_description: Serve a bundle to air-gapped hosts
-    description: The variables of the role C(k8n.cluster.bundle_serve) apply too.
+    description: Playbook C(k8n.cluster.bundle_serve); see C(docs/air-gapped.md).
+      The variables of the role C(k8n.cluster.bundle_serve) apply too.
     options:
       <<: [*bundled]
 
   batches:
     short_description: Split a large inventory into batches
+    description: Playbook C(k8n.cluster.batches); see C(docs/automation.md).
     options:
       <<:
         - *hosts
@@ -398,10 +420,12 @@ argument_specs:
 
   merge:
     short_description: Combine the results of batches into one report
+    description: Playbook C(k8n.cluster.merge); see C(docs/automation.md).
     options: &merge
       <<: [*preflight, *verify, *audit, *parts]
 
   run_batches:
     short_description: Run the batches on other machines, then merge
+    description: Playbook C(k8n.cluster.run_batches); see C(docs/automation.md).
     options:
       <<: [*merge, *runners]
