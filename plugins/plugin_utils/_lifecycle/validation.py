@@ -24,7 +24,7 @@ from .._checks import playbook_options, run_settings, targets, user_variables
 from .._checks.audit.waiver_variable import Reader, readers
 from .._files.snapshots import options as snapshots
 from .._progress.command import INHERITED, STEP
-from .._text.outside import show
+from .._text.outside import is_vaulted, show
 from . import options
 from .maintenance.options import gate, search_path
 
@@ -66,7 +66,7 @@ def mistakes(action: Any, task_vars: Mapping[str, Any], checks: bool = True) -> 
     )
     reader = readers(action, task_vars)
     # As a rule, all hosts have the same values.
-    for host in {repr(each): host for host, each in ours.items()}.values():
+    for host in {_identity(each): host for host, each in ours.items()}.values():
         found += values(_playbook(), cache(partial(_settled, reader(host))), extra, checks)
     return [*dict.fromkeys(found)]
 
@@ -115,10 +115,18 @@ def _of_checks(given: Mapping[str, object]) -> list[str]:
     return found
 
 
+def _identity(variables: Mapping[str, object]) -> tuple[object, ...]:
+    """Not repr(), which would decrypt Ansible Vault values."""
+    return tuple(
+        (name, each if isinstance(each, (str, int)) else id(each))
+        for name, each in variables.items()
+    )
+
+
 def _settled(get: Reader, name: str) -> object:
-    """A template that needs facts is checked where it is used."""
+    """A template that needs facts, or a value from Ansible Vault, is checked where it is used."""
     try:
-        return get(name)
+        return None if is_vaulted(value := get(name)) else value
     except AnsibleError:
         return None
 

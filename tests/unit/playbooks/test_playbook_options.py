@@ -6,7 +6,10 @@
 
 from __future__ import annotations
 
+import json
+
 import pytest
+from ansible.parsing.vault import VaultLib, VaultSecret
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks import (
     playbook_options,
     run_settings,
@@ -84,3 +87,11 @@ def test_the_declared_defaults_are_those_in_use():
 def test_a_misplaced_key_is_not_printed():
     (error,) = validation.values("restore", {"k8n_snapshot_identity": ["AGE-SECRET-KEY-1"]}.get, {})
     assert "SECRET" not in error
+
+
+def test_an_encrypted_option_of_another_playbook_needs_no_password(tmp_path):
+    encrypted = VaultLib().encrypt("/key", VaultSecret(b"secret")).decode()
+    (tmp_path / "group_vars").mkdir()
+    (tmp_path / "group_vars/all.yml").write_text(f"k8n_user: !vault {json.dumps(encrypted)}")
+    output = run(tmp_path, "snapshot", "-b").stdout
+    assert (tmp_path / "contacted").exists(), output

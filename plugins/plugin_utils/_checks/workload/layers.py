@@ -70,8 +70,8 @@ LAYERS = (
             "To tell the causes apart, ping a pod of another node from this one. If ping fails too, allow forwarding "
             "of pod traffic, and the traffic of the CNI plugin between the nodes (VXLAN, Geneve, IP-in-IP or BGP), in "
             "every firewall, then check the routes and the log of the CNI pod. If ping works over VXLAN, checksum "
-            "offload may be broken. If switching it off helps with Calico, set calico_feature_detect_override: "
-            "ChecksumOffloadBroken=true.",
+            "offload may be broken. Install ethtool and switch it off. If that helps with Calico, set "
+            "calico_feature_detect_override: ChecksumOffloadBroken=true.",
             [
                 on_host("ip route", "the affected nodes", purpose=DIAGNOSE),
                 on_host(_NO_OFFLOAD, "the affected nodes", purpose="To switch off checksum offload until the reboot"),
