@@ -133,6 +133,7 @@ def test_a_reset_wants_the_name_of_the_cluster(cluster: LabCluster) -> None:
     name = cluster.recorded()["settings"]["cluster_name"]
     refused = cluster.run(*RESET, f"k8n_reset=not-{name}")
     assert refused.code == 2
+    assert f"the cluster in {cluster.directory}, with the hosts {HOST}." in refused.output
     assert f"This cluster is not called 'not-{name}'. Nothing was changed." in refused.output
     assert ready(cluster) == {HOST}
 

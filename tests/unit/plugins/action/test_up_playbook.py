@@ -97,6 +97,7 @@ def test_the_run_in_the_directory_takes_its_place(tmp_path: Path) -> None:
     )
     assert "node-10-1-1-2: node-10-1-1-2 /usr/local/bin True True 2\n" in done.stdout
     assert "with its own status" in done.stdout
+    assert "\nnode-10-1-1-2  10.1.1.2  control plane, etcd, worker\n" in done.stdout
     # How to go on is the command that was typed, as it works from here.
     (again,) = re.findall(r"^TO GO ON.*:\n  (.*)$", done.stdout, re.M)
     assert again.endswith(
