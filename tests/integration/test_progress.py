@@ -95,8 +95,8 @@ WHERE IT FAILED
 
 CAUSE
   FAILED  node3  Keep a secret
-  the output has been hidden due to the fact that 'no_log: true' was specified
-  for this result
+  > the output has been hidden due to the fact that 'no_log: true' was
+  specified for this result
 
 Full log: DIR/logs/TIME-site.log
 

@@ -144,7 +144,9 @@ def cause(kind: str, failure: Failure) -> str:
     """For the summary: the explanation if there is one, else the task's output. It starts as full() does."""
     known = [each for each in failure.known if not each.normal][:1]
     explained = [line for each in known for line in (each.meaning, str(each.fix))]
-    return "\n".join([full(kind, failure)[0], *(explained or failure.said)])
+    # Quoted, so that a host's output cannot pose as the command of a fix.
+    quoted = [f"> {line}" for line in failure.said if line]
+    return "\n".join([full(kind, failure)[0], *(explained or quoted)])
 
 
 def same(kind: str, failure: Failure) -> str:

@@ -35,13 +35,15 @@ class Family:
     def start(self, state: State, count: Count) -> None:
         state.seconds_before, count.others = time.time() - self._began, self._before.tasks
 
-    def before_children(self, count: Count) -> None:
+    def before_children(self, state: State, count: Count) -> None:
+        state.has_running_children = True
         Operation(str(self.log or ""), self._began, self.prints_summary, count.done).write(
             journal.own()
         )
 
     def after_children(self, state: State, count: Count) -> Operation:
         """Add their totals to those of this run."""
+        state.has_running_children = False
         children = Operation.read(journal.own())
         count.others += max(0, children.tasks - count.done)
         state.hosts.update(children.hosts)

@@ -157,7 +157,7 @@ class Run:
             self._starts.append((key, elapsed))
             self._estimate.task_started(key, elapsed)
         if task.action in _PARENTS:
-            self._family.before_children(self.count)
+            self._family.before_children(self.state, self.count)
         if self._unsaid_play and self._say_play:
             # Not before: a play that has no host to run on is none.
             self._say_play(

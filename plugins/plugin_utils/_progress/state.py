@@ -55,6 +55,8 @@ class State:
         self.is_explained = False
         # Whether an operation has printed its own result, which need not be DONE.
         self.has_own_result = False
+        # Their changes are counted only when they have ended.
+        self.has_running_children = False
         # In a child run: how long the operation had been running when this run started.
         self.seconds_before = 0.0
 

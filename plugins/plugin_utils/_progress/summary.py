@@ -71,6 +71,8 @@ def _headline(state: State, count: Count, kind: str, check: bool) -> str:
             f"{'Finished' if state.has_own_result else 'DONE'} in {took}: {counted(count.done, 'task')} on "
             f"{counted(len(state.hosts), 'host')}, {_changes(state)}."
         )
+    if kind == "interrupted" and state.has_running_children:
+        return f"INTERRUPTED after {took}. The log shows what has changed."
     if kind == "interrupted":
         return (
             f"INTERRUPTED after {took}, at task {count.done} of {count.total}, {_changes(state)}."

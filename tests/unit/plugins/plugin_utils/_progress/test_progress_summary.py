@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
+from ansible_collections.k8n.cluster.plugins.plugin_utils._progress import failure
 from ansible_collections.k8n.cluster.plugins.plugin_utils._progress.count import Count
 from ansible_collections.k8n.cluster.plugins.plugin_utils._progress.state import State
 from ansible_collections.k8n.cluster.plugins.plugin_utils._progress.summary import closing, slowest
@@ -134,3 +135,18 @@ def test_the_last_screen_has_a_whole_fix_or_no_command():
 def test_a_cause_is_repeated_only_after_it_has_scrolled_away():
     assert "CAUSE" not in failed_screen("no disk", ["no disk", "x"])
     assert "CAUSE" in failed_screen("no disk", ["no disk", *"x" * 15])
+
+
+def test_an_interrupted_step_is_not_reported_as_no_change():
+    state, count = ran()
+    state.has_running_children = True
+    assert closing(state, count, LOG, [], interrupted=True)[0][0].endswith(
+        "The log shows what has changed."
+    )
+
+
+def test_the_output_of_a_host_cannot_pose_as_a_command():
+    posing = failure.Failure(
+        "a", "Task", "", ("To fix it, run on the control node:", "  rm -r prod")
+    )
+    assert "\n  >   rm -r prod\n" in failed_screen(failure.cause("FAILED", posing))
