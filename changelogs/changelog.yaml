@@ -142,3 +142,145 @@ releases:
           name: kubespray_groups
           namespace: null
     release_date: '2026-12-31'
+  0.3.0:
+    changes:
+      bugfixes:
+        - A playbook that does not read ``k8n_dir``, ``k8n_nodes`` or ``k8n_hosts``
+          refuses them as extra variables, unless they name the whole active cluster.
+          ``reset -e k8n_dir=staging`` used to reset the activated cluster.
+        - A rebuild of the control plane keeps the data of surviving etcd members.
+          To return to the snapshot's data, restore it again afterwards.
+        - A restore stops the API servers first, replaces a damaged database, checks
+          the encryption key, clears stored alarms, and restarts pods whose address
+          records it lost. With piped output, its warning comes first.
+        - A run that is ended by a signal leaves no keys of a snapshot in ``local_tmp``.
+        - A run that would uninstall a node's Docker or CRI-O, or recreate the registry
+          add-on's volume, needs ``k8n_confirm``.
+        - A snapshot no longer needs etcd quorum.
+        - An obsolete record of a rebuild or of maintenance no longer blocks or shortens
+          a later run.
+        - An upgrade no longer starts the new API server with a feature gate, flag
+          or admission plugin that was removed from the inventory.
+        - Automatic snapshots are named ``TIME.auto.tar.gz`` and no longer rotate
+          out scheduled ones, or the one from before an unfinished change. Snapshots
+          without Kubernetes keys are named ``TIME.nokeys.tar.gz``.
+        - Kubespray deletes the namespace of cert-manager and its Secrets in every
+          run. ``apply`` skips that task. ``deploy``, ``up`` and ``kubespray`` refuse
+          to run it on an existing namespace, unless ``k8n_confirm`` lists ``cert_manager_namespace``.
+        - No playbook starts Kubespray if it would replace a CA, a key or the etcd
+          cluster of existing hosts.
+        - The fixes for a missing ping, a wrong ``access_ip`` and broken VXLAN checksum
+          offload name those causes.
+        - ip_list, init and up - read aligned tables with empty cells, and addresses
+          with a prefix length in tables.
+        - ip_list, init and up - refuse a list in which a subnet, bastion, gateway
+          or hypervisor would become a host, and stop after 20 errors.
+        - maintain - a resumed run no longer drains a node while other nodes are unhealthy.
+        - preflight - blocks a become user other than root.
+      minor_changes:
+        - A variable that closely resembles one of this collection gets a warning.
+        - Snapshots include the inventory, settings and state files, which the new
+          playbook ``unpack`` writes on a new control node. ``up`` ends with a snapshot,
+          and ``k8n_snapshot_hosts`` keeps copies on other hosts.
+        - '``ansible-doc -t role k8n.cluster.playbooks -e NAME`` lists the options
+          of a playbook. Their values are checked before a host is contacted. An option
+          of another playbook that is typed with ``-e`` gets a warning, or an error
+          if it selects hosts or a snapshot.'
+        - '``plan`` and ``apply`` bring back a host that was reinstalled under the
+          same name, and an etcd member with a damaged database.'
+        - '``restore`` accepts ``k8n_snapshot=latest``. With ``k8n_restore_data=false``
+          it restores only keys. It can put back a replaced etcd CA, rebuild blank
+          etcd hosts, and create new Kubernetes keys if no snapshot has them.'
+        - '``verify`` has the new checks ``referenced_file_missing``, ``snapshot_missing``
+          and ``snapshot_single_copy``.'
+        - '``verify``, ``preflight``, ``deploy``, ``plan``, ``maintain`` and ``restore``
+          share one diagnosis of lost hosts, with one next action. It replaces the
+          findings that it explains (check ``cluster_needs_recovery``).'
+        - apply - checks each changed setting in the running cluster, restarts components
+          that have not loaded it, and removes what the old value left behind. A setting
+          that is not in effect stays in later plans.
+        - apply, maintain, reset and restore - name the cluster's directory and hosts
+          before they ask.
+        - deploy, apply and kubespray - fetch files and images in parallel, and then
+          skip Kubespray's download role.
+        - init and up - print the hosts and roles that they read.
+        - ip_list, init and up - ``FILE#A,B`` selects the columns or Terraform outputs
+          of an address list.
+        - maintain - ``k8n_accept_dead`` leaves out dead workers. Kubespray's pause,
+          confirmation and hook variables apply.
+        - maintain and upgrades - a pod gets its own grace period unless ``drain_grace_period``
+          is set.
+        - maintain and upgrades - wait until evicted workloads are ready again before
+          the next drain. See ``k8n_workload_timeout``, ``k8n_accept_workloads`` and
+          ``k8n_workload_gate``.
+        - plan - names what Kubespray's selected tasks delete or restart. A control
+          plane setting no longer needs a full run.
+        - plan - refuses removed or locked feature gates, and an upgrade that removes
+          an API in use. An upgrade starts with preflight, and flags and admission
+          plugins are tried on the new binaries.
+        - preflight - ``variable_unread`` also reports variables that have no effect
+          with the installed versions, such as ``containerd_registry_auth`` with containerd
+          2.
+        - preflight and verify - if a finding blocks, only the report and ``-v`` list
+          the unknown checks.
+        - progress - one command has one log and one summary, which ends with the
+          cause and the next command. The slowest tasks and the failures that Kubespray
+          ignores go only to the log. Update scripts that match output text.
+        - verify - the new check ``configuration_not_loaded`` finds components that
+          need a restart.
+        - verify - the new check ``pod_egress_failed`` compares what pods and their
+          hosts reach outside the cluster.
+      release_summary: Recovers lost hosts without replacing keys or data, checks
+        that applied settings are in effect, and protects workloads during maintenance
+        and upgrades. To update the collection and a cluster directory, see ``docs/upgrade.md``.
+    fragments:
+      - 0.3.0.yml
+      - cert-manager.yml
+      - commands.yml
+      - inputs.yml
+      - recovery.yml
+      - settings.yml
+      - targets.yml
+      - workloads.yml
+    modules:
+      - description: Try feature gates and flags on the binaries to be installed (building
+          block)
+        name: argument_guard
+        namespace: ''
+      - description: List the deprecated APIs that clients request (building block)
+        name: deprecated_apis
+        namespace: ''
+      - description: Protect the keys and the etcd of an existing cluster (building
+          block)
+        name: identity_guard
+        namespace: ''
+      - description: Read or write the keys in a certificate directory (building block)
+        name: key_files
+        namespace: ''
+      - description: Protect the namespace of cert\-manager (building block)
+        name: namespace_guard
+        namespace: ''
+      - description: Read the options that protect workloads in an upgrade (building
+          block)
+        name: roll_settings
+        namespace: ''
+      - description: Protect the containers of a second container runtime (building
+          block)
+        name: runtime_guard
+        namespace: ''
+      - description: Put changed settings into effect (building block)
+        name: settings_activate
+        namespace: ''
+      - description: Predict what each setting changes in the cluster (building block)
+        name: settings_expected
+        namespace: ''
+      - description: Observe settings in the running components (building block)
+        name: settings_probe
+        namespace: ''
+      - description: Create a cluster directory from a snapshot (building block)
+        name: snapshot_unpack
+        namespace: ''
+      - description: Drop obsolete arguments from kubeadm's ConfigMaps (building block)
+        name: stored_arguments
+        namespace: ''
+    release_date: '2026-12-31'

@@ -16,15 +16,15 @@ checks: access_ip_ping ansible_core_version api_endpoint_misconfigured api_endpo
   between_failed boolean_as_text callback_missing certificate_expires cgroup_controller_missing
   cgroup_v1 cgroups check_crashed check_timed_out checksum_missing cilium_kernel
   cilium_wireguard_kernel clock_off clock_offset cloud_init_overwrites cloud_provider
-  cluster_dns_down cluster_dns_silent cluster_member_moved cluster_setting_changed
-  cluster_unreadable collection_missing collection_version component_misconfigured
-  config_key_deprecated config_key_removed config_key_unknown config_named_missing
-  config_not_read config_overridden config_section_unknown config_world_writable
-  container_engine_not_running container_engine_replaced containerd_version
-  control_path_long control_persist_off control_plane_component_missing
-  control_plane_component_unhealthy control_plane_left control_plane_memory
-  control_plane_missing controller_memory_low controller_unknown cpu_low
-  daemonset_incomplete dashboard_rbac default_route_missing disk_space_low
+  cluster_dns_down cluster_dns_silent cluster_member_moved cluster_needs_recovery
+  cluster_setting_changed cluster_unreadable collection_missing collection_version
+  component_misconfigured config_key_deprecated config_key_removed config_key_unknown
+  config_named_missing config_not_read config_overridden config_section_unknown
+  config_world_writable configuration_not_loaded container_engine_not_running
+  container_engine_replaced containerd_version control_path_long control_persist_off
+  control_plane_component_missing control_plane_component_unhealthy control_plane_left
+  control_plane_memory control_plane_missing controller_memory_low controller_unknown
+  cpu_low daemonset_incomplete dashboard_rbac default_route_missing disk_space_low
   disruption_never_allowed dns_forwarding_broken dns_misconfigured dns_policy_refuses
   dns_upstream_unreachable download_localhost download_unreachable download_url_invalid
   etcd_alarm etcd_clusters_differ etcd_database_large etcd_disk_slow etcd_member_foreign
@@ -53,15 +53,16 @@ checks: access_ip_ping ansible_core_version api_endpoint_misconfigured api_endpo
   node_not_in_flannel node_not_ready node_not_tested node_port_unreachable
   node_pressure node_role_wrong node_tainted node_uninitialized open_files_low
   options os os_unsupported packages_broken pod_addresses pod_dns_failed
-  pod_mtu_wrong pod_network_broken pod_network_overlap pod_network_small
-  pod_not_started pod_range_differs pod_service_overlap pod_to_api_blocked
-  port_blocked port_taken prerequisite_missing probe_failed product_uuid_duplicate
-  proxy_invalid python_missing python_version registry_invalid registry_plain_http
-  registry_unreachable remains_of_cluster removed_variables selinux_enforcing
-  service_network_overlap service_network_small service_not_enabled service_unreachable
-  setting_invalid snapshot_outdated ssh_common_args_lost ssh_high_rtt ssh_slow_connect
-  ssh_timeout_short sshd_max_sessions sshd_max_startups state_unreadable
-  string_booleans sudo_missing sudo_not_permitted sudo_password_required
+  pod_egress_failed pod_mtu_wrong pod_network_broken pod_network_overlap
+  pod_network_small pod_not_started pod_range_differs pod_service_overlap
+  pod_to_api_blocked port_blocked port_taken prerequisite_missing probe_failed
+  product_uuid_duplicate proxy_invalid python_missing python_version referenced_file_missing
+  registry_invalid registry_plain_http registry_unreachable remains_of_cluster
+  removed_variables selinux_enforcing service_network_overlap service_network_small
+  service_not_enabled service_unreachable setting_invalid snapshot_missing
+  snapshot_outdated snapshot_single_copy ssh_common_args_lost ssh_high_rtt
+  ssh_slow_connect ssh_timeout_short sshd_max_sessions sshd_max_startups
+  state_unreadable string_booleans sudo_missing sudo_not_permitted sudo_password_required
   sudo_password_wrong sudo_prompt_unknown sudo_requires_tty sudo_slow sudo_timed_out
   swap_on sysctl_not_loaded system_image_not_pulled system_pod_not_placed
   system_pod_not_running systemd systemd_missing task_timeout_short time_not_synchronised
@@ -86,6 +87,8 @@ modules admin_kubeconfig options: address host slurped
 modules admin_kubeconfig returns: path
 modules api_endpoint options: bin_dir first kube_config_dir timeout
 modules api_endpoint returns: moved
+modules argument_guard options: bin_dir trials
+modules argument_guard returns: rejected
 modules batch_answers options: dest results started
 modules batch_answers returns: path
 modules batch_reports options: src
@@ -112,13 +115,13 @@ modules change_guard options: states
 modules change_guard returns: confirmed
 modules cluster_apply options: path
 modules cluster_apply returns: rc steps
-modules cluster_check options: checks host_checks left_out probes started
-  thresholds workload
+modules cluster_check options: backups checks host_checks left_out probes
+  started thresholds workload
 modules cluster_check returns: api_server cluster cluster.passed cluster.problems
-  cluster.skipped cluster.unknown etcd_names hosts hosts.passed hosts.problems
-  hosts.skipped hosts.unknown nodes nodes.address nodes.name nodes.roles
-  nodes.status nodes.version workload workload.failed_probes workload.status
-  workload.status=failed workload.status=incomplete workload.status=not_run
+  cluster.skipped cluster.unknown diagnosis etcd_names hosts hosts.passed
+  hosts.problems hosts.skipped hosts.unknown nodes nodes.address nodes.name
+  nodes.roles nodes.status nodes.version workload workload.failed_probes
+  workload.status workload.status=failed workload.status=incomplete workload.status=not_run
   workload.status=passed workload.text
 modules cluster_directory options: again files folders goes_on hosts known_hosts
   kubespray overwrite path unknown_hosts
@@ -136,12 +139,12 @@ modules cluster_inputs returns: ara_callback_plugins hosts known_hosts kubespray
 modules cluster_lock options: required state state=claimed state=locked
   state=released
 modules cluster_lock returns: hosts
-modules cluster_maintain options: report_to
+modules cluster_maintain options: report_to validate_only
 modules cluster_maintain returns: hosts
 modules cluster_names options: ''
 modules cluster_names returns: lines
-modules cluster_plan options: apply checks differences forecast host_checks
-  left_out probes settings started states thresholds
+modules cluster_plan options: apis apply checks differences expected forecast
+  host_checks left_out observed probes settings started states thresholds
 modules cluster_plan returns: go outcome outcome=changes outcome=drifted
   outcome=no_changes outcome=refused outcome=unhealthy path refused settings
   steps
@@ -149,16 +152,16 @@ modules cluster_probe options: bin_dir container_manager containerd_cfg_dir
   control_plane etcd etcd_cert_dir kube_cert_dir kube_config_dir name node
   sysctl_file timeout wait
 modules cluster_probe returns: certificates certificates.count certificates.first
-  certificates.unreadable clock control_plane control_plane.api_services
+  certificates.unreadable clock config_maps control_plane control_plane.api_services
   control_plane.components control_plane.readyz dns dns.answers dns.name
   etcd etcd.configured etcd.empty etcd.errors etcd.health etcd.health.error
   etcd.health.url etcd.members etcd.members.id etcd.members.learner etcd.members.name
   etcd.members.started etcd.members.urls etcd.name etcd.quota_bytes etcd.service
   etcd.status etcd.status.cluster etcd.status.errors etcd.status.leader
   etcd.status.member etcd.status.size_bytes etcd.status.term etcd.status.used_bytes
-  etcd.status.version etcd.urls etcd.v2_keys failures kubelet kubelet.engine
-  kubelet.health kubelet.login kubelet.ranges kubelet.said kubelet.service
-  kubernetes kubernetes.budgets kubernetes.daemonsets kubernetes.dns_policies
+  etcd.status.version etcd.urls etcd.v2_keys failures installed kubelet
+  kubelet.engine kubelet.health kubelet.login kubelet.ranges kubelet.said
+  kubelet.service kubernetes kubernetes.budgets kubernetes.daemonsets kubernetes.dns_policies
   kubernetes.dns_replicas kubernetes.errors kubernetes.last_words kubernetes.missing
   kubernetes.nodes kubernetes.nodes.addresses kubernetes.nodes.cordoned
   kubernetes.nodes.cordoned_since kubernetes.nodes.in_flannel kubernetes.nodes.name
@@ -167,9 +170,10 @@ modules cluster_probe returns: certificates certificates.count certificates.firs
   kubernetes.nodes.roles kubernetes.nodes.taints kubernetes.nodes.version
   kubernetes.nodes.why kubernetes.pods kubernetes.pods.count kubernetes.pods.dns
   kubernetes.pods.more kubernetes.pods.not_well kubernetes.version kubernetes.webhooks
-  not_enabled pause_image registries registries.registry registries.servers
+  not_enabled not_loaded pause_image registries registries.registry registries.servers
   settings sysctl sysctl.count sysctl.differ sysctl.path
-modules cluster_record options: adopt etcd_names installed nodes settings
+modules cluster_record options: adopt etcd_names expected installed nodes
+  observed settings
 modules cluster_record returns: path
 modules cluster_reset options: settings
 modules cluster_reset returns: confirmed directory snapshot
@@ -213,15 +217,19 @@ modules deployed_check returns: cluster cluster.passed cluster.problems
   cluster.problems.commands cluster.problems.fix cluster.problems.id cluster.problems.message
   cluster.problems.severity cluster.problems.severity=block cluster.problems.severity=warn
   cluster.skipped cluster.skipped.id cluster.skipped.reason cluster.unknown
-  cluster.unknown.id cluster.unknown.reason hosts upgrade
-modules download_probe options: expected
+  cluster.unknown.id cluster.unknown.reason diagnosis hosts upgrade
+modules deprecated_apis options: bin_dir kube_config_dir
+modules deprecated_apis returns: requested
+modules download_probe options: expected fetch sources
 modules download_probe returns: complete reason
 modules drain_forecast options: bin_dir kube_config_dir nodes pod_selectors
   timeout
 modules drain_forecast returns: errors nodes
-modules etcd_recovery options: archive bin_dir fingerprints kube_cert_dir
-  kube_config_dir peers required_bytes state state=checked state=empty state=followed
-  state=joined state=left state=restored state=stopped timeout
+modules etcd_recovery options: archive bin_dir component component=etcd
+  component=kube-apiserver fingerprints kube_cert_dir kube_config_dir peers
+  read_revision required_bytes state state=checked state=empty state=followed
+  state=joined state=left state=pruned state=readdressed state=readmitted
+  state=restored state=stopped taken timeout
 modules etcd_recovery returns: peer_url revision
 modules etcd_removal options: bin_dir member timeout
 modules etcd_servers options: bin_dir first kube_config_dir timeout
@@ -245,8 +253,12 @@ modules hostname_check options: expected fail renamed timeout
 modules hostname_check returns: expected fix kernel matches problems problems.commands
   problems.fix problems.id problems.message problems.severity resolve_seconds
   resolved resolved_by resolves_to static valid
-modules inventory_check options: control_plane
+modules identity_guard options: others probes
+modules identity_guard returns: established
+modules inventory_check options: all_hosts control_plane
 modules inventory_check returns: directory
+modules key_files options: files path patterns
+modules key_files returns: files
 modules kubeadm_state options: bin_dir kube_cert_dir kube_config_dir
 modules kubeadm_state returns: api_server api_server.encrypted api_server.flags
   api_server.key_names api_server.providers ca control_plane control_plane.cluster_name
@@ -309,10 +321,13 @@ modules maintenance_probe returns: boot boot_id package_manager pid_namespace
   reboot_required unheld
 modules mirror_check options: before probes proxies settings wants
 modules mirror_check returns: asked cluster hosts
-modules node_drain options: attempts attempts.delay attempts.disable_eviction
+modules namespace_guard options: bin_dir kube_config_dir
+modules namespace_guard returns: namespace
+modules node_drain options: accept attempts attempts.delay attempts.disable_eviction
   attempts.grace_period attempts.retries attempts.timeout bin_dir kube_config_dir
-  node pod_selector state state=drained state=uncordoned
-modules node_drain returns: node
+  node nodes pod_selector progress state state=drained state=recorded state=recovered
+  state=uncordoned wait
+modules node_drain returns: node waiting
 modules node_probe options: checks control control.become_command control.become_password
   control.pipelining control.program control.timeout control.wants control.wrapped_prompt
   fail hostname hostname.expected hostname.renamed hostname.timeout latency
@@ -342,13 +357,13 @@ modules peer_probe returns: clock clock.error_s clock.offset_s cluster hosts
   ports.open ports.pairs ports.tried rtt_ms sample sample.hubs sample.neighbours
   sample.pairs sample.possible_pairs sample.workers
 modules preflight_report options: before between checks controller dest
-  fixed_by_prepare host_checks mended probes quorum report report=preflight
+  diagnosis fixed_by_prepare host_checks mended probes quorum report report=preflight
   report=verify settings started thresholds
 modules preflight_report returns: blocking files files.html files.json files.junit
   problems problems.commands problems.fix problems.host problems.id problems.message
   problems.severity problems.severity=block problems.severity=prepare problems.severity=warn
   ready
-modules preflight_settings options: hosts
+modules preflight_settings options: all_hosts hosts
 modules preflight_settings returns: etcd_members levels run run.batch run.between
   run.fetch_kubeconfig run.levels run.probe_timeout run.report_dir run.thresholds
   run.verify_wait_seconds run.verify_workload started thresholds
@@ -365,16 +380,36 @@ modules quorum returns: best even losses majority members not_applicable
   zones.zone
 modules restore_probe options: bin_dir etcd_cert_dir etcd_data_dir kube_cert_dir
   kube_config_dir
-modules restore_probe returns: control_plane etcd fingerprints free_bytes
-modules snapshot_store options: name state state=opened state=prepared state=stored
-modules snapshot_store returns: bytes cluster database_bytes files fingerprints
-  missing name path sha256 source staging
+modules restore_probe returns: api_stopped control_plane encryption_keys
+  etcd etcd_damaged etcd_data etcd_leader fingerprints free_bytes initialized
+  joined key_files kubeadm_ran missing_files network recovering
+modules roll_settings options: ''
+modules roll_settings returns: gate hook nodes
+modules runtime_guard options: container_manager only_if
+modules runtime_guard returns: others
+modules settings_activate options: bin_dir containerd_cfg_dir follow_ups
+  kube_config_dir restart restart=components restart=daemon_sets
+modules settings_activate returns: stale
+modules settings_expected options: settings stage stage=adopt stage=plan
+  stage=record
+modules settings_expected returns: hosts settings
+modules settings_probe options: bin_dir containerd_cfg_dir expected kube_config_dir
+modules settings_probe returns: states
+modules snapshot_store options: hosts name state state=copied state=opened
+  state=prepared state=stored upload
+modules snapshot_store returns: bytes cluster cluster_id database_bytes
+  deleted encryption_keys etcd_certificates files fingerprints hosts missing
+  name path sha256 source staging
+modules snapshot_unpack options: path snapshot
+modules snapshot_unpack returns: path
 modules ssh_latency options: fail max_connect_seconds max_rtt_ms reconnect
   samples
 modules ssh_latency returns: connect_seconds connection fix local method
   problems problems.commands problems.fix problems.id problems.message problems.severity
   recommended_timeout rtt_ms rtt_ms.max rtt_ms.median rtt_ms.min rtt_ms.p95
   samples timeouts timeouts.become timeouts.connection timeouts.origin
+modules stored_arguments options: ''
+modules stored_arguments returns: dropped
 modules sudo_check options: control control.become_command control.become_password
   control.pipelining control.timeout control.wrapped_prompt fail samples
   slow_seconds timeout
@@ -392,12 +427,12 @@ modules workload_test options: enabled listener plan probes reference step
   step=create step=delete step=listen step=plan step=probe step=reference
   wait workload
 modules workload_test returns: api_host probes reason reference state timeout
-playbooks: adopt api_endpoint apply audit batches bundle bundle_serve check_kubespray
-  controller deploy dynamic_groups etcd_leave etcd_rejoin etcd_restore etcd_servers
-  etcd_v2_off init kubespray lock maintain maintain_hosts merge plan preflight
-  preflight_before_prepare preflight_with_facts prepare reach reconfigure
-  renew reset restore restore_hosts run_batches snapshot uncordon unlock
-  up upgrade_path verify
+playbooks: activate adopt api_endpoint apply audit batches bundle bundle_serve
+  check_kubespray controller deploy dynamic_groups etcd_leave etcd_rejoin
+  etcd_restore etcd_servers etcd_v2_off init kubespray lock maintain maintain_hosts
+  merge plan preflight preflight_before_prepare preflight_with_facts prepare
+  reach reconfigure renew reset restore restore_hosts run_batches snapshot
+  uncordon unlock unpack up upgrade_path verify
 role bundle main: bundle_dir bundle_kubespray_source bundle_machines
 role bundle_serve main: bundle_serve_address bundle_serve_dir bundle_serve_files_port
   bundle_serve_group_vars bundle_serve_registry_port
@@ -408,6 +443,83 @@ role init main: init_ara init_control_plane init_dir init_etcd init_goes_on
   init_jump_host init_known_hosts init_kubespray_source init_kubespray_version
   init_naming init_nodes init_overwrite init_port init_trust_host_keys init_user
   init_zones
+role playbooks adopt: k8n_checks k8n_fetch_kubeconfig k8n_ignore_live_settings
+  k8n_own_variables k8n_probe_timeout k8n_report_dir k8n_snapshot_dir k8n_snapshot_hosts
+  k8n_snapshot_max_age_hours k8n_thresholds k8n_verify_wait_seconds k8n_verify_workload
+  k8n_waivers k8n_zone
+role playbooks apply: k8n_accept_budgets k8n_accept_workloads k8n_batch_runners
+  k8n_batch_size k8n_between k8n_break_lock k8n_checks k8n_confirm k8n_fetch_kubeconfig
+  k8n_full_run k8n_ignore_live_settings k8n_lock_dir k8n_own_variables k8n_probe_timeout
+  k8n_repair k8n_report_dir k8n_reset k8n_snapshot_dir k8n_snapshot_hosts
+  k8n_snapshot_identity k8n_snapshot_max_age_hours k8n_snapshot_recipients
+  k8n_snapshots_kept k8n_thresholds k8n_verify_wait_seconds k8n_verify_workload
+  k8n_waivers k8n_workload_gate k8n_workload_timeout k8n_zone
+role playbooks audit: k8n_checks k8n_own_variables k8n_playbook k8n_waivers
+role playbooks batches: k8n_batch_playbook k8n_batch_size k8n_batches_dir
+  k8n_hosts
+role playbooks bundle: k8n_bundle k8n_bundle_machines k8n_kubespray_source
+role playbooks bundle_serve: k8n_bundle
+role playbooks controller: k8n_ara k8n_dir k8n_kubespray_source kubespray_version
+role playbooks deploy: k8n_accept_workloads k8n_between k8n_break_lock k8n_checks
+  k8n_confirm k8n_fetch_kubeconfig k8n_full_run k8n_ignore_live_settings
+  k8n_lock_dir k8n_own_variables k8n_playbook k8n_probe_timeout k8n_report_dir
+  k8n_snapshot_dir k8n_snapshot_hosts k8n_snapshot_max_age_hours k8n_thresholds
+  k8n_verify_wait_seconds k8n_verify_workload k8n_waivers k8n_workload_gate
+  k8n_workload_timeout k8n_zone
+role playbooks init: k8n_ara k8n_control_plane k8n_dir k8n_etcd k8n_jump_host
+  k8n_known_hosts k8n_kubespray_source k8n_naming k8n_nodes k8n_port k8n_trust_host_keys
+  k8n_user k8n_zones kubespray_version
+role playbooks kubespray: k8n_accept_workloads k8n_checks k8n_confirm k8n_full_run
+  k8n_own_variables k8n_playbook k8n_waivers k8n_workload_gate k8n_workload_timeout
+role playbooks maintain: k8n_accept_budgets k8n_accept_dead k8n_accept_workloads
+  k8n_break_lock k8n_checks k8n_lock_dir k8n_maintain_max_unavailable k8n_maintain_reboot
+  k8n_maintain_reboot=always k8n_maintain_reboot=if_required k8n_maintain_reboot=never
+  k8n_maintain_reboot_timeout k8n_maintain_restart k8n_maintain_tasks k8n_maintain_update
+  k8n_own_variables k8n_probe_timeout k8n_thresholds k8n_verify_wait_seconds
+  k8n_verify_workload k8n_waivers k8n_workload_gate k8n_workload_timeout
+  k8n_zone
+role playbooks merge: k8n_batches_dir k8n_between k8n_checks k8n_fetch_kubeconfig
+  k8n_hosts k8n_own_variables k8n_playbook k8n_probe_timeout k8n_report_dir
+  k8n_snapshot_dir k8n_snapshot_hosts k8n_snapshot_max_age_hours k8n_thresholds
+  k8n_verify_wait_seconds k8n_verify_workload k8n_waivers k8n_zone
+role playbooks plan: k8n_accept_budgets k8n_checks k8n_confirm k8n_full_run
+  k8n_ignore_live_settings k8n_own_variables k8n_probe_timeout k8n_repair
+  k8n_snapshot_dir k8n_snapshot_hosts k8n_thresholds k8n_waivers k8n_zone
+role playbooks preflight: k8n_between k8n_checks k8n_hosts k8n_own_variables
+  k8n_probe_timeout k8n_report_dir k8n_thresholds k8n_waivers k8n_zone
+role playbooks prepare: k8n_hosts
+role playbooks renew: k8n_break_lock k8n_lock_dir k8n_probe_timeout k8n_thresholds
+  k8n_zone
+role playbooks reset: k8n_break_lock k8n_checks k8n_lock_dir k8n_own_variables
+  k8n_reset k8n_snapshot_dir k8n_snapshot_hosts k8n_snapshot_recipients
+  k8n_snapshots_kept k8n_waivers
+role playbooks restore: k8n_between k8n_break_lock k8n_checks k8n_confirm
+  k8n_fetch_kubeconfig k8n_full_run k8n_ignore_live_settings k8n_lock_dir
+  k8n_own_variables k8n_probe_timeout k8n_report_dir k8n_restore_cluster
+  k8n_restore_data k8n_snapshot k8n_snapshot_dir k8n_snapshot_hosts k8n_snapshot_identity
+  k8n_snapshot_max_age_hours k8n_thresholds k8n_verify_wait_seconds k8n_verify_workload
+  k8n_waivers k8n_zone
+role playbooks run_batches: k8n_batch_runners k8n_batches_dir k8n_between
+  k8n_checks k8n_fetch_kubeconfig k8n_hosts k8n_own_variables k8n_playbook
+  k8n_probe_timeout k8n_report_dir k8n_snapshot_dir k8n_snapshot_hosts k8n_snapshot_max_age_hours
+  k8n_thresholds k8n_verify_wait_seconds k8n_verify_workload k8n_waivers
+  k8n_zone
+role playbooks snapshot: k8n_snapshot_dir k8n_snapshot_hosts k8n_snapshot_recipients
+  k8n_snapshots_kept
+role playbooks unpack: k8n_dir k8n_snapshot k8n_snapshot_identity
+role playbooks up: k8n_accept_workloads k8n_ara k8n_between k8n_break_lock
+  k8n_checks k8n_confirm k8n_control_plane k8n_dir k8n_etcd k8n_fetch_kubeconfig
+  k8n_full_run k8n_ignore_live_settings k8n_jump_host k8n_known_hosts k8n_kubespray_source
+  k8n_lock_dir k8n_naming k8n_nodes k8n_own_variables k8n_playbook k8n_port
+  k8n_probe_timeout k8n_report_dir k8n_snapshot_dir k8n_snapshot_hosts k8n_snapshot_max_age_hours
+  k8n_snapshot_recipients k8n_snapshots_kept k8n_thresholds k8n_trust_host_keys
+  k8n_user k8n_verify_wait_seconds k8n_verify_workload k8n_waivers k8n_workload_gate
+  k8n_workload_timeout k8n_zone k8n_zones kubespray_version
+role playbooks upgrade_path: k8n_kubespray_source k8n_upgrade_from kubespray_version
+role playbooks verify: k8n_checks k8n_fetch_kubeconfig k8n_own_variables
+  k8n_probe_timeout k8n_report_dir k8n_snapshot_dir k8n_snapshot_hosts k8n_snapshot_max_age_hours
+  k8n_thresholds k8n_verify_wait_seconds k8n_verify_workload k8n_waivers
+  k8n_zone
 role prepare main: prepare_allow_unsupported_os prepare_cluster_hosts prepare_firewall
   prepare_firewall=firewalld prepare_firewall=none prepare_firewall=ufw
   prepare_firewall_ports prepare_firewall_sources prepare_grant_via prepare_grant_via=none
@@ -420,17 +532,20 @@ thresholds: certificate_days clock_offset_block_seconds clock_offset_seconds
   etcd_fsync_block_times etcd_fsync_p99_ms free_block_percent inodes_free_percent
   kubelet_free_gib name_server_ms node_cpus releases_free_gib remote_tmp_free_gib
   root_free_gib ssh_connect_seconds ssh_rtt_ms sudo_seconds sudo_timeout_seconds
-variables: k8n_accept_budgets k8n_adopt k8n_allow_even_etcd k8n_apply k8n_apply_result
-  k8n_ara k8n_batch k8n_batch_playbook k8n_batch_runners k8n_batch_size
-  k8n_batches_dir k8n_between k8n_break_lock k8n_bundle k8n_bundle_machines
-  k8n_checks k8n_confirm k8n_control_plane k8n_dir k8n_etcd k8n_etcd_pin
-  k8n_fetch_kubeconfig k8n_full_run k8n_hosts k8n_images k8n_jump_host k8n_known_hosts
-  k8n_kubespray_source k8n_leave k8n_lock_dir k8n_maintain_max_unavailable
-  k8n_maintain_reboot k8n_maintain_reboot_timeout k8n_maintain_restart k8n_maintain_result
-  k8n_maintain_tasks k8n_maintain_update k8n_naming k8n_nodes k8n_own_variables
-  k8n_planned k8n_playbook k8n_port k8n_probe_timeout k8n_rebuild k8n_rejoin
-  k8n_repair k8n_report_dir k8n_reset k8n_restore k8n_restore_cluster k8n_snapshot
-  k8n_snapshot_dir k8n_snapshot_identity k8n_snapshot_max_age_hours k8n_snapshot_recipients
-  k8n_snapshots_kept k8n_thresholds k8n_trust_host_keys k8n_up_result k8n_upgrade_from
+variables: k8n_accept_budgets k8n_accept_dead k8n_accept_workloads k8n_adopt
+  k8n_allow_even_etcd k8n_apply k8n_apply_result k8n_ara k8n_batch k8n_batch_playbook
+  k8n_batch_runners k8n_batch_size k8n_batches_dir k8n_between k8n_break_lock
+  k8n_bundle k8n_bundle_machines k8n_checks k8n_confirm k8n_control_plane
+  k8n_dir k8n_etcd k8n_etcd_pin k8n_fetch_kubeconfig k8n_full_run k8n_hosts
+  k8n_ignore_live_settings k8n_images k8n_jump_host k8n_known_hosts k8n_kubespray_source
+  k8n_leave k8n_lock_dir k8n_maintain_max_unavailable k8n_maintain_reboot
+  k8n_maintain_reboot_timeout k8n_maintain_restart k8n_maintain_result k8n_maintain_tasks
+  k8n_maintain_update k8n_naming k8n_nodes k8n_own_variables k8n_planned
+  k8n_playbook k8n_port k8n_probe_timeout k8n_rebuild k8n_rejoin k8n_repair
+  k8n_report_dir k8n_reset k8n_restore k8n_restore_cluster k8n_restore_data
+  k8n_snapshot k8n_snapshot_dir k8n_snapshot_hosts k8n_snapshot_identity
+  k8n_snapshot_max_age_hours k8n_snapshot_recipients k8n_snapshots_kept
+  k8n_step_settings k8n_thresholds k8n_trust_host_keys k8n_up_result k8n_upgrade_from
   k8n_user k8n_verify_after_deploy k8n_verify_after_step k8n_verify_wait_seconds
-  k8n_verify_workload k8n_waivers k8n_zone k8n_zones
+  k8n_verify_workload k8n_waivers k8n_workload_gate k8n_workload_timeout
+  k8n_zone k8n_zones
