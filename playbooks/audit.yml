@@ -3,6 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 - name: Check the command line and the installed Kubespray
   ansible.builtin.import_playbook: k8n.cluster.check_kubespray
+  vars:
+    _k8n_read_only: true
 
 - name: Configure SSH access to the hosts
   ansible.builtin.import_playbook: k8n.cluster.reach

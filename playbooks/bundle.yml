@@ -17,6 +17,7 @@
   tasks:
     - name: Validate the inventory
       k8n.cluster.inventory_check:
+        read_only: true
 
     - name: Download what the bundle is missing
       ansible.builtin.import_role:

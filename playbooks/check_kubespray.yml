@@ -12,7 +12,10 @@
   become: false
   any_errors_fatal: true
   tags: [always]
+  vars:
+    _k8n_read_only: false
   tasks:
     - name: Check that Kubespray can run and the waivers are valid
       k8n.cluster.kubespray_check:
+        read_only: "{{ _k8n_read_only }}"
       run_once: true

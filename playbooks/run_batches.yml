@@ -11,6 +11,10 @@
   become: false
   any_errors_fatal: true
   tasks:
+    - name: Refuse options that name another cluster
+      k8n.cluster.inventory_check:
+      run_once: true
+
     - name: Validate the inventory and the host selection
       ansible.builtin.import_tasks: tasks/inventory.yml
 

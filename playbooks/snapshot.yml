@@ -16,12 +16,15 @@
     - name: Check the inventory before any host is contacted
       k8n.cluster.inventory_check:
         all_hosts: true
+        read_only: true
       run_once: true
       ignore_errors: false
       any_errors_fatal: true
 
     - name: Inspect the host
       ansible.builtin.import_tasks: tasks/installed.yml
+      vars:
+        _k8n_read_data: false
 
     - name: Group the members by their state
       ansible.builtin.group_by:
@@ -51,6 +54,7 @@
     - name: Check the inventory
       k8n.cluster.inventory_check:
         all_hosts: true
+        read_only: true
 
     - name: Check the snapshot directory and the encryption keys
       k8n.cluster.snapshot_store:

@@ -3,6 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 - name: Validate the inventory
   k8n.cluster.inventory_check:
+    read_only: true
   run_once: true
 
 - name: Check that k8n_hosts matches at least one host

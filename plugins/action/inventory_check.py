@@ -26,12 +26,15 @@ class ActionModule(ControllerAction):
     spec: ClassVar = {
         "control_plane": {"type": "bool", "default": True},
         "all_hosts": {"type": "bool", "default": False},
+        "read_only": {"type": "bool", "default": False},
     }
 
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         mistakes = inventory.mistakes(task_vars["groups"], arguments["control_plane"])
         mistakes += whose_cluster.mistakes()
-        mistakes += targets.mistakes(self._task, task_vars, arguments["all_hosts"])
+        mistakes += targets.mistakes(
+            self._task, task_vars, arguments["all_hosts"], arguments["read_only"]
+        )
         mistakes += validation.mistakes(self, task_vars, checks=arguments["all_hosts"])
         if mistakes:
             # All of it in the message too, which is what is left of a run that ends at its first task.

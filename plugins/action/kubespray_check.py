@@ -7,7 +7,7 @@
 from __future__ import annotations
 
 import os
-from typing import Any
+from typing import Any, ClassVar
 
 from ansible import constants as C
 from ansible import context
@@ -37,6 +37,8 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._text.lines import cou
 class ActionModule(ControllerAction):
     """Glue: command line and variables to plugin_utils/_kubespray/collection."""
 
+    spec: ClassVar = {"read_only": {"type": "bool", "default": False}}
+
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         # Every mistake at once: one sentence each.
         mistakes: list[str] = []
@@ -60,7 +62,9 @@ class ActionModule(ControllerAction):
         if (local := localhost.problem(task_vars["groups"])) is not None:
             mistakes.append(f"{local['message']} {local['fix']}")
         mistakes += whose_cluster.mistakes()
-        mistakes += targets.mistakes(self._task, task_vars, all_hosts=True)
+        mistakes += targets.mistakes(
+            self._task, task_vars, all_hosts=True, read_only=arguments["read_only"]
+        )
         cluster = groups.hosts(task_vars["groups"])
         of_inventory = inventory.mistakes(task_vars["groups"])
         mistakes += of_inventory + validation.mistakes(self, task_vars)

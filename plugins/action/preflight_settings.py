@@ -46,7 +46,7 @@ class ActionModule(ControllerAction):
 
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         started = datetime.now(timezone.utc).strftime("%Y-%m-%dT%H:%M:%SZ")
-        ignored = targets.mistakes(self._task, task_vars, arguments["all_hosts"])
+        ignored = targets.mistakes(self._task, task_vars, arguments["all_hosts"], read_only=True)
         if elsewhere := [*whose_cluster.mistakes(), *ignored]:
             raise RefusedError("", elsewhere[0])
         hosts = arguments["hosts"] or [task_vars["inventory_hostname"]]

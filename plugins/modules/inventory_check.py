@@ -31,6 +31,11 @@ options:
     description: Whether the inventory must have a control plane host. If V(false), any cluster host is sufficient.
     type: bool
     default: true
+  read_only:
+    description: Whether the playbook changes no host. Extra variables that name other hosts then cause only a warning.
+    type: bool
+    default: false
+    version_added: 0.4.0
 """
 
 EXAMPLES = r"""

@@ -23,6 +23,12 @@ description:
 extends_documentation_fragment:
   - k8n.cluster.attributes
   - k8n.cluster.building_block
+options:
+  read_only:
+    description: Whether the playbook changes no host. Extra variables that name other hosts then cause only a warning.
+    type: bool
+    default: false
+    version_added: 0.4.0
 """
 
 EXAMPLES = r"""

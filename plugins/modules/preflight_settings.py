@@ -25,7 +25,7 @@ extends_documentation_fragment:
   - k8n.cluster.building_block
 options:
   all_hosts:
-    description: Whether to refuse an extra variable C(k8n_hosts) that leaves out cluster hosts. Set it in a playbook
+    description: Whether to warn of an extra variable C(k8n_hosts) that leaves out cluster hosts. Set it in a playbook
       that does not read that variable.
     type: bool
     default: false

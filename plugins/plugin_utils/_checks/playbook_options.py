@@ -9,15 +9,18 @@
 
 from __future__ import annotations
 
+import os
 import re
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping
 from functools import cache
 from pathlib import Path
 from typing import Any
 
 import yaml
+from ansible import context
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 
+from .._progress.command import INHERITED
 from .._text.words import some
 
 Specs = Mapping[str, Mapping[str, Any]]
@@ -52,9 +55,11 @@ def readers(option: str) -> list[str]:
     return [playbook for playbook, options in by_playbook().items() if option in options]
 
 
-def named(arguments: Sequence[str]) -> str:
+def running() -> str:
     """The playbook, if the command line has only this one. A user's own playbook may import any."""
-    found = re.fullmatch(r"k8n\.cluster\.(\w+)(?:\.yml)?", " ".join(arguments))
+    found = re.fullmatch(
+        r"k8n\.cluster\.(\w+)(?:\.yml)?", " ".join(context.CLIARGS.get("args", ()))
+    )
     return found[1] if found and found[1] in by_playbook() else ""
 
 
@@ -78,11 +83,19 @@ def invalid(specs: Specs, get: Callable[[str], object]) -> Iterator[tuple[str, s
             )
 
 
-def unread(playbook: str, extra_arguments: Sequence[str]) -> dict[str, str]:
-    """A sentence for each option of another playbook that was typed with -e. Variable files may be shared."""
-    typed = " ".join(each for each in extra_arguments if not each.startswith("@"))
+def typed_in_run() -> list[str]:
+    """The names that were typed with -e, and do not come from a variable file."""
+    typed = " ".join(
+        each for each in context.CLIARGS.get("extra_vars", ()) if not each.startswith("@")
+    )
+    return re.findall(r"""(\w+)["']?\s*[=:]""", typed)
+
+
+def unread_in_run() -> dict[str, str]:
+    """A sentence for each typed option of another playbook. A child run inherits the options of its parent."""
+    playbook = running()
     return {
         name: f"{playbook} does not read {name}, which is an option of {some(readers(name))}."
-        for name in re.findall(r"""(\w+)["']?\s*[=:]""", typed)
-        if readers(name) and name not in declared(playbook)
+        for name in typed_in_run()
+        if INHERITED not in os.environ and readers(name) and name not in declared(playbook)
     }

@@ -32,7 +32,7 @@ _PATH = re.compile(
 
 def read(value: str, warn: Callable[[str], object]) -> list[Any] | None:
     """The entries, or None if the value is an ordinary list of words. Raises InitError."""
-    mistakes = Mistakes()
+    mistakes = Mistakes(is_new_cluster=True)
     items = read_literal(value, names.VARIABLE, mistakes)
     if items is None:
         if not _is_path(value):

@@ -33,7 +33,9 @@ class IpListError(Exception):
 class Mistakes:
     """Collects mistakes, so that the user sees many of them at once."""
 
-    def __init__(self) -> None:
+    def __init__(self, is_new_cluster: bool = False) -> None:
+        # The list of an existing cluster must keep its meaning, so doubt about it is only a warning.
+        self.is_new_cluster = is_new_cluster
         self._found: list[str] = []
         self._count = 0
         self.warnings: list[str] = []

@@ -14,7 +14,6 @@ from collections.abc import Callable, Iterator, Mapping
 from functools import cache, partial
 from typing import Any
 
-from ansible import context
 from ansible.errors import AnsibleError
 from ansible.utils.display import Display
 from ansible.utils.vars import load_extra_vars
@@ -23,13 +22,11 @@ from .._ansible.refused import RefusedError
 from .._checks import playbook_options, run_settings, targets, user_variables
 from .._checks.audit.waiver_variable import Reader, readers
 from .._files.snapshots import options as snapshots
-from .._progress.command import INHERITED, STEP
+from .._progress.command import STEP
 from .._text.outside import is_vaulted, show
 from . import options
 from .maintenance.options import gate, search_path
 
-# They select hosts or data, so ignoring them is unsafe. targets.py covers k8n_dir, k8n_nodes and k8n_hosts.
-_SELECTORS = ("k8n_accept_dead", "k8n_control_plane", "k8n_etcd", "k8n_jump_host", "k8n_snapshot")
 _SNAPSHOTS = ("kept", "max_age_hours", "recipients")
 # The likely mistake is a private key in place of the value.
 _NEVER_SHOWN = (snapshots.IDENTITY, snapshots.RECIPIENTS)
@@ -38,7 +35,7 @@ _NEVER_SHOWN = (snapshots.IDENTITY, snapshots.RECIPIENTS)
 def without_inventory(loader: Any) -> list[str]:
     """The errors in the names of the extra variables. Prints the warnings."""
     extra = load_extra_vars(loader)
-    _warn(extra, _unread())
+    _warn(extra, playbook_options.unread_in_run())
     return user_variables.unknown({}, extra)
 
 
@@ -58,8 +55,7 @@ def mistakes(action: Any, task_vars: Mapping[str, Any], checks: bool = True) -> 
     found = user_variables.unknown(ours, extra)
     if STEP in os.environ:
         return found
-    unread = _unread()
-    found += [f"{unread.pop(name)} Remove it." for name in _SELECTORS if name in unread]
+    unread = playbook_options.unread_in_run()
     _warn(
         {**names, **extra},
         {name: text for name, text in unread.items() if name not in targets.VARIABLES},
@@ -67,7 +63,9 @@ def mistakes(action: Any, task_vars: Mapping[str, Any], checks: bool = True) -> 
     reader = readers(action, task_vars)
     # As a rule, all hosts have the same values.
     for host in {_identity(each): host for host, each in ours.items()}.values():
-        found += values(_playbook(), cache(partial(_settled, reader(host))), extra, checks)
+        found += values(
+            playbook_options.running(), cache(partial(_settled, reader(host))), extra, checks
+        )
     return [*dict.fromkeys(found)]
 
 
@@ -131,22 +129,10 @@ def _settled(get: Reader, name: str) -> object:
         return None
 
 
-def _playbook() -> str:
-    return playbook_options.named(context.CLIARGS.get("args", ()))
-
-
-def _unread() -> dict[str, str]:
-    # A child run inherits the options of its parent.
-    is_child = INHERITED in os.environ
-    return (
-        {}
-        if is_child
-        else playbook_options.unread(_playbook(), context.CLIARGS.get("extra_vars", ()))
-    )
-
-
 def _warn(variables: Mapping[str, Any], unread: Mapping[str, str]) -> None:
     for line in user_variables.warnings(variables):
         Display().warning(line)
     for line in unread.values():
-        Display().warning(f"{line} To list its options: {playbook_options.HELP} {_playbook()}")
+        Display().warning(
+            f"{line} To list its options: {playbook_options.HELP} {playbook_options.running()}"
+        )

@@ -43,7 +43,7 @@ def run(directory, playbook, *arguments):
         ("apply", "k8n_snapshot=old.tar", "apply does not read k8n_snapshot"),
         ("restore", "k8n_restore_data=flase", "expected true or false"),
         ("snapshot", "k8n_snapshots_kept=-1", "Give a whole number"),
-        ("verify", "k8n_etcd=3", "verify does not read k8n_etcd"),
+        ("deploy", "k8n_etcd=3", "deploy does not read k8n_etcd"),
     ],
 )
 def test_no_host_is_contacted(tmp_path, playbook, option, error):

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""An option that names another cluster or fewer hosts stops a playbook before it connects. ssh is a mock."""
+"""An option that names another cluster or fewer hosts stops a change before it connects. ssh is a mock."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ def run(tmp_path):
 
 
 @pytest.mark.parametrize(
-    "name", ["reset", "apply", "restore", "maintain", "renew", "snapshot", "verify"]
+    "name", ["reset", "apply", "restore", "maintain", "renew", "kubespray", "deploy"]
 )
 def test_k8n_hosts_is_refused_if_it_would_be_ignored(run, name):
     output, calls = run(name, "k8n_hosts=node-192-0-2-12")
@@ -45,11 +45,26 @@ def test_k8n_hosts_is_refused_if_it_would_be_ignored(run, name):
     assert not calls
 
 
-@pytest.mark.parametrize("value", ["192.0.2.12", "192.0.2.21", "300.1"])
+@pytest.mark.parametrize("value", ["192.0.2.12", "192.0.2.21"])
 def test_other_nodes_are_refused(run, value):
     output, calls = run("reset", f"k8n_nodes={value}")
     assert "k8n_nodes leaves out node-192-0-2-11" in output
     assert not calls
+
+
+def test_an_unreadable_list_is_refused_with_its_error(run):
+    output, calls = run("reset", "k8n_nodes=./missing.txt")
+    assert "cannot read ./missing.txt" in output
+    assert not calls
+
+
+@pytest.mark.parametrize("name", ["snapshot", "verify", "plan", "audit"])
+def test_a_playbook_that_changes_no_host_only_warns(run, name):
+    output, calls = run(name, "k8n_hosts=node-192-0-2-12 k8n_nodes=./missing.txt k8n_etcd=5")
+    assert "[WARNING]: k8n_hosts leaves out node-192-0-2-11," in output
+    assert "Remove the option" not in output
+    # The others stop, because Kubespray is not installed here.
+    assert calls or name in ("plan", "audit")
 
 
 def test_the_printed_command_switches_to_the_named_cluster(run):

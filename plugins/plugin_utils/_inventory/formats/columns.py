@@ -88,6 +88,11 @@ def names_nodes(key: str) -> bool | None:
     )
 
 
+def names_other_machines(key: str) -> bool:
+    """A network or a load balancer in the name may only say where the nodes are."""
+    return bool({word.removesuffix("s") for word in _words(key)} & {"bastion", "jump"})
+
+
 def choosing(*names: str) -> str:
     """How to select columns or outputs."""
     return (
@@ -130,8 +135,13 @@ def read_rows(
             *(header.cells[rivals[1] if each == rivals[0] else each] for each in columns.values())
         )
         first, second = (show(header.cells[each]) for each in rivals)
-        mistakes.add(header.place, f"both {first} and {second} could be meant; {example}")
-        return
+        # A hypervisor's export starts with the guest, and a node cannot be renamed later.
+        if _is_hypervisor(header, rows, columns, *rivals) or (
+            mistakes.is_new_cluster and rivals[1] == 0
+        ):
+            mistakes.add(header.place, f"both {first} and {second} could be meant; {example}")
+            return
+        mistakes.warn(header.place, f"{first} is used, but {second} could be meant; {example}")
     for key, column in unused.items():
         ignored = f"the column {show(header.cells[column])} is ignored"
         if option := _OPTIONS.get(
@@ -192,12 +202,23 @@ def _rivals(header: Row, rows: Sequence[Row], columns: Mapping[str, int]) -> tup
         ):
             cells = [row.cell(column) for row in rows if row.cell(column) != row.cell(chosen)]
             if column not in columns.values() and (
-                _key(heading) in _GUESTS and any(cells)
+                _key(heading) in _GUESTS and any(cell and not cell.isdigit() for cell in cells)
                 if field == "name"
                 else names_nodes(heading) and any(map(mentions_address, cells))
             ):
                 return chosen, column
     return None
+
+
+def _is_hypervisor(
+    header: Row, rows: Sequence[Row], columns: Mapping[str, int], chosen: int, rival: int
+) -> bool:
+    """Whether the chosen column cannot be the node's: its values repeat, or a named row has an IP column too."""
+    values = [row.cell(chosen) for row in rows if row.cell(chosen)]
+    is_address_column = all(
+        word == "primary" or _ADDRESS_WORD.fullmatch(word) for word in _words(header.cells[rival])
+    )
+    return len({*values}) < len(values) or (is_address_column and "name" in columns)
 
 
 def _address_columns(header: Row, rows: Sequence[Row], mistakes: Mistakes) -> dict[str, int]:

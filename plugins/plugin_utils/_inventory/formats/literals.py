@@ -18,7 +18,15 @@ from ..._text.outside import show
 from ..._text.words import describe, some
 from ..items import Item, host_item, mentions_address, numbered, split_words
 from ..mistakes import Mistakes
-from .columns import Row, choosing, is_heading, names_nodes, read_rows, selected
+from .columns import (
+    Row,
+    choosing,
+    is_heading,
+    names_nodes,
+    names_other_machines,
+    read_rows,
+    selected,
+)
 
 _JSON = re.compile(r"""\s*(\{|\[\s*["{\[\]])""")
 _SHELL = re.compile(
@@ -116,6 +124,15 @@ def _is_doubtful(key: str, value: dict[str, Any]) -> bool:
     return any((each["value"] if _is_output(each) else each) == [] for each in value.values())
 
 
+def _is_infrastructure(key: str, member: Any) -> bool:
+    """A bastion, a subnet or a gateway. Any other list of addresses may be the nodes, whatever its name."""
+    found = member["value"] if _is_output(member) else member
+    is_host_list = "/" not in str(found) and (
+        not isinstance(found, str) or len(split_words(found)) > 1
+    )
+    return names_nodes(key) is False and (names_other_machines(key) or not is_host_list)
+
+
 def _read_json(value: Any, place: str, mistakes: Mistakes) -> Iterator[Item]:
     if isinstance(value, str) and value.strip():
         yield from numbered(place, split_words(value))
@@ -149,13 +166,16 @@ def _read_object(value: dict[str, Any], place: str, mistakes: Mistakes) -> Itera
                 f"both {show(keys[0])} and {show(keys[1])} contain addresses; keep one list that contains all nodes"
                 f" (with Terraform, select one output by name); {choosing(*keys[:2])}",
             )
-        elif keys and _is_doubtful(keys[0], value):
-            others = some(show(key) for key in value if key != keys[0])
-            mistakes.add(
-                place,
-                f"only {show(keys[0])} contains addresses, but {others} could be meant; {choosing(keys[0])}",
-            )
         elif keys:
+            if _is_doubtful(keys[0], value):
+                others = some(show(key) for key in value if key != keys[0])
+                report = (
+                    mistakes.add if _is_infrastructure(keys[0], value[keys[0]]) else mistakes.warn
+                )
+                report(
+                    place,
+                    f"only {show(keys[0])} contains addresses, but {others} could be meant; {choosing(keys[0])}",
+                )
             yield from _read_json(value[keys[0]], f"{place}, {keys[0]}", mistakes)
     elif all(isinstance(each, dict) for each in members):
         records = {f"{place}, {key}": {"name": key, **each} for key, each in value.items()}

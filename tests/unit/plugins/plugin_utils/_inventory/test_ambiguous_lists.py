@@ -29,8 +29,10 @@ def read(directory, text, selector=""):
 @pytest.mark.parametrize(
     ("text", "hosts"),
     [
-        ("VM,Primary IP Address,Host\none,192.0.2.11,esx1", ["one,192.0.2.11"]),
-        ('[{"VM name": "one", "Node": "pve1", "IP": "192.0.2.11"}]', ["one,192.0.2.11"]),
+        (
+            "VM,IP,Host\none,192.0.2.11,esx1\ntwo,192.0.2.12,esx1",
+            ["one,192.0.2.11", "two,192.0.2.12"],
+        ),
         (
             '{"masters": {"value": ["192.0.2.11"]}, "workers": {"value": ["192.0.2.12"]}}',
             ["192.0.2.11", "192.0.2.12"],
@@ -68,3 +70,17 @@ def test_a_log_is_refused_briefly(tmp_path, lines):
     with pytest.raises(IpListError) as refused:
         read(tmp_path, "Dec 31 sshd[7]: Connection closed by 192.0.2.3 port 22\n" * lines)
     assert len(str(refused.value)) < 10_000
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "VM,Primary IP Address,Host\none,192.0.2.11,esx1",
+        '[{"VM name": "one", "Node": "pve1", "IP": "192.0.2.11"}]',
+    ],
+)
+def test_a_name_that_may_be_the_hypervisor_is_a_warning(tmp_path, text):
+    (tmp_path / "list").write_text(text)
+    read_nodes_file("list", tmp_path, mistakes := Mistakes())
+    (warning,) = mistakes.warnings
+    assert read(tmp_path, text, re.search(r"FILE(#\S+)", warning)[1]) == ["one,192.0.2.11"]

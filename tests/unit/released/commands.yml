@@ -1,0 +1,76 @@
+---
+# SPDX-FileCopyrightText: 2026 k8n contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# The arguments of ansible-playbook in the manuals of all releases.
+- -i cluster.k8n.yml -u admin -b k8n.cluster.audit
+- -i hosts.yaml -b k8n.cluster.adopt
+- -i hosts.yaml -b k8n.cluster.audit
+- -i hosts.yaml -b k8n.cluster.deploy
+- -i hosts.yaml -b k8n.cluster.verify
+- -i hosts.yaml k8n.cluster.preflight
+- -i prod.k8n.yml k8n.cluster.prepare
+- -i prod.k8n.yml k8n.cluster.prepare --check --diff
+- k8n.cluster.adopt -b
+- k8n.cluster.apply -b
+- k8n.cluster.apply -b -e k8n_batch_runners=admin@10.9.0.1,admin@10.9.0.2
+- k8n.cluster.audit -b
+- k8n.cluster.batches -e k8n_batches_dir=batches
+- k8n.cluster.batches -e k8n_batches_dir=batches -e k8n_batch_playbook=k8n.cluster.kubespray
+- k8n.cluster.bundle -e k8n_bundle=/media/stick/bundle
+- k8n.cluster.bundle_serve -e k8n_bundle=/srv/bundle -K
+- k8n.cluster.controller -e k8n_dir=. -e kubespray_version=v2.31.0
+- k8n.cluster.controller -e k8n_dir=prod
+- k8n.cluster.controller -e k8n_dir=prod --check --diff
+- k8n.cluster.controller -e k8n_dir=prod -e @proxy.yml --ask-vault-pass
+- k8n.cluster.controller -e k8n_dir=prod -e controller_lock_file=lock.txt
+- k8n.cluster.controller -e k8n_dir=prod -e k8n_ara=true
+- k8n.cluster.controller -e k8n_dir=prod -e kubespray_version=./kubespray
+  -e controller_wheelhouse=wheels
+- k8n.cluster.controller -e k8n_dir=prod -e kubespray_version=/srv/bundle/kubespray
+  -e controller_wheelhouse=/srv/bundle/wheels
+- k8n.cluster.controller -e k8n_dir=prod -e kubespray_version=v2.31.0
+- k8n.cluster.init -e k8n_dir=.
+- k8n.cluster.init -e k8n_dir=. --check --diff
+- k8n.cluster.init -e k8n_dir=. -e k8n_trust_host_keys=true
+- k8n.cluster.init -e k8n_dir=prod -e k8n_ara=true
+- k8n.cluster.init -e k8n_dir=prod -e k8n_known_hosts=keys.txt
+- k8n.cluster.init -e k8n_dir=prod -e k8n_nodes=10.10.1.2-10,10.20.1.3 -e
+  k8n_trust_host_keys=true
+- k8n.cluster.init -e k8n_dir=prod -e k8n_nodes=10.10.1.2-4,10.20.1.3
+- k8n.cluster.init -e k8n_dir=prod -e k8n_nodes=10.10.1.2-4,10.20.1.3 --check
+- k8n.cluster.init -e k8n_dir=prod -e k8n_nodes=10.10.1.2-4,10.20.1.3 -e
+  k8n_trust_host_keys=true
+- k8n.cluster.init -e k8n_dir=prod -e k8n_nodes=10.10.1.2-4,10.20.1.3 -e
+  k8n_user=admin -e k8n_trust_host_keys=true
+- k8n.cluster.init -e k8n_dir=prod -e k8n_trust_host_keys=true
+- k8n.cluster.init -e k8n_dir=prod -e kubespray_version=v2.31.0
+- k8n.cluster.init -e k8n_dir=prod -e kubespray_version=v2.31.0 --check
+  --diff
+- k8n.cluster.kubespray -b -e k8n_playbook=remove_node -e node=node7
+- k8n.cluster.maintain -b
+- k8n.cluster.maintain -b --check
+- k8n.cluster.maintain -b -e k8n_maintain_tasks=firmware.yml -e k8n_maintain_reboot=always
+  --limit rack1
+- k8n.cluster.maintain -b -e k8n_maintain_update=true
+- k8n.cluster.plan -b
+- k8n.cluster.preflight
+- k8n.cluster.preflight --limit node7
+- k8n.cluster.preflight -e k8n_hosts=kube_node
+- k8n.cluster.preflight -u admin
+- k8n.cluster.renew -b
+- k8n.cluster.renew -b --check
+- k8n.cluster.reset -b
+- k8n.cluster.reset -b -e k8n_reset=cluster.local
+- k8n.cluster.restore -b -e k8n_snapshot=2026-03-01T02-00-00Z.tar.gz
+- k8n.cluster.run_batches -e k8n_batch_runners=admin@10.9.0.1,admin@10.9.0.2
+- k8n.cluster.snapshot -b
+- k8n.cluster.unpack -e k8n_snapshot=2026-03-01T02-00-00Z.tar.gz -e k8n_dir=prod
+- k8n.cluster.up -e k8n_dir=prod -e k8n_nodes=10.10.1.2-4,10.20.1.3 -e kubespray_version=v2.31.0
+  -e k8n_user=admin
+- k8n.cluster.up -e k8n_dir=prod -e k8n_nodes=10.10.1.2-4,10.20.1.3 -e kubespray_version=v2.31.0
+  -u admin
+- k8n.cluster.up -e k8n_dir=prod -e k8n_nodes=10.10.1.2-4,10.20.1.3 -u admin
+- k8n.cluster.upgrade_path
+- k8n.cluster.verify -b
+- k8n.cluster.verify -b --limit node7
+- k8n.cluster.verify -b -e k8n_fetch_kubeconfig=true
