@@ -4,6 +4,8 @@
 # Any of Kubespray's playbooks (k8n_playbook), with its own checks audited and waived by name.
 - name: Evaluate Kubespray's own checks
   ansible.builtin.import_playbook: k8n.cluster.audit
+  vars:
+    _k8n_read_only: false
 
 - name: Guard the keys and the etcd of an existing cluster
   hosts: >-
@@ -26,6 +28,8 @@
   tasks:
     - name: Inspect the hosts of this run
       ansible.builtin.import_tasks: tasks/installed.yml
+      vars:
+        _k8n_read_data: false
 
     - name: Inspect the hosts outside --limit
       k8n.cluster.restore_probe:
@@ -95,11 +99,11 @@
         bin_dir: "{{ bin_dir | default(omit) }}"
         kube_config_dir: "{{ kube_config_dir | default(omit) }}"
 
-# For a host that has not joined, preflight warns of it.
 - name: Guard the containers of a second container runtime
   hosts: >-
-    {{ 'k8s_cluster:kube_control_plane:kube_node'
-       if k8n_playbook | default('cluster') in ['cluster', 'scale', 'upgrade_cluster'] else 'all:!all' }}
+    {{ 'k8s_cluster:kube_control_plane:kube_node:etcd:calico_rr'
+       if k8n_playbook | default('cluster') in ['cluster', 'scale', 'upgrade_cluster', 'recover_control_plane']
+       else 'all:!all' }}
   gather_facts: false
   become: true
   any_errors_fatal: true
@@ -111,7 +115,11 @@
     - name: Refuse to uninstall it
       k8n.cluster.runtime_guard:
         container_manager: "{{ container_manager | default(omit) }}"
-        only_if: "{{ kube_config_dir | default('/etc/kubernetes') }}/kubelet.conf"
+        runc_package_name: "{{ runc_package_name | default(omit) }}"
+        kube_config_dir: "{{ kube_config_dir | default(omit) }}"
+      when: >-
+        deploy_container_engine
+        | default('k8s_cluster' in group_names or etcd_deployment_type | default('host') == 'docker') is truthy
 
 # Where its kubelet.env is, Kubespray takes kubelet for installed, and restarts it after a change of resolv.conf. The
 # systemd unit comes later: a run that ended between the two has left nothing to restart, and the next one would fail.

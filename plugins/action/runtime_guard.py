@@ -6,44 +6,43 @@
 
 from __future__ import annotations
 
-import shlex
 from typing import Any, ClassVar
 
 from ansible.utils.vars import load_extra_vars
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, on_host
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.refused import RefusedError
 from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import ControllerAction
-from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import options
-from ansible_collections.k8n.cluster.plugins.plugin_utils._text.fixes import fix_lines
-
-_VARIABLE = "container_manager"
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import options, runtimes, text
+from ansible_collections.k8n.cluster.plugins.plugin_utils._text.outside import show
 
 
 class ActionModule(ControllerAction):
-    """Asks systemd, as Kubespray's validate-container-engine does."""
+    """Glue: a shell on this host to plugin_utils/_lifecycle/runtimes."""
 
     _requires_connection = True
     spec: ClassVar = {
-        _VARIABLE: {"type": "str", "default": "containerd"},
+        runtimes.MANAGER: {"type": "str", "default": "containerd"},
+        runtimes.RUNC: {"type": "str", "default": "runc"},
+        "kube_config_dir": {"type": "path", "default": "/etc/kubernetes"},
         "only_if": {"type": "path", "default": "/"},
     }
 
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        units = [name for name in ("docker", "crio") if name != arguments[_VARIABLE]]
-        script = (
-            f"test -e {shlex.quote(arguments['only_if'])} && for unit in {' '.join(units)}; do "
-            "systemctl show -p SubState $unit.service | grep -q =running && echo $unit; done"
+        host, manager = task_vars["inventory_hostname"], arguments[runtimes.MANAGER]
+        kubeconfig = f"{arguments['kube_config_dir']}/kubelet.conf"
+        done = self._low_level_execute_command(
+            runtimes.script(manager, arguments[runtimes.RUNC], kubeconfig, arguments["only_if"])
         )
-        running = self._low_level_execute_command(script)["stdout"].split()
-        others, host = [name for name in units if name in running], task_vars["inventory_hostname"]
-        if others and _VARIABLE not in options.read(load_extra_vars(self._loader), {}).confirmed:
-            fix = Fix(
-                f"To keep them, stop it for this run. To delete them, add: -e {options.CONFIRM}={_VARIABLE}",
-                [on_host(["systemctl", "stop", *others], host)],
-            )
-            what = f"REFUSED: Kubespray would uninstall {others[0]} from {host}, with its containers and volumes."
+        found = runtimes.Runtimes(
+            host, manager, [line.strip() for line in done["stdout"].splitlines()]
+        )
+        if "inspected" not in found.lines:
+            why = show(done["stderr"] or done["stdout"])
             raise RefusedError(
-                "\n".join([what, *fix_lines(fix, "   ")]),
-                "Kubespray was not started. See REFUSED above.",
+                "",
+                f"Cannot inspect the container runtimes on {host}: {why}. Run k8n.cluster.preflight.",
             )
-        return {"others": others}
+        if refused := [*found.refusals(options.read(load_extra_vars(self._loader), {}).confirmed)]:
+            raise RefusedError(
+                "\n".join(text.refusals(refused)), "Kubespray was not started. See REFUSED above."
+            )
+        return {"others": found.others}

@@ -12,8 +12,11 @@ version_added: 0.3.0
 author:
   - The k8n maintainers (@k8n)
 description:
-  - Fails if Docker or CRI-O runs on a node whose C(container_manager) is another one, unless the extra variable
-    C(k8n_confirm) lists C(container_manager). Kubespray would uninstall it, with its containers and volumes.
+  - Fails if Docker, CRI-O or containerd runs on a host whose C(container_manager) is another one, unless the extra
+    variable C(k8n_confirm) lists C(container_manager). Kubespray would uninstall it, with its containers and volumes.
+    An unused Docker or containerd passes on a host that has not joined.
+  - Fails if other packages, such as Podman, would be removed with runc, unless C(k8n_confirm) lists
+    C(runc_package_name).
 extends_documentation_fragment:
   - k8n.cluster.attributes
   - k8n.cluster.building_block
@@ -22,6 +25,16 @@ options:
     description: Kubespray's variable C(container_manager).
     type: str
     default: containerd
+  runc_package_name:
+    description: Kubespray's variable C(runc_package_name).
+    type: str
+    default: runc
+    version_added: 0.4.0
+  kube_config_dir:
+    description: Kubespray's variable C(kube_config_dir).
+    type: path
+    default: /etc/kubernetes
+    version_added: 0.4.0
   only_if:
     description: Check only if this path exists.
     type: path
@@ -31,7 +44,6 @@ options:
 EXAMPLES = r"""
 - name: Protect the containers of a second container runtime
   k8n.cluster.runtime_guard:
-    only_if: /etc/kubernetes/kubelet.conf
   become: true
 """
 

@@ -961,9 +961,9 @@ faults:
         severity: warn
         message: >-
           docker runs on this host, but container_manager is containerd: Kubespray uninstalls docker and
-          removes its containers.
+          deletes its containers, images and volumes. If it has any, the run stops before Kubespray.
         fix: >-
-          Move these containers elsewhere, or set container_manager: docker.
+          Move that data elsewhere and stop docker, or set container_manager: docker.
         cure: {run: systemctl stop docker.service}
   - fault: apt_locked
     finds:

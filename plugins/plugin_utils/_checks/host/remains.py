@@ -193,6 +193,6 @@ def _engine(units: Sequence[str], chosen: str | None) -> Iterator[Finding]:
             yield warn(
                 "container_engine_replaced",
                 f"{engine} runs on this host, but container_manager is {chosen}: Kubespray uninstalls {engine} and "
-                "removes its containers.",
-                f"Move these containers elsewhere, or set container_manager: {engine}.",
+                "deletes its containers, images and volumes. If it has any, the run stops before Kubespray.",
+                f"Move that data elsewhere and stop {engine}, or set container_manager: {engine}.",
             )

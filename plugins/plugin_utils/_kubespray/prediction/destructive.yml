@@ -8,11 +8,13 @@
 #   harmless: why the plan need not mention it
 - guarded: apply skips the task, and namespace_guard refuses any other run.
   tasks: ["*/cert_manager/*: *Remove legacy namespace"]
-- guarded: runtime_guard refuses the run if a node has another container runtime.
+- guarded: runtime_guard refuses the run if a host has another container runtime.
   tasks:
     - "container-engine/*/tasks/reset.yml: *"
     - "container-engine/validate-container-engine/*: Stop kubelet"
     - "remove?node/pre?remove/*: *Drain node*"
+- guarded: runtime_guard refuses the run if packages other than a container runtime depend on runc.
+  tasks: ["container-engine/runc/*: Runc | Remove *", "container-engine/runc/*: Runc | Uninstall *"]
 - guarded: kubectl apply --force recreates a claim that it cannot update, so change_guard protects its settings.
   tasks: ["kubernetes-apps/registry/*: *PVC*"]
 - announce: The API server and the controller manager restart on all control plane hosts at once; expect API downtime.
@@ -74,8 +76,6 @@
     - "system_packages/*: Manage packages"
     - "kubernetes/preinstall/*: Remove swapfile *"
     - "kubernetes/preinstall/*: Disable fapolicyd service"
-    - "container-engine/runc/*: Runc | Remove *"
-    - "container-engine/runc/*: Runc | Uninstall *"
     - "container-engine/skopeo/*: *Uninstall skopeo*"
     - "container-engine/cri-o/*: *uid/gid space*"
 - harmless: It removes or replaces only what Kubespray or kubeadm has generated.

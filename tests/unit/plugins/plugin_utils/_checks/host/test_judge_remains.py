@@ -190,9 +190,9 @@ def test_another_engine():
     assert judged(units=["containerd.service", "docker.service"]) == [
         warn(
             "container_engine_replaced",
-            "docker runs on this host, but container_manager is containerd: Kubespray uninstalls docker and removes "
-            "its containers.",
-            "Move these containers elsewhere, or set container_manager: docker.",
+            "docker runs on this host, but container_manager is containerd: Kubespray uninstalls docker and deletes "
+            "its containers, images and volumes. If it has any, the run stops before Kubespray.",
+            "Move that data elsewhere and stop docker, or set container_manager: docker.",
         )
     ]
     assert judged(units=["containerd.service"], engine="crio")[0]["message"].startswith(
