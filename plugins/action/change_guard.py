@@ -44,7 +44,12 @@ class ActionModule(ControllerAction):
                 History(found, before, recorded.KEY.read(Path(str(directory)))) if found else None
             )
             risks = guard.of_task(
-                self._task, self._loader, control_plane, arguments["states"], history
+                self._task,
+                self._loader,
+                control_plane,
+                arguments["states"],
+                history,
+                deletes_leftovers=False,
             )
         except (collection.KubesprayError, OSError) as exc:
             raise RefusedError("", str(exc)) from exc

@@ -81,7 +81,11 @@ class ActionModule(ControllerAction):
             if found:
                 # Not on standard input, which the host would log with any secret in a flag.
                 path = f"{self._connection._shell.tmpdir or self._make_tmp_path()}/{name}.json"
-                kubectl("replace", "--filename", self._transfer_data(path, json.dumps(config_map)))
+                # Without --raw, kubectl would also rewrite last-applied-configuration.
+                url = f"--raw=/api/v1/namespaces/kube-system/configmaps/{name}"
+                kubectl(
+                    "replace", url, "--filename", self._transfer_data(path, json.dumps(config_map))
+                )
                 say(
                     f"No longer configured, and removed from the ConfigMap {name}: {some(map(printable, found), 10)}."
                 )

@@ -16,7 +16,7 @@ from pathlib import Path
 from typing import Mapping
 
 from .._host.files import text
-from . import components, entries, restarts
+from . import components, ownership, restarts
 from .ask import AskError, do, output
 from .loaded import Component
 from .observation import Host, is_rolling, sets_key
@@ -62,10 +62,8 @@ def _command(host: Host, action: str, target: str) -> list[str]:
         present = taints if action == "taint" else node["metadata"].get("labels", ())
         return host.kubectl(action, "node", name, f"{key}-") if key in present else []
     found = host.get(target)
-    # The operator has replaced Kubespray's add-on with one of the same name.
-    if not found or any(
-        "meta.helm.sh/release-name" in name for name, _value in entries.of_object(found["metadata"])
-    ):
+    # Another tool may have taken it over since the plan.
+    if not found or ownership.has_other_owner(found):
         return []
     kind, namespace, name = target.split("/")
     return host.kubectl(
@@ -93,12 +91,15 @@ def _edit(action: str, target: str, check_mode: bool) -> bool:
 
 
 def _rewrite(host: Host, resource: str) -> str | None:
-    """An update that changes nothing still stores an object again if its encryption is outdated."""
+    """An empty patch stores an object again if its encryption is outdated.
+
+    kubectl replace would copy the data into last-applied-configuration, and the next kubectl apply would remove it.
+    """
     try:
         if do(host.kubectl("get", "-A", "-o", "name", resource), AskError):
             commands = (
                 host.kubectl("get", "-A", "-o", "json", resource),
-                host.kubectl("replace", "-f", "-"),
+                host.kubectl("patch", "--type=merge", "--patch={}", "-f", "-"),
             )
             output(
                 ["sh", "-c", " | ".join(map(shlex.join, commands))],
@@ -108,7 +109,7 @@ def _rewrite(host: Host, resource: str) -> str | None:
             )
     except AskError:
         # The error of kubectl may quote a Secret.
-        return f"kubectl could not replace all {resource}"
+        return f"kubectl could not rewrite all {resource}"
     return None
 
 

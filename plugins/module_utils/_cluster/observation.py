@@ -18,13 +18,14 @@ from typing import Any, Iterable, Mapping
 
 from .._commands import CommandTimeoutError, run
 from .._host.files import text
-from . import config_maps, entries, loaded
+from . import config_maps, entries, loaded, ownership
 from .ask import BARE, AskError, ask_pages, read
 from .kubernetes import Places
 
 # WRITTEN: the file has it, and no known component reads that file. STALE: the component has not loaded it.
-ACTIVE, WRITTEN, STALE, DIFFERS, MISSING, UNSEEN = STATES = (
-    "active", "written", "stale", "differs", "missing", "unseen",
+# FOREIGN: apply would delete it, but it is no longer Kubespray's.
+ACTIVE, WRITTEN, STALE, DIFFERS, MISSING, UNSEEN, FOREIGN = STATES = (
+    "active", "written", "stale", "differs", "missing", "unseen", "foreign",
 )  # fmt: skip
 _READ_AT_EACH_USE = re.compile(r"/certs\.d/|/manifests/")
 _TIMEOUT_SECONDS = 20.0
@@ -61,7 +62,16 @@ class Host:
         """The object KIND/NAMESPACE/NAME, or None if it does not exist. Raises AskError."""
         kind, namespace, name = target.split("/")
         argv = self.kubectl(
-            "get", "-n", namespace, "--ignore-not-found", "-o", "json", "--", kind, name
+            "get",
+            "-n",
+            namespace,
+            "--ignore-not-found",
+            "--show-managed-fields",
+            "-o",
+            "json",
+            "--",
+            kind,
+            name,
         )
         done = run({"kind": "command", "argv": [*BARE, *argv]}, _TIMEOUT_SECONDS, _MAX_OUTPUT)
         if done["rc"] and "doesn't have a resource type" not in done["stderr"]:
@@ -87,9 +97,23 @@ class Observer:
             return UNSEEN
         if found is None:
             return MISSING
+        found = [*found]
         present = entries.digests(found)
         matches = present.issuperset(check["added"]) and present.isdisjoint(check["removed"])
+        if (
+            "own" in check
+            and (check["is_leftover"] or not matches)
+            and self._is_foreign(check, found)
+        ):
+            return FOREIGN
         return str(state) if matches else DIFFERS
+
+    def _is_foreign(self, check: Mapping[str, Any], found: list[entries.Entry]) -> bool:
+        if check["kind"] != "object":
+            return ownership.has_other_entries(found, check["own"])
+        return ownership.has_other_owner(self._objects[check["target"]]) or ownership.lacks_names(
+            found, check["own"]
+        )
 
     @cached_property
     def _components(self) -> list[loaded.Component]:

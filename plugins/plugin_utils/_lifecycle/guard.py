@@ -17,7 +17,7 @@ from .._checks.deployed.shape import fits
 from .._kubespray import collection
 from .._kubespray.settings.history import History
 from .._kubespray.settings.variables import KubesprayVariables
-from .._text.outside import printable
+from .._text.outside import address, printable
 from . import api_risks
 from .api_risks import LOCKED_OUT, Risk
 from .messages import Refusal
@@ -40,6 +40,12 @@ _STORAGE: dict[str, tuple[str, object] | None] = {
     "etcd_config_dir": None,
     "kube_cert_dir": None,
 }
+_KUBE_VIP, _VIP_API, _VIP_SERVICES = (
+    "kube_vip_enabled",
+    "kube_vip_controlplane_enabled",
+    "kube_vip_services_enabled",
+)
+_KUBE_VIP_SWITCHES = (_VIP_API, _VIP_SERVICES, "kube_vip_arp_enabled", "kube_vip_bgp_enabled")
 # Setting one of these for the first time, or adding to its list, takes nothing away.
 _ACCESS = (
     "apiserver_loadbalancer_domain_name", "loadbalancer_apiserver", "kube_vip_address",
@@ -54,6 +60,7 @@ def of_task(
     control_plane: Sequence[str],
     states: Mapping[str, Any],
     history: History | None,
+    deletes_leftovers: bool = True,
 ) -> list[Risk]:
     """The risks under the installed Kubespray. states are results of kubeadm_state. Raises KubesprayError."""
     answers = {
@@ -66,7 +73,7 @@ def of_task(
     }
     # A record can outlive its cluster, for example if the hosts were reinstalled.
     fresh = not live and all(answers.get(host, {}).get("ran") is False for host in control_plane)
-    risks = [*recorded(history, bool(live))] if history and not fresh else []
+    risks = [*recorded(history, bool(live), deletes_leftovers)] if history and not fresh else []
     if live and (root := collection.find()):
         variables = KubesprayVariables(
             root, task.get_variable_manager(), loader, task.get_play().vars
@@ -76,7 +83,9 @@ def of_task(
     return [*dict.fromkeys(risks)]
 
 
-def recorded(history: History, api_server_seen: bool) -> Iterator[Risk]:
+def recorded(
+    history: History, api_server_seen: bool, deletes_leftovers: bool = True
+) -> Iterator[Risk]:
     """The risks that only settings.json shows. It also stands in for API servers that could not be read."""
     for name, hosts in history.changed(history.recorded.hosts).items():
         if name in _STORAGE:
@@ -95,6 +104,14 @@ def recorded(history: History, api_server_seen: bool) -> Iterator[Risk]:
                 [host for host in hosts if not _only_adds(history, name, host)],
                 LOCKED_OUT,
             )
+        elif name in _KUBE_VIP_SWITCHES or (name == _KUBE_VIP and deletes_leftovers):
+            users = {
+                host: found for host in hosts if (found := _needs_kube_vip(history, name, host))
+            }
+            hosts, consequence = (
+                [*users],
+                f"kube-vip would stop serving {next(iter(users.values()), '')}.",
+            )
         elif name in api_risks.SWITCHES.values() and not api_server_seen:
             hosts = [host for host in hosts if api_risks.is_off(history.values(host), name)]
             consequence = api_risks.UNREADABLE if name == "kube_encrypt_secret_data" else LOCKED_OUT
@@ -104,6 +121,33 @@ def recorded(history: History, api_server_seen: bool) -> Iterator[Risk]:
             yield Risk(
                 name, next(history.describe(name, hosts), "").partition(": ")[2], consequence
             )
+
+
+def _needs_kube_vip(history: History, name: str, host: str) -> str:
+    """The addresses that are lost if this switch is turned off; empty if there are none."""
+
+    def old(variable: str) -> Any:
+        if history.recorded.hosts[host].get(variable) == history.digests[host].get(variable):
+            return history.values(host).get(variable)
+        try:
+            return json.loads(history.old_value(variable, host) or "")
+        except ValueError:
+            return variable in history.recorded.hosts[host]
+
+    if not (old(_KUBE_VIP) and old(name)) or history.values(host).flag(name):
+        return ""
+    balancer = old("loadbalancer_apiserver")
+    # A name may resolve to kube-vip's address, and without a load balancer kubeconfig files may have it.
+    endpoints = [
+        str(balancer.get("address")) if isinstance(balancer, Mapping) else "",
+        str(old("kube_vip_address")),
+    ]
+    has_moved = all(map(address, endpoints)) and endpoints[0] != endpoints[1]
+    served = {
+        "the API address": old(_VIP_API) and name != _VIP_SERVICES and not has_moved,
+        "the addresses of LoadBalancer Services": old(_VIP_SERVICES) and name != _VIP_API,
+    }
+    return " and ".join(what for what, is_lost in served.items() if is_lost)
 
 
 def _only_adds(history: History, name: str, host: str) -> bool:

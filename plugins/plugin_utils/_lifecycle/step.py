@@ -167,10 +167,16 @@ class Step(ABC):
         """What remains of a saved step, or None if that step does not approve this one."""
         if self.resumes_by_host and {*self.hosts} <= {*saved.hosts}:
             saved = replace(saved, hosts=self.hosts, through=self.through)
-        # A plan of 0.2.0 approves the restarts, but no follow-up.
-        saved = replace(saved, activates=self.activates)
+        saved = self._with_my_follow_ups(saved)
         same = replace(self, effects=(), loses=()) == replace(saved, effects=(), loses=())
         return self if same and {*self.loses} <= {*saved.loses} else None
+
+    def _with_my_follow_ups(self, saved: Step) -> Step:
+        """A plan of 0.2.0 approves the restarts, but no follow-up. An interrupted run may have done some."""
+        is_approved = all(each in saved.follow_ups for each in self.follow_ups)
+        return replace(
+            saved, activates=self.activates, follow_ups=(self if is_approved else saved).follow_ups
+        )
 
     def _snapshot(self) -> Command:
         return [SNAPSHOT, *limit(self.through)]

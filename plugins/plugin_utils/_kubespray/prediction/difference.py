@@ -14,6 +14,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from typing import Any, NamedTuple
 
 from ansible_collections.k8n.cluster.plugins.module_utils._cluster.entries import Entry
+from ansible_collections.k8n.cluster.plugins.module_utils._cluster.ownership import ANY
 
 from ..index.parsing import words_of
 from ..index.tasks import Task
@@ -56,19 +57,9 @@ class Predictor:
 
     def difference(self, name: str, old: Any, max_tasks: int) -> Difference:
         """old is None if the variable was not set."""
-        default = defaults(self._roles.index).get(name)
-        old = old if old is not None else UNKNOWN if has_lookup(default) else default
-        if old == self.values.raw(name):
+        if self._or_default(name, old) == self.values.raw(name):
             return Difference((), True)
-
-        def edit(given: Mapping[str, Any]) -> dict[str, Any]:
-            return {
-                key: value
-                for key, value in {**given, name: old}.items()
-                if key != name or old is not None
-            }
-
-        values = self.values.edited(edit)
+        values = self._with({name: old})
         then = Renderer(self._roles.index, values)
         tasks = [
             task for task in self._tasks(name) if self._now.may_run(task) or then.may_run(task)
@@ -82,7 +73,34 @@ class Predictor:
             else:
                 before += was
                 after += now
+        if gone := {each[:2] for each in before if each.kind == "sysctl"} - {
+            each[:2] for each in after
+        }:
+            # Kubespray sets some keys whatever this variable is.
+            others = self._now.render(
+                [task for task in self._roles.playbook.tasks if "sysctl" in task.entry]
+            )
+            after += (each for found in others for each in found or () if each[:2] in gone)
         return Difference(tuple(_compare(before, after)), is_complete)
+
+    def written(self, name: str, old: Mapping[str, Any]) -> dict[tuple[str, str], frozenset[Entry]]:
+        """What the readers of a variable wrote with all these old values, by kind and target."""
+        rendered = Renderer(self._roles.index, self._with(old)).render(self._tasks(name))
+        return {each[:2]: each.entries for found in rendered for each in found or ()}
+
+    def _or_default(self, name: str, value: Any) -> Any:
+        default = defaults(self._roles.index).get(name)
+        return value if value is not None else UNKNOWN if has_lookup(default) else default
+
+    def _with(self, old: Mapping[str, Any]) -> Values:
+        old = {name: self._or_default(name, value) for name, value in old.items()}
+        return self.values.edited(
+            lambda given: {
+                key: value
+                for key, value in {**given, **old}.items()
+                if key not in old or value is not None
+            }
+        )
 
     def _tasks(self, name: str) -> list[Task]:
         """The readers, and the tasks that set their loops and file names."""
@@ -118,6 +136,11 @@ def _compare(before: Iterable[Output], after: Iterable[Output]) -> Iterator[Chan
         if _known(added) or _known(removed):
             yield Change(output, _known(added), _known(removed))
     yield from (Change(output, is_leftover=True) for key, output in old.items() if key not in new)
+
+
+def patterns(entries: frozenset[Entry]) -> frozenset[Entry]:
+    """The same, with ANY for each value that only the run knew."""
+    return _known(entries) | {(name, ANY) for name, _value in entries - _known(entries)}
 
 
 def _known(entries: Iterable[Entry]) -> frozenset[Entry]:

@@ -41,7 +41,7 @@ _PIPED = re.compile(r"lookup\('template', *([^)]+)\)")
 _APPENDED = re.compile(r"echo '(([\w:]+) .+)' >> (/\S+)")
 _REQUIRED = re.compile(r"\{\{ (\w+_\w+)")
 _SERVICES = ("systemd_service", "systemd", "service")
-_RESULT = {"rc": 0, "stdout": UNKNOWN, "stat": {"exists": True}}
+_RESULT = {"rc": 0, "stdout": UNKNOWN, "checksum": UNKNOWN, "stat": {"exists": True}}
 _MAX_ITEMS = 100
 
 
@@ -192,7 +192,10 @@ class Renderer:
             if values.raw(name) is None and (name in later or OF_HOST.fullmatch(name))
         ]
         values = values.beside(
-            {name: _RESULT if re.search(rf"{name}\.(rc|st)", text) else UNKNOWN for name in unset}
+            {
+                name: _RESULT if re.search(rf"{name}\.(rc|st|checksum)", text) else UNKNOWN
+                for name in unset
+            }
         )
         found = values.evaluate(as_templates(template), **options)
         if found is None:

@@ -13,6 +13,7 @@ import hashlib
 import json
 import re
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from functools import cache as cache_result
 from functools import cached_property
 from typing import Any
 
@@ -32,6 +33,8 @@ from .model import Check, Expected, FollowUp, nothing
 _MAX_TASKS, _MAX_TASKS_UNCHANGED = 60, 6
 # Hosts with the same variables count once.
 _MAX_RENDERED = 8
+# Of the cached expectations.
+_FORMAT = 2
 _TARGET = re.compile(r"[\w/][\w.:/=@-]*")
 _HIDDEN = (
     "The old value of {} is secret or was not recorded. If you removed an entry, delete what it created: Kubespray "
@@ -45,7 +48,7 @@ class Builder:
 
     def __init__(self, history: History, first: str) -> None:
         self._history, self._first = history, first
-        self._changed: set[str] = set()
+        self._changed: Mapping[str, Sequence[str]] = {}
         self._predictors: dict[int, Predictor] = {}
 
     @cached_property
@@ -54,7 +57,7 @@ class Builder:
 
     def changed(self, changed: Mapping[str, Sequence[str]]) -> dict[str, Expected]:
         """Against the recorded values, on these hosts."""
-        self._changed = {*changed}
+        self._changed = changed
         return {name: self._variable(name, hosts, True) for name, hosts in changed.items()}
 
     def unchanged(self, names: Collection[str] | None = None) -> dict[str, Expected]:
@@ -75,7 +78,13 @@ class Builder:
         if names is not None:
             return build()
         values = history.values(self._first)
-        inputs = [self._roles.index.digest, history.fingerprint, hosts_of, values.raw("groups")]
+        inputs = [
+            _FORMAT,
+            self._roles.index.digest,
+            history.fingerprint,
+            hosts_of,
+            values.raw("groups"),
+        ]
         key = hashlib.sha256(json.dumps(inputs, sort_keys=True, default=str).encode()).hexdigest()
         return cache.cached(f"expected-{key}", build)
 
@@ -100,6 +109,11 @@ class Builder:
         except ValueError:
             return UNKNOWN
 
+    def _old_values(self, host: str) -> dict[str, Any]:
+        return {
+            name: self._old(name, host) for name, hosts in self._changed.items() if host in hosts
+        }
+
     def _variable(self, name: str, hosts: Sequence[str], is_changed: bool) -> Expected:
         found, alike = nothing(is_changed), dict[tuple[int, str], list[str]]()
         for host in sorted(hosts, key=lambda host: host != self._first):
@@ -115,7 +129,7 @@ class Builder:
                 self._roles,
                 name,
                 [self._predictor(each[0]).values for each in groups],
-                self._changed,
+                {*self._changed},
             )
         ):
             is_set = any(name in self._history.digests[host] for host in hosts)
@@ -128,7 +142,7 @@ class Builder:
             )
             return found
         for group in groups:
-            self._add(found, self._difference(found, name, group[0]), group)
+            self._add(found, name, group)
         if is_changed and self._first in hosts:
             for resource in remedies.to_rewrite(name, self._predictor(self._first).values):
                 self._follow(found, "rewrite", resource, [self._first])
@@ -154,8 +168,11 @@ class Builder:
         # What the default would have created may never have existed.
         return Difference(tuple(each for each in difference.changes if not each.is_leftover))
 
-    def _add(self, found: Expected, difference: Difference, hosts: list[str]) -> None:
-        values = self._predictor(hosts[0]).values
+    def _add(self, found: Expected, name: str, hosts: list[str]) -> None:
+        difference, predictor = self._difference(found, name, hosts[0]), self._predictor(hosts[0])
+        values = predictor.values
+        written = cache_result(lambda: predictor.written(name, self._old_values(hosts[0])))
+        found["notes"] += remedies.unused_balancers(difference.changes)
         changes = [
             each
             for each in difference.changes
@@ -177,6 +194,11 @@ class Builder:
                     kind="line", target=f"{values.text('sysctl_file_path')}={output.target}"
                 )
             action = output.kind if change.is_leftover else remedies.after_change(change)
+            own = None
+            if action in ("file", "line", "object", "recreate"):
+                own = remedies.proof(
+                    change.output, written().get(change.output[:2], output.entries)
+                )
             if action == "object" and not deletes:
                 found["advice"] = (
                     "Once no running pod needs them, delete the objects that Kubespray leaves behind."
@@ -189,6 +211,10 @@ class Builder:
             found["notes"] += [_MTU] if output.kind == "pod_mtu" else []
             for check, target in self._checks(change._replace(output=output), hosts):
                 found["checks"].append(check)
+                if own is not None:
+                    check["own"] = own
+                if action not in ("", "rollout"):
+                    check["deletion"] = [action, target]
                 if action:
                     self._follow(found, action, target, check["hosts"])
 

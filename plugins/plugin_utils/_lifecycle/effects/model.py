@@ -17,7 +17,14 @@ STEP = "k8n_step_settings"
 IGNORED = "k8n_ignore_live_settings"
 
 
-class Check(TypedDict):
+class _Deletion(TypedDict, total=False):
+    """deletion is the action and target of the follow-up that deletes it. own proves that it is Kubespray's."""
+
+    deletion: list[str]
+    own: list[str]
+
+
+class Check(_Deletion):
     """For settings_probe. added and removed are digests of entries; label names the place for a person."""
 
     kind: str

@@ -13,15 +13,23 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
+from ansible_collections.k8n.cluster.plugins.module_utils._cluster.observation import (
+    DIFFERS,
+    FOREIGN,
+    UNSEEN,
+)
+
 from ..._kubespray.settings.chosen import Digests
 from ..._text.fixes import extended
+from ..._text.words import some
 from ..messages import Refusal
 from ..playbooks import ACTIVATE, CHECKS, DEPLOY, SNAPSHOT, Command, extra_vars
 from ..step import Step
 from . import remedies, verdicts
-from .model import STEP, Expectations
+from .model import STEP, Expectations, Expected
 from .verdicts import Status
 
+_KEPT = {FOREIGN: "of another tool or a manual edit", UNSEEN: "it could not be read"}
 _RESTARTS = (
     "Components that have not loaded their new configuration then restart, one host at a time."
 )
@@ -31,13 +39,15 @@ class Effects:
     """The expectations of settings_expected, and what settings_probe has observed before any change."""
 
     def __init__(self, expected: Expectations, observed: Mapping[str, Any]) -> None:
-        self._expected, self._observed = expected, observed
+        self._expected = {name: _only_own(name, each, observed) for name, each in expected.items()}
+        self._observed = observed
         self._verdicts = verdicts.decide(expected, observed)
         self.unused = {name for name, each in expected.items() if each["unused"]}
         self.removable = {
             name
             for name, each in expected.items()
             if any(one["action"] == "object" for one in each["follow_ups"])
+            or each["commands"] != self._expected[name]["commands"]
         }
         self.contradicted = {
             name: each.detail
@@ -103,6 +113,45 @@ class Effects:
         return (*steps[:last], step, *steps[last + 1 :])
 
 
+def _only_own(name: str, expected: Expected, observed: Mapping[str, Any]) -> Expected:
+    """Without the deletions of what the hosts did not show to be Kubespray's. The notes name what is kept."""
+    seen = verdicts.observations(name, expected, observed)
+    allowed: dict[tuple[str, ...], dict[str, bool]] = {}
+    kept: dict[tuple[str, str], list[str]] = {}
+    for check, host, state in seen:
+        if "deletion" in check:
+            # A label or taint with another value.
+            is_replaced = check["is_leftover"] and state == DIFFERS
+            allowed.setdefault(tuple(check["deletion"]), {})[host] = (
+                state not in _KEPT and not is_replaced
+            )
+        if state == FOREIGN or (state == UNSEEN and "deletion" in check):
+            kept.setdefault((check["label"], _KEPT[state]), []).extend(
+                [] if check["kind"] == "object" else [host]
+            )
+    follow_ups = []
+    for each in expected["follow_ups"]:
+        hosts = allowed.get((each["action"], each["target"]), {})
+        if all(hosts.values()):
+            follow_ups.append(each)
+        elif any(hosts.values()):
+            follow_ups.append({**each, "hosts": [host for host in hosts if hosts[host]]})
+    notes = [
+        f"Kept, because {why}: {label}{f' on {some(on)}' if on else ''}."
+        for (label, why), on in kept.items()
+    ]
+    is_taken_over = any(
+        state == FOREIGN and verdicts.is_addon(check) for check, _host, state in seen
+    )
+    commands = [] if is_taken_over else expected["commands"]
+    return {
+        **expected,
+        "follow_ups": follow_ups,
+        "notes": [*expected["notes"], *notes],
+        "commands": commands,
+    }
+
+
 def commands(step: Step, runs: Sequence[Command]) -> list[Command]:
     """The runs of a step with its follow-ups and restarts."""
     if not step.activates:
@@ -117,7 +166,12 @@ def commands(step: Step, runs: Sequence[Command]) -> list[Command]:
     found = [[*run, *given(False)] if run[0] in (*CHECKS, DEPLOY) else run for run in runs]
     # deploy imports it.
     if runs[-1][0] != DEPLOY:
-        found.insert(-1 if found[-1][0] in CHECKS else len(found), [ACTIVATE, *given(False)])
+        # A new encryption key is backed up before all Secrets depend on it.
+        backup = (
+            [[SNAPSHOT]] if any(each["action"] == "rewrite" for each in step.follow_ups) else []
+        )
+        end = len(found) - (found[-1][0] in CHECKS)
+        found[end:end] = [*backup, [ACTIVATE, *given(False)]]
     if any(each["before_run"] for each in step.follow_ups):
         found.insert(int(found[0][0] == SNAPSHOT), [ACTIVATE, *given(True)])
     return found

@@ -14,14 +14,22 @@ import re
 import shlex
 from collections.abc import Iterator, Sequence
 
-from ..._kubespray.prediction.difference import Change
+from ansible_collections.k8n.cluster.plugins.module_utils._cluster.entries import (
+    Entry,
+    digests,
+    of_text,
+)
+from ansible_collections.k8n.cluster.plugins.module_utils._cluster.ownership import ANY
+
+from ..._kubespray.prediction.difference import Change, patterns
 from ..._kubespray.prediction.outputs import Output
 from ..._kubespray.settings.values import Values
 
 # Any other file is either unused without its setting, or existed before Kubespray wrote it.
 _ACTIVE_FILE = re.compile(
-    r".*/(certs\.d/[^/]+/hosts\.toml|[\w-]+\.service\.d/http-proxy\.conf|manifests/[\w-]+\.yml)"
+    r".*/(certs\.d/[^/]+/hosts\.toml|[\w-]+\.service\.d/http-proxy\.conf|manifests/kube-vip\.yml)"
 )
+_LOCAL_BALANCER = re.compile(r".*/manifests/(nginx-proxy|haproxy)\.yml")
 _STATELESS = frozenset(
     {
         "APIService", "ClusterRole", "ClusterRoleBinding", "ConfigMap", "DaemonSet", "Deployment", "Endpoints",
@@ -41,7 +49,7 @@ _SENTENCES = {
     "label": "The label {1} is removed from {0}.",
     "taint": "The taint {1} is removed from {0}.",
     "object": "{} is deleted.",
-    "recreate": "{} is recreated from the new settings; manual edits to it are lost.",
+    "recreate": "{} is recreated from the new settings.",
     "rewrite": "All existing {} are stored again, so that they are encrypted.",
     "rollout": "The pods of {} are replaced.",
 }
@@ -72,6 +80,27 @@ def stays_active(leftover: Output) -> bool:
     if leftover.kind == "unit":
         return leftover.target.endswith(".timer")
     return kind_of(leftover) in _STATELESS or leftover.kind in ("label", "line", "sysctl", "taint")
+
+
+def unused_balancers(changes: Sequence[Change]) -> Iterator[str]:
+    """A note for each. Kubespray itself replaces one type with the other."""
+    found = [each for each in changes if _LOCAL_BALANCER.fullmatch(each.output.target)]
+    for each in found if all(each.is_leftover for each in found) else ():
+        yield f"{each.output.target} is kept: the kubelet and kube-proxy may still reach the API through it."
+
+
+def proof(output: Output, written: frozenset[Entry]) -> list[str]:
+    """The digests by which a host recognizes it as Kubespray's. written are its entries with all old values."""
+    if output.kind == "object":
+        return sorted(
+            digests((name, ANY) for name, _value in written if name.startswith(".metadata.labels."))
+        )
+    own = written | output.entries
+    if output.kind == "sysctl":
+        own = frozenset(
+            each for _name, value in own for each in of_text(f"{output.target}={value}")
+        )
+    return sorted(digests(patterns(own)))
 
 
 def may_delete(objects: Sequence[Output]) -> bool:

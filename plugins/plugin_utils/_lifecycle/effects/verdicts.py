@@ -16,6 +16,7 @@ from typing import Any, NamedTuple
 from ansible_collections.k8n.cluster.plugins.module_utils._cluster.observation import (
     ACTIVE,
     DIFFERS,
+    FOREIGN,
     MISSING,
     STALE,
     STATES,
@@ -71,18 +72,36 @@ def unmet(name: str, expected: Expected, observed: Mapping[str, Any]) -> bool:
     )
 
 
-def _states(name: str, expected: Expected, observed: Mapping[str, Any]) -> dict[str, list[Check]]:
-    found: dict[str, list[Check]] = {}
+def observations(
+    name: str, expected: Expected, observed: Mapping[str, Any]
+) -> list[tuple[Check, str, str]]:
+    """Each check, host and state. If one object of an add-on has another owner, it may need the others."""
+    found = []
     for number, check in enumerate(expected["checks"]):
         for host in check["hosts"]:
             states = (observed.get(host) or {}).get("states")
             state = states.get(check_id(name, number)) if isinstance(states, Mapping) else None
-            state = state if state in STATES else UNSEEN
-            if check["is_leftover"] and state != UNSEEN:
-                state = ACTIVE if state in (MISSING, DIFFERS) else _LEFT
-            # The task may not apply to this host.
-            if check["is_certain"] or state not in (MISSING, DIFFERS):
-                found.setdefault(str(state), []).append(check)
+            found.append((check, host, str(state) if state in STATES else UNSEEN))
+    of_addon = {state for check, _host, state in found if is_addon(check)}
+    shared = next((state for state in (FOREIGN, UNSEEN) if state in of_addon), None)
+    return [
+        (check, host, shared if shared and is_addon(check) and state != MISSING else state)
+        for check, host, state in found
+    ]
+
+
+def is_addon(check: Check) -> bool:
+    return check["is_leftover"] and check["kind"] == "object"
+
+
+def _states(name: str, expected: Expected, observed: Mapping[str, Any]) -> dict[str, list[Check]]:
+    found: dict[str, list[Check]] = {}
+    for check, _host, state in observations(name, expected, observed):
+        if check["is_leftover"] and state not in (UNSEEN, FOREIGN):
+            state = ACTIVE if state in (MISSING, DIFFERS) else _LEFT
+        # The task may not apply to this host.
+        if check["is_certain"] or state not in (MISSING, DIFFERS):
+            found.setdefault(state, []).append(check)
     return found
 
 
@@ -102,20 +121,18 @@ def _verdict(name: str, expected: Expected, states: Mapping[str, list[Check]]) -
             Status.NOT_OBSERVABLE,
             f"{also}written to {_places(states[WRITTEN])}, whose use cannot be checked",
         )
-    if ACTIVE not in states:
+    if ACTIVE not in states and FOREIGN not in states:
         return Verdict(
             Status.NOT_OBSERVABLE, "it changes no file, flag or object that can be predicted"
         )
+    active = states.get(ACTIVE, ())
     parts = {
         "loaded from": [
-            each for each in states[ACTIVE] if not each["is_leftover"] and each["kind"] == "file"
+            each for each in active if not each["is_leftover"] and each["kind"] == "file"
         ],
-        "seen in": [
-            each for each in states[ACTIVE] if not each["is_leftover"] and each["kind"] != "file"
-        ],
-        "nothing is left of the old value in": [
-            each for each in states[ACTIVE] if each["is_leftover"]
-        ],
+        "seen in": [each for each in active if not each["is_leftover"] and each["kind"] != "file"],
+        "nothing is left of the old value in": [each for each in active if each["is_leftover"]],
+        "another tool or a manual edit keeps": states.get(FOREIGN, []),
     }
     return Verdict(
         Status.IN_EFFECT, "; ".join(f"{how} {_places(each)}" for how, each in parts.items() if each)
@@ -131,6 +148,14 @@ def _pending(name: str, expected: Expected, states: Mapping[str, list[Check]]) -
         text = f"Apply it. If something else manages this value, add {name} to the list {IGNORED}."
         return Verdict(
             Status.PENDING, f"not seen in {_places(wrong)}", Fix(text, [playbook("plan")]), True
+        )
+    if edited := [each for each in states.get(FOREIGN, ()) if not each["is_leftover"]]:
+        text = f"Change or delete the value there yourself, or add {name} to the list {IGNORED}."
+        return Verdict(
+            Status.PENDING,
+            f"another tool or a manual edit keeps another value in {_places(edited)}",
+            Fix(text, [playbook("plan", purpose="Then")]),
+            True,
         )
     if _LEFT in states:
         fix = Fix("Apply it.", [playbook("plan")])

@@ -105,16 +105,14 @@ class Settings(Step):
 
     def left_of(self, saved: Step) -> Step | None:
         """An interrupted run with tags looks like drift, but the saved tags are still enough."""
+        saved = self._with_my_follow_ups(saved)
         interrupted = saved == replace(
             self,
             tags=saved.tags,
             limited=bool(saved.limited_to),
             effects=saved.effects,
-            activates=saved.activates,
         )
-        return super().left_of(saved) or (
-            replace(saved, activates=self.activates) if interrupted else None
-        )
+        return super().left_of(saved) or (saved if interrupted else None)
 
     def commands(self, context: RunContext) -> Iterator[Command]:
         tags = ["--tags", self.tags] if self.tags else []

@@ -38,13 +38,16 @@ def expected(old, new):
     return Builder(found, "one").changed(found.changed(found.recorded.hosts))
 
 
-def verdict(expectations, state):
-    observed = {
+def observed(expectations, state):
+    return {
         "one": {
             "states": {name: state(each) for name, each in checks_of(expectations, "one").items()}
         }
     }
-    (found,) = verdicts.decide(expectations, observed).values()
+
+
+def verdict(expectations, state):
+    (found,) = verdicts.decide(expectations, observed(expectations, state)).values()
     return found
 
 
@@ -150,7 +153,9 @@ def test_a_removed_mirror_is_pending_until_its_follow_up_has_run(tmp_path):
     file.parent.mkdir(parents=True)
     file.write_text('server = "https://quay.io"')
     found = expected({**places, name: [{"prefix": "quay.io", "mirrors": []}]}, {**places, name: []})
-    (step,) = planning.Effects(found, {}).attach([Settings(("one",), "cluster")], [name])
+    (step,) = planning.Effects(found, observed(found, Observer(host).state)).attach(
+        [Settings(("one",), "cluster")], [name]
+    )
     (follow_up,) = model.read(model.Plan((step,), (), "", "").text()).steps[0].follow_ups
 
     assert activation.follow_up(host, follow_up, check_mode=True)

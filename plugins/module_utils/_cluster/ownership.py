@@ -1,0 +1,52 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""Whether a file or an API object is still Kubespray's. A matching name is no proof."""
+
+from __future__ import annotations
+
+import re
+from typing import Any, Collection, Iterable, Mapping
+
+from .entries import Entry, digests
+
+# Kubespray's kubectl apply, the restarts of settings_activate, and the components that complete an object.
+_MANAGERS = (
+    "kubectl", "kubectl-client-side-apply", "kubectl-last-applied", "kubectl-rollout", "before-first-apply",
+    "kube-apiserver", "kube-controller-manager", "cluster-proportional-autoscaler",
+)  # fmt: skip
+# A tool that adopts an object unchanged may own none of its fields.
+_TOOL = re.compile(
+    r"(helm\.sh|argoproj\.io|fluxcd\.io|k14s\.io|cattle\.io|applyset\.kubernetes\.io)/"
+)
+# In the place of a value that cannot be predicted.
+ANY = "\0"
+
+
+def has_other_owner(found: Mapping[str, Any]) -> bool:
+    """Whether another tool manages this object, or someone has edited it. It must include managedFields."""
+    metadata = found["metadata"]
+    labels = metadata.get("labels") or {}
+    return bool(
+        metadata.get("ownerReferences")
+        or labels.get("app.kubernetes.io/managed-by", "Kubespray") != "Kubespray"
+        or any(map(_TOOL.search, (*labels, *(metadata.get("annotations") or ()))))
+        or any(
+            each.get("manager") not in _MANAGERS and not each.get("subresource")
+            for each in metadata.get("managedFields") or ()
+        )
+    )
+
+
+def lacks_names(found: Iterable[Entry], own: Collection[str]) -> bool:
+    """kubectl apply of another manifest keeps the field manager, but drops Kubespray's labels."""
+    return not digests((name, ANY) for name, _value in found).issuperset(own)
+
+
+def has_other_entries(found: Iterable[Entry], own: Collection[str]) -> bool:
+    """own are the digests of what Kubespray has written."""
+    return any(digests([(name, value), (name, ANY)]).isdisjoint(own) for name, value in found)
