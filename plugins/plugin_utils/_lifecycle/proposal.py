@@ -242,9 +242,8 @@ def _with_recovery(
         snapshots = store.snapshots(SnapshotOptions(groups, hostvars).directory)
     except (StoreError, OSError) as exc:
         raise RefusedError("", f"Cannot list the snapshots: {exc}") from exc
-    firsts = {name for each in ("etcd", "kube_control_plane") for name in groups.get(each, ())[:1]}
     newest = snapshots[-1] if snapshots else None
-    gone = recovery.judge(cluster, record, firsts, newest)
+    gone = recovery.judge(cluster, record, newest)
     back = way_back.planned(cluster, record, newest, damaged)
     if isinstance(back, Step):
         made = made._replace(steps=(back,), refused=())

@@ -9,7 +9,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection
 from pathlib import Path
 from typing import NamedTuple
 
@@ -93,13 +92,8 @@ def deletes_data(healthy: int, unhealthy: int) -> bool:
     return healthy < unhealthy
 
 
-def judge(
-    cluster: Cluster, record: Deployed | None, firsts: Collection[str], snapshot: Path | None
-) -> Lost | None:
-    """None where nothing is lost.
-
-    firsts are the first hosts of etcd and of kube_control_plane in the inventory, and snapshot is the newest archive.
-    """
+def judge(cluster: Cluster, record: Deployed | None, snapshot: Path | None) -> Lost | None:
+    """None where nothing is lost. snapshot is the newest archive."""
     found = left(cluster, record)
     if not found.lost:
         return None
@@ -111,7 +105,7 @@ def judge(
         f"RECOVERY, only if a host or its data is permanently lost: {some(found.lost)}",
         f"{_PLAYBOOK} does not support kubeadm-managed etcd."
         if cluster.etcd_state.in_pods
-        else _verdict(cluster, found, firsts),
+        else _verdict(cluster, found),
         _way(cluster, found, snapshot),
     )
 
@@ -143,7 +137,7 @@ def _way(cluster: Cluster, found: Left, snapshot: Path | None) -> str:
     )
 
 
-def _verdict(cluster: Cluster, found: Left, firsts: Collection[str]) -> str:
+def _verdict(cluster: Cluster, found: Left) -> str:
     """What the playbook would do to what is left."""
     if not found.majority:
         return (
@@ -157,13 +151,7 @@ def _verdict(cluster: Cluster, found: Left, firsts: Collection[str]) -> str:
             f"DO NOT RUN {_PLAYBOOK}. Only {answer}, including new hosts. The playbook mistakes that for lost "
             "quorum, and deletes the data of the first etcd host."
         )
-    if out := [host for host in found.lost if host in firsts]:
-        return (
-            f"{_PLAYBOOK} would delete no data, since {answer}, but it would not help: it runs on the first host of "
-            f"each group, and {some(out)} is lost."
-        )
-    broken = f"broken_etcd: {some(found.lost_members) or 'none'}; broken_kube_control_plane: "
     return (
-        f"{_PLAYBOOK} would help ({broken}{some(found.lost_heads) or 'none'}), and delete no data on the remaining "
-        f"hosts, since {answer}."
+        f"DO NOT RUN {_PLAYBOOK}. If more members fail its health check, it deletes the data of the first etcd host, "
+        "and cannot restore it."
     )

@@ -163,14 +163,14 @@ def test_what_was_interrupted_goes_on_where_it_was() -> None:
         now = plan(inventory, ONE, HEAD, NEW)
         assert titles(now) == [f"Add {NEW} to etcd"]
         assert now.left_of(model.read(saved.text())) == now
-        assert recovery.judge(inventory, record(), {ONE, HEAD}, None) is None
+        assert recovery.judge(inventory, record(), None) is None
 
 
 def test_somebody_who_has_left_and_is_wanted_back_joins_again() -> None:
     found = {**said(without=["etcd2"]), TWO: {**RECORDED["whole"][TWO], **FRESH}}
     inventory = wanting(ONE, TWO, HEAD, hosts=HOSTS, found=found)
     assert titles(plan(inventory, ONE, TWO, HEAD)) == [f"Add {TWO} to etcd"]
-    assert recovery.judge(inventory, record(), {ONE, HEAD}, None) is None
+    assert recovery.judge(inventory, record(), None) is None
 
 
 def test_several_api_servers_may_be_away_too_while_a_member_is_replaced() -> None:

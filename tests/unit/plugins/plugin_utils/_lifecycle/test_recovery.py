@@ -38,7 +38,6 @@ from recorded_cluster import (
 ETCD = GROUPS["etcd"]
 OTHERS = [host for host in ETCD if host != HEAD]
 ARCHIVE = Path("/home/me/prod/.k8n/snapshots/2026-12-19T01-00-00Z.tar.gz")
-FIRSTS = {ETCD[0], HEAD}
 PLAYBOOK = "Kubespray's recover_control_plane.yml"
 SAVE = (
     "plan can recover a cluster only if an etcd host and a control plane host remain. "
@@ -49,6 +48,10 @@ SAFE = (
     "a new one. If only a member's data is damaged, stop "
     "etcd there and move member/ out of its data directory. Then plan again."
 )
+RISKY = (
+    f"DO NOT RUN {PLAYBOOK}. If more members fail its health check, it deletes the data of the first etcd host, and "
+    "cannot restore it."
+)
 DESTROYS = (
     f"DO NOT RUN {PLAYBOOK}. Without etcd quorum it deletes the data of the first host in the group etcd, then fails "
     "to restore it: etcd 3.6 has no 'etcdctl snapshot restore'."
@@ -56,25 +59,24 @@ DESTROYS = (
 
 
 def told(inventory: Cluster, snapshot: Path | None = ARCHIVE) -> list[str]:
-    found = recovery.judge(inventory, record(), FIRSTS, snapshot)
+    found = recovery.judge(inventory, record(), snapshot)
     assert found is not None
     return [found.title, found.verdict, found.way]
 
 
 def test_nothing_is_lost() -> None:
-    assert recovery.judge(cluster(), record(), FIRSTS, ARCHIVE) is None
-    assert recovery.judge(cluster(), None, FIRSTS, ARCHIVE) is None
+    assert recovery.judge(cluster(), record(), ARCHIVE) is None
+    assert recovery.judge(cluster(), None, ARCHIVE) is None
     # A host that is to come, and hosts of which nobody knows whether they ever were a cluster.
     new = cluster([*HOSTS, NEW], {NEW: None})
-    assert recovery.judge(new, record(), FIRSTS, ARCHIVE) is None
-    assert recovery.judge(without(*HOSTS), None, FIRSTS, ARCHIVE) is None
+    assert recovery.judge(new, record(), ARCHIVE) is None
+    assert recovery.judge(without(*HOSTS), None, ARCHIVE) is None
 
 
 def test_the_first_control_plane_host_is_lost() -> None:
     assert told(without(HEAD)) == [
         f"RECOVERY, only if a host or its data is permanently lost: {HEAD}",
-        f"{PLAYBOOK} would delete no data, since 2 of 3 hosts in the etcd group respond, but it would not help: it "
-        f"runs on the first host of each group, and {HEAD} is lost.",
+        RISKY,
         f"{SAVE}etcd's data on {', '.join(host for host in ETCD if host != HEAD)} and {ARCHIVE}.",
     ]
 
@@ -84,8 +86,7 @@ def test_one_of_three_members_is_lost(up: bool) -> None:
     lost = ETCD[1]
     assert told(without(lost, up=up))[:2] == [
         f"RECOVERY, only if a host or its data is permanently lost: {lost}",
-        f"{PLAYBOOK} would help (broken_etcd: {lost}; broken_kube_control_plane: none), and delete no data on the "
-        "remaining hosts, since 2 of 3 hosts in the etcd group respond.",
+        RISKY,
     ]
 
 
@@ -101,7 +102,7 @@ def test_a_member_that_was_removed_and_has_not_joined_again_is_still_lost() -> N
 @pytest.mark.parametrize("up", [False, True], ids=["gone", "disk"])
 def test_two_of_three_members_are_lost(up: bool) -> None:
     inventory = without(*OTHERS, up=up)
-    found = recovery.judge(inventory, record(), FIRSTS, None)
+    found = recovery.judge(inventory, record(), None)
     assert found is not None
     assert found.lost == (
         f"Lost or down: {', '.join(OTHERS)}. etcd: 1 of 3 members respond, quorum is 2: etcd has lost quorum."
@@ -122,7 +123,7 @@ def test_the_certificates_have_ended_while_it_was_off() -> None:
     said = {**RECORDED["whole"][HEAD], **RECORDED["faults"]["certificate_past"][HEAD]}
     silent = RECORDED["faults"]["api_server_in_a_loop"][HEAD]["kubernetes"]
     inventory = cluster(found={HEAD: {**said, "kubernetes": silent}})
-    assert recovery.judge(inventory, record(), FIRSTS, ARCHIVE) is None
+    assert recovery.judge(inventory, record(), ARCHIVE) is None
     made = planned(inventory)
     assert [step.title for step in made.steps] == [
         f"Renew the certificates of Kubernetes on {HEAD}"
