@@ -36,5 +36,13 @@
       run_once: true
       register: k8n_apply_result
 
+    - name: Take a snapshot of the changed cluster
+      k8n.cluster.closing_snapshot:
+        operation: apply
+        force: "{{ k8n_apply_result is changed }}"
+        # The snapshots from before the change must outlive it.
+        rotate: "{{ k8n_apply_result is changed and not k8n_apply_result.took_snapshot | default(false) }}"
+      run_once: true
+
 - name: Unlock the cluster
   ansible.builtin.import_playbook: k8n.cluster.unlock

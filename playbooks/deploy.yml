@@ -39,6 +39,20 @@
   vars:
     k8n_verify_after_deploy: true
 
+- name: Back up the deployed cluster
+  hosts: kube_control_plane
+  gather_facts: false
+  become: false
+  any_errors_fatal: true
+  strategy: linear
+  tags: [verify]
+  tasks:
+    - name: Take a snapshot of the changed cluster
+      k8n.cluster.closing_snapshot:
+        operation: deploy
+        probes: __k8n_cluster_probe
+      run_once: true
+
 - name: Unlock the cluster
   ansible.builtin.import_playbook: k8n.cluster.unlock
   tags: [always]

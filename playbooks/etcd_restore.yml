@@ -44,7 +44,7 @@
     - name: Check the snapshot's cluster and the free disk space
       k8n.cluster.etcd_recovery:
         state: checked
-        fingerprints: "{{ __k8n_opened.fingerprints if _k8n_unpacks | bool else omit }}"
+        fingerprints: "{{ __k8n_opened.ca_keys if _k8n_unpacks | bool else omit }}"
         required_bytes: >-
           {{ 2 * __k8n_opened.database_bytes + __k8n_opened.bytes if _k8n_unpacks | bool
              else __k8n_opened.database_bytes | default(omit) }}

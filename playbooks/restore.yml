@@ -46,6 +46,8 @@
   tasks:
     - name: Detect the installed etcd and control plane
       ansible.builtin.import_tasks: tasks/installed.yml
+      vars:
+        _k8n_read_data: true
 
 - name: Restore the cluster
   hosts: all:localhost
@@ -64,6 +66,14 @@
         snapshot: __k8n_opened
         probes: __k8n_installed
         settings: __k8n_settings
+      run_once: true
+
+    - name: Take a snapshot of the changed cluster
+      k8n.cluster.closing_snapshot:
+        operation: restore
+        force: true
+        # The user may yet need another of the snapshots.
+        rotate: false
       run_once: true
 
 - name: Unlock the cluster

@@ -8,4 +8,5 @@
     kube_cert_dir: "{{ kube_cert_dir | default(kube_config_dir | default('/etc/kubernetes') ~ '/ssl') }}"
     etcd_cert_dir: "{{ etcd_cert_dir | default(etcd_config_dir | default('/etc/ssl/etcd') ~ '/ssl') }}"
     etcd_data_dir: "{{ etcd_data_dir | default(omit) }}"
+    read_data: "{{ _k8n_read_data }}"
   register: __k8n_installed

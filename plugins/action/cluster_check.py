@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import os
 import time
 from typing import Any, ClassVar
 
@@ -27,6 +28,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.workload impor
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import ControllerAction
 from ansible_collections.k8n.cluster.plugins.plugin_utils._files.snapshots.options import Options
+from ansible_collections.k8n.cluster.plugins.plugin_utils._progress.command import STEP
 
 
 class ActionModule(ControllerAction):
@@ -79,7 +81,9 @@ class ActionModule(ControllerAction):
             backup.CHECKS,
             [
                 *backup.evaluate(options, now),
-                *backup.availability(options, cluster, arguments["backups"]),
+                *backup.availability(
+                    options, cluster, arguments["backups"] and STEP not in os.environ
+                ),
             ],
         )
         result = {

@@ -13,6 +13,7 @@ from typing import Any, ClassVar
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.utils.display import Display
 from ansible.utils.vars import load_extra_vars
+from ansible_collections.k8n.cluster.plugins.module_utils._host import files
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.refused import RefusedError
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.settled import Settled
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed import situation
@@ -108,6 +109,7 @@ def _request(
     credentials = (
         variables.get("credentials_dir") or f"{variables.get('inventory_dir')}/credentials"
     )
+    stored = files.text(f"{credentials}/kube_encrypt_token.creds") or ""
     return model.Request(
         arguments["snapshot"],
         {host: _probe(arguments["probes"].get(host) or {}) for host in groups.hosts(inventory)},
@@ -115,8 +117,8 @@ def _request(
         roles.etcd_members(inventory, hostvars),
         {**wanted.settings, "kubernetes": wanted.kubernetes},
         variables.get("kube_encryption_algorithm", "secretbox") if encrypts else None,
-        has_token=bool(variables.get("kube_encrypt_token"))
-        or Path(f"{credentials}/kube_encrypt_token.creds").is_file(),
+        token=str(variables.get("kube_encrypt_token") or stored.partition(" salt=")[0].strip()),
+        kubespray=wanted.kubespray,
     )
 
 

@@ -16,12 +16,13 @@ from ansible import constants as C
 from ansible_collections.k8n.cluster.plugins.module_utils._cluster import archive
 from ansible_collections.k8n.cluster.plugins.module_utils._host.installed import encryption_keys
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.refused import RefusedError
+from ansible_collections.k8n.cluster.plugins.plugin_utils._cluster_dir import loaded
 from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import ControllerAction
 from ansible_collections.k8n.cluster.plugins.plugin_utils._execution import processes
 from ansible_collections.k8n.cluster.plugins.plugin_utils._files import private_file
 from ansible_collections.k8n.cluster.plugins.plugin_utils._files.snapshots import (
     age,
-    cluster_files,
+    coverage,
     store,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._files.snapshots.options import (
@@ -33,6 +34,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state import gi
 from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state.store import StateError
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import deployed
 from ansible_collections.k8n.cluster.plugins.plugin_utils._progress.command import INHERITED
+from ansible_collections.k8n.cluster.plugins.plugin_utils._text.words import some
 
 
 class ActionModule(ControllerAction):
@@ -99,12 +101,16 @@ class ActionModule(ControllerAction):
         if self._task.check_mode:
             return {"changed": True}
         try:
-            attached = cluster_files.collect(
-                options.inventory_dir, inventories, self._display.warning
-            )
+            attached, lacking = loaded.collect(options, inventories)
             is_child_run = INHERITED in os.environ
             path, content = store.add(
-                staging, options.directory, name, options.recipients, attached, is_child_run
+                staging,
+                options.directory,
+                name,
+                options.recipients,
+                attached,
+                is_child_run,
+                lacking,
             )
         finally:
             shutil.rmtree(staging, ignore_errors=True)
@@ -113,6 +119,14 @@ class ActionModule(ControllerAction):
                 f"{path} can restore etcd's data but cannot rebuild blank hosts: it lacks "
                 f"{', '.join(content.missing)}. Check kube_cert_dir, and that a control plane host is reachable."
             )
+        if lacking:
+            self._display.warning(
+                f"The snapshot lacks {some(lacking, 10)}. A rebuild may need a separate backup of each."
+            )
+        try:
+            coverage.record(options.inventory_dir, path, content)
+        except StateError as exc:
+            self._display.warning(str(exc))
         deleted = store.prune(path, options.kept, operation.STATE.read(options.inventory_dir))
         return {
             "changed": True,
@@ -143,5 +157,6 @@ class ActionModule(ControllerAction):
             "bytes": plain.stat().st_size,
             "database_bytes": content.database_bytes,
             "fingerprints": content.fingerprints,
+            "ca_keys": content.ca_keys,
             "missing": content.missing,
         }

@@ -16,6 +16,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.refused impor
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.commands import playbook
 from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import (
     ControllerAction,
+    bulleted,
     say,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._execution import processes
@@ -67,6 +68,10 @@ class ActionModule(ControllerAction):
                 store.prepare(copy.parent, ())
                 copy.touch(0o600)
                 shutil.copyfile(snapshot, copy)
+                if lacking := content.cluster.get(cluster_files.LACKS, "").splitlines():
+                    say(
+                        f"WARNING: the snapshot lacks these; restore them from another backup:\n{bulleted(lacking)}"
+                    )
                 say(_next_steps(path, content.cluster.get("kubespray", "")))
         except (StoreError, OSError) as exc:
             raise RefusedError("", f"Cannot unpack {snapshot}: {exc}") from exc

@@ -46,6 +46,11 @@ steps:
   elements: str
   returned: unless the plan cannot be read
   sample: [Add the worker node-10-10-1-5]
+took_snapshot:
+  description: Whether a step took a snapshot.
+  type: bool
+  returned: if one did
+  version_added: 0.4.0
 rc:
   description: The exit status of the child run that failed, or V(0).
   type: int

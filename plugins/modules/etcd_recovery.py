@@ -65,7 +65,7 @@ options:
       M(k8n.cluster.etcd_snapshot).
     type: path
   fingerprints:
-    description: For V(checked), the snapshot's CA fingerprints, as returned by M(k8n.cluster.snapshot_store).
+    description: For V(checked), the C(ca_keys) or C(fingerprints) returned by M(k8n.cluster.snapshot_store).
     type: dict
     version_added: 0.2.0
   required_bytes:

@@ -26,6 +26,11 @@ options:
     description: Kubespray's variable C(etcd_data_dir).
     type: path
     default: /var/lib/etcd
+  read_data:
+    description: Also search the whole etcd database for what a new control plane must match.
+    type: bool
+    default: false
+    version_added: 0.4.0
 """
 
 EXAMPLES = r"""
@@ -111,6 +116,32 @@ missing_files:
   type: list
   elements: dict
   version_added: 0.3.0
+ca_keys:
+  description: A digest of each public key in the CA certificate files of C(etcd) and C(kubernetes).
+  returned: success
+  type: dict
+  version_added: 0.4.0
+service_account_key:
+  description: A digest of C(sa.pub); empty without that file.
+  returned: success
+  type: str
+  version_added: 0.4.0
+encrypted_sample:
+  description: The C(provider), key C(name) and C(start) of the newest encrypted value in etcd, or V(null). The start
+    is ciphertext in hexadecimal, and covers only the header of the object.
+  returned: with O(read_data)
+  type: dict
+  version_added: 0.4.0
+data_version:
+  description: The Kubernetes version in kubeadm's ConfigMap in the etcd database; empty if there is none.
+  returned: with O(read_data)
+  type: str
+  version_added: 0.4.0
+kubelet_version:
+  description: The version of the kubelet; empty if the host has not joined.
+  returned: with O(read_data)
+  type: str
+  version_added: 0.4.0
 free_bytes:
   description: The free space for O(etcd_data_dir) in bytes.
   returned: success
@@ -129,6 +160,7 @@ def main() -> None:
             **PLACES,
             "etcd_cert_dir": {"type": "path", "default": "/etc/ssl/etcd/ssl"},
             "etcd_data_dir": {"type": "path", "default": "/var/lib/etcd"},
+            "read_data": {"type": "bool", "default": False},
         },
         supports_check_mode=True,
     )

@@ -127,6 +127,11 @@ database_bytes:
   description: The size of the database in bytes.
   returned: for O(state=opened)
   type: int
+ca_keys:
+  description: A digest of each public key in the CA certificate files of C(etcd) and C(kubernetes).
+  returned: for O(state=opened)
+  type: dict
+  version_added: 0.4.0
 fingerprints:
   description: The SHA-256 of the CA certificate files of C(etcd) and C(kubernetes).
   returned: for O(state=opened)

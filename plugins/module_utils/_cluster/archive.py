@@ -25,7 +25,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import IO, Any, Mapping
 
-from .._host import installed
+from .._host import installed, x509
 
 DATABASE, MANIFEST = "snapshot.db", "manifest.json"
 FORMAT = 1
@@ -78,6 +78,14 @@ class Archive:
             if path in self.files
         }
 
+    @property
+    def ca_keys(self) -> dict[str, list[str]]:
+        return {
+            kind: x509.ca_keys(self.files[path].decode(errors="replace"))
+            for kind, path in self.ca_paths.items()
+            if path in self.files
+        }
+
     def _required(self, kind: str) -> tuple[str, ...]:
         if kind == KUBERNETES:
             return KEYS
@@ -89,12 +97,18 @@ def fingerprint(content: bytes) -> str:
     return hashlib.sha256(content).hexdigest()
 
 
-def check_cluster(fingerprints: Mapping[str, str], certificates: Mapping[str, Path]) -> None:
-    """Raise ArchiveError unless the archive has this host's etcd CA or, if it has no etcd CA, its Kubernetes CA."""
+def check_cluster(fingerprints: Mapping[str, Any], certificates: Mapping[str, Path]) -> None:
+    """Raise ArchiveError unless the archive has this host's etcd CA or, if it has no etcd CA, its Kubernetes CA.
+
+    fingerprints are the archive's ca_keys, or its fingerprints, which match only the same file.
+    """
     for kind in (ETCD, KUBERNETES):
         path = certificates[kind]
         if kind in fingerprints and path.is_file():
-            if fingerprints[kind] != fingerprint(path.read_bytes()):
+            given, content = fingerprints[kind], path.read_bytes()
+            if given != fingerprint(content) and not x509.same_ca(
+                given, x509.ca_keys(content.decode(errors="replace"))
+            ):
                 raise ArchiveError(f"belongs to another cluster: its CA differs from {path}")
             return
     raise ArchiveError(f"has no CA certificate to compare with {certificates[ETCD]}")

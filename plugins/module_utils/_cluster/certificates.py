@@ -15,13 +15,12 @@ import calendar
 import glob
 import ipaddress
 import re
-import ssl
 import time
 from typing import Any, Iterator, Sequence
 
 from .._host.files import text
+from .._host.x509 import PEM, elements, signed_parts
 
-_PEM = re.compile(r"-----BEGIN CERTIFICATE-----.+?-----END CERTIFICATE-----", re.DOTALL)
 # In a kubeconfig.
 _EMBEDDED = re.compile(r"^\s*client-certificate-data:\s*(\S+)\s*$", re.MULTILINE)
 _NAMED = 5
@@ -48,7 +47,7 @@ _MAKERS = {
 }  # fmt: skip
 
 # The tags of DER (X.690) that are met on the way.
-_VERSION, _EXTENSIONS, _UTC_TIME, _GENERALIZED_TIME, _DNS, _IP = 0xA0, 0xA3, 0x17, 0x18, 0x82, 0x87
+_EXTENSIONS, _UTC_TIME, _GENERALIZED_TIME, _DNS, _IP = 0xA3, 0x17, 0x18, 0x82, 0x87
 # 2.5.29.17, subjectAltName.
 _ALTERNATIVE_NAMES = b"\x55\x1d\x11"
 
@@ -105,12 +104,10 @@ def dates(patterns: Sequence[str]) -> tuple[list[dict[str, Any]], list[str]]:
 
 def pems(content: str) -> Iterator[str]:
     """The certificates in a PEM file or in a kubeconfig. Raises CertificateError."""
-    yield from _PEM.findall(content)
+    yield from PEM.findall(content)
     for data in _EMBEDDED.findall(content):
         try:
-            yield from _PEM.findall(
-                base64.b64decode(data, validate=True).decode("ascii", "replace")
-            )
+            yield from PEM.findall(base64.b64decode(data, validate=True).decode("ascii", "replace"))
         except binascii.Error as exc:
             raise CertificateError("not base64") from exc
 
@@ -119,7 +116,7 @@ def not_after(pem: str) -> int:
     """The last moment of a certificate, in seconds since 1970. Raises CertificateError."""
     try:
         # serial, algorithm, issuer, validity (X.509, RFC 5280 section 4.1).
-        tag, date = _elements(_parts(pem)[3][1])[1]
+        tag, date = elements(signed_parts(pem)[3][1])[1]
         layout = {_UTC_TIME: "%y%m%d%H%M%SZ", _GENERALIZED_TIME: "%Y%m%d%H%M%SZ"}[tag]
         return calendar.timegm(time.strptime(date.decode("ascii"), layout))
     except (IndexError, KeyError, ValueError) as exc:
@@ -129,41 +126,15 @@ def not_after(pem: str) -> int:
 def names(pem: str) -> list[str]:
     """The host names and addresses that a certificate is for. Raises CertificateError."""
     try:
-        tag, content = _parts(pem)[-1]
-        for _tag, extension in _elements(_elements(content)[0][1]) if tag == _EXTENSIONS else ():
-            parts = _elements(extension)
+        tag, content = signed_parts(pem)[-1]
+        for _tag, extension in elements(elements(content)[0][1]) if tag == _EXTENSIONS else ():
+            parts = elements(extension)
             if parts[0][1] == _ALTERNATIVE_NAMES:
                 return [
                     name.decode("ascii") if kind == _DNS else str(ipaddress.ip_address(name))
-                    for kind, name in _elements(_elements(parts[-1][1])[0][1])
+                    for kind, name in elements(elements(parts[-1][1])[0][1])
                     if kind in (_DNS, _IP)
                 ]
     except (IndexError, ValueError) as exc:
         raise CertificateError("not X.509") from exc
     return []
-
-
-def _parts(pem: str) -> list[tuple[int, bytes]]:
-    """What is signed, from the serial number on. Raises ValueError, IndexError."""
-    parts = _elements(_elements(_elements(ssl.PEM_cert_to_DER_cert(pem))[0][1])[0][1])
-    return parts[1:] if parts[0][0] == _VERSION else parts
-
-
-def _elements(data: bytes) -> list[tuple[int, bytes]]:
-    """Tag and content of each element in the data. Raises ValueError, IndexError."""
-    found = []
-    while data:
-        tag, content, data = _split(data)
-        found.append((tag, content))
-    return found
-
-
-def _split(data: bytes) -> tuple[int, bytes, bytes]:
-    """Tag and content of the first element, and the rest."""
-    tag, length, start = data[0], data[1], 2
-    if length & 0x80:
-        start += length & 0x7F
-        length = int.from_bytes(data[2:start], "big")
-    if start + length > len(data):
-        raise ValueError("cut off")
-    return tag, data[start : start + length], data[start + length :]

@@ -82,7 +82,7 @@ class Member:
             archive.KUBERNETES: places.kubernetes_ca,
         }
 
-    def check(self, fingerprints: Mapping[str, str] | None, size: int | None) -> str:
+    def check(self, fingerprints: Mapping[str, object] | None, size: int | None) -> str:
         """Refuse another cluster's snapshot, and a disk without size bytes free. Returns the peer URL."""
         try:
             if fingerprints is not None:
@@ -257,7 +257,7 @@ class Member:
         path = folder / archive.DATABASE
         try:
             with path.open("wb") as file:
-                archive.check_cluster(archive.read(Path(snapshot), file).fingerprints, self._cas)
+                archive.check_cluster(archive.read(Path(snapshot), file).ca_keys, self._cas)
         except archive.ArchiveError as exc:
             raise RecoveryError(f"the snapshot {exc}") from exc
         return str(path)

@@ -13,9 +13,9 @@ import re
 from pathlib import Path
 from typing import Any, Mapping
 
-from .._host import installed
+from .._host import installed, versions
 from .._host.files import assignments, text
-from . import etcd
+from . import etcd, stored_data
 from .ask import AskError, ask, read
 from .recovery import free_bytes
 from .static_pod import last_words
@@ -33,6 +33,15 @@ def collect(given: Mapping[str, Any]) -> dict[str, Any]:
     found = installed.collect(given)
     places = etcd.Places.of(given["bin_dir"], given["kube_config_dir"], given["kube_cert_dir"])
     status = _status(places) if found["etcd"] else None
+    if given.get("read_data"):
+        kubelet = (
+            versions.said_by(f"{given['bin_dir']}/kubelet", _ASK_SECONDS) if found["joined"] else ""
+        )
+        found.update(
+            kubelet_version=kubelet.partition(" v")[2], data_version="", encrypted_sample=None
+        )
+        if found["etcd_data"]:
+            found.update(stored_data.collect(installed.etcd_member(given)[2]))
     return {
         **found,
         "etcd_leader": status is not None and status["leader"] != "0",

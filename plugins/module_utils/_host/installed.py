@@ -17,6 +17,7 @@ from typing import Any, Iterator, Mapping
 
 from .control_plane import API_SERVER, ETCD_ENV, flags
 from .files import assignments, names, text, there
+from .x509 import ca_keys
 
 ENCRYPTION = "secrets_encryption.yaml"
 # What cannot be generated again, relative to kube_cert_dir.
@@ -43,10 +44,7 @@ def collect(wants: Mapping[str, Any], root: Path = Path("/")) -> dict[str, Any]:
 
     config_dir = wants.get("kube_config_dir") or "/etc/kubernetes"
     config, certificates = at(config_dir), at(wants.get("kube_cert_dir") or f"{config_dir}/ssl")
-    service = assignments(text(at(ETCD_ENV)) or "")
-    pod = flags(text(config / "manifests/etcd.yaml") or text(config / "etcd.yaml.stopped") or "")
-    data = service.get("ETCD_DATA_DIR") or pod.get("data-dir") or wants.get("etcd_data_dir")
-    database = at(data or "/var/lib/etcd") / "member/snap/db"
+    service, pod, database = etcd_member(wants, root)
     etcd_dir = at(wants.get("etcd_cert_dir") or "/etc/ssl/etcd/ssl")
     cas = (
         ("etcd", etcd_dir / "ca.pem"),
@@ -57,6 +55,7 @@ def collect(wants: Mapping[str, Any], root: Path = Path("/")) -> dict[str, Any]:
     server = flags(text(config / (API_SERVER if running else STOPPED_API_SERVER)) or "")
     encryption = server.get("encryption-provider-config")
     keys = [etcd_dir / "ca-key.pem", *(certificates / name for name in (*KEYS, ENCRYPTION))]
+    ca_files = {kind: content for kind, path in cas if (content := text(path)) is not None}
     return {
         "control_plane": running or stopped,
         "api_stopped": stopped and not running,
@@ -67,9 +66,9 @@ def collect(wants: Mapping[str, Any], root: Path = Path("/")) -> dict[str, Any]:
         "joined": there(config / "kubelet.conf"),
         "network": bool(names(at("/etc/cni/net.d"))),
         "recovering": there(config / RECOVERING),
-        "fingerprints": {
-            kind: _digest(content) for kind, path in cas if (content := text(path)) is not None
-        },
+        "fingerprints": {kind: _digest(content) for kind, content in ca_files.items()},
+        "ca_keys": {kind: ca_keys(content) for kind, content in ca_files.items()},
+        "service_account_key": service_account_key(text(certificates / "sa.pub") or ""),
         "key_files": [path.name for path in keys if there(path)],
         "encryption_keys": encryption_keys(text(at(encryption)) or "") if encryption else None,
         "missing_files": [
@@ -78,6 +77,22 @@ def collect(wants: Mapping[str, Any], root: Path = Path("/")) -> dict[str, Any]:
             if not there(at(path))
         ],
     }
+
+
+def etcd_member(
+    wants: Mapping[str, Any], root: Path = Path("/")
+) -> tuple[Mapping[str, str], Mapping[str, str], Path]:
+    """The settings of the service, the flags of the static pod, and the database."""
+    config = root / (wants.get("kube_config_dir") or "/etc/kubernetes").lstrip("/")
+    service = assignments(text(root / ETCD_ENV.lstrip("/")) or "")
+    pod = flags(text(config / "manifests/etcd.yaml") or text(config / "etcd.yaml.stopped") or "")
+    data = (
+        service.get("ETCD_DATA_DIR")
+        or pod.get("data-dir")
+        or wants.get("etcd_data_dir")
+        or "/var/lib/etcd"
+    )
+    return service, pod, root / data.lstrip("/") / "member/snap/db"
 
 
 def contains(database: Path, key: bytes) -> bool:
@@ -94,17 +109,26 @@ def contains(database: Path, key: bytes) -> bool:
 
 
 def encryption_keys(configuration: str) -> list[str]:
-    """A digest of each key with its provider and name: decryption needs all three. Hosts may have no YAML parser."""
+    """A digest of each key with its provider and name: decryption needs all three."""
+    return sorted({_digest(":".join(each)) for each in encryption_secrets(configuration)})
+
+
+def encryption_secrets(configuration: str) -> Iterator[tuple[str, str, str]]:
+    """The provider, name and base64 of each key. Hosts may have no YAML parser."""
     fields: dict[str, str] = {}
-    provider, found = "", set()
+    provider = ""
     for kind, name, value in _KEY_FIELD.findall(re.sub(r"#.*", "", configuration)):
         if kind:
             provider, fields = kind, {}
         else:
             fields[name] = value
         if len(fields) == 2:
-            found.add(_digest(f"{provider}:{fields.pop('name')}:{fields.pop('secret')}"))
-    return sorted(found)
+            yield provider, fields.pop("name"), fields.pop("secret")
+
+
+def service_account_key(public_key: str) -> str:
+    """A digest of sa.pub; empty without one."""
+    return public_key and _digest("".join(public_key.split()))
 
 
 def _digest(content: str) -> str:

@@ -58,8 +58,13 @@ def steps(
     result = {"changed": bool(plan.steps), "steps": [step.title for step in plan.steps]}
     if check_mode or not plan.steps:
         return {**result, "rc": 0}
-    call = caller(parent, "k8n.cluster.apply", directory)
+    child = caller(parent, "k8n.cluster.apply", directory)
     messages = []
+
+    def call(arguments: Sequence[str]) -> int:
+        if arguments[0] == SNAPSHOT:
+            result["took_snapshot"] = True
+        return child(arguments)
 
     def say(text: str) -> None:
         messages.append(text.strip())

@@ -26,6 +26,8 @@ from .messages import Refusal
 # What a recovery may name in _k8n_replaces, after the user has confirmed it.
 ETCD_CA, ETCD_CLUSTER, KUBERNETES_CA = "etcd_ca", "etcd_cluster", "kubernetes_ca"
 ENCRYPTION_KEY = "encryption_key"
+# For k8n_confirm of a restore: replace the data of the surviving members, or keep it without its encryption key.
+ETCD_DATA, UNREADABLE_DATA = "etcd_data", "unreadable_data"
 
 
 def refusal(hosts: Hosts, in_run: Collection[str], allowed: Collection[str] = ()) -> Refusal | None:
@@ -77,11 +79,10 @@ def _replaced(hosts: Hosts, in_run: Collection[str]) -> Iterator[tuple[str, str]
 def _of_etcd(hosts: Hosts, in_run: Collection[str]) -> Iterator[tuple[str, str]]:
     name = hosts.members[0]
     if first := hosts.found.get(name):
-        own = first.fingerprints.get("etcd")
         others = [
             host
             for host, each in hosts.found.items()
-            if each and each.etcd_data and each.fingerprints.get("etcd", own) != own
+            if each and each.etcd_data and each.has_other_ca("etcd", first)
         ]
         if "ca-key.pem" not in first.key_files:
             yield (

@@ -9,7 +9,6 @@
 
 from __future__ import annotations
 
-from collections import Counter
 from collections.abc import Collection, Mapping, Sequence
 from enum import Enum, auto
 from typing import NamedTuple
@@ -85,6 +84,7 @@ class Diagnosis(NamedTuple):
 
 
 NOTHING = Diagnosis(Action.NONE, {})
+_CA = "kubernetes"
 
 
 def diagnose(hosts: Hosts, known: Known) -> Diagnosis:
@@ -123,14 +123,30 @@ def _states(hosts: Hosts, known: Known) -> dict[str, State]:
     old = {*known.control_plane, *known.members, *known.nodes, *hosts.having("recovering")}
     old.update(hosts.having("control_plane"))
     found = {host: each for host, each in hosts.found.items() if host in old}
-    cas = {host: each.fingerprints.get("kubernetes") for host, each in found.items() if each}
-    counts = Counter(filter(None, cas.values()))
-    # Without a majority, no side is favoured.
-    foreign = {ca for ca, count in counts.items() if 2 * count <= counts.total()}
+    foreign = _foreign(
+        {host: each for host, each in found.items() if each and each.fingerprints.get(_CA)}
+    )
     return {
-        host: State.FOREIGN if cas.get(host) in foreign else _state(host, each, hosts, known)
+        host: State.FOREIGN if host in foreign else _state(host, each, hosts, known)
         for host, each in found.items()
     }
+
+
+def _foreign(found: Mapping[str, Installed]) -> set[str]:
+    """In a rotation, a bundle links the hosts of both CAs. Without a majority, no side is favoured."""
+    files = {each.fingerprints[_CA]: each for each in found.values()}
+    clusters: list[set[str]] = []
+    for file, each in files.items():
+        linked = [
+            one
+            for one in clusters
+            if not all(each.has_other_ca(_CA, files[other]) for other in one)
+        ]
+        clusters = [*(one for one in clusters if one not in linked), {file}.union(*linked)]
+    sides = [
+        {host for host, each in found.items() if each.fingerprints[_CA] in one} for one in clusters
+    ]
+    return {host for side in sides if 2 * len(side) <= len(found) for host in side}
 
 
 def _state(host: str, found: Installed | None, hosts: Hosts, known: Known) -> State:

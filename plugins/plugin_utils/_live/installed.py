@@ -14,6 +14,8 @@ from dataclasses import dataclass
 from types import MappingProxyType
 from typing import Any, NamedTuple
 
+from ansible_collections.k8n.cluster.plugins.module_utils._host.x509 import same_ca
+
 from .._inventory import groups, roles
 from .shape import Added, fits
 
@@ -36,16 +38,33 @@ class Installed(NamedTuple):
     key_files: Sequence[str] = ()
     encryption_keys: Sequence[str] | None = None
     missing_files: Sequence[Mapping[str, str]] = ()
+    ca_keys: Mapping[str, Sequence[str]] = MappingProxyType({})
+    service_account_key: str = ""
+    # These three only with the option read_data.
+    encrypted_sample: Mapping[str, str] | None = None
+    data_version: str = ""
+    kubelet_version: str = ""
 
     @property
     def has_data(self) -> bool:
         return self.etcd_data and not self.etcd_damaged
+
+    def has_other_ca(self, kind: str, other: Installed) -> bool:
+        """False if either has none. Stored results of 0.3.0 have only the digests of the files."""
+        if self.ca_keys.get(kind) and other.ca_keys.get(kind):
+            return not same_ca(self.ca_keys[kind], other.ca_keys[kind])
+        return len({each.fingerprints.get(kind) for each in (self, other)} - {None}) > 1
 
 
 _SHAPE = {
     **{name: Added(bool) for name in Installed._fields},
     "control_plane": bool,
     "fingerprints": {"etcd": Added(str), "kubernetes": Added(str)},
+    "ca_keys": Added({"etcd": Added([str]), "kubernetes": Added([str])}),
+    "service_account_key": Added(str),
+    "encrypted_sample": Added({"provider": str, "name": str, "start": str}),
+    "data_version": Added(str),
+    "kubelet_version": Added(str),
     "key_files": Added([str]),
     "encryption_keys": Added([str]),
     "missing_files": Added([{"path": str, "component": str}]),

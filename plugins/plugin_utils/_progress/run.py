@@ -26,9 +26,12 @@ from .report import Report, has_rescue, once
 from .state import State
 
 # Their child runs show their own progress, and a failure comes with its own advice.
-_PARENTS = tuple(f"k8n.cluster.cluster_{name}" for name in ("apply", "maintain", "restore", "site"))
-
-_SITE = _PARENTS[-1]
+_SITE, _CLOSING = "k8n.cluster.cluster_site", "k8n.cluster.closing_snapshot"
+_PARENTS = (
+    *(f"k8n.cluster.cluster_{name}" for name in ("apply", "maintain", "restore")),
+    _SITE,
+    _CLOSING,
+)
 # They wait for a person, or for a time: the line would come between.
 _PAUSE = frozenset(
     (
@@ -240,7 +243,7 @@ class Run:
             self.state.changed[host] += 1
         if result._task.action == _SITE:
             self._summary = children.summary
-        elif children.hosts:
+        elif children.hosts and result._task.action != _CLOSING:
             self.state.has_own_result = True
         return children.cause
 

@@ -186,7 +186,7 @@ argument_specs:
         - *audit
         - &changes
           k8n_confirm:
-            description: Variables whose change is intended, or keys that C(restore) may replace; only with C(-e).
+            description: Variables whose change is intended, or what C(restore) may replace; only with C(-e).
             type: list
             elements: str
           k8n_full_run:
@@ -208,24 +208,6 @@ argument_specs:
               directory.
             type: path
 
-  deploy:
-    short_description: Check and prepare the hosts, run Kubespray, verify
-    description: Playbook C(k8n.cluster.deploy); see C(docs/install.md).
-    options: &deploy
-      <<:
-        - *adopt
-        - *kubespray
-        - *between
-        - &lock
-          k8n_break_lock:
-            description: IDs of cluster locks to ignore, or C(all); only with C(-e).
-            type: list
-            elements: str
-          k8n_lock_dir:
-            description: Directory of the lock on a host, writable by all SSH users; set it in the inventory.
-            type: path
-            default: /tmp
-
   snapshot:
     short_description: Back up etcd, the keys and the cluster directory
     description: Playbook C(k8n.cluster.snapshot); see C(docs/backup.md).
@@ -240,11 +222,35 @@ argument_specs:
         type: int
         default: 5
 
+  deploy:
+    short_description: Check and prepare the hosts, run Kubespray, verify
+    description: Playbook C(k8n.cluster.deploy); see C(docs/install.md).
+    options: &deploy
+      <<:
+        - *adopt
+        - *kubespray
+        - *between
+        - *snapshot
+        - &closing
+          k8n_snapshot_after_change:
+            description: End with a snapshot if keys, hosts, versions or settings have changed. C(up) always takes one.
+            type: bool
+            default: true
+        - &lock
+          k8n_break_lock:
+            description: IDs of cluster locks to ignore, or C(all); only with C(-e).
+            type: list
+            elements: str
+          k8n_lock_dir:
+            description: Directory of the lock on a host, writable by all SSH users; set it in the inventory.
+            type: path
+            default: /tmp
+
   up:
     short_description: Create the cluster directory, deploy, then take a snapshot
     description: Playbook C(k8n.cluster.up); see C(docs/install.md).
     options:
-      <<: [*init, *deploy, *snapshot]
+      <<: [*init, *deploy]
 
   plan:
     short_description: Show the steps that make the cluster match the inventory
@@ -276,6 +282,8 @@ argument_specs:
         - *between
         - *changes
         - *lock
+        - *snapshot
+        - *closing
         - &opened
           k8n_snapshot:
             description: Snapshot file; for C(restore), also C(latest).
@@ -304,6 +312,7 @@ argument_specs:
         - *lock
         - *identity
         - *workloads
+        - *closing
         - &wipe
           k8n_reset:
             description: Cluster name that confirms a host reset without a prompt; only with C(-e).

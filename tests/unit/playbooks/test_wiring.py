@@ -70,9 +70,11 @@ def test_deploy_checks_before_and_after_prepare_strictly_and_verifies_in_the_end
         "k8n.cluster.kubespray",
         "k8n.cluster.activate",
         "k8n.cluster.verify",
+        "",
         "k8n.cluster.unlock",
     ]
-    assert entries("deploy")[-2]["vars"] == {"k8n_verify_after_deploy": True}
+    assert "k8n.cluster.closing_snapshot" in entries("deploy")[-2]["tasks"][0]
+    assert entries("deploy")[-3]["vars"] == {"k8n_verify_after_deploy": True}
 
 
 @pytest.mark.parametrize("name", ["deploy", "apply", "reset", "renew", "etcd_restore"])

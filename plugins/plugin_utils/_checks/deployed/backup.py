@@ -5,20 +5,29 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The newest etcd snapshot on the control node is recent, and survives the loss of any one host."""
+"""The newest etcd snapshot on the control node is recent, fits the cluster, and survives the loss of any one host."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+import shlex
+from collections.abc import Collection, Iterable, Iterator
 from pathlib import Path
 
 from ansible_collections.k8n.cluster.plugins.module_utils._host.files import text
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import on_control_node, warn
+from ansible_collections.k8n.cluster.plugins.module_utils._host.installed import ENCRYPTION
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
+    Command,
+    on_control_node,
+    warn,
+)
 
-from ..._files.snapshots import store
+from ..._files.snapshots import coverage, store
 from ..._files.snapshots.options import HOSTS, MAX_AGE, Options, StoreError
+from ..._files.state.store import StateError
 from ..._inventory.local import is_this_machine
-from ..._text.outside import address
+from ..._live.installed import Installed, parse
+from ..._text.outside import address, word
+from ..._text.words import some
 from ..commands import playbook
 from ..model import Finding, Skipped, Stage, Unknown
 from .model import Cluster, deployed
@@ -32,8 +41,15 @@ CHECKS = (
         "warn",
         Stage.ETCD,
     ),
+    deployed(
+        "snapshot_cannot_rebuild",
+        "the newest snapshot has the live keys, versions and settings",
+        "warn",
+        Stage.ETCD,
+    ),
 )
-_ID, _MISSING, _SINGLE = (check.id for check in CHECKS)
+_ID, _MISSING, _SINGLE, _STALE = (check.id for check in CHECKS)
+_KEY = "encryption key"
 _REMOTE = ("nfs", "cifs", "smb", "ceph", "fuse.", "9p", "virtiofs")
 
 
@@ -62,10 +78,11 @@ def evaluate(options: Options, now: float) -> Iterator[Finding]:
 
 
 def availability(options: Options, cluster: Cluster, expected: bool) -> Iterator[Finding]:
-    """expected is false while a cluster is being deployed or adopted."""
+    """expected is false while a cluster is being deployed, changed or adopted."""
     if not (expected and cluster.api_versions):
         yield from (
-            Skipped(each, "The cluster is new or not running.") for each in (_MISSING, _SINGLE)
+            Skipped(each, "The cluster is new, changing or not running.")
+            for each in (_MISSING, _SINGLE, _STALE)
         )
         return
     try:
@@ -73,7 +90,8 @@ def availability(options: Options, cluster: Cluster, expected: bool) -> Iterator
         newest = store.latest(directory)
     except (StoreError, OSError) as exc:
         yield from (
-            Unknown(each, f"Cannot list the snapshots: {exc}") for each in (_MISSING, _SINGLE)
+            Unknown(each, f"Cannot list the snapshots: {exc}")
+            for each in (_MISSING, _SINGLE, _STALE)
         )
         return
     if newest is None or store.kind(newest) == store.WITHOUT_KEYS:
@@ -81,14 +99,15 @@ def availability(options: Options, cluster: Cluster, expected: bool) -> Iterator
         yield warn(
             _MISSING, message, "Take a snapshot, and schedule regular ones.", [playbook("snapshot")]
         )
-        yield Skipped(_SINGLE, "There is no snapshot.")
+        yield from (Skipped(each, "There is no snapshot.") for each in (_SINGLE, _STALE))
         return
+    yield from _coverage(options, cluster, newest)
     own = [
         host
         for host in cluster.hosts
         if any(map(is_this_machine, filter(address, cluster.addresses(host))))
     ]
-    name, *holders = (text(options.copied) or "\n").splitlines()
+    name, holders = options.last_copy
     if own and not _is_remote(directory) and not (name == newest.name and {*holders} - {*own}):
         other = next((host for host in (*cluster.etcd, *cluster.hosts) if host not in own), None)
         yield warn(
@@ -96,10 +115,82 @@ def availability(options: Options, cluster: Cluster, expected: bool) -> Iterator
             f"The only known copy of {newest.name} is on {own[0]}, and would be lost with that host.",
             f"Put k8n_snapshot_dir on network storage, or list other inventory hosts in {HOSTS} in group_vars/all. "
             "A snapshot holds every key of the cluster; k8n_snapshot_recipients encrypts it.",
-            [playbook("snapshot", "-e", f"{HOSTS}={other}", purpose="To copy one now")]
-            if other
-            else [],
+            _copy_to(other, options) if other else [],
         )
+
+
+def _copy_to(host: str, options: Options) -> list[Command]:
+    """A single copy is outdated after the next change. A new directory would hide a file group_vars/all.yml."""
+    directory = options.inventory_dir / "group_vars/all"
+    if options.is_set(HOSTS) or not directory.is_dir():
+        return [playbook("snapshot", "-e", f"{HOSTS}={host}", purpose="To copy one now")]
+    setting, path = map(shlex.quote, (f'{HOSTS}: ["{host}"]', str(directory / "k8n-snapshots.yml")))
+    purpose = "To copy every snapshot from now on"
+    return [
+        on_control_node(f"echo {setting} >> {path}", purpose=purpose),
+        playbook("snapshot", purpose=purpose),
+    ]
+
+
+def lacking(
+    held: coverage.Coverage,
+    directory: Path,
+    hosts: Collection[Installed],
+    versions: Iterable[str] = (),
+) -> list[str]:
+    """What the cluster has and a snapshot does not. versions are those of the API servers. Raises OSError."""
+    servers = [each for each in hosts if each.control_plane]
+    differs = {
+        f"{name} CA": any(
+            each.ca_keys[kind][0] not in held.ca_keys.get(kind, ())
+            for each in servers
+            if each.ca_keys.get(kind)
+        )
+        for kind, name in (("kubernetes", "Kubernetes"), ("etcd", "etcd"))
+    }
+    differs["service account key"] = any(
+        each.service_account_key not in ("", held.service_account_key) for each in servers
+    )
+    differs[_KEY] = any(
+        {*(each.encryption_keys or ())} - {*held.encryption_keys} for each in servers
+    )
+    for version in sorted({each.removeprefix("v") for each in versions}):
+        differs[f"Kubernetes version ({word(version)})"] = held.kubernetes not in ("", version)
+    return [*(name for name in differs if differs[name]), *held.changed_records(directory)]
+
+
+def _coverage(options: Options, cluster: Cluster, newest: Path) -> Iterator[Finding]:
+    hosts = [
+        each for host in cluster.control_plane if (each := parse(cluster.part(host, "installed")))
+    ]
+    try:
+        held = coverage.read(options.inventory_dir, newest)
+        lacks = (
+            lacking(held, options.inventory_dir, hosts, cluster.api_versions.values())
+            if held
+            else []
+        )
+    except StateError as exc:
+        yield warn(_STALE, exc.message, exc.fix)
+        return
+    except (StoreError, OSError) as exc:
+        yield warn(_STALE, str(exc), "Take a snapshot.", [playbook("snapshot")])
+        return
+    if lacks:
+        is_custom = _KEY in lacks and not any(ENCRYPTION in each.key_files for each in hosts)
+        custom = f" It holds only {ENCRYPTION} in kube_cert_dir: back up any other encryption configuration yourself."
+        yield warn(
+            _STALE,
+            f"The newest snapshot, {newest.name}, cannot rebuild the cluster: it lacks the current {some(lacks, 9)}.",
+            f"Take a snapshot.{custom if is_custom else ''}",
+            [playbook("snapshot")],
+        )
+    elif not held:
+        yield Unknown(
+            _STALE, f"{newest.name} is encrypted, and this directory has no record of its content."
+        )
+    elif not hosts:
+        yield Unknown(_STALE, "No control plane host reported its keys.")
 
 
 def _is_remote(directory: Path) -> bool:

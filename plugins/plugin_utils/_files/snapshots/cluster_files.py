@@ -11,53 +11,104 @@ from __future__ import annotations
 
 import os
 import re
-from collections.abc import Callable, Iterable, Mapping
+from collections import deque
+from collections.abc import Iterable, Iterator, Mapping
 from pathlib import Path
 
 from ..._text.outside import show
-from ..._text.words import some
 from .. import private_file
 from ..state.git import SHARED
 from .options import StoreError, plain_str
 
 PREFIX = "cluster-directory/"
+# The key in the manifest whose value names what Ansible loads and the snapshot does not hold, one item per line.
+LACKS = "lacks"
+# In order of importance.
 _PATTERNS = (
     *(f".k8n/{name}" for name in (*SHARED, "key.json", ".gitignore")),
-    *(f"{name}/**/*" for name in ("group_vars", "host_vars", "credentials")),
-    "ansible.cfg", "known_hosts", ".gitignore", "*.yml", "*.yaml", "*.ini",
+    "credentials", "group_vars", "host_vars", "ansible.cfg", "known_hosts", ".gitignore", "*.yml", "*.yaml", "*.ini",
 )  # fmt: skip
+_CODE = ("*_plugins", "library", "playbooks", "tasks", "templates", "vars", "roles")
+_GENERATED = (".k8n", "activate", "artifacts", "logs", "reports")
+_SUFFIXES = (".yml", ".yaml", ".j2")
 _NODES_FILE = re.compile(r"""^nodes_file: *["']?([^"'#\n]*[^"'#\s])""", re.MULTILINE)
+_WORD = re.compile(r"[\w~./-]+")
+_READS_FILE = re.compile(
+    r"""(lookup|query|q)\(\s*["'][\w.]*(file|template|ini|password|unvault)["']|import_|include_"""
+)
+_ACCESS = re.compile("private_key_file|password_file|_identity")
 # The archive's reader holds at most 64 MiB, certificates included.
 _MAX_BYTES = 32 * 2**20
+_HEADER_BYTES = 1024
 
 
 def collect(
-    directory: Path, inventories: Iterable[str], warn: Callable[[str], None]
-) -> dict[str, bytes]:
-    """The files by their names in the archive. One that is too large or unreadable must not prevent a backup."""
-    paths = [Path(plain_str(each)) for each in inventories]
-    paths += (path for pattern in _PATTERNS for path in sorted(directory.glob(pattern)))
+    directory: Path, loaded: Iterable[str], secret: Iterable[str] = ()
+) -> tuple[dict[str, bytes], list[str]]:
+    """The files by their names in the archive, and the paths of those that are left out.
+
+    loaded are further files and directories that Ansible reads. secret are keys and passwords, which are neither held
+    nor named. A file that is too large or unreadable must not prevent a backup.
+    """
+    paths = deque(path for pattern in _PATTERNS for path in sorted(directory.glob(pattern)))
+    paths += (Path(os.path.abspath(plain_str(each))) for each in loaded)
+    paths += (path for pattern in _CODE for path in sorted(directory.glob(pattern)))
     files: dict[str, bytes] = {}
-    left, skipped = _MAX_BYTES, []
+    left, lacking, never = _MAX_BYTES, [], {*map(os.path.realpath, secret)}
+
+    def entry(path: Path) -> str:
+        return f"{PREFIX}{os.path.relpath(path, directory)}"
+
     while paths:
-        path = paths.pop(0)
-        name = f"{PREFIX}{os.path.relpath(path, directory)}"
-        if name in files or not os.path.isfile(path):
+        path = paths.popleft()
+        if entry(path) in files or os.path.realpath(path) in never or not _is_stored(path):
             continue
-        if "/../" in name or path.stat().st_size > left or not os.access(path, os.R_OK):
-            skipped.append(str(path))
-            continue
-        files[name] = path.read_bytes()
-        left -= len(files[name])
-        paths += (
-            path.parent / each for each in _NODES_FILE.findall(files[name].decode(errors="replace"))
-        )
-    if skipped:
-        warn(
-            f"The snapshot lacks {some(skipped)}: it holds up to {_MAX_BYTES >> 20} MiB of readable files from "
-            f"{directory}. Back up the others separately."
-        )
-    return files
+        if (
+            "/../" in f"{entry(path)}/"
+            or not os.access(path, os.R_OK)
+            or path.stat().st_size > left
+        ):
+            lacking.append(path)
+        elif path.is_dir():
+            if path.resolve() not in map(Path.resolve, path.parents):
+                paths.extendleft(
+                    sorted((each for each in path.iterdir() if each.name != ".git"), reverse=True)
+                )
+        else:
+            content = files[entry(path)] = path.read_bytes()
+            left -= len(content) + _HEADER_BYTES
+            text = (
+                ""
+                if path.parent.name == ".k8n" or path.name == ".gitignore"
+                else content.decode(errors="replace")
+            )
+            paths.extendleft(
+                path.parent / os.path.expanduser(each) for each in _NODES_FILE.findall(text)
+            )
+            # Any other kind of file may be a password that was kept out of the variables on purpose.
+            for each in _references(text, path.parent, directory):
+                (paths if each.suffix in _SUFFIXES else lacking).append(each)
+    if (directory / "collections").is_dir():
+        lacking.append(directory / "collections")
+    return files, sorted({os.path.normpath(path) for path in lacking if entry(path) not in files})
+
+
+def _is_stored(path: Path) -> bool:
+    """Not a pipe, which could not be read again."""
+    return os.path.isfile(path) or os.path.isdir(path)
+
+
+def _references(text: str, parent: Path, directory: Path) -> Iterator[Path]:
+    """The existing files that it names. An absolute path is usually on a host, unless a lookup reads it."""
+    for line in (
+        re.split(r"(?:^|\s)#", each)[0] for each in text.splitlines() if not _ACCESS.search(each)
+    ):
+        reads = _READS_FILE.search(line)
+        for word in (each for each in _WORD.findall(line) if reads or "." in each or "/" in each):
+            if word.lstrip("/").partition("/")[0] not in _GENERATED:
+                found = {directory / word.lstrip("/"), parent / word.lstrip("/")}
+                found |= {directory / "files" / os.path.expanduser(word)} if reads else set()
+                yield from filter(os.path.isfile, found)
 
 
 def others(files: Mapping[str, bytes]) -> dict[str, bytes]:

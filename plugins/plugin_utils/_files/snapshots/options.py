@@ -16,6 +16,7 @@ from pathlib import Path
 from typing import Any
 
 from ansible.errors import AnsibleError
+from ansible_collections.k8n.cluster.plugins.module_utils._host.files import text
 
 from ..._text.outside import show
 
@@ -86,12 +87,24 @@ class Options:
         return self.inventory_dir / ".k8n" / "snapshot-copies"
 
     @property
+    def last_copy(self) -> tuple[str, list[str]]:
+        name, *holders = (text(self.copied) or "\n").splitlines()
+        return name, holders
+
+    @property
+    def credentials_dir(self) -> Path | None:
+        return self._path("credentials_dir")
+
+    @property
     def kept(self) -> int:
         return self._number(KEPT, 5, "such as 5, or 0 to keep all")
 
     @property
     def max_age_hours(self) -> int:
         return self._number(MAX_AGE, 0, "such as 26, or 0 for no limit")
+
+    def is_set(self, name: str) -> bool:
+        return any(name in each for each in self._sources)
 
     def identity_file(self, loader: Any) -> Path | None:
         """The key file, decrypted if it is in Ansible Vault."""

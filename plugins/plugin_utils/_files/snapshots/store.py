@@ -86,10 +86,11 @@ def add(
     recipients: Sequence[str],
     attached: Mapping[str, bytes] | None = None,
     automatic: bool = False,
+    lacking: Sequence[str] = (),
 ) -> tuple[Path, archive.Archive]:
     """Store staging/etcd.tar.gz, with the keys in staging/pki if it comes from a dedicated etcd host.
 
-    attached are the files of the cluster directory.
+    attached are the files of the cluster directory, and lacking names those that are left out.
     """
     source, database = staging / "etcd.tar.gz", staging / archive.DATABASE
     try:
@@ -97,7 +98,9 @@ def add(
             whole = _with_keys(archive.read(source, file), staging / "pki")
         # A host must not add files to the cluster directory.
         files = {**cluster_files.others(whole.files), **(attached or {})}
-        archive.write(source, database, files, whole.ca_paths, whole.cluster)
+        cluster = {key: value for key, value in whole.cluster.items() if key != cluster_files.LACKS}
+        cluster |= {cluster_files.LACKS: "\n".join(lacking)} if lacking else {}
+        archive.write(source, database, files, whole.ca_paths, cluster)
         database.unlink()
         content = archive.read(source)
     except archive.ArchiveError as exc:

@@ -15,7 +15,8 @@ from typing import Any, NamedTuple
 
 from ..._files.state.store import DIRECTORY, StateFile
 from ..._inventory.deployed import Deployed
-from ..._live.installed import Hosts, parse
+from ..._live.installed import Hosts, Installed, parse
+from ..identity import ETCD_DATA
 
 
 class Mode(Enum):
@@ -53,8 +54,10 @@ class Request(NamedTuple):
     # k8n_restore_data and k8n_confirm.
     replaces_data: bool = True
     confirmed: Sequence[str] = ()
-    # Whether the control node has the encryption key, in kube_encrypt_token or its credentials file.
-    has_token: bool = False
+    # The encryption key in kube_encrypt_token or its credentials file, if any.
+    token: str = ""
+    # The version of the installed Kubespray.
+    kubespray: str = ""
 
     @property
     def hosts(self) -> Hosts:
@@ -72,11 +75,11 @@ class Request(NamedTuple):
         ]
 
     def with_other_ca(self, kind: str) -> list[str]:
-        own = self.snapshot["fingerprints"].get(kind)
+        own = Installed(
+            fingerprints=self.snapshot["fingerprints"], ca_keys=self.snapshot.get("ca_keys", {})
+        )
         return [
-            host
-            for host, probe in self.probes.items()
-            if own and probe and probe["fingerprints"].get(kind, own) != own
+            host for host, each in self.hosts.found.items() if each and each.has_other_ca(kind, own)
         ]
 
     @property
@@ -137,7 +140,8 @@ def _explains(saved: Progress, request: Request) -> bool:
 def rebuild_progress(request: Request, saved: Progress | None) -> Progress | None:
     """Where the rebuild starts. None if the control plane is installed, or if etcd still has its own data."""
     progress = _progress(request, saved)
-    if progress and request.hosts.survivors and not request.by_kubeadm:
+    discards = request.replaces_data and ETCD_DATA in request.confirmed
+    if progress and request.hosts.survivors and not (request.by_kubeadm or discards):
         resumes = "etcd" in progress.done and progress.snapshot == request.snapshot["sha256"]
         # If the marker is missing, the old members are back.
         marked = request.having("recovering", request.members) == [*request.members]

@@ -28,6 +28,7 @@ from ..._text.words import some
 from .. import identity, reinstallation
 from ..messages import Refusal
 from ..options import CONFIRM
+from . import survivors
 from .model import Mode, Progress, Request, mode
 
 _OTHER = "Use a snapshot of this cluster."
@@ -51,10 +52,15 @@ def find(request: Request, rebuild: Progress | None) -> Iterator[Refusal]:
     yield from _foreign(request, chosen)
     if chosen is Mode.KEEP_DATA:
         yield from _keep_data(request)
+        yield from survivors.other_version(request)
+        yield from survivors.unreadable(request)
         return
     if chosen in (Mode.IN_PLACE, Mode.KEYS):
         yield from _in_place(request)
     if chosen is Mode.KEYS:
+        # Encryption is on, and its configuration is among the missing files.
+        if any(request.probes[host].get("encryption_keys") == [] for host in request.servers):
+            yield from survivors.unreadable(request)
         return
     yield from _version(request, rebuild is not None)
     yield from _rebuild(request, rebuild) if rebuild else _decryption(request)
@@ -87,7 +93,7 @@ def _keep_data(request: Request) -> Iterator[Refusal]:
         )
     if not request.lacks_keys:
         yield from _keys(request)
-    elif request.encryption and not request.has_token:
+    elif request.encryption and not request.token:
         yield (
             "Secrets are encrypted, and their key is neither in the snapshot nor on the control node.",
             "Put a copy of kube_encrypt_token.creds into credentials_dir, or use a complete snapshot. Without the "

@@ -19,7 +19,7 @@ from ..._files.state import git
 from ..._text.outside import printable, show
 from ..._text.words import some
 from .. import run
-from . import phases
+from . import phases, survivors
 from .model import STATE, Mode, Progress, Request, mode
 
 VARIABLE = "k8n_restore_cluster"
@@ -37,7 +37,7 @@ def describe(request: Request, rebuild: Progress | None) -> Iterator[str]:
     if chosen is Mode.KEYS:
         yield "Only missing key files are restored. etcd is not changed, and nothing restarts."
     elif chosen is Mode.KEEP_DATA:
-        yield "The current etcd data is kept. To return to the snapshot's data, restore it again afterwards."
+        yield "The current etcd data is kept. To return to the snapshot's data, restore that file again afterwards."
         yield from phases.reinstallation(request).effects()
     else:
         yield from _losses(request, rebuild)
@@ -90,6 +90,8 @@ def execute(
     planned = _phases(request, rebuild)
     done = [*rebuild.done] if rebuild else []
     git.protect(directory)
+    if mode(request, rebuild) is Mode.KEEP_DATA:
+        survivors.update_record(request, directory)
     if rebuild:
         STATE.write(directory, STATE.dumps({"snapshot": rebuild.snapshot, "done": done}))
     else:

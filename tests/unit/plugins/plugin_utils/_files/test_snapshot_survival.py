@@ -67,7 +67,8 @@ def test_the_cluster_directory_comes_back_and_never_goes_to_or_comes_from_a_host
     for name, content in {**wanted, "backup.key": "AGE-SECRET-KEY-1", "logs/a.log": ""}.items():
         (tmp_path / "old" / name).parent.mkdir(parents=True, exist_ok=True)
         (tmp_path / "old" / name).write_text(content)
-    attached = cluster_files.collect(tmp_path / "old", [], pytest.fail)
+    attached, lacking = cluster_files.collect(tmp_path / "old", [])
+    assert not lacking
     path, content = take(
         tmp_path, 1, {**KEYS, f"{cluster_files.PREFIX}site.yml": b"from a host"}, attached=attached
     )

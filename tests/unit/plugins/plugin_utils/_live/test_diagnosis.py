@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Every combination of host states on the usual layouts. The actions are modelled; test_drills.py runs them."""
+"""Every combination of host states on the usual layouts. The actions are modelled; the life cycle runs them."""
 
 from __future__ import annotations
 

@@ -1,0 +1,60 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""Read certificates without a library, and recognize a CA in any form of its file."""
+
+from __future__ import annotations
+
+import base64
+import hashlib
+import re
+from typing import Sequence
+
+PEM = re.compile(r"-----BEGIN CERTIFICATE-----.+?-----END CERTIFICATE-----", re.DOTALL)
+_VERSION = 0xA0
+# The position of subjectPublicKeyInfo after the version (RFC 5280, section 4.1).
+_PUBLIC_KEY = 5
+
+
+def ca_keys(content: str) -> list[str]:
+    """A digest of each certificate's public key, which a renewed CA keeps. Of the content if it is not PEM."""
+    try:
+        keys = [signed_parts(pem)[_PUBLIC_KEY][1] for pem in PEM.findall(content)]
+    except (IndexError, ValueError):
+        keys = []
+    return [hashlib.sha256(key).hexdigest() for key in keys or [content.encode()]]
+
+
+def same_ca(one: Sequence[str], other: Sequence[str]) -> bool:
+    """The first certificate signs. The rest are its chain, which two clusters may share, or a CA in rotation."""
+    return any(key in other for key in one[:1]) or any(key in one for key in other[:1])
+
+
+def signed_parts(pem: str) -> list[tuple[int, bytes]]:
+    """What is signed, from the serial number on. Raises ValueError, IndexError."""
+    parts = elements(elements(elements(base64.b64decode(pem.split("-----")[2]))[0][1])[0][1])
+    return parts[1:] if parts[0][0] == _VERSION else parts
+
+
+def elements(data: bytes) -> list[tuple[int, bytes]]:
+    """Tag and content of each element in the data. Raises ValueError, IndexError."""
+    found = []
+    while data:
+        tag, content, data = _split(data)
+        found.append((tag, content))
+    return found
+
+
+def _split(data: bytes) -> tuple[int, bytes, bytes]:
+    """Tag and content of the first element, and the rest."""
+    tag, length, start = data[0], data[1], 2
+    if length & 0x80:
+        start += length & 0x7F
+        length = int.from_bytes(data[2:start], "big")
+    if start + length > len(data):
+        raise ValueError("cut off")
+    return tag, data[start : start + length], data[start + length :]

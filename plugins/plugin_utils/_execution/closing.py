@@ -1,0 +1,60 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""The snapshot with which deploy, apply and restore end."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix
+
+from .._ansible.refused import RefusedError
+from .._checks.commands import playbook
+from .._checks.deployed import backup
+from .._files.snapshots import coverage, store
+from .._files.snapshots.options import HOSTS, KEPT, Options, StoreError
+from .._files.state.store import StateError
+from .._lifecycle.playbooks import SNAPSHOT, extra_vars
+from .._live.installed import Installed
+from .._text.words import some
+from . import runs
+from .child import StoppedError
+from .parent import Parent
+
+
+def is_needed(options: Options, hosts: Collection[Installed], operation: str) -> bool:
+    """An apply without steps takes one only if the newest is known to be outdated, as after an interruption."""
+    try:
+        newest = store.latest(options.directory)
+        if held := newest and coverage.read(options.inventory_dir, newest):
+            return bool(backup.lacking(held, options.inventory_dir, hosts))
+    except (OSError, StateError, StoreError):
+        return True
+    return operation != "apply"
+
+
+def take(parent: Parent, options: Options, operation: str, rotate: bool) -> bool:
+    """The change is done and verified, so a failed snapshot is a warning. Raises RefusedError if interrupted."""
+    call = runs.caller(
+        parent, f"k8n.cluster.{operation}", options.inventory_dir, ("tags", "skip_tags"), False
+    )
+    keep_all = [] if rotate else extra_vars(**{KEPT: 0})
+    copied = options.last_copy
+    missing = Fix("The change is done, but no snapshot has it.", [playbook("snapshot")])
+    try:
+        failed = call([SNAPSHOT, *keep_all])
+    except StoppedError as exc:
+        raise RefusedError("", f"Interrupted. {missing}") from exc
+    if failed:
+        runs.announce(f"\nWARNING: the snapshot failed; fix the error above. {missing}")
+    elif copied[1] and copied == options.last_copy:
+        runs.announce(
+            f"\nWARNING: the copy on {some(copied[1])} is from before this change. To copy every snapshot, set {HOSTS} "
+            "in group_vars/all, then run k8n.cluster.snapshot."
+        )
+    return not failed

@@ -1,0 +1,102 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""Whether a snapshot could rebuild the cluster as it is now."""
+
+from __future__ import annotations
+
+import hashlib
+import tempfile
+from collections.abc import Mapping, Sequence
+from pathlib import Path
+from typing import Any, NamedTuple
+
+from ansible_collections.k8n.cluster.plugins.module_utils._cluster import archive
+from ansible_collections.k8n.cluster.plugins.module_utils._host import installed
+
+from ..state.store import DIRECTORY, StateFile, deleting
+from . import age, store
+from .cluster_files import PREFIX
+
+_RECORDS = {"deployed.json": "hosts and versions", "settings.json": "settings"}
+
+
+class Coverage(NamedTuple):
+    """Digests of what a snapshot holds. file is its name and size."""
+
+    file: str
+    kubernetes: str
+    ca_keys: Mapping[str, Sequence[str]]
+    service_account_key: str
+    encryption_keys: Sequence[str]
+    records: Mapping[str, str]
+
+    def changed_records(self, directory: Path) -> list[str]:
+        """What the state files record that the snapshot's copies do not. Raises OSError."""
+        return [
+            what
+            for name, what in _RECORDS.items()
+            if (path := directory / DIRECTORY / name).is_file()
+            and _digest(path.read_bytes()) != self.records.get(name)
+        ]
+
+
+def _parse(data: Mapping[str, Any]) -> Coverage:
+    return Coverage(
+        str(data["file"]),
+        str(data["kubernetes"]),
+        {kind: [*map(str, keys)] for kind, keys in data["ca_keys"].items()},
+        str(data["service_account_key"]),
+        [*map(str, data["encryption_keys"])],
+        dict(data["records"]),
+    )
+
+
+# An encrypted snapshot cannot be read without its private key, and a large one not quickly.
+STATE = StateFile(
+    DIRECTORY / "snapshot.json", 1, _parse, deleting("Delete it, and take a snapshot.")
+)
+
+
+def record(directory: Path, path: Path, content: archive.Archive) -> None:
+    """Raises StateError and OSError."""
+    if store.kind(path) != store.WITHOUT_KEYS:
+        STATE.write(directory, STATE.dumps(_of_archive(path, content)._asdict()))
+
+
+def read(directory: Path, path: Path) -> Coverage | None:
+    """None for an encrypted snapshot without a record. Raises StateError, StoreError and OSError."""
+    if (recorded := STATE.read(directory)) and recorded.file == _file(path):
+        return recorded
+    if age.is_encrypted(path):
+        return None
+    with tempfile.TemporaryDirectory() as staging:
+        return _of_archive(path, store.load(path, Path(staging), None)[1])
+
+
+def _of_archive(path: Path, content: archive.Archive) -> Coverage:
+    keys = {
+        name: data.decode(errors="replace")
+        for name, data in content.key_files(archive.KUBERNETES).items()
+    }
+    return Coverage(
+        _file(path),
+        content.cluster.get("kubernetes", ""),
+        content.ca_keys,
+        installed.service_account_key(keys.get("sa.pub", "")),
+        installed.encryption_keys(keys.get(archive.ENCRYPTION, "")),
+        {name: _digest(content.files.get(f"{PREFIX}{DIRECTORY}/{name}", b"")) for name in _RECORDS},
+    )
+
+
+def _file(path: Path) -> str:
+    return f"{path.name} {path.stat().st_size}"
+
+
+def _digest(content: bytes) -> str:
+    """git may have changed the line endings."""
+    return hashlib.sha256(b"".join(content.split())).hexdigest()

@@ -1,0 +1,136 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""Whether a snapshot's keys, and the inventory's versions, fit the newer data that a restore keeps."""
+
+from __future__ import annotations
+
+import base64
+import contextlib
+import re
+from collections.abc import Iterator
+from pathlib import Path
+
+from ansible_collections.k8n.cluster.plugins.module_utils._cluster.archive import KUBERNETES
+from ansible_collections.k8n.cluster.plugins.module_utils._host.installed import (
+    ENCRYPTION,
+    encryption_secrets,
+)
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix
+
+from ..._checks.commands import playbook
+from ..._files.snapshots.options import plain_str
+from ..._inventory import deployed
+from ..._kubespray import versions
+from ..._text.outside import word
+from ..._text.words import some
+from .. import identity
+from ..messages import Refusal
+from ..options import CONFIRM
+from . import ciphers
+from .model import Request
+
+_NEWER = "Use a newer snapshot if you have one; copies are below /var/backups/k8n on the hosts of k8n_snapshot_hosts."
+
+
+def version(request: Request) -> str:
+    """That of the control plane, by etcd's data. After a restore of older data, only the kubelets show it."""
+    found = request.hosts.found
+
+    def newest(part: str) -> str:
+        seen = (re.match(r"\d+\.\d+\.\d+", getattr(each, part)) for each in found.values() if each)
+        return max((each[0] for each in seen if each), key=versions.order, default="")
+
+    return max(newest("data_version"), newest("kubelet_version"), key=versions.minor)
+
+
+def other_version(request: Request) -> Iterator[Refusal]:
+    running, wanted = version(request), str(request.settings.get("kubernetes") or "")
+    if (
+        running
+        and wanted
+        and (
+            versions.minor(running) != versions.minor(wanted)
+            or versions.order(wanted) < versions.order(running)
+        )
+    ):
+        yield (
+            f"The remaining hosts and their data are at Kubernetes {running}, and the inventory installs {wanted}.",
+            f"{_NEWER} Unpack its directory too. Otherwise set kube_version: {running} in group_vars. "
+            "If the cluster was upgraded to another Kubespray release, install that one with k8n.cluster.controller.",
+        )
+
+
+def update_record(request: Request, directory: Path) -> None:
+    """A directory from before an upgrade would make the checks demand the old release. Raises StateError."""
+    record, running = request.record, version(request)
+    if record and running and record.versions.get("kubernetes", running) != running:
+        now = deployed.versions(running, request.kubespray, record, True)
+        deployed.STATE.write(directory, record._replace(versions=now).text())
+
+
+def unreadable(request: Request) -> Iterator[Refusal]:
+    hosts = request.hosts
+    samples = [
+        each.encrypted_sample
+        for host in hosts.survivors
+        if (each := hosts.found[host]) and each.encrypted_sample
+    ]
+    # A KMS keeps its keys outside the cluster.
+    samples = [each for each in samples if each["provider"] != "kms"]
+    if not samples or identity.UNREADABLE_DATA in request.confirmed:
+        return
+    if any(
+        (provider, name) == (each["provider"], each["name"])
+        and ciphers.decrypts(provider, key, each["start"])
+        for provider, name, key in _keys(request)
+        for each in samples
+    ):
+        return
+    provider = word(samples[0]["provider"])
+    token = (
+        " If you have the lost control node's kube_encrypt_token.creds, put it into credentials_dir, and set "
+        f"kube_encrypt_secret_data: true and kube_encryption_algorithm: {provider}."
+    )
+    confirmed = ",".join([*request.confirmed, identity.ETCD_DATA])
+    go_back = playbook(
+        "restore", "-e", f"k8n_snapshot={_quoted(request.snapshot['source'])}", "-e", f"{CONFIRM}={confirmed}",
+        purpose="To return to the snapshot's data, and lose all later changes",
+    )  # fmt: skip
+    yield (
+        f"The etcd data on {some(hosts.survivors)} is encrypted with a {provider} key that this restore would not "
+        "install. The API server could not read the Secrets.",
+        Fix(
+            f"{_NEWER}{'' if _configuration(request) else token} If the key comes from elsewhere, or you have "
+            f"decrypted the data since, list {identity.UNREADABLE_DATA} in {CONFIRM}.",
+            [] if request.snapshot["missing"] else [go_back],
+        ),
+    )
+
+
+def _quoted(path: str) -> str:
+    """Ansible ends -e NAME=VALUE at a space."""
+    return f'"{path}"' if " " in path else path
+
+
+def _configuration(request: Request) -> str:
+    paths = map(Path, map(plain_str, request.snapshot["files"][KUBERNETES]))
+    return "".join(
+        path.read_text(encoding="utf-8", errors="replace")
+        for path in paths
+        if path.name == ENCRYPTION
+    )
+
+
+def _keys(request: Request) -> Iterator[tuple[str, str, bytes]]:
+    """Kubespray prefers the file on the host, which comes from the snapshot, to kube_encrypt_token."""
+    if configuration := _configuration(request):
+        for provider, name, secret in encryption_secrets(configuration):
+            with contextlib.suppress(ValueError):
+                yield provider, name, base64.b64decode(secret)
+    elif request.encryption:
+        yield request.encryption, "key", request.token.encode()

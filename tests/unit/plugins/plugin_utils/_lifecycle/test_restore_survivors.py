@@ -1,0 +1,109 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""A restore that keeps etcd's data checks its keys and versions against that data."""
+
+from __future__ import annotations
+
+import base64
+
+import pytest
+from ansible_collections.k8n.cluster.plugins.module_utils._cluster import stored_data
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.restore import model
+from ansible_collections.k8n.cluster.tests.unit.plugins.plugin_utils._lifecycle.test_restore import (
+    INSTALLED,
+    SURVIVOR,
+    given,
+    refused,
+)
+from cryptography.hazmat.primitives.ciphers import Cipher, algorithms, modes
+from cryptography.hazmat.primitives.ciphers.aead import AESGCM
+
+KEY, PLAIN = b"k" * 32, b"k8s\0".ljust(32)
+VALUES = {
+    # From libsodium.
+    "secretbox": bytes.fromhex(
+        "000102030405060708090a0b0c0d0e0f1011121314151617965c1735f0369a88c2566e030df81dd1069a1366"
+    ),
+    "aesgcm": bytes(12) + AESGCM(KEY).encrypt(bytes(12), PLAIN, b"/registry/secrets/a/b"),
+    "aescbc": bytes(16)
+    + Cipher(algorithms.AES(KEY), modes.CBC(bytes(16))).encryptor().update(PLAIN),
+}
+
+
+def entry(key, value, revision=b"\x80\x01"):
+    return (
+        b"\n\x15/registry/" + key + b"\x10\x02\x18" + revision + b" \x01*\x7f" + value + bytes(64)
+    )
+
+
+def survivor(tmp_path, *entries):
+    (tmp_path / "db").write_bytes(b"".join(entries))
+    return {**SURVIVOR, **stored_data.collect(tmp_path / "db")}
+
+
+def encrypted(tmp_path, provider="secretbox"):
+    prefix = f"k8s:enc:{provider}:v1:key:".encode()
+    with_an_older_key = entry(b"secrets/a/b", prefix, b"\x7f")
+    return survivor(
+        tmp_path,
+        with_an_older_key,
+        entry(b"secrets/a/b", prefix + VALUES[provider]),
+        with_an_older_key,
+    )
+
+
+@pytest.mark.parametrize("provider", VALUES)
+@pytest.mark.parametrize("key", [KEY, b"x" * 32, b"short"])
+def test_the_key_is_tried_on_the_newest_value(tmp_path, provider, key):
+    path, member = tmp_path / "secrets_encryption.yaml", encrypted(tmp_path, provider)
+    keys = f"keys: [{{name: key, secret: {base64.b64encode(key).decode()}}}]"
+    path.write_text(f"resources: [providers: [{provider}: {{{keys}}}]]")
+    for asked in (
+        given(b=member, files={"kubernetes": [str(path)]}),
+        given(b=member)._replace(token=key.decode()),
+    ):
+        assert len(refused(asked._replace(encryption=provider))) == (key != KEY)
+
+
+@pytest.mark.parametrize(
+    ("name", "mode"), [("etcd_data", "REBUILD"), ("unreadable_data", "KEEP_DATA")]
+)
+def test_without_the_key_there_is_a_way_forward(tmp_path, name, mode):
+    asked = given(b=encrypted(tmp_path))
+    assert refused(asked)
+    asked = asked._replace(confirmed=[name])
+    assert not refused(asked)
+    assert model.mode(asked, model.rebuild_progress(asked, None)).name == mode
+
+
+def test_a_missing_file_is_not_replaced_with_another_key(tmp_path):
+    server = {**encrypted(tmp_path), **INSTALLED, "encryption_keys": []}
+    (why,) = refused(given(server, server)._replace(replaces_data=False))
+    assert "could not read the Secrets" in why
+
+
+def test_text_about_encryption_is_not_encrypted_data(tmp_path):
+    notes = entry(b"configmaps/a/notes", PLAIN * 3 + b"look for k8s:enc:aescbc:v1:key1: in etcd")
+    assert not refused(given(b=survivor(tmp_path, notes)))
+
+
+@pytest.mark.parametrize(
+    ("stored", "kubelet", "found"),
+    [
+        ("1.34.3 1.35.4", "1.34.3", ""),
+        ("1.35.1", "", ""),
+        ("1.35.10 1.35.4", "1.35.4", "1.35.10"),
+        ("1.36.0", "1.35.4", "1.36.0"),
+        ("1.35.4", "1.36.0", "1.36.0"),
+        ("1.34.3", "1.34.3", "1.34.3"),
+    ],
+)
+def test_versions(tmp_path, stored, kubelet, found):
+    key = b"configmaps/kube-system/kubeadm-config"
+    member = survivor(
+        tmp_path, *(entry(key, f"kubernetesVersion: v{each}".encode()) for each in stored.split())
+    )
+    reasons = refused(given(b={**member, "kubelet_version": kubelet}))
+    assert [f"Kubernetes {found}," in each for each in reasons] == [True] * bool(found)
