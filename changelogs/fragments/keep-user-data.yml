@@ -17,6 +17,7 @@ bugfixes:
   - deploy, apply - require ``k8n_confirm`` before Kubespray deletes the data of a container runtime on a new host, or
     removes packages that depend on runc.
   - restore - refuse an encryption key or a Kubernetes version that does not match the etcd data that is kept.
+  - restore - a rebuild fetches ``artifacts/admin.conf``, which a new control node lacks.
   - A CA file with a chain, a bundle or a renewed certificate no longer counts as another cluster's.
   - The options of ``up`` no longer stop other playbooks, unless ignoring them could change the wrong hosts.
   - ip_list - read the lists again that 0.2.0 read correctly. A doubtful column or output is a warning.

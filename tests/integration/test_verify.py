@@ -15,6 +15,7 @@ import re
 import shlex
 import shutil
 import stat
+import tarfile
 import time
 from collections.abc import Callable
 from pathlib import Path
@@ -197,9 +198,9 @@ def cluster(state: Path, tmp_path: Path) -> Path:
     (tmp_path / "group_vars" / "all").mkdir(parents=True)
     shutil.copy(state / "vars.yml", tmp_path / "group_vars" / "all")
     (tmp_path / "group_vars" / "all" / "no_pods.yml").write_text("k8n_verify_workload: false\n")
-    # verify reads only the names of snapshots.
     (tmp_path / "kept").mkdir()
-    (tmp_path / "kept" / "2026-01-01T00-00-00Z.tar.gz").touch()
+    with tarfile.open(tmp_path / "kept" / "2026-01-01T00-00-00Z.tar.gz", "w:gz") as tar:
+        tar.add(tmp_path / "ansible.cfg", "snapshot.db")
     (tmp_path / "group_vars" / "all" / "backup.yml").write_text("k8n_snapshot_dir: kept\n")
     tmp_path.chmod(0o700)
     return tmp_path
@@ -291,7 +292,7 @@ def test_a_whole_cluster_is_not_worth_a_word(whole: Members, cluster: Path) -> N
     # Every other check was made: the control plane's five only on ver1.
     passed = {place: len(checks) for place, checks in said(cluster, "passed").items()}
     of_a_host = 28 - len(NO_KUBESPRAY)
-    assert passed == {"(cluster)": 20, "ver1": of_a_host + 5, "ver2": of_a_host, "ver3": of_a_host}
+    assert passed == {"(cluster)": 21, "ver1": of_a_host + 5, "ver2": of_a_host, "ver3": of_a_host}
     assert SECRET not in ran.output
     assert not (cluster / "artifacts").exists()
     # kubectl kept nothing, and nothing of ours is left.
@@ -476,9 +477,10 @@ def test_deploy_refuses_localhost_among_the_hosts_before_any_host(cluster: Path)
     ) in ran.output
 
 
-def test_verify_is_the_last_part_of_deploy() -> None:
+def test_only_the_snapshot_follows_verify_in_deploy() -> None:
     parts = yaml.safe_load((ROOT / "playbooks" / "deploy.yml").read_text())
-    assert [each["ansible.builtin.import_playbook"] for each in parts[-2:]] == [
+    assert [each.get("ansible.builtin.import_playbook", each["name"]) for each in parts[-3:]] == [
         "k8n.cluster.verify",
+        "Back up the deployed cluster",
         "k8n.cluster.unlock",
     ]

@@ -108,7 +108,8 @@
     hosts: 192.0.2.11
   - file: "IPS=(192.0.2.11)"
     hosts: 192.0.2.11
-  - file: "\nip_addr,hostname,description,mac,owner,state,switch,port,note\n10.0.0.4,a,,52:54:00:00:00:01,,Used,sw1,1,\n\
+  - file: "\nip_addr,hostname,description,mac,owner,state,switch,port,not\
+      e\n10.0.0.4,a,,52:54:00:00:00:01,,Used,sw1,1,\n\
       10.0.0.5,b,,52:54:00:00:00:02,,Used,sw1,2,"
     hosts: a=10.0.0.4 b=10.0.0.5
   - file: "\nName    State     IPv4        Image\na       Running   10.0.0.4    Ubuntu\
@@ -141,7 +142,8 @@
       10.0.0.5/16,core,,active,,b,,"
     hosts: a=10.0.0.4 b=10.0.0.5
   - file: "\n Expiry Time           MAC address         Protocol   IP address    Hostname\
-      \   Client ID or DUID\n------------------------------------------------------------------------------------------------\n\
+      \   Client ID or DUID\n-----------------------------------------\
+      -------------------------------------------------------\n\
       \ 2026-01-01 10:00:00   52:54:00:00:00:01   ipv4       10.0.0.4/24   a       \
       \   -\n 2026-01-01 10:00:00   52:54:00:00:00:02   ipv4       10.0.0.5/24   b \
       \         01:52:54:00:00:00:02"

@@ -15,8 +15,6 @@ from __future__ import annotations
 import struct
 from collections.abc import Sequence
 
-from cryptography.hazmat.primitives.ciphers import Cipher, algorithms, modes
-
 # Protobuf, JSON and CBOR, as the API server stores them.
 _MAGIC = (b"k8s\0", b'{"ap', b'{"ki', b"\xd9\xd9\xf7")
 _CONSTANTS = struct.unpack("<4I", b"expand 32-byte k")
@@ -34,6 +32,9 @@ def decrypts(provider: str, key: bytes, start: str) -> bool:
 
 
 def _plaintext(provider: str, key: bytes, data: bytes) -> bytes:
+    # ansible-core requires it, but ansible-test imports this file without it.
+    from cryptography.hazmat.primitives.ciphers import Cipher, algorithms, modes
+
     if provider == "aescbc":
         return Cipher(algorithms.AES(key), modes.CBC(data[:16])).decryptor().update(data[16:])
     if provider == "aesgcm":

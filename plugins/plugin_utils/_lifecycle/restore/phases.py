@@ -37,6 +37,8 @@ from ..reinstallation import BASE, IN_RECOVERY, NO_WAIT, Reinstallation, deploye
 from ..step import Step
 from .model import STATE, Mode, Request
 
+# A snapshot has no kubeconfig, and the control node may be new.
+_FETCH = extra_vars(k8n_fetch_kubeconfig=True)
 _NEW_ETCD = extra_vars(_k8n_replaces=[identity.ETCD_CLUSTER])
 
 
@@ -94,7 +96,7 @@ def in_place(request: Request) -> list[Phase]:
 
 
 def _verify(*before: Command, fetch: bool = False) -> Phase:
-    kubeconfig = extra_vars(k8n_fetch_kubeconfig=True) if fetch else []
+    kubeconfig = _FETCH if fetch else []
     # Pods that crashed during the outage restart after a back-off of up to five minutes.
     patience = extra_vars(_k8n_settle_seconds=360)
     return _phase(
@@ -239,7 +241,7 @@ def rebuild(request: Request) -> list[Phase]:
         _phase(
             "deploy",
             "Deploy the rest and verify the cluster",
-            [[DEPLOY, *NO_WAIT, *IN_RECOVERY, *cert_manager.SKIP], on_hosts(finish=hosts)],
+            [[DEPLOY, *NO_WAIT, *IN_RECOVERY, *cert_manager.SKIP, *_FETCH], on_hosts(finish=hosts)],
         ),
     ]
 
