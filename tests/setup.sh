@@ -19,7 +19,7 @@ die() { say "$*" >&2; exit 1; }
 # The last of them are what programs and images of a real cluster are built with (tests/e2e).
 packages="age chromium dnsmasq-base podman runc mmdebstrap debian-archive-keyring nftables iptables iproute2 openssh-client \
 procps git ca-certificates python3 python3-venv tmux zsh redis-tools gcc libc6-dev libseccomp-dev pkg-config curl \
-skopeo openssl"
+skopeo openssl rsync"
 missing=
 for package in $packages; do
   dpkg-query -W -f='${Status}' "$package" 2> /dev/null | grep -q 'ok installed' || missing="$missing $package"

@@ -145,17 +145,23 @@ def debian(release: str, name: str, *options: str) -> str:
     return name
 
 
-def boot(lab: Lab, guest: Guest, image: str, public_key: str) -> str:
-    """Start one guest, wait for its sshd and return its known_hosts line."""
+def create(lab: Lab, guest: Guest, image: str) -> None:
+    """A blank guest that is off."""
     name = lab.container(guest)
     rights = FOR_KUBERNETES if guest.kubernetes else ("--cap-add", "SYS_ADMIN,NET_ADMIN,NET_RAW")
     script = SHARED_MOUNTS + (CGROUP_V1_INIT if _cgroup_v1() else "exec /sbin/init")
     init = ("sh", "-c", script) if guest.kubernetes else ("/sbin/init",)
     podman(
-        "run", "-d", "--name", name, "--hostname", guest.name, "--label", f"k8n.lab={lab.name}",
+        "create", "--name", name, "--hostname", guest.name, "--label", f"k8n.lab={lab.name}",
         "--systemd=always", *rights, "--network", "none", image, *init,
     )  # fmt: skip
-    _started(lab, guest)
+
+
+def boot(lab: Lab, guest: Guest, image: str, public_key: str) -> str:
+    """Start one guest, wait for its sshd and return its known_hosts line."""
+    name = lab.container(guest)
+    create(lab, guest, image)
+    on(lab, guest)
     scripts = [_first_boot(lab, guest, public_key)]
     if guest.kubernetes:
         scripts.append(CONTAINERD_CONF)
@@ -242,6 +248,16 @@ def up(lab: Lab) -> None:
     lab.state.chmod(0o700)
     public_key = make_key(lab)
     images = {guest.release: ensure_image(guest.release) for guest in lab.guests}
+    prepare_machine(lab)
+    with ThreadPoolExecutor(max_workers=8) as pool:
+        lines = list(
+            pool.map(lambda guest: boot(lab, guest, images[guest.release], public_key), lab.guests)
+        )
+    write_logins(lab, lines)
+
+
+def prepare_machine(lab: Lab) -> None:
+    """The kernel limits and the network that the guests need."""
     if len(lab.guests) > 20 or any(guest.kubernetes for guest in lab.guests):
         run(
             "sysctl",
@@ -251,11 +267,6 @@ def up(lab: Lab) -> None:
         )
     with one_at_a_time():
         _network.up(lab)
-    with ThreadPoolExecutor(max_workers=8) as pool:
-        lines = list(
-            pool.map(lambda guest: boot(lab, guest, images[guest.release], public_key), lab.guests)
-        )
-    write_logins(lab, lines)
 
 
 def make_key(lab: Lab) -> str:

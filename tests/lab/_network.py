@@ -95,7 +95,8 @@ def plug(guest: Guest, pid: int) -> None:
     run("ip", "link", "add", outside, "type", "veth", "peer", "name", "eth0", "netns", pid)
     run("ip", "link", "set", outside, "master", bridge(guest.subnet), "up")
     run(*inside, "addr", "add", f"{guest.address}/24", "dev", "eth0")
-    run(*inside, "link", "set", "eth0", "up")
+    # The same at each boot, or its neighbours could not reach it until their ARP entries expire.
+    run(*inside, "link", "set", "eth0", "address", f"02:00:{guest.address.packed.hex(':')}", "up")
     run(*inside, "route", "add", "default", "via", guest.gateway)
 
 

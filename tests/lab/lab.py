@@ -11,6 +11,7 @@ import os
 import sys
 from pathlib import Path
 
+import _checkpoints
 import _guests
 import _spec
 
@@ -37,6 +38,13 @@ def main() -> int:
         power = commands.add_parser(name, help=text)
         power.add_argument("spec", type=Path)
         power.add_argument("host")
+    for name, text in (
+        ("save", "copy the disks of all hosts to a checkpoint directory"),
+        ("restore", "boot all hosts from it"),
+    ):
+        checkpoint = commands.add_parser(name, help=text)
+        checkpoint.add_argument("spec", type=Path)
+        checkpoint.add_argument("directory", type=Path)
     execute = commands.add_parser("exec", help="run a command as root in one host")
     execute.add_argument("spec", type=Path)
     execute.add_argument("host")
@@ -57,6 +65,8 @@ def main() -> int:
             print(f"{len(lab.guests)} hosts up; logins in {lab.state}")
         elif args.command == "down":
             _guests.down(lab)
+        elif args.command in ("save", "restore"):
+            getattr(_checkpoints, args.command)(lab, args.directory.absolute())
         else:
             guest = next((guest for guest in lab.guests if guest.name == args.host), None)
             if guest is None:
