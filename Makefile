@@ -59,14 +59,14 @@ test-all: setup ## test, then e2e-one, all unit and sanity tests on every ansibl
 e2e: setup ## air-gapped deployments, interrupted runs and fault injection
 	@.venv/bin/nox -s e2e -- -m first_day
 
-e2e-all: setup ## e2e, plus scaling, upgrades, recovery and bundles; TESTS=FILE selects tests
-	@.venv/bin/nox -s e2e -- $(TESTS)
+e2e-all: setup ## every end-to-end test that has not passed on this source; TESTS=FILE selects tests
+	@.venv/bin/nox -s e2e -- --resume $(TESTS)
 
 e2e-one: setup ## deploy a cluster on one host
 	@.venv/bin/nox -s e2e-one
 
-e2e-default: setup ## the README's cluster with Kubespray's defaults; K8N_E2E_BUNDLE=DIRECTORY supplies Calico
-	@.venv/bin/nox -s e2e -- tests/e2e/test_default_cluster.py
+e2e-default: setup ## the life cycle of the README's cluster; STAGE=NAME runs one stage; K8N_E2E_BUNDLE=DIRECTORY supplies Calico
+	@.venv/bin/nox -s e2e -- $(if $(STAGE),'tests/e2e/test_life_default.py::test_stage[$(STAGE)]',--resume tests/e2e/test_life_default.py)
 
 e2e-online: setup ## deploy on four machines with internet access; see tests/e2e/README.md
 	@.venv/bin/nox -s "e2e-online(kubespray='v2.31.0')"

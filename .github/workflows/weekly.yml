@@ -71,11 +71,11 @@ jobs:
       matrix:
         # Files that share a cluster stay together. By tests/e2e/README.md, no group takes more than 200 minutes.
         files:
-          - one_host second_control_plane renew_and_reset three_hosts workload narrow_runs imported broken members
+          - one_host second_control_plane three_hosts imported broken members
           - three_control_planes in_batches two_members grows interrupted_early interrupted_late bundle
           - upgrade_three maintain rolling_settings recovery restore lost_hosts
-          - demo default_cluster drills settings plain_kubespray
-          - applications default_upgrade
+          - demo settings plain_kubespray default_upgrade
+          - life_default
           - runners runners_upgrade
           - upgrade next_release
     steps:

@@ -36,12 +36,16 @@ PLAN = ("ansible-playbook", "k8n.cluster.plan", "-b")
 APPLY = ("ansible-playbook", "k8n.cluster.apply", "-b")
 # For a plan that resets a host.
 NAMED = ("-e", "k8n_reset=cluster.local")
+SNAPSHOT = ("ansible-playbook", "k8n.cluster.snapshot", "-b")
+KUBESPRAY = ("ansible-playbook", "k8n.cluster.kubespray", "-b")
 ADOPT = ("ansible-playbook", "k8n.cluster.adopt", "-b")
 # ip_list's vars for what is not about downloads: kubelet pulls its images itself, without 26 tasks for each of them,
 # which take 15 to 50 s of a run of cluster.yml.
 NO_DOWNLOADS = {"all": {"download_container": False}}
 # Seconds. On two cores that do nothing else the longest run takes ten minutes.
 RUN_AT_MOST = 3600
+# The status of a killed run, here or through ssh.
+KILLED = (-signal.SIGKILL, 255)
 
 
 @dataclass(frozen=True)
@@ -95,6 +99,7 @@ class Cluster:
         self._known = _named(addresses)
         self.directory = folder / "cluster"
         self._runs = 0
+        self.outputs: list[str] = []
         self._groups: dict[str, list[str]] = {}
         self._groups_of: list[str] = []
 
@@ -207,28 +212,58 @@ class Cluster:
 
         watch is asked about each; once it answers, its action is taken (see Watch).
         """
+        record = self.folder / f"run-{self._runs + 1}.jsonl"
+        record.write_text("")
+        return self._watched(
+            argv, record, watch, cwd=cwd or self.directory, env=self._environment(record)
+        )
+
+    def _watched(self, argv, record, watch, typed="", **options):
         self._runs += 1
-        screen = self.folder / f"run-{self._runs}.txt"
-        record = self.folder / f"run-{self._runs}.jsonl"
-        record.touch()
-        began = time.monotonic()
-        with screen.open("w", encoding="utf-8") as file:
+        screen, began = self.folder / f"run-{self._runs}.txt", time.monotonic()
+        with screen.open("w", encoding="utf-8") as file, record.open(encoding="utf-8") as recorded:
             process = subprocess.Popen(
-                argv, cwd=cwd or self.directory, env=self._environment(record), stdin=subprocess.DEVNULL,
-                stdout=file, stderr=subprocess.STDOUT, start_new_session=True,
-            )  # fmt: skip
+                argv,
+                stdin=subprocess.PIPE,
+                stdout=file,
+                stderr=subprocess.STDOUT,
+                start_new_session=True,
+                **options,
+            )
             try:
+                with process.stdin:
+                    process.stdin.write(typed.encode())
+                lines = ""
                 while process.poll() is None and time.monotonic() - began < RUN_AT_MOST:
-                    if watch and watch.seen(record):
-                        watch.action(process)
+                    start, lines = lines.rfind("\n") + 1, lines + recorded.read()
+                    if watch and re.search(watch.what, lines[start:]):
+                        watch.action(self._ansible(process, record))
                         watch = None
                     time.sleep(0.2)
             finally:
                 if process.poll() is None:
                     os.killpg(process.pid, signal.SIGKILL)
+            results = [
+                Result(**json.loads(line)) for line in (lines + recorded.read()).splitlines()
+            ]
         assert not watch, f"{watch.what} did not come; see {screen}"
-        results = [Result(**json.loads(line)) for line in record.read_text().splitlines()]
-        return Ran(process.wait(), screen.read_text(), results, time.monotonic() - began)
+        self.outputs.append(screen.read_text())
+        return Ran(process.wait(), self.outputs[-1], results, time.monotonic() - began)
+
+    def _ansible(self, process, _record):
+        """The process that leads the run's process group."""
+        return process
+
+    def state_file(self, name):
+        return json.loads((self.directory / ".k8n" / name).read_text(encoding="utf-8"))
+
+    def set_variables(self, **variables):
+        """Each in a file of its own. None removes it."""
+        for name, value in variables.items():
+            path = self.directory / f"group_vars/k8s_cluster/zz-{name}.yml"
+            path.unlink(missing_ok=True)
+            if value is not None:
+                path.write_text(yaml.safe_dump({name: value}), encoding="utf-8")
 
     def paste(self, line: str) -> Ran:
         """Run a printed command."""
@@ -256,6 +291,7 @@ class LabCluster(Cluster):
         # What the tests' own pods run, and the versions of all that is served; set by whoever serves it.
         self.image = ""
         self.versions: dict[str, str] = {}
+        self.power_losses = 0
         self.state = ROOT / ".lab" / name
         super().__init__(folder, addresses, ["-F", str(self.state / "ssh_config")])
 
@@ -276,16 +312,23 @@ class LabCluster(Cluster):
 
     def up(self, **options: object) -> None:
         """Boot new hosts. options are added to the spec of the lab."""
-        hosts = [{"name": name, "address": address} for name, address in self.hosts.items()]
+        self.write_spec(**options)
+        self.lab("up")
+
+    def write_spec(self, **options):
+        hosts = [{"name": name, "address": address} for name, address in self._known.items()]
         spec = {"name": self.name, "kubernetes": True, "hosts": hosts, **options}
         self.spec.write_text(yaml.safe_dump(spec), encoding="utf-8")
-        self.lab("up")
 
     def off(self, host: str) -> None:
         """Cut a host's power, and what is open to it from here: by itself ssh waits a minute for a silent host."""
+        self.power_losses += 1
         self.lab("off", host)
         # Without the kernel's help that minute passes.
         subprocess.run(["ss", "-K", "dst", self.hosts[host]], capture_output=True, check=False)
+
+    def on(self, host):
+        self.lab("on", host)
 
     def reinstall(self, host: str) -> None:
         """A new operating system, with the same name, address and account."""
@@ -307,9 +350,6 @@ class Watch:
     what: str
     action: Callable[[subprocess.Popen[bytes]], None]
 
-    def seen(self, record: Path) -> bool:
-        return re.search(self.what, record.read_text()) is not None
-
 
 def kill(process: subprocess.Popen[bytes]) -> None:
     """SIGKILL, which Ansible can neither catch nor tidy up after."""
@@ -324,7 +364,7 @@ def titles(cluster: Cluster) -> list[str]:
 def apply_until(cluster: Cluster, what: str, *options: str) -> None:
     """Start apply, and kill it once a result matches this regular expression."""
     ran = cluster.run(*APPLY, *options, watch=Watch(what, kill))
-    assert ran.code == -signal.SIGKILL, ran.output[-5000:]
+    assert ran.code in KILLED, ran.output[-5000:]
 
 
 def command_to_go_on(output: str) -> list[str]:

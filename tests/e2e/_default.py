@@ -8,17 +8,20 @@ from __future__ import annotations
 
 import os
 import shlex
+import shutil
 import subprocess
 import sys
-import time
-from contextlib import ExitStack, contextmanager
+import uuid
+from contextlib import contextmanager, suppress
+from functools import partial
 from pathlib import Path
+from types import SimpleNamespace
 
 import _lab
 import _place
 import _supplied
 import yaml
-from _cluster import LAB, ROOT, RUN_AT_MOST, LabCluster, Ran, well
+from _cluster import LAB, RECORDER, ROOT, LabCluster, well
 from _release import REPOSITORY, activated
 
 ADDRESSES = [f"10.107.70.{number}" for number in range(11, 15)]
@@ -75,25 +78,39 @@ class DefaultCluster(LabCluster):
             host, f"echo server:{PASSWORD} | chpasswd -c SHA512 && rm /etc/sudoers.d/90-server"
         )
 
-    def shell(self, line):
+    def shell(self, line, watch=None):
         """Run a line in the operator's home directory. Without a terminal, -K reads standard input."""
-        self._runs += 1
-        log, began = self.folder / f"run-{self._runs}.txt", time.monotonic()
-        with log.open("w", encoding="utf-8") as file:
-            done = subprocess.run(
-                ["ssh", *self.ssh, FIRST, f"export LANG=C.UTF-8 COLUMNS=1000; {line}"],
-                input=f"{PASSWORD}\n".encode(), stdout=file, stderr=file, check=False, timeout=RUN_AT_MOST,
-            )  # fmt: skip
-        output = log.read_text(encoding="utf-8")
-        assert PASSWORD not in output
-        return Ran(done.returncode, output, (), time.monotonic() - began)
+        record = self.home / f".recorder/{uuid.uuid4().hex}.jsonl"
+        record.parent.mkdir(exist_ok=True)
+        shutil.copy(RECORDER / "record.py", record.parent)
+        record.touch()
+        record.chmod(0o666)
+        recorder = (
+            f"ANSIBLE_CALLBACK_PLUGINS={HOME}/.recorder K8N_RECORD={HOME}/.recorder/{record.name}"
+        )
+        argv = ["ssh", *self.ssh, FIRST, f"export LANG=C.UTF-8 COLUMNS=1000 {recorder}; {line}"]
+        ran = self._watched(argv, record, watch, f"{PASSWORD}\n")
+        record.unlink(missing_ok=True)
+        assert PASSWORD not in ran.output
+        return ran
 
-    def paste(self, line):
+    def _ansible(self, _process, record):
+        """The hosts are containers, so their processes can be signalled from here."""
+        found = []
+        for path in Path("/proc").glob("[0-9]*/environ"):
+            with suppress(OSError):
+                if record.name.encode() in path.read_bytes():
+                    started = path.with_name("stat").read_text().rpartition(")")[2].split()[19]
+                    found.append((int(started), os.getpgid(int(path.parent.name))))
+        return SimpleNamespace(pid=min(found)[1], send_signal=partial(os.kill, min(found)[1]))
+
+    def paste(self, line, watch=None):
         """Run a line in the activated cluster directory."""
-        return self.shell(f"cd prod && . ./activate && {line}")
+        return self.shell(f"cd prod && . ./activate && {line}", watch)
 
-    def run(self, *argv):
-        return self.paste(shlex.join([*argv, *(["-K"] if argv[0] == "ansible-playbook" else [])]))
+    def run(self, *argv, watch=None):
+        asks = argv[0] == "ansible-playbook" and "-K" not in argv
+        return self.paste(shlex.join(["exec", *argv, *(["-K"] if asks else [])]), watch)
 
     def unpack(self, command, directory):
         """Unpack the tar archive that a command of this machine prints, as the operator."""
@@ -164,6 +181,26 @@ class DefaultCluster(LabCluster):
             f"-e k8n_nodes={','.join(self.hosts.values())} -e k8n_user=server {OFFLINE}"
         )
 
+    def create(self):
+        """Boot new hosts, and install the collection on the first."""
+        self.lab("up")
+        for host in (FIRST, SECOND, THIRD, SPARE):
+            self.require_password(host)
+        self.set_up_control_node()
+        self.hosts = dict(zip((FIRST, SECOND, THIRD), ADDRESSES))
+
+    def resume(self):
+        """Continue on deployed hosts, with the current working tree."""
+        self.attach()
+        self.install_collection()
+        self.hosts = {each["name"]: each["address"] for each in self.recorded()["hosts"]}
+
+    def on(self, host):
+        """A real host would also reset the control node's old connections."""
+        super().on(host)
+        self.attach()
+        self.on_host(FIRST, f"ss -K dst {self._known[host]} dport 22")
+
     def reinstall(self, host):
         super().reinstall(host)
         # As after the minute in which ssh gives up on a silent host.
@@ -171,10 +208,9 @@ class DefaultCluster(LabCluster):
         self.require_password(host)
 
 
-@contextmanager
-def running(say, release=RELEASE, extra=""):
-    """The deployed cluster. With K8N_E2E_KEEP, its hosts stay up and the next run uses them again."""
-    supplied, keep = _supplied.read(), os.environ.get("K8N_E2E_KEEP")
+def described(say, release=RELEASE):
+    """The cluster before its hosts are booted."""
+    supplied = _supplied.read()
     available = [variable for variable, name in NEEDS.items() if supplied.has(name)]
     place = _place.make(say, defaults=[*NOT_FORCED, *available])
     overrides = yaml.safe_load(place.settings["z-hosts.yml"])
@@ -192,21 +228,18 @@ def running(say, release=RELEASE, extra=""):
         cluster.place = _place.make(
             say, activated(local.directory), defaults=[*NOT_FORCED, *available]
         )
-    with ExitStack() as stack:
-        if keep and cluster.on_host(FIRST, f"test -d {HOME}/start").returncode == 0:
-            cluster.attach()
-            cluster.install_collection()
-        else:
-            cluster.up(name_server=_place.name_server(cluster.gateway))
-            if not keep:
-                stack.callback(cluster.lab, "down")
-            for host in cluster.hosts:
-                cluster.require_password(host)
-            cluster.set_up_control_node()
-        stack.enter_context(place.serve(cluster.gateway))
-        del cluster.hosts[SPARE]
-        if not cluster.is_deployed:
-            deployed = cluster.deploy(extra)
-            well(deployed)
-            (folder / "up-seconds").write_text(f"{deployed.seconds:.0f}")
-        yield cluster
+    cluster.write_spec(name_server=_place.name_server(cluster.gateway))
+    return cluster
+
+
+@contextmanager
+def running(say, release=RELEASE, extra=""):
+    """A newly deployed cluster."""
+    cluster = described(say, release)
+    try:
+        cluster.create()
+        with cluster.newest_place.serve(cluster.gateway):
+            well(cluster.deploy(extra))
+            yield cluster
+    finally:
+        cluster.lab("down")

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import re
 
-from _cluster import VERIFY, well
+from _cluster import APPLY, PLAN, VERIFY, well
 from _fixes import printed
 
 _ROUNDS = 6
@@ -17,11 +17,26 @@ _ROUNDS = 6
 def carry_out(cluster, line):
     """Run a printed command, with each confirmation that it asks for, and apply a plan. Returns the last run."""
     ran = cluster.paste(line)
-    asked = re.search(r"add: (-e k8n_(?:confirm|restore_cluster)=[\w.,]+)", ran.output)
+    asked = re.search(r"add: (-e k8n_(?:confirm|reset|restore_cluster)=[\w.,]+)", ran.output)
     if ran.code and asked and asked[1] not in line:
         return carry_out(cluster, f"{line} {asked[1]}")
     applies = [each for each in printed(well(ran)) if each.purpose == "To apply it"]
     return carry_out(cluster, applies[0].line) if applies else ran
+
+
+def steps(cluster, *options):
+    """The kind and the hosts of each step of a new plan."""
+    well(cluster.run(*PLAN, *options))
+    return [(step["what"], *step["hosts"]) for step in cluster.state_file("plan.json")["steps"]]
+
+
+def change(cluster, **variables):
+    """Set Kubespray variables, plan and apply. Returns the last step and the run of apply."""
+    cluster.set_variables(**variables)
+    assert steps(cluster)
+    step = cluster.state_file("plan.json")["steps"][-1]
+    well(ran := cluster.run(*APPLY))
+    return step, ran
 
 
 def accept_host_keys(cluster, ran):
@@ -32,11 +47,11 @@ def accept_host_keys(cluster, ran):
     return bool(lines)
 
 
-def follow_advice(cluster):
+def follow_advice(cluster, *options):
     """Do what verify says until it passes. Returns the playbook and the last run of each action."""
     done = []
     for _round in range(_ROUNDS):
-        ran = cluster.run(*VERIFY)
+        ran = cluster.run(*VERIFY, *options)
         if ran.code == 0:
             return done
         if accept_host_keys(cluster, ran):

@@ -32,7 +32,7 @@ CLUSTER = "(cluster)"
 VERIFY = (
     "ansible-playbook", "k8n.cluster.verify", "-b", "-v", "-e", "k8n_report_dir=reports",
     # Some faults are made by another setting on the host, and what that does is to be found.
-    "-e", '{"k8n_checks": {"host_changed": "off", "snapshot_missing": "off"}}',
+    "-e", '{"k8n_checks": {"host_changed": "off", "snapshot_missing": "off", "snapshot_cannot_rebuild": "off"}}',
 )  # fmt: skip
 # A folder for what each host said, from which the data of the unit tests is made (test_verify_recorded.py).
 KEEP = os.environ.get("K8N_KEEP_PROBES")

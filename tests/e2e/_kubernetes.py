@@ -75,6 +75,31 @@ def assert_ready(cluster: Cluster) -> None:
     )
 
 
+def wait_for_restart(cluster, hosts, since):
+    """The API shows the pods as they were before a power loss, until their kubelet reports new containers."""
+    booted = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(since))
+
+    def is_back(pod):
+        started = (
+            each["state"].get("running", {}).get("startedAt", "")
+            for each in pod["status"].get("containerStatuses", ())
+        )
+        return is_ready(pod) and (
+            pod["spec"]["nodeName"] not in hosts or all(each >= booted for each in started)
+        )
+
+    def has_leaders():
+        leases = items(cluster, "-n kube-system lease/kube-scheduler lease/kube-controller-manager")
+        return all(each["spec"]["renewTime"] > booted for each in leases)
+
+    def pods():
+        return items(cluster, "pods -A -l app.kubernetes.io/name!=k8n-verify")
+
+    assert settles(lambda: all(map(is_back, pods())) and has_leaders()), kubectl(
+        cluster, "get pods -A -o wide"
+    )
+
+
 def verified(cluster: Cluster, well: int) -> Ran:
     """The run of verify in which so many of the hosts, in time, have nothing wrong; it passes where all have."""
     count = len(cluster.hosts)

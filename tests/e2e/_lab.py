@@ -12,7 +12,7 @@ from pathlib import Path
 sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "lab"))
 
 from _debian import sources
-from _guests import build, podman
+from _guests import build, ensure_image, podman
 from _network import DNS_HOST
 
-__all__ = ["DNS_HOST", "build", "podman", "sources"]
+__all__ = ["DNS_HOST", "build", "ensure_image", "podman", "sources"]

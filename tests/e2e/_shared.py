@@ -17,11 +17,7 @@ from _cluster import NO_DOWNLOADS, LabCluster
 IN_TURN = (
     "test_one_host.py",
     "test_second_control_plane.py",
-    # Takes the cluster off its host in the end.
-    "test_renew_and_reset.py",
     "test_three_hosts.py",
-    "test_workload.py",
-    "test_narrow_runs.py",
     "test_imported.py",
     "test_broken.py",
     # Leaves the fourth host in the place of the third.

@@ -10,9 +10,9 @@ import json
 import time
 from contextlib import contextmanager
 
+from _background import repeated
 from _default import FIRST, SECOND, THIRD
 from _kubernetes import apply, kubectl, settles
-from test_maintain import repeated
 
 READY = "kubectl --request-timeout=2s get endpointslices -l kubernetes.io/service-name=slow -o json"
 

@@ -13,11 +13,25 @@ from pathlib import Path
 
 import _closed
 import _default
+import _passed
 import _place
 import _programs
 import pytest
-from _cluster import LabCluster
+from _cluster import ROOT, LabCluster
 from _shared import IN_TURN
+
+pytest.register_assert_rewrite("stages")
+
+
+def pytest_addoption(parser):
+    parser.addoption("--resume", action="store_true", help="skip what has passed on this source")
+
+
+def pytest_configure(config):
+    record = _passed.Record(
+        ROOT / ".cache/e2e-passed.json", _passed.source_digest(ROOT), config.getoption("resume")
+    )
+    config.pluginmanager.register(record)
 
 
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:

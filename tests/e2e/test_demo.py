@@ -12,8 +12,9 @@ import subprocess
 import sys
 
 import pytest
-from _cluster import ROOT, LabCluster, assert_hosts
-from _kubernetes import assert_ready, assert_web
+from _cluster import ADOPT, ROOT, LabCluster, assert_hosts, well
+from _drill import change
+from _kubernetes import assert_ready, assert_web, items, kubectl
 
 sys.path.insert(0, str(ROOT / "tests" / "demo"))
 import demo
@@ -61,3 +62,14 @@ def test_the_output_ends_with_the_nodes_and_a_private_kubeconfig(output):
     kubeconfig = demo.WORK / "artifacts" / "admin.conf"
     assert f"export KUBECONFIG={kubeconfig}" in result
     assert kubeconfig.stat().st_mode & 0o777 == 0o600
+
+
+def test_a_change_ends_with_a_snapshot_to_which_a_restore_returns(cluster):
+    well(cluster.run(*ADOPT))
+    change(cluster, node_labels={"rack": "one"})
+    kubectl(cluster, "label nodes --all rack-")
+    kubectl(cluster, "create secret generic later")
+    given = "k8n_snapshot=latest k8n_restore_cluster=cluster.local"
+    well(cluster.run("ansible-playbook", "k8n.cluster.restore", "-b", "-e", given))
+    assert len(items(cluster, "nodes -l rack=one")) == len(cluster.hosts)
+    assert items(cluster, "secrets") == []

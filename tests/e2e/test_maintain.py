@@ -7,26 +7,21 @@
 from __future__ import annotations
 
 import base64
-import contextlib
 import http.client
 import itertools
 import json
 import re
 import ssl
-import subprocess
-import threading
-import time
 from collections.abc import Callable, Iterator
-from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 from pathlib import Path
 
 import pytest
 import yaml
 from _asked import _workload
+from _background import QUICK_SHUTDOWN, Firmware, failure, repeated
 from _cluster import ETCDCTL, LabCluster, assert_etcd_healthy, well
 from _kubernetes import apply, assert_ready, assert_rolled_out, items, kubectl, settles, whole
-from _lab import podman
 from _shared import stacked
 
 MAINTAIN = ("ansible-playbook", "k8n.cluster.maintain", "-b", "-e", "k8n_maintain_reboot=always")
@@ -37,11 +32,6 @@ TASKS = """\
   vars:
     ansible_become: false
 """
-# By default systemd waits 90 s for containers that ignore SIGTERM. /run is empty after the reboot.
-QUICK_SHUTDOWN = (
-    "sudo mkdir -p /run/systemd/system.conf.d && printf '[Manager]\\nDefaultTimeoutStopSec=10s\\n' "
-    "| sudo tee /run/systemd/system.conf.d/e2e.conf && sudo systemctl daemon-reload"
-)
 
 
 @pytest.fixture(scope="module")
@@ -61,62 +51,6 @@ def cordoned(cluster: LabCluster, server: str = "") -> list[str]:
 def is_leader(cluster: LabCluster, host: str) -> bool:
     status = json.loads(cluster.said(host, f"{ETCDCTL} endpoint status -w json"))[0]["Status"]
     return bool(status["leader"] == status["header"]["member_id"])
-
-
-@contextlib.contextmanager
-def repeated(action: Callable[[], object]) -> Iterator[list[object]]:
-    """Call it twice a second in the background, and collect what it returns."""
-    stop, results = threading.Event(), []
-
-    def loop() -> None:
-        while not stop.wait(0.5):
-            results.append(action())
-
-    with ThreadPoolExecutor(1) as pool:
-        running = pool.submit(loop)
-        try:
-            yield results
-        finally:
-            stop.set()
-            running.result()
-
-
-class Firmware:
-    """A container exits when it reboots. This starts it again, unless it is broken."""
-
-    def __init__(self, cluster: LabCluster, broken: str) -> None:
-        self.cluster, self.broken = cluster, broken
-        self.started: list[str] = []
-        self.inits = {host: self._init(host) for host in cluster.hosts}
-
-    def _init(self, host: str) -> Path:
-        name = f"k8n-{self.cluster.name}-{host}"
-        return Path("/proc", podman("inspect", "-f", "{{.State.Pid}}", name))
-
-    def poll(self) -> None:
-        for host in self.cluster.hosts:
-            if host != self.broken and not self.inits[host].exists():
-                podman("wait", f"k8n-{self.cluster.name}-{host}")
-                # Removes the old network link if it lingers, then fails because the container has exited.
-                with contextlib.suppress(subprocess.CalledProcessError):
-                    self.cluster.lab("off", host)
-                subprocess.run(
-                    ["ss", "-K", "dst", self.cluster.hosts[host]], capture_output=True, check=False
-                )
-                self.cluster.lab("on", host)
-                self.inits[host] = self._init(host)
-                self.started.append(host)
-
-
-def failure(connection: http.client.HTTPConnection, path: str) -> str:
-    """Empty if one GET succeeds."""
-    with contextlib.closing(connection):
-        try:
-            connection.request("GET", path)
-            outcome = str(connection.getresponse().status)
-        except (OSError, http.client.HTTPException) as exc:
-            outcome = repr(exc)
-    return "" if outcome == "200" else f"{time.strftime('%X')} {connection.host}: {outcome}"
 
 
 def admin_context(cluster: LabCluster, server: str) -> ssl.SSLContext:

@@ -64,6 +64,7 @@ def test_a_member_is_replaced_while_etcd_is_written_to(cluster: LabCluster) -> N
     assert f"1. Take {THIRD} out of etcd\n   k8n.cluster.etcd_leave\n" in planned
     assert f"2. Add {FOURTH} to etcd\n   Kubespray's cluster.yml" in planned
 
+    earlier = {*cluster.directory.glob(".k8n/snapshots/*.tar.gz")}
     # By two members that stay: one of them may be restarting.
     put = f"{ETCDCTL} --endpoints https://{THREE[1]}:2379 --command-timeout 3s put k8n-e2e x"
     with outages(cluster, FIRST, put) as away, outages(cluster, SECOND, API) as no_api:
@@ -84,7 +85,8 @@ def test_a_member_is_replaced_while_etcd_is_written_to(cluster: LabCluster) -> N
     # From here the next host of the control plane takes them.
     told = kubectl(cluster, "get configmap kubeadm-config -n kube-system -o yaml")
     assert [address for address in THREE if f"{address}:2379" in told] == MEMBERS
-    assert len(list((cluster.directory / ".k8n" / "snapshots").glob("*.tar.gz"))) == 3
+    # Before each step and its retry, and at the end.
+    assert len({*cluster.directory.glob(".k8n/snapshots/*.tar.gz")} - earlier) == 4
     assert "PLAN: nothing to do." in well(cluster.run(*PLAN))
 
 

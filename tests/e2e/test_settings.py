@@ -67,6 +67,15 @@ def lease_is(cluster, seconds):
     return settles(lambda: kubectl(cluster, read) == str(seconds))
 
 
+def test_pods_without_masquerading_are_reported(cluster):
+    patch = """calicoctl.sh patch ippool default-pool -p '{"spec": {"natOutgoing": %s}}'"""
+    cluster.said(FIRST, patch % "false")
+    ran = cluster.run(*VERIFY)
+    cluster.said(FIRST, patch % "true")
+    assert "pod_egress_failed" in well(ran)
+    assert "pod_egress_failed" not in well(cluster.run(*VERIFY))
+
+
 def test_a_full_run_puts_the_samples_into_effect(cluster):
     cluster.on_host(FIRST, "kubectl create secret generic older --from-literal=word=abc")
     mirror = [

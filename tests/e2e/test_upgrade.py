@@ -121,7 +121,7 @@ def test_no_request_to_the_service_was_lost(cluster: LabCluster) -> None:
 
 def test_the_snapshot_of_the_first_attempt_has_outlived_the_upgrade(cluster: LabCluster) -> None:
     folder = cluster.directory / ".k8n" / "snapshots"
-    first, second = sorted(folder.iterdir())
+    deployed, first, second, upgraded = sorted(folder.iterdir())
     well(cluster.run("ansible-playbook", "k8n.cluster.snapshot", "-b", *KEEP_ONE))
     *automatic, _requested = sorted(folder.iterdir())
-    assert automatic == [first, second]
+    assert automatic == [deployed, first, second, upgraded]

@@ -30,7 +30,7 @@ OF_KUBESPRAY = {
     "collection_version",
 }  # fmt: skip
 NOT_SHOWN = {
-    "cluster_needs_recovery": "it needs a cluster that has lost a host: tests/e2e/test_drills.py",
+    "cluster_needs_recovery": "it needs a cluster that has lost a host: tests/e2e/stages/recovery.py",
     "controller_unknown": "said where a task of ours failed, whose own words have the cure: test_controller_check.py",
     "etcd_members": "said where a task of ours failed; an inventory without members ends before that",
     "ansible_core_version": "its cure installs another ansible-core: test_controller.py does it, from the web",

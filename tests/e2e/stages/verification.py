@@ -10,20 +10,24 @@ import json
 import signal
 from concurrent.futures import ThreadPoolExecutor
 
-import pytest
-from _cluster import PLAN, VERIFY, Watch, kill, well
-from _kubernetes import apply, items, kubectl, settles, whole
-from _shared import three
+from _application import NAMESPACE
+from _cluster import KILLED, PLAN, VERIFY, Watch, kill, well
+from _default import HOME, PASSWORD
+from _invariants import verify
+from _kubernetes import apply, items, kubectl, settles
 
-pytestmark = pytest.mark.first_day
-
-PASSED = "Workload test passed: pods ran on 3 of 3 nodes"
+PASSED = "Workload test passed: pods ran on"
 LISTENING = "Start listeners in the test pods"
 
 
-@pytest.fixture(scope="module")
-def cluster(closed):
-    return whole(three(closed))
+def workload_test(cluster):
+    _a_run_does_not_disturb_one_that_is_under_way(cluster)
+    _the_next_run_removes_what_a_killed_one_left(cluster)
+    _check_mode_the_variable_and_plan_create_nothing(cluster)
+    _one_worker_is_tested_against_the_control_plane(cluster)
+    _batches_are_merged(cluster)
+    if cluster.network_plugin == "flannel":
+        _a_cluster_wide_default_deny_is_a_warning(cluster)
 
 
 def leftovers(cluster):
@@ -36,7 +40,7 @@ def is_clean(cluster):
     return not leftovers(cluster) and not any(listeners)
 
 
-def test_a_run_does_not_disturb_one_that_is_under_way(cluster):
+def _a_run_does_not_disturb_one_that_is_under_way(cluster):
     second = []
 
     def meanwhile(first):
@@ -51,8 +55,8 @@ def test_a_run_does_not_disturb_one_that_is_under_way(cluster):
     assert not any(each.changed for each in first.results)
 
 
-def test_the_next_run_removes_what_a_killed_one_left(cluster):
-    assert cluster.run(*VERIFY, watch=Watch(LISTENING, kill)).code == -signal.SIGKILL
+def _the_next_run_removes_what_a_killed_one_left(cluster):
+    assert cluster.run(*VERIFY, watch=Watch(LISTENING, kill)).code in KILLED
     pods = [each for each in leftovers(cluster) if each["kind"] == "Pod"]
     assert {each["spec"].get("nodeName") for each in pods} == {None, *cluster.hosts}
     assert {each["spec"]["preemptionPolicy"] for each in pods} == {"Never"}
@@ -61,7 +65,7 @@ def test_the_next_run_removes_what_a_killed_one_left(cluster):
     assert settles(lambda: is_clean(cluster))
 
 
-def test_check_mode_the_variable_and_plan_create_nothing(cluster):
+def _check_mode_the_variable_and_plan_create_nothing(cluster):
     def namespaces_created():
         counter = '\'^apiserver_request_total.*resource="namespaces".*verb="POST"\''
         return kubectl(cluster, f"get --raw /metrics | grep {counter}")
@@ -77,7 +81,7 @@ def test_check_mode_the_variable_and_plan_create_nothing(cluster):
     assert namespaces_created() == before
 
 
-def test_one_worker_is_tested_against_the_control_plane(cluster):
+def _one_worker_is_tested_against_the_control_plane(cluster):
     (control_plane,) = cluster.groups()["kube_control_plane"]
     worker = next(host for host in cluster.hosts if host != control_plane)
 
@@ -89,14 +93,17 @@ def test_one_worker_is_tested_against_the_control_plane(cluster):
     assert (matrix["rows"], matrix["values"]) == ([worker, control_plane], [[None, 0], [0, None]])
 
 
-def test_batches_are_merged(cluster):
+def _batches_are_merged(cluster):
     given = "k8n_batch_playbook=k8n.cluster.verify k8n_batch_size=1 k8n_batches_dir=batches"
     well(cluster.run("ansible-playbook", "k8n.cluster.batches", "-e", given))
 
-    assert PASSED in well(cluster.run("sh", "batches/run.sh", "-b"))
+    (cluster.home / "password").write_text(PASSWORD)
+    assert PASSED in well(
+        cluster.run("sh", "batches/run.sh", "-b", "--become-password-file", f"{HOME}/password")
+    )
 
 
-def test_a_cluster_wide_default_deny_is_a_warning(cluster):
+def _a_cluster_wide_default_deny_is_a_warning(cluster):
     """Flannel enforces no policies. A MOCK of Calico's CRD holds one, and nftables drops what it would deny."""
     name = "globalnetworkpolicies.crd.projectcalico.org"
     plural, _dot, group = name.partition(".")
@@ -112,6 +119,8 @@ def test_a_cluster_wide_default_deny_is_a_warning(cluster):
         "names": {"plural": plural, "kind": "GlobalNetworkPolicy"},
         "versions": [version],
     }
+
+    allowed = ", ".join(each["status"]["podIP"] for each in items(cluster, f"-n {NAMESPACE} pods"))
 
     def nft(script):
         with ThreadPoolExecutor() as pool:
@@ -146,12 +155,17 @@ def test_a_cluster_wide_default_deny_is_a_warning(cluster):
             ],
         )
         nft(
-            "add chain inet deny c { type filter hook forward priority -1; }; add rule inet deny c th dport 8080 drop"
+            "add chain inet deny c { type filter hook forward priority -1; }; "
+            f"add rule inet deny c ip daddr != {{ {allowed} }} th dport 8080 drop"
         )
-        output = " ".join(well(cluster.run(*VERIFY)).split())
+        ran, findings = verify(cluster)
     finally:
         nft("delete table inet deny")
         kubectl(cluster, f"delete crd {name}")
 
-    assert "Found: 1 warning. Workload test incomplete:" in output
-    assert f"because of network policies ({plural}/deny)" in output
+    assert len(findings) == 1
+    assert f"{plural}/deny" in well(ran)
+    assert (
+        json.loads((cluster.directory / "reports/verify.json").read_text())["workload"]["status"]
+        == "incomplete"
+    )

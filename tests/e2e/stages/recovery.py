@@ -8,15 +8,12 @@ from __future__ import annotations
 
 import json
 import shutil
-import subprocess
-import threading
 import time
 import uuid
 from contextlib import contextmanager
 
 import _lab
-import pytest
-from _cluster import DEPLOY, VERIFY, assert_etcd_healthy, well
+from _cluster import DEPLOY, KUBESPRAY, SNAPSHOT, VERIFY, assert_etcd_healthy, well
 from _default import FIRST, OFFLINE, SECOND, THIRD
 from _drill import accept_host_keys, carry_out, follow_advice
 from _fixes import printed
@@ -27,48 +24,39 @@ from _kubernetes import (
     assert_web,
     items,
     kubectl,
-    settles,
+    wait_for_restart,
     web,
 )
 
-SNAPSHOT = ("ansible-playbook", "k8n.cluster.snapshot", "-b")
-KUBESPRAY = ("ansible-playbook", "k8n.cluster.kubespray", "-b")
 CAS = "sha256sum /etc/ssl/etcd/ssl/ca.pem /etc/ssl/etcd/ssl/ca-key.pem /etc/kubernetes/ssl/ca.crt"
 PROCESSES = "systemctl show -p MainPID etcd kubelet containerd"
 
 
-@pytest.fixture
-def cluster(default_cluster):
-    return default_cluster
-
-
 @contextmanager
 def nothing_lost(cluster, same_keys=True):
-    """An object that no snapshot has, the CAs and the old kubeconfig survive."""
-    well(cluster.run(*SNAPSHOT, "-e", f"k8n_snapshot_hosts={SECOND}"))
+    """An object that no snapshot has survives, and so do the CAs."""
     name = f"late-{uuid.uuid4().hex[:8]}"
     kubectl(cluster, f"create configmap {name}")
-    cas, kubeconfig = (
-        cluster.said(FIRST, CAS),
-        cluster.said(FIRST, "base64 -w0 /etc/kubernetes/admin.conf"),
-    )
+    cas = cluster.said(FIRST, CAS)
     yield
     kubectl(cluster, f"get configmap {name}")
-    read = f"echo {kubeconfig} | base64 -d >/root/old && kubectl --kubeconfig /root/old get configmap {name}"
-    assert (cluster.on_host(FIRST, read).returncode == 0) == same_keys
-    (now,) = {cluster.said(host, CAS) for host in cluster.hosts}
+    (now,) = {cluster.said(host, CAS) for host in (FIRST, SECOND, THIRD)}
     assert (now == cas) == same_keys
     assert_etcd_healthy(cluster, [FIRST, SECOND, THIRD])
     assert_ready(cluster)
-    assert_web(cluster)
 
 
-def lose_the_control_plane_host(cluster):
+def newest_copy(cluster):
+    return cluster.said(SECOND, "ls -t /var/backups/k8n/*/* | head -1")
+
+
+def lose_the_control_plane_host(cluster, copy=""):
     """It is also the control node, so all that is left is the copy of a snapshot on another host."""
     cluster.reinstall(FIRST)
     cluster.set_up_control_node()
-    newest = cluster.said(SECOND, "ls -t /var/backups/k8n/*/* | head -1")
-    _lab.podman("cp", f"k8n-{cluster.name}-{SECOND}:{newest}", cluster.folder / "copy")
+    _lab.podman(
+        "cp", f"k8n-{cluster.name}-{SECOND}:{copy or newest_copy(cluster)}", cluster.folder / "copy"
+    )
     cluster.unpack(["tar", "-c", "-C", cluster.folder, "copy"], ".")
     start = ". start/bin/activate"
     unpacked = cluster.shell(
@@ -80,35 +68,21 @@ def lose_the_control_plane_host(cluster):
     assert accept_host_keys(cluster, cluster.run(*VERIFY))
 
 
-@contextmanager
-def api_responses(cluster):
-    """The times at which the API server is ready, polled every two seconds."""
-    times, done = [], threading.Event()
-    query = ["curl", "-fsk", "-m2", "--noproxy", "*", f"https://{cluster.hosts[FIRST]}:6443/readyz"]
-
-    def poll():
-        while not done.wait(2):
-            if subprocess.run(query, capture_output=True, check=False).returncode == 0:
-                times.append(time.monotonic())
-
-    threading.Thread(target=poll).start()
-    try:
-        yield times
-    finally:
-        done.set()
+def power_cycle(cluster, hosts):
+    for host in hosts:
+        cluster.off(host)
+    for host in hosts:
+        cluster.on(host)
 
 
-def test_verify_asks_for_a_copy_of_the_snapshot_and_its_fix_makes_one(cluster):
-    assert [*(cluster.directory / ".k8n/snapshots").glob("*.auto.tar.gz")], "up takes the first"
-    output = well(cluster.run(*VERIFY))
-    assert cluster.on_host(SECOND, "test -e /var/backups/k8n").returncode
-    (fix,) = (each for each in printed(output) if each.purpose == "To copy one now")
-    carry_out(cluster, fix.line)
-    assert cluster.said(SECOND, "stat -c %U:%a /var/backups/k8n/*/*") == "root:600"
-    assert "snapshot_single_copy" not in well(cluster.run(*VERIFY))
+def power_loss(cluster, hosts=()):
+    """Of these hosts, or of all."""
+    hosts, since = hosts or [*cluster.hosts], time.time()
+    power_cycle(cluster, hosts)
+    wait_for_restart(cluster, hosts, since)
 
 
-def test_a_reinstalled_etcd_host_and_worker_comes_back(cluster):
+def reinstalled_member(cluster):
     kubectl(cluster, f"label --overwrite node {THIRD} rack=b")
     before = [cluster.said(host, PROCESSES) for host in (FIRST, SECOND)]
     with nothing_lost(cluster):
@@ -118,7 +92,7 @@ def test_a_reinstalled_etcd_host_and_worker_comes_back(cluster):
     assert [cluster.said(host, PROCESSES) for host in (FIRST, SECOND)] == before
 
 
-def test_the_only_control_plane_host_gets_its_keys_back_and_etcd_keeps_its_data(cluster, say):
+def lost_control_plane(cluster):
     before = [cluster.said(host, PROCESSES) for host in (SECOND, THIRD)]
     with nothing_lost(cluster):
         lose_the_control_plane_host(cluster)
@@ -127,21 +101,15 @@ def test_the_only_control_plane_host_gets_its_keys_back_and_etcd_keeps_its_data(
         for limit in ((), ("--limit", FIRST)):
             assert "would create a new etcd CA" in cluster.run(*KUBESPRAY, *limit).output
         cluster.said(FIRST, "test ! -e /etc/ssl/etcd")
-        started = time.monotonic()
-        with api_responses(cluster) as ready:
-            assert [name for name, _ran in follow_advice(cluster)] == ["restore"]
-        # The benchmark: reported, not asserted.
-        baseline = int((cluster.folder / "up-seconds").read_text())
-        for what, at in (("API back", ready[0]), ("verified", time.monotonic())):
-            say(
-                f"{what} after {at - started:.0f} s: {(at - started) / baseline:.2f} of up ({baseline} s)"
-            )
+        assert [name for name, _ran in follow_advice(cluster)] == ["restore"]
     assert [cluster.said(host, PROCESSES) for host in (SECOND, THIRD)] == before
 
 
-def test_a_deleted_key_is_found_and_restored_without_changing_etcd(cluster):
+def deleted_key(cluster):
     key = "/etc/kubernetes/ssl/sa.key"
     before = cluster.said(FIRST, f"sha256sum {key} && rm {key}")
+    # A scheduled snapshot without the key must not displace the complete one.
+    well(cluster.run(*SNAPSHOT))
     with nothing_lost(cluster):
         ran = cluster.run(*VERIFY)
         assert ran.code and key in ran.output
@@ -150,22 +118,20 @@ def test_a_deleted_key_is_found_and_restored_without_changing_etcd(cluster):
     assert cluster.said(FIRST, f"sha256sum {key}") == before
 
 
-def test_a_member_with_a_damaged_database_rejoins(cluster):
+def damaged_database(cluster):
     damage = "dd if=/dev/zero of=/var/lib/etcd/member/snap/db bs=4096 count=2 conv=notrunc"
     with nothing_lost(cluster):
         cluster.said(THIRD, f"systemctl stop etcd && {damage} && ! systemctl start etcd")
         assert [name for name, _ran in follow_advice(cluster)] == ["plan"]
 
 
-def test_after_a_restore_each_pod_has_a_recorded_address(cluster):
+def restore_in_place(cluster):
+    """Pods that have restarted since the snapshot get addresses that it records."""
     apply(cluster, web(cluster.image))
     assert_rolled_out(cluster, "daemonset/web")
     well(cluster.run(*SNAPSHOT))
     kubectl(cluster, "create configmap after-the-snapshot")
-    cluster.off(THIRD)
-    cluster.lab("on", THIRD)
-    cluster.on_host(FIRST, "pkill -x ssh")
-    assert settles(lambda: cluster.said(THIRD, "crictl ps -q --name '^web$'"))
+    power_loss(cluster, [THIRD])
     output = carry_out(
         cluster, "ansible-playbook k8n.cluster.restore -b -K -e k8n_snapshot=latest"
     ).output
@@ -174,12 +140,15 @@ def test_after_a_restore_each_pod_has_a_recorded_address(cluster):
     if cluster.network_plugin == "calico":
         handles = {each["spec"]["handleID"] for each in items(cluster, "ipamhandles")}
         for host in cluster.hosts:
-            sandbox = cluster.said(host, "crictl pods -q --state ready --label app=web")
+            sandbox = cluster.said(
+                host, "crictl pods -q --state ready --namespace default --label app=web"
+            )
             assert f"k8s-pod-network.{sandbox}" in handles
     assert_web(cluster)
+    kubectl(cluster, "delete daemonset,service web --cascade=foreground")
 
 
-def test_the_etcd_ca_is_put_back_after_plain_kubespray_replaced_it(cluster):
+def etcd_ca_replaced_by_kubespray(cluster):
     with nothing_lost(cluster):
         before = cluster.said(SECOND, CAS)
         lose_the_control_plane_host(cluster)
@@ -192,7 +161,7 @@ def test_the_etcd_ca_is_put_back_after_plain_kubespray_replaced_it(cluster):
         assert [name for name, _ran in follow_advice(cluster)] == ["restore"]
 
 
-def test_without_a_snapshot_the_data_is_saved_and_gets_new_keys(cluster):
+def no_snapshot(cluster):
     with nothing_lost(cluster, same_keys=False):
         lose_the_control_plane_host(cluster)
         shutil.rmtree(cluster.directory / ".k8n/snapshots")

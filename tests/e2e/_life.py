@@ -1,0 +1,119 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Run the stages of a life cycle on one cluster, or any of them from a checkpoint."""
+
+from __future__ import annotations
+
+import hashlib
+import os
+import shutil
+import time
+from collections.abc import Callable
+from contextlib import ExitStack, contextmanager
+from typing import NamedTuple
+
+import _application
+import _invariants
+import _lab
+import _place
+from _kubernetes import wait_for_restart
+
+
+class Stage(NamedTuple):
+    """run takes the cluster. It may depend only on the earlier stages that end with a checkpoint.
+
+    After a branch, as after a failure, the next stage starts from the last checkpoint.
+    """
+
+    run: Callable
+    checkpoint: bool = False
+    branch: bool = False
+
+    @property
+    def name(self):
+        return self.run.__name__
+
+
+class Life:
+    """The first stage deploys the cluster."""
+
+    def __init__(self, cluster, stages, say):
+        self.cluster, self._stages, self._say = cluster, stages, say
+        self.servers = ExitStack()
+        self._root = _place.cache() / "checkpoints" / cluster.name
+        inputs = [cluster.place.group_vars(cluster.gateway), _lab.ensure_image("trixie")]
+        self._key = hashlib.sha256(repr(inputs).encode()).hexdigest()[:12]
+        # The stage after which the running cluster is; None if that is not known.
+        self._position = None
+
+    def run(self, stage):
+        if stage == self._stages[0]:
+            self._install()
+        else:
+            self.go_to(self._stages[self._stages.index(stage) - 1])
+            self.checked(stage.run)
+        if stage.checkpoint:
+            self.cluster.lab("save", str(self._checkpoint(stage)))
+        self._position = None if stage.branch else stage
+
+    def leave(self):
+        """The cluster, for a change after which it is at no stage."""
+        self._position = None
+        return self.cluster
+
+    def checked(self, action):
+        """Run it between the invariants."""
+        with _invariants.violations(self.leave()) as found:
+            action(self.cluster)
+        assert not found, "\n".join(f"{name}: {why}" for name, why in found.items())
+
+    def go_to(self, last):
+        """Continue on the running cluster, or return to the last checkpoint up to that stage."""
+        for stage in reversed(self._stages[: self._stages.index(last) + 1]):
+            if stage == self._position:
+                return
+            if self._checkpoint(stage).is_dir():
+                self._restore(stage)
+                return
+            if stage.checkpoint:
+                self.run(stage)
+                return
+
+    def _checkpoint(self, stage):
+        return self._root / f"{stage.name}-{self._key}"
+
+    def _boot(self, how):
+        self._position = None
+        self.servers.close()
+        how()
+        self.servers.enter_context(self.cluster.place.serve(self.cluster.gateway))
+
+    def _install(self):
+        shutil.rmtree(self._root, ignore_errors=True)
+        self._boot(self.cluster.create)
+        self._stages[0].run(self.cluster)
+        _application.install(self.cluster)
+        _invariants.remember(self.cluster)
+        self.checked(lambda _cluster: None)
+
+    def _restore(self, stage):
+        began = time.time()
+        self._boot(lambda: self.cluster.lab("restore", str(self._checkpoint(stage))))
+        self.cluster.resume()
+        wait_for_restart(self.cluster, self.cluster.hosts, began)
+        self._say(f"restored the checkpoint after {stage.name} in {time.time() - began:.0f} s")
+        self._position = stage
+
+
+@contextmanager
+def living(cluster, stages, say):
+    """With K8N_E2E_KEEP, the hosts stay up afterwards."""
+    life = Life(cluster, stages, say)
+    try:
+        with life.servers:
+            yield life
+    finally:
+        if not os.environ.get("K8N_E2E_KEEP"):
+            cluster.lab("down")

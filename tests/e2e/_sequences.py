@@ -1,0 +1,135 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Seeded sequences of operations and faults on the default cluster."""
+
+from __future__ import annotations
+
+import random
+from collections.abc import Callable
+from typing import NamedTuple
+
+from _cluster import APPLY, KILLED, NAMED, Watch, kill, well
+from _default import ADDRESSES, FIRST, SECOND, SPARE, THIRD
+from _drill import follow_advice, steps
+from _kubernetes import items, kubectl, ready
+from stages import maintenance, recovery, workers
+
+
+class Operation(NamedTuple):
+    """points match the tasks at which a fault may strike. is_done reads the outcome from the cluster."""
+
+    command: tuple
+    points: tuple
+    is_done: Callable
+
+
+def scale(cluster):
+    """Add the spare worker, or remove it."""
+    if SPARE in cluster.hosts:
+        cluster.listed(ADDRESSES[:3])
+        steps(cluster)
+        points = ("Drain node", "/roles/reset/")
+    else:
+        workers.list_spare(cluster)
+        points = ("/roles/container-engine/", "/roles/kubernetes/node-label/")
+    return Operation((*APPLY, *NAMED), points, lambda: ready(cluster) == {*cluster.hosts})
+
+
+def setting(cluster):
+    def capacities():
+        return {int(node["status"]["capacity"]["pods"]) for node in items(cluster, "nodes")}
+
+    wanted = max(capacities()) + 1
+    cluster.set_variables(kubelet_max_pods=wanted)
+    steps(cluster)
+    points = ("Write kubelet config file", "Record the deployed hosts")
+    return Operation(APPLY, points, lambda: capacities() == {wanted})
+
+
+def renew(cluster):
+    maintenance.expire_soon(cluster)
+    steps(cluster)
+    points = ("/playbooks/renew.yml", "/tasks/renew.yml")
+    return Operation(APPLY, points, lambda: maintenance.is_renewed(cluster))
+
+
+def maintain(cluster):
+    cluster.said(THIRD, "rm -f /root/maintained")
+    (cluster.directory / "work.yml").write_text("- ansible.builtin.raw: touch /root/maintained")
+    command = (
+        *maintenance.MAINTAIN[:3],
+        "--limit",
+        THIRD,
+        "-e",
+        "k8n_maintain_tasks=work.yml k8n_maintain_reboot=never",
+    )
+    points = ("/maintain_hosts.yml", "/work.yml")
+    return Operation(
+        command, points, lambda: not cluster.on_host(THIRD, "test -e /root/maintained").returncode
+    )
+
+
+def restore(cluster):
+    kubectl(cluster, "create configmap not-in-the-snapshot")
+    given = "k8n_snapshot=latest k8n_restore_cluster=cluster.local"
+    command = ("ansible-playbook", "k8n.cluster.restore", "-b", "-e", given)
+    points = ("Stop all etcd members", "/tasks/ask.yml")
+    return Operation(
+        command, points, lambda: "not-in-the" not in kubectl(cluster, "get configmaps")
+    )
+
+
+OPERATIONS = (scale, setting, renew, maintain, restore)
+FAULTS = ("killed run", "power loss", "power loss of all hosts", "reinstalled host")
+
+
+class Turn(NamedTuple):
+    """A run is killed, alone or by a power loss. A host is reinstalled after the operation."""
+
+    operation: Callable
+    fault: str
+    host: str
+    point: int
+
+    def __str__(self):
+        return f"{self.operation.__name__} with {self.fault} ({self.host}, point {self.point})"
+
+    def __call__(self, cluster):
+        command, points, is_done = self.operation(cluster)
+        if self.fault == "reinstalled host":
+            well(cluster.run(*command))
+            if self.host == FIRST:
+                recovery.lose_the_control_plane_host(cluster)
+            else:
+                cluster.reinstall(self.host)
+            follow_advice(cluster)
+        else:
+            assert cluster.run(*command, watch=Watch(points[self.point], kill)).code in KILLED
+            if self.fault != "killed run":
+                recovery.power_cycle(
+                    cluster, [self.host] if self.fault == "power loss" else [*cluster.hosts]
+                )
+            _resume(cluster, command)
+        assert is_done()
+
+
+def _resume(cluster, command):
+    """A killed run prints nothing, and the manual says to repeat it. Hosts may still be starting."""
+    if cluster.run(*command).code:
+        follow_advice(cluster, "-e", "k8n_verify_wait_seconds=120")
+        steps(cluster)
+        well(cluster.run(*command))
+
+
+def sequence(seed):
+    """Each operation once, and each fault at least once."""
+    chance = random.Random(seed)
+    operations, faults = (
+        chance.sample(each, len(each)) for each in (OPERATIONS, (*FAULTS, chance.choice(FAULTS)))
+    )
+    return [
+        Turn(*each, chance.choice((FIRST, SECOND, THIRD)), chance.randrange(2))
+        for each in zip(operations, faults)
+    ]

@@ -1,0 +1,91 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Encryption at rest on the default cluster, and the snapshots from before and after it."""
+
+from __future__ import annotations
+
+import json
+
+from _cluster import ETCDCTL, SNAPSHOT, well
+from _default import FIRST, SECOND
+from _drill import carry_out, change, follow_advice
+from _fixes import printed
+from _invariants import verify
+from _kubernetes import items, kubectl
+
+from .recovery import lose_the_control_plane_host, newest_copy
+
+OLD = "/root/before-encryption"
+KEEP_DATA = (
+    "ansible-playbook k8n.cluster.restore -b -K -e k8n_snapshot=latest -e k8n_restore_data=false"
+)
+
+
+def _secrets(cluster):
+    return [
+        (each["data"], each["metadata"].get("annotations"))
+        for each in items(cluster, "secrets -A")
+        if not each["metadata"]["name"].startswith(("bootstrap-token", "kubeadm-certs"))
+    ]
+
+
+def encrypt(cluster):
+    kubectl(cluster, "create secret generic older --from-literal=word=abc")
+    kubectl(cluster, """patch secret older -p '{"immutable": true}'""")
+    before = _secrets(cluster)
+    well(cluster.run(*SNAPSHOT))
+    cluster.said(SECOND, f"cp {newest_copy(cluster)} {OLD}")
+    snapshots = cluster.directory / ".k8n/snapshots"
+    old = max(snapshots.iterdir())
+
+    change(cluster, kube_encrypt_secret_data=True)
+    assert _secrets(cluster) == before
+    for key in cluster.said(
+        FIRST, f"{ETCDCTL} get /registry/secrets/ --prefix --keys-only"
+    ).split():
+        cluster.said(FIRST, f"{ETCDCTL} get {key} | grep -ac k8s:enc:secretbox")
+    assert newest_copy(cluster).endswith(max(snapshots.iterdir()).name)
+
+    well(cluster.paste(f"mkdir ../old && cp .k8n/snapshots/{old.name} ../old"))
+    ran, findings = verify(cluster, "-e", "k8n_snapshot_dir=../old k8n_verify_workload=false")
+    assert "snapshot_cannot_rebuild" in findings
+    assert "encryption key" in ran.output
+
+
+def old_snapshot_and_saved_key(cluster):
+    """The snapshot predates the key. Its directory is edited to predate an upgrade too: a mock of that upgrade."""
+    token = (cluster.directory / "credentials/kube_encrypt_token.creds").read_text().strip()
+    kubectl(cluster, "create secret generic newest --from-literal=word=abc")
+    lose_the_control_plane_host(cluster, OLD)
+    record = {**cluster.recorded(), "versions": {"kubernetes": "1.34.3", "kubespray": "2.30.0"}}
+    (cluster.directory / ".k8n/deployed.json").write_text(json.dumps(record))
+    cluster.set_variables(kube_version="1.34.3", kube_encrypt_secret_data=True)
+    save = "mkdir -p credentials && echo {} > credentials/kube_encrypt_token.creds"
+    well(cluster.paste(save.format(token[::-1])))
+
+    refused = cluster.paste(f"{KEEP_DATA} -e k8n_restore_cluster=cluster.local")
+    assert f"set kube_version: {cluster.place.kubernetes}" in refused.output
+    assert "kube_encrypt_token.creds" in refused.output
+    cluster.said(FIRST, "test ! -e /etc/kubernetes")
+
+    cluster.set_variables(kube_version=cluster.place.kubernetes)
+    well(cluster.paste(save.format(token)))
+    assert [name for name, _ran in follow_advice(cluster)] == ["restore"]
+    assert kubectl(cluster, "get secret newest -o jsonpath={.data.word}") == "YWJj"
+    # The old directory does not record the setting yet.
+    carry_out(cluster, "ansible-playbook k8n.cluster.plan -b -K")
+
+
+def old_snapshot_without_the_key(cluster):
+    kubectl(cluster, "create secret generic newest")
+    lose_the_control_plane_host(cluster, OLD)
+    refused = cluster.paste(f"{KEEP_DATA} -e k8n_restore_cluster=cluster.local")
+    cluster.said(FIRST, "test ! -e /etc/kubernetes")
+    (fix,) = (each for each in printed(refused.output) if "etcd_data" in each.line)
+    carry_out(cluster, fix.line)
+    assert kubectl(cluster, "get secrets -o jsonpath={..data.word}/{..name}") == "YWJj/older"
+    cluster.said(
+        SECOND, "grep -aq /registry/secrets/default/newest /var/lib/etcd/member.before-*/snap/db"
+    )

@@ -1,0 +1,66 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Runs of Kubespray that would do harm are refused, and the printed commands lead on."""
+
+from __future__ import annotations
+
+import json
+
+from _cluster import well
+from _default import SECOND
+from _fixes import printed
+from _kubernetes import kubectl
+
+from .maintenance import UPGRADE
+
+
+def guards(cluster):
+    _the_binaries_reject_arguments_before_anything_changes(cluster)
+    _a_second_container_runtime_is_not_uninstalled(cluster)
+    _the_secrets_of_cert_manager_survive(cluster)
+
+
+def _the_binaries_reject_arguments_before_anything_changes(cluster):
+    wrong = {
+        "kubelet_feature_gates": ["DynamicKubeletConfig=true"],
+        "kube_kubeadm_apiserver_extra_args": {"insecure-port": 0, "event-ttl": "1h"},
+        "kube_apiserver_enable_admission_plugins": ["NodeRestriction", "PodSecurityPolicy"],
+    }
+    ran = cluster.run(*UPGRADE, "--tags", "kubelet", "-e", json.dumps(wrong))
+    assert ran.code
+    for text in (
+        "gate: DynamicKubeletConfig",
+        "args: --insecure-port.",
+        "plugins: PodSecurityPolicy.",
+    ):
+        assert text in ran.output
+    assert "DynamicKubelet" not in cluster.said(SECOND, "cat /etc/kubernetes/kubelet-config.yaml")
+
+
+def _a_second_container_runtime_is_not_uninstalled(cluster):
+    """A mock of Docker: only its unit runs."""
+    command = (*UPGRADE[:3], "--tags", "validate-container-engine")
+    cluster.said(SECOND, "systemd-run --unit docker sleep infinity")
+    refused = cluster.run(*command)
+    assert refused.code
+    assert cluster.said(SECOND, "systemctl is-active docker") == "active"
+    (fix,) = printed(refused.output)
+    cluster.said(fix.where, fix.line)
+    well(cluster.run(*command))
+
+
+def _the_secrets_of_cert_manager_survive(cluster):
+    """The lab has no images of cert-manager, so its pods do not start."""
+    kubectl(cluster, "create namespace cert-manager")
+    kubectl(cluster, "-n cert-manager create secret generic company-ca")
+    enabled = """-e '{"cert_manager_enabled": true}'"""
+    refused = cluster.paste(
+        f"ansible-playbook k8n.cluster.kubespray -b -K --tags cert-manager {enabled}"
+    )
+    assert refused.code
+    well(cluster.paste(f"{printed(refused.output)[0].line} {enabled}"))
+    assert "company-ca" in kubectl(cluster, "get secrets -n cert-manager")
+    assert "cert-manager" in kubectl(cluster, "get deployments -n cert-manager")
+    kubectl(cluster, "delete --ignore-not-found -f /etc/kubernetes/addons/cert_manager")

@@ -1,0 +1,57 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The default cluster is installed and reset."""
+
+from __future__ import annotations
+
+import _application
+import _invariants
+from _cluster import DEPLOY, assert_etcd_healthy, well
+from _default import FIRST, SECOND, THIRD
+from _fixes import printed
+from _kubernetes import assert_ready, items, ready
+
+RESET = ("ansible-playbook", "k8n.cluster.reset", "-b", "-e")
+
+
+def up(cluster):
+    well(cluster.deploy())
+    assert_ready(cluster)
+    assert_etcd_healthy(cluster, [FIRST, SECOND, THIRD])
+    (node,) = items(cluster, "nodes -l node-role.kubernetes.io/control-plane")
+    assert node["metadata"]["name"] == FIRST
+    assert any(
+        cluster.network_plugin in each["metadata"]["name"]
+        for each in items(cluster, "daemonsets -A")
+    )
+    assert "password is required" in cluster.shell("sudo -n true").output
+    assert len([*(cluster.directory / ".k8n/snapshots").glob("*.auto.tar.gz")]) == 1
+
+    ran, findings = _invariants.verify(cluster, "-e", "k8n_verify_workload=false")
+    assert "snapshot_single_copy" in findings
+    assert cluster.on_host(SECOND, "test -e /var/backups/k8n").returncode
+    for fix in (each for each in printed(ran.output) if each.purpose.startswith("To copy")):
+        well(cluster.paste(fix.line))
+    assert cluster.said(SECOND, "stat -c %U:%a /var/backups/k8n/*/*") == "root:600"
+    assert (
+        "snapshot_single_copy"
+        not in _invariants.verify(cluster, "-e", "k8n_verify_workload=false")[1]
+    )
+
+
+def reset_and_deploy(cluster):
+    """Only the volume outlives the cluster. deploy, like up, ends with a snapshot of the new keys."""
+    volume = _application.state(cluster)["volume"]
+    assert cluster.run(*RESET, "k8n_reset=another").code == 2
+    assert ready(cluster) == {*cluster.hosts}
+    well(cluster.run(*RESET, "k8n_reset=cluster.local"))
+    for path in ("/etc/kubernetes", "/var/lib/etcd/member", "/usr/local/bin/kubelet"):
+        cluster.said(FIRST, f"test ! -e {path}")
+    assert not cluster.is_deployed
+
+    well(cluster.run(*DEPLOY))
+    _application.install(cluster)
+    assert _application.state(cluster)["volume"] == volume
+    _invariants.remember(cluster)

@@ -1,0 +1,194 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Settings of the default cluster take effect, and removed ones leave only what is no longer Kubespray's."""
+
+from __future__ import annotations
+
+import yaml
+from _cluster import ADOPT, KUBESPRAY, PLAN, SNAPSHOT, well
+from _default import FIRST, SECOND, THIRD
+from _drill import change
+from _kubernetes import items, kubectl, settles
+
+GATE = "MaxUnavailableStatefulSet=true"
+HERE = [
+    {"host": "http://{{ registry_host }}", "capabilities": ["pull", "resolve"], "skip_verify": True}
+]
+MIRRORS = [{"prefix": each, "mirrors": HERE} for each in ("{{ registry_host }}", "images.example")]
+HOSTS_TOML = "/etc/containerd/certs.d/images.example/hosts.toml"
+TAINT = "narrow=yes:PreferNoSchedule"
+MANAGED = (
+    "/etc/kubernetes /etc/containerd /etc/nginx /etc/cni /etc/ssl/etcd /etc/etcd.env /etc/crictl.yaml /etc/nerdctl "
+    "/etc/systemd/system /etc/sysctl.d /etc/modules-load.d /usr/local/bin /opt/cni/bin"
+)
+# Every full run makes backups and a new join token.
+VOLATILE = ("~", ".old", "/kubeadm-client.conf")
+
+
+def downloaded(ran):
+    return any(
+        "kubespray.download : " in each.task and each.state == "passes" for each in ran.results
+    )
+
+
+def hosts_with(cluster, text, path):
+    return {
+        host
+        for host in cluster.hosts
+        if not cluster.on_host(host, f"sudo grep -qF -e '{text}' {path}").returncode
+    }
+
+
+def state(cluster):
+    """Mode, owner and checksum of each file, and what the settings change in the API."""
+    found = {}
+    for host in cluster.hosts:
+        for part, action in (
+            ("content", "-exec sha256sum {} +"),
+            ("mode", r"-printf '%m:%u:%g %p\n'"),
+        ):
+            listed = cluster.said(
+                host, f"sudo find $(sudo ls -d {MANAGED} 2>/dev/null) -type f {action}"
+            )
+            for value, path in (line.split(maxsplit=1) for line in listed.splitlines()):
+                if not path.endswith(VOLATILE):
+                    found[host, path, part] = value
+        assert (host, "/etc/kubernetes/kubelet.env", "content") in found
+    for node in items(cluster, "nodes"):
+        found["node", node["metadata"]["name"]] = (
+            node["metadata"]["labels"],
+            node["spec"].get("taints"),
+        )
+    for each in items(cluster, "deployments,daemonsets -n kube-system"):
+        found[each["kind"], each["metadata"]["name"]] = each["spec"]["template"]
+    return found
+
+
+def mock_images(*names):
+    """The lab has no images of these components, so their pods run the pause image."""
+    return {
+        f"{name}_image_{part}": f"{{{{ pod_infra_image_{part} }}}}"
+        for name in names
+        for part in ("repo", "tag")
+    }
+
+
+def _narrow(cluster, tags, restarts, **variables):
+    """Only these tags run, without downloads, and only these units restart on THIRD."""
+
+    def started():
+        units = ("containerd", "etcd", "kubelet")
+        return {unit: cluster.said(THIRD, f"systemctl show -P MainPID {unit}") for unit in units}
+
+    containers = "crictl ps -q --name 'kube-proxy|web'"
+    before, running = started(), cluster.said(THIRD, containers)
+    step, ran = change(cluster, **variables)
+    assert step["tags"] == tags
+    assert "download" not in tags or not downloaded(ran)
+    assert {unit for unit, pid in started().items() if pid != before[unit]} == restarts
+    assert cluster.said(THIRD, containers) == running
+    return ran
+
+
+def narrow_settings(cluster):
+    """Eight kinds of setting are applied by tags and limits. A full cluster.yml then changes no managed file."""
+    of_host = {
+        "kubelet_max_pods": 99,
+        "kubelet_custom_flags": ["--registry-qps=7"],
+        "node_labels": {"narrow": "yes"},
+        "node_taints": [TAINT],
+        "loadbalancer_apiserver_keepalive_timeout": "7m",
+    }
+    well(cluster.paste("mkdir -p host_vars"))
+    (cluster.directory / f"host_vars/{THIRD}.yml").write_text(yaml.safe_dump(of_host))
+    ran = _narrow(cluster, "download,haproxy,kubelet,nginx,node-label,node-taint", {"kubelet"})
+    assert {each.host for each in ran.results if "/roles/kubernetes/" in each.place} == {THIRD}
+    assert hosts_with(cluster, "--registry-qps=7", "/etc/kubernetes/kubelet.env") == {THIRD}
+    assert hosts_with(cluster, "keepalive_timeout 7m", "/etc/nginx/nginx.conf") == {THIRD}
+    (node,) = items(cluster, "nodes -l narrow=yes")
+    assert "narrow" in [each["key"] for each in node["spec"]["taints"]]
+    assert node["status"]["allocatable"]["pods"] == "99"
+
+    _narrow(
+        cluster, "container-engine,coredns,etcd_metrics,facts", {"containerd"},
+        containerd_max_container_log_line_size=17000, containerd_registries_mirrors=MIRRORS, dns_memory_limit="277Mi",
+    )  # fmt: skip
+    assert hosts_with(cluster, "= 17000", "/etc/containerd/config.toml") == {*cluster.hosts}
+    # Only the mirror knows that registry.
+    cluster.said(THIRD, "crictl pull images.example/e2e-tools:1")
+    assert "277Mi" in kubectl(cluster, "-n kube-system get deployment coredns -o jsonpath={.spec}")
+
+    before = state(cluster)
+    full = cluster.run(*KUBESPRAY, "-e", '{"k8n_full_run": true, "force_etcd_cert_refresh": false}')
+    well(full)
+    assert downloaded(full)
+    after = state(cluster)
+    assert {key for key in {*before, *after} if before.get(key) != after.get(key)} == set()
+
+
+def leftovers(cluster):
+    """What the user has edited, or Kubespray still sets, is kept."""
+    settings = {
+        "containerd_registries_mirrors": MIRRORS,
+        "additional_sysctl": [
+            {"name": "net.ipv4.tcp_fin_timeout", "value": 45},
+            {"name": "net.ipv4.ip_forward", "value": 1},
+        ],
+        "auto_renew_certificates": True,
+        "node_labels": {"rack": "one"},
+    }
+    change(cluster, **settings)
+    cluster.said(FIRST, "systemctl is-active k8s-certs-renew.timer")
+    cluster.said(SECOND, f"echo 'dial_timeout = \"9s\"' >> {HOSTS_TOML}")
+    kubectl(cluster, f"label --overwrite node {SECOND} rack=mine")
+
+    change(cluster, **dict.fromkeys(settings))
+    assert hosts_with(cluster, "resolve", HOSTS_TOML) == {SECOND}
+    assert hosts_with(cluster, "tcp_fin_timeout", "/etc/sysctl.d/99-sysctl.conf") == set()
+    assert hosts_with(cluster, "ip_forward", "/etc/sysctl.d/99-sysctl.conf") == {*cluster.hosts}
+    assert cluster.on_host(FIRST, "systemctl is-active k8s-certs-renew.timer").returncode
+    assert kubectl(cluster, "get nodes -l rack -o name") == f"node/{SECOND}"
+    assert "pending" not in {
+        each["status"] for each in cluster.state_file("plan-result.json")["applied"].values()
+    }
+
+
+def leftover_objects(cluster):
+    """A disabled add-on is deleted, unless another tool has taken over a part. The autoscaler's pod is a mock."""
+    mock = {**mock_images("dnsautoscaler"), "k8n_verify_wait_seconds": 20}
+    objects = "-n kube-system deployment,serviceaccount,configmap dns-autoscaler --ignore-not-found"
+    create = "kubectl -n kube-system create configmap dns-autoscaler --field-manager=cluster-proportional-autoscaler"
+    for is_taken_over in (False, True):
+        cluster.on_host(FIRST, create)
+        change(cluster, enable_dns_autoscaler=True, **mock)
+        assert len(items(cluster, objects)) == 3
+        if is_taken_over:
+            kubectl(
+                cluster,
+                "-n kube-system label --field-manager=argocd-controller deployment dns-autoscaler team=a",
+            )
+        change(cluster, enable_dns_autoscaler=False)
+        assert len(kubectl(cluster, f"get {objects} -o name").split()) == 3 * is_taken_over
+        assert (
+            cluster.state_file("plan-result.json")["applied"]["enable_dns_autoscaler"]["status"]
+            == "in effect"
+        )
+    kubectl(cluster, f"delete {objects}")
+    cluster.set_variables(k8n_verify_wait_seconds=None)
+
+
+def feature_gate_and_addon(cluster):
+    """Kubespray's cluster.yml alone would leave the API server as it is. An add-on with data is removed by hand."""
+    change(cluster, kube_feature_gates=[GATE], registry_enabled=True)
+    assert GATE in cluster.said(FIRST, "ps -ww -C kube-apiserver -o args=")
+    assert settles(lambda: "1/1" in kubectl(cluster, "-n kube-system get pods -l k8s-app=registry"))
+    cluster.set_variables(registry_enabled=False)
+    assert cluster.run(*PLAN).code == 2
+    assert cluster.said(FIRST, "ls /etc/kubernetes/addons/registry")
+    kubectl(
+        cluster, "-n kube-system delete rs/registry svc/registry cm/registry-config sa/registry"
+    )
+    well(cluster.run(*ADOPT))
+    well(cluster.run(*SNAPSHOT))

@@ -1,0 +1,79 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The life of the default cluster."""
+
+from __future__ import annotations
+
+import os
+
+import _default
+import pytest
+from _life import Stage, living
+from _sequences import sequence
+from stages import (
+    encryption,
+    guards,
+    harness,
+    installation,
+    maintenance,
+    recovery,
+    settings,
+    verification,
+    workers,
+)
+
+STAGES = [
+    Stage(installation.up, checkpoint=True),
+    Stage(encryption.encrypt, checkpoint=True),
+    Stage(encryption.old_snapshot_and_saved_key, branch=True),
+    Stage(encryption.old_snapshot_without_the_key, branch=True),
+    Stage(recovery.lost_control_plane),
+    Stage(workers.add_used_worker),
+    Stage(workers.remove_worker),
+    Stage(settings.leftovers),
+    Stage(settings.leftover_objects),
+    Stage(settings.narrow_settings),
+    Stage(settings.feature_gate_and_addon),
+    Stage(guards.guards),
+    Stage(verification.workload_test),
+    Stage(maintenance.renew),
+    Stage(maintenance.drains_of_an_upgrade),
+    Stage(maintenance.maintain),
+    Stage(recovery.power_loss),
+    Stage(recovery.reinstalled_member),
+    Stage(recovery.deleted_key),
+    Stage(recovery.damaged_database),
+    Stage(recovery.restore_in_place),
+    Stage(recovery.etcd_ca_replaced_by_kubespray),
+    Stage(recovery.no_snapshot),
+    Stage(installation.reset_and_deploy),
+]
+
+
+@pytest.fixture(scope="module")
+def life(no_cluster, kubespray, say):
+    with living(_default.described(say), STAGES, say) as made:
+        yield made
+
+
+@pytest.mark.parametrize("stage", STAGES, ids=lambda stage: stage.name)
+def test_stage(life, stage):
+    life.run(stage)
+
+
+def test_each_invariant_can_fail(life):
+    life.go_to(STAGES[0])
+    assert harness.break_everything(life.leave()) == {
+        "objects", "secret", "volume", "kubeconfig", "downtime", "service", "verify", "plan",
+        "cordon", "lock", "snapshot",
+    }  # fmt: skip
+
+
+@pytest.mark.parametrize("seed", os.environ.get("K8N_E2E_SEEDS", "1 2 3").split())
+def test_sequence(life, say, seed):
+    life.go_to(STAGES[1])
+    for turn in sequence(seed):
+        say(f"seed {seed}: {turn}")
+        life.checked(turn)
