@@ -40,6 +40,8 @@ _ACCESS = re.compile("private_key_file|password_file|_identity")
 # The archive's reader holds at most 64 MiB, certificates included.
 _MAX_BYTES = 32 * 2**20
 _HEADER_BYTES = 1024
+# A larger file is not searched for the names of other files.
+_MAX_SOURCE_BYTES = 2**20
 
 
 def collect(
@@ -77,11 +79,12 @@ def collect(
         else:
             content = files[entry(path)] = path.read_bytes()
             left -= len(content) + _HEADER_BYTES
-            text = (
-                ""
-                if path.parent.name == ".k8n" or path.name == ".gitignore"
-                else content.decode(errors="replace")
+            is_source = (
+                len(content) < _MAX_SOURCE_BYTES
+                and b"\0" not in content
+                and not {".k8n", ".gitignore"} & {*path.parts[-2:]}
             )
+            text = content.decode(errors="replace") if is_source else ""
             paths.extendleft(
                 path.parent / os.path.expanduser(each) for each in _NODES_FILE.findall(text)
             )
