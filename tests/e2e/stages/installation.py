@@ -51,7 +51,8 @@ def reset_and_deploy(cluster):
         cluster.said(FIRST, f"test ! -e {path}")
     assert not cluster.is_deployed
 
-    well(cluster.run(*DEPLOY))
+    # Unlike up, deploy replaces the old cluster's kubeconfig only on request.
+    well(cluster.run(*DEPLOY, "-e", "k8n_fetch_kubeconfig=true"))
     _application.install(cluster)
     assert _application.state(cluster)["volume"] == volume
     _invariants.remember(cluster)
