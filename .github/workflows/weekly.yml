@@ -69,15 +69,13 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        # Files that share a cluster stay together. By tests/e2e/README.md, no group takes more than 200 minutes.
+        # Files that share a cluster stay together.
         files:
-          - one_host second_control_plane three_hosts imported broken members
-          - three_control_planes in_batches two_members grows interrupted_early interrupted_late bundle
-          - upgrade_three maintain rolling_settings recovery restore lost_hosts
-          - demo settings plain_kubespray default_upgrade
           - life_default
-          - runners runners_upgrade
-          - upgrade next_release
+          - life_stacked
+          - one_host three_hosts broken two_members interrupted_early interrupted_late bundle
+          - demo settings plain_kubespray default_upgrade
+          - runners runners_upgrade next_release
     steps:
       - name: What comes before make
         run: |

@@ -305,7 +305,7 @@ class LabCluster(Cluster):
     @property
     def gateway(self) -> str:
         """The address of this machine in the first host's network."""
-        return next(iter(self.hosts.values())).rsplit(".", 1)[0] + ".1"
+        return next(iter(self._known.values())).rsplit(".", 1)[0] + ".1"
 
     def lab(self, *arguments: str) -> None:
         subprocess.run([*LAB, arguments[0], str(self.spec), *arguments[1:]], check=True)
@@ -325,7 +325,7 @@ class LabCluster(Cluster):
         self.power_losses += 1
         self.lab("off", host)
         # Without the kernel's help that minute passes.
-        subprocess.run(["ss", "-K", "dst", self.hosts[host]], capture_output=True, check=False)
+        subprocess.run(["ss", "-K", "dst", self._known[host]], capture_output=True, check=False)
 
     def on(self, host):
         self.lab("on", host)

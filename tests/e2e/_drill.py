@@ -30,6 +30,14 @@ def steps(cluster, *options):
     return [(step["what"], *step["hosts"]) for step in cluster.state_file("plan.json")["steps"]]
 
 
+def refusals(cluster, *options):
+    """The reasons for which a plan has no steps."""
+    (cluster.directory / ".k8n/plan-result.json").unlink(missing_ok=True)
+    ran = cluster.run(*PLAN, *options)
+    assert ran.code == 2, ran.output[-5000:]
+    return cluster.state_file("plan-result.json")["refused"]
+
+
 def change(cluster, **variables):
     """Set Kubespray variables, plan and apply. Returns the last step and the run of apply."""
     cluster.set_variables(**variables)

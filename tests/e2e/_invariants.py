@@ -23,7 +23,8 @@ _KEYS = "/etc/ssl/etcd/ssl/ca*.pem /etc/kubernetes/ssl/{*ca.*,sa.*,secrets_encry
 # The product's announcement of each loss. It exists only as text.
 _ANNOUNCED = {
     "volume": r"installs [^.]*{host}[^.]*\. Node objects are kept; local volumes are not restored",
-    "kubeconfig": "existing kubeconfig files and service account tokens stop working",
+    "kubeconfig": "existing kubeconfig files and service account tokens stop working"
+    "|Copies of admin.conf keep the old address",
     "downtime": "all containers restart|Newer pods are stopped|RESET: the whole cluster",
 }
 

@@ -14,7 +14,7 @@ import time
 from collections.abc import Callable, Collection
 from typing import Any
 
-from _cluster import DEPLOY, NO_DOWNLOADS, VERIFY, Cluster, LabCluster, Ran, well
+from _cluster import DEPLOY, NO_DOWNLOADS, Cluster, LabCluster, well
 
 KUBECTL = "sudo /usr/local/bin/kubectl --kubeconfig /etc/kubernetes/admin.conf"
 SETTLES_WITHIN = 600  # seconds, for what Kubernetes does in its own time
@@ -98,21 +98,6 @@ def wait_for_restart(cluster, hosts, since):
     assert settles(lambda: all(map(is_back, pods())) and has_leaders()), kubectl(
         cluster, "get pods -A -o wide"
     )
-
-
-def verified(cluster: Cluster, well: int) -> Ran:
-    """The run of verify in which so many of the hosts, in time, have nothing wrong; it passes where all have."""
-    count = len(cluster.hosts)
-    code = 0 if well == count else 2
-    said: list[Ran] = []
-
-    def holds() -> bool:
-        said.append(cluster.run(*VERIFY))
-        text = f"VERIFY: {well} of {count} hosts without findings."
-        return said[-1].code == code and text in said[-1].output
-
-    assert settles(holds), said[-1].output
-    return said[-1]
 
 
 def whole(cluster: LabCluster) -> LabCluster:

@@ -9,7 +9,7 @@ from __future__ import annotations
 import json
 from pathlib import Path
 
-from _cluster import NO_DOWNLOADS, PLAN, LabCluster, assert_hosts, well
+from _cluster import NO_DOWNLOADS, LabCluster, assert_hosts, well
 from _kubernetes import assert_ready, items, kubectl
 from _place import Place
 
@@ -59,4 +59,3 @@ def assert_upgraded(cluster: LabCluster, place: Place) -> None:
     )
     assert_hosts(cluster)
     assert_ready(cluster)
-    assert "PLAN: nothing to do." in well(cluster.run(*PLAN))

@@ -12,7 +12,6 @@ from collections.abc import Callable
 import pytest
 from _cluster import UP, LabCluster, Ran, assert_hosts
 from _kubernetes import assert_ready, assert_web
-from _shared import one
 
 pytestmark = pytest.mark.first_day
 
@@ -21,7 +20,7 @@ HOST = "node-10-107-11-11"
 
 @pytest.fixture(scope="module")
 def cluster(closed: Callable[..., LabCluster]) -> LabCluster:
-    return one(closed)
+    return closed("e2e-one", ["10.107.11.11"])
 
 
 @pytest.fixture(scope="module")

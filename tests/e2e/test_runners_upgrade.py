@@ -12,6 +12,7 @@ from pathlib import Path
 
 import _runners
 from _cluster import APPLY, DEPLOY, PLAN, LabCluster, well
+from _drill import steps
 from _kubernetes import KUBECTL
 from _place import Place
 from _upgrade import OLD, VARIABLES, assert_upgraded, install
@@ -43,3 +44,4 @@ def test_the_cordoned_node_is_finished_first(
     assert f"Batch replanned from the current node states: {WORKERS[0]} is cordoned." in output
     assert re.findall(r"^BATCH .*: (.*)$", output, re.MULTILINE) == [WORKERS[0], *WORKERS]
     assert_upgraded(cluster, place)
+    assert steps(cluster) == []

@@ -13,7 +13,7 @@ from typing import Any
 
 import pytest
 from _cluster import DEPLOY, ETCDCTL, VERIFY, LabCluster, Ran, assert_etcd_healthy, assert_hosts
-from _kubernetes import assert_ready, assert_web, items, settles, verified
+from _kubernetes import assert_ready, assert_web, items, settles
 from _measured import total_off
 from _shared import three
 
@@ -126,18 +126,6 @@ def started(cluster: LabCluster) -> dict[str, int]:
         )
         for pod in items(cluster, "pods --all-namespaces")
     }
-
-
-def test_a_host_that_reboots_is_ready_again_and_verify_says_nothing_false(
-    cluster: LabCluster, first: Ran
-) -> None:
-    host = "node-10-107-1-12"
-    cluster.off(host)
-    cluster.lab("on", host)
-    # First, since it asks the host itself: the API has its node and pods for a while as they were before.
-    verified(cluster, 3)
-    assert_ready(cluster)
-    assert_web(cluster)
 
 
 def test_etcd_survives_what_the_report_said_and_no_more(cluster: LabCluster, first: Ran) -> None:

@@ -7,19 +7,23 @@
 from __future__ import annotations
 
 import json
+import tarfile
 from collections.abc import Callable
+from pathlib import Path
 
 import pytest
-from _cluster import DEPLOY, LabCluster, assert_hosts
+from _cluster import ADOPT, DEPLOY, NO_DOWNLOADS, SNAPSHOT, LabCluster, assert_hosts, well
 from _kubernetes import assert_ready
-from _shared import pair
+
+ADDRESSES = ["10.107.61.11", "10.107.62.11"]
+FIRST, SECOND = "node-10-107-61-11", "node-10-107-62-11"
 
 WAIVER = {"check": "even_etcd", "reason": "the third member comes next week", "until": "2999-12-31"}
 
 
 @pytest.fixture(scope="module")
 def cluster(closed: Callable[..., LabCluster]) -> LabCluster:
-    return pair(closed)
+    return closed("e2e-pair", ADDRESSES, etcd=2, vars=NO_DOWNLOADS)
 
 
 def test_two_members_are_refused_before_any_host(cluster: LabCluster) -> None:
@@ -44,3 +48,24 @@ def test_two_members_are_accepted_by_a_waiver(cluster: LabCluster) -> None:
     assert len(cluster.groups()["etcd"]) == 2
     assert_hosts(cluster)
     assert_ready(cluster)
+
+
+def test_it_is_adopted_from_a_plain_inventory(cluster: LabCluster, tmp_path: Path) -> None:
+    hosts = str(tmp_path / "hosts.yaml")
+    well(cluster.run("ansible-inventory", "--list", "--yaml", "--export", "--output", hosts))
+    well(cluster.run(*ADOPT, "-i", hosts))
+    assert json.loads((tmp_path / ".k8n" / "deployed.json").read_text()) == cluster.recorded()
+
+
+def test_a_member_that_is_no_control_plane_takes_a_snapshot_with_the_keys(
+    cluster: LabCluster,
+) -> None:
+    for _twice in range(2):
+        well(cluster.run(*SNAPSHOT, "--limit", SECOND, "-e", "k8n_snapshots_kept=1"))
+    (archive,) = (cluster.directory / ".k8n" / "snapshots").glob("*Z.tar.gz")
+    assert archive.stat().st_mode & 0o777 == 0o600
+    with tarfile.open(archive) as tar:
+        for name in ("etc/kubernetes/ssl/ca.key", "etc/ssl/etcd/ssl/ca-key.pem"):
+            file = tar.extractfile(name)
+            assert file
+            assert file.read().decode().strip() == cluster.said(FIRST, f"sudo cat /{name}")

@@ -34,7 +34,7 @@ NOT_SHOWN = {
     "controller_unknown": "said where a task of ours failed, whose own words have the cure: test_controller_check.py",
     "etcd_members": "said where a task of ours failed; an inventory without members ends before that",
     "ansible_core_version": "its cure installs another ansible-core: test_controller.py does it, from the web",
-    "control_plane_left": "its cure takes a host out of a cluster: tests/e2e/test_second_control_plane.py",
+    "control_plane_left": "its cure takes a host out of a cluster: tests/e2e/stages/stacked/members.py",
     "kubespray_changed": "its cure installs another Kubespray: test_controller.py does it, from the web",
     "state_unreadable": "its fix is adopt, which needs a cluster: test_state_files.py runs the tasks of that",
     "python_version": "it needs a Python on which an ansible-core runs that does not name it, and one that it names",

@@ -933,7 +933,7 @@ faults:
             ansible-playbook k8n.cluster.upgrade_path
           Then run on the control node:
             ansible-playbook k8n.cluster.plan -b
-        cure: {none: "an upgrade needs a cluster; tests/e2e/test_upgrade.py finishes one."}
+        cure: {none: "an upgrade needs a cluster; tests/e2e/stages/stacked/upgrade.py finishes one."}
   - fault: no_losetup
     finds:
       - id: kubeadm_program_missing

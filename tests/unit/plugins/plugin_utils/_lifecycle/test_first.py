@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The first control plane host has left the inventory; tests/e2e/test_lost_hosts.py carries that out."""
+"""The first control plane host has left the inventory; tests/e2e/stages/stacked/lost_hosts.py carries that out."""
 
 from __future__ import annotations
 

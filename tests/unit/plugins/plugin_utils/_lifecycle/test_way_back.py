@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Which step brings etcd back, and when there is none; tests/e2e/test_recovery.py carries them out."""
+"""Which step brings etcd back, and when there is none; tests/e2e/stages/stacked/etcd.py carries them out."""
 
 from __future__ import annotations
 
