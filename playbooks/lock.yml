@@ -27,3 +27,11 @@
         state: locked
         required: "{{ _k8n_lock_required }}"
       run_once: true
+      register: __k8n_locked
+
+    - name: Wait for the commands of an interrupted run
+      k8n.cluster.cluster_lock:
+        state: idle
+      when:
+        - __k8n_locked.resumes | default(false)
+        - group_names | intersect(['k8s_cluster', 'kube_control_plane', 'kube_node', 'etcd', 'calico_rr']) | length > 0

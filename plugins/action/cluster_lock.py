@@ -7,14 +7,25 @@
 from __future__ import annotations
 
 import signal
+from contextlib import suppress
+from pathlib import Path
 from typing import Any, ClassVar
 
 from ansible.errors import AnsibleError
 from ansible.utils.vars import load_extra_vars
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.refused import RefusedError
 from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import ControllerAction
-from ansible_collections.k8n.cluster.plugins.plugin_utils._execution.lock import holder, lease
+from ansible_collections.k8n.cluster.plugins.plugin_utils._execution import streams
+from ansible_collections.k8n.cluster.plugins.plugin_utils._execution.lock import (
+    holder,
+    lease,
+    orphans,
+)
+from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state import operation
+from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state.store import StateError
+from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import groups
 from ansible_collections.k8n.cluster.plugins.plugin_utils._text.outside import printable, show
+from ansible_collections.k8n.cluster.plugins.plugin_utils._text.words import some
 
 _COMMAND_SECONDS = 60
 
@@ -24,7 +35,11 @@ class ActionModule(ControllerAction):
 
     _requires_connection = True
     spec: ClassVar = {
-        "state": {"type": "str", "required": True, "choices": ["claimed", "locked", "released"]},
+        "state": {
+            "type": "str",
+            "required": True,
+            "choices": ["claimed", "locked", "idle", "released"],
+        },
         "required": {"type": "bool", "default": True},
     }
 
@@ -34,8 +49,12 @@ class ActionModule(ControllerAction):
         given = load_extra_vars(self._loader).get(holder.BREAK, "")
         broken = list(map(str, given)) if isinstance(given, list) else str(given).split(",")
         if arguments["state"] == "locked":
-            return {"hosts": holder.confirm(arguments["required"] and lease.ALL not in broken)}
-        if arguments["state"] == "released":
+            is_new = not holder.shared() and lease.ALL not in broken
+            hosts = holder.confirm(arguments["required"] and lease.ALL not in broken)
+            return {"hosts": hosts, "resumes": is_new and bool(_interrupted(task_vars))}
+        if arguments["state"] == "idle":
+            self._wait(task_vars["inventory_hostname"], _interrupted(task_vars))
+        elif arguments["state"] == "released":
             holder.release()
         else:
             name = str(self._task.delegate_to or task_vars["inventory_hostname"])
@@ -46,6 +65,24 @@ class ActionModule(ControllerAction):
                 )
             holder.claim(name, lease.Host(self._execute, directory), broken)
         return {"hosts": []}
+
+    def _wait(self, host: str, since: int) -> None:
+        def named(running: dict[int, str]) -> str:
+            return some(f"{name} (pid {pid})" for pid, name in running.items())
+
+        def waiting(running: dict[int, str]) -> None:
+            streams.say(
+                f"{host} still runs {named(running)}. Waiting up to {orphans.WAIT_SECONDS} s."
+            )
+
+        # Later plays report an unreachable host.
+        with suppress(lease.HostError):
+            if running := orphans.wait(self._execute, since, waiting):
+                raise RefusedError(
+                    "",
+                    f"{host} still runs {named(running)}, probably from the interrupted run. Wait for it or stop it, "
+                    f"then run this command again. To proceed anyway, add: -e {holder.BREAK}={lease.ALL}",
+                )
 
     def _execute(self, command: str) -> str:
         handler = signal.signal(signal.SIGALRM, _timed_out)
@@ -64,6 +101,20 @@ class ActionModule(ControllerAction):
                 printable(result["stderr"].strip() or f"exit status {result['rc']}")
             )
         return str(result["stdout"])
+
+
+def _interrupted(task_vars: dict[str, Any]) -> int:
+    """When the oldest unfinished run began, or 0."""
+    for host in groups.hosts(task_vars["groups"])[:1]:
+        # The operation itself reports a damaged record.
+        with suppress(StateError):
+            record = operation.read(Path(str(task_vars["hostvars"][host].get("inventory_dir"))))
+            times = (
+                each.resumes if each.state == operation.RUNNING else each.began
+                for each in record.unfinished.values()
+            )
+            return min(filter(None, times), default=0)
+    return 0
 
 
 def _timed_out(_number: int, _frame: object) -> None:

@@ -8,8 +8,7 @@ from __future__ import annotations
 
 import json
 import os
-import tempfile
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Mapping
 from functools import partial
 from pathlib import Path
 from typing import Any, ClassVar
@@ -22,15 +21,17 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.settled impor
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.audit import waiver_variable
 from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import ControllerAction
 from ansible_collections.k8n.cluster.plugins.plugin_utils._execution import (
-    processes,
+    attempt,
     runs,
     streams,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._execution.child import StoppedError
 from ansible_collections.k8n.cluster.plugins.plugin_utils._execution.parent import Parent
+from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state import operation
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import groups, quorum, roles
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import reset
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.maintenance import (
+    child,
     options,
     survey,
 )
@@ -64,7 +65,7 @@ class ActionModule(ControllerAction):
         roll = Roll(
             request,
             directory,
-            partial(_child, call),
+            partial(child.run, call),
             partial(
                 survey.read, task_vars["groups"], task_vars["hostvars"], dead=request.options.dead
             ),
@@ -80,7 +81,8 @@ class ActionModule(ControllerAction):
                 if asks and terminal.agreed(display, "Start the maintenance?", False) is False:
                     raise RefusedError("", "Cancelled. Nothing changed.")
                 started = True
-                hosts = roll.execute(plan)
+                with attempt.recorded(directory, operation.MAINTAIN):
+                    hosts = roll.execute(plan)
         except (StoppedError, terminal.StoppedError) as exc:
             raise RefusedError("", runs.INTERRUPTED, changed=started) from exc
         return {"changed": bool(hosts), "hosts": hosts}
@@ -100,17 +102,6 @@ class ActionModule(ControllerAction):
             identity(),
             "KUBERNETES_SERVICE_HOST" in os.environ,
         )
-
-
-def _child(call: Callable[[Sequence[str]], int], step: Mapping[str, Any]) -> survey.Results | None:
-    with tempfile.TemporaryDirectory(dir=processes.run_directory()) as name:
-        given, report = Path(name, "step.json"), Path(name, "report.json")
-        variables = {"_k8n_maintain": {**step, "report_to": str(report)}}
-        given.write_text(json.dumps(variables), encoding="utf-8")
-        if call(["k8n.cluster.maintain_hosts", "-e", f"@{given}"]) or not report.exists():
-            return None
-        results: survey.Results = json.loads(report.read_bytes())
-        return results
 
 
 def _report(path: Path, task_vars: Mapping[str, Any]) -> None:

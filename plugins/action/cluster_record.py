@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
+from contextlib import suppress
 from pathlib import Path
 from typing import Any, ClassVar
 
@@ -20,7 +21,8 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action imp
     ControllerAction,
     say,
 )
-from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state import git
+from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state import git, operation
+from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state.store import StateError
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import (
     deployed,
     groups,
@@ -113,6 +115,11 @@ class ActionModule(ControllerAction):
             first,
             None if arguments["adopt"] else settings,
         )
+        if not self._task.check_mode:
+            by_hand = [operation.APPLY] if arguments["adopt"] else []
+            # The playbooks that need the record report a damaged one.
+            with suppress(StateError):
+                operation.settle(Path(folder), operation.UP, operation.RESTORE, *by_hand)
         for warning in git.warnings(Path(folder)):
             say(f"WARNING: {warning}")
         return {

@@ -23,11 +23,13 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action imp
     say,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._execution import (
+    attempt,
     runs,
     streams,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._execution.child import StoppedError
 from ansible_collections.k8n.cluster.plugins.plugin_utils._execution.parent import Parent
+from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state import operation
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import groups, roles
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import options, reset, text
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.restore import (
@@ -83,13 +85,8 @@ class ActionModule(ControllerAction):
             )
             call = runs.caller(parent, "k8n.cluster.restore", directory)
             try:
-                run.execute(
-                    request,
-                    rebuild,
-                    directory,
-                    call,
-                    runs.announce,
-                )
+                with attempt.recorded(directory, operation.RESTORE):
+                    run.execute(request, rebuild, directory, call, runs.announce)
             except StoppedError as exc:
                 raise RefusedError("", runs.INTERRUPTED, changed=True) from exc
         return {"changed": True, "rebuild": rebuild is not None}

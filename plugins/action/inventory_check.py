@@ -15,6 +15,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._cluster_dir import wh
 from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import (
     ControllerAction,
     bulleted,
+    say_operation,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import groups
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import validation
@@ -30,6 +31,7 @@ class ActionModule(ControllerAction):
     }
 
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+        say_operation(task_vars)
         mistakes = inventory.mistakes(task_vars["groups"], arguments["control_plane"])
         mistakes += whose_cluster.mistakes()
         mistakes += targets.mistakes(

@@ -26,10 +26,12 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action imp
     ControllerAction,
     bulleted,
     say,
+    say_operation,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import groups
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import collection, needs
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import validation
+from ansible_collections.k8n.cluster.plugins.plugin_utils._progress.command import STEP
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ssh.become import logs_in_as_root
 from ansible_collections.k8n.cluster.plugins.plugin_utils._text.lines import counted
 
@@ -40,6 +42,7 @@ class ActionModule(ControllerAction):
     spec: ClassVar = {"read_only": {"type": "bool", "default": False}}
 
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+        say_operation(task_vars)
         # Every mistake at once: one sentence each.
         mistakes: list[str] = []
         found: dict[str, Any] = {}
@@ -85,7 +88,8 @@ class ActionModule(ControllerAction):
                 f"Kubespray cannot start; {counted(len(mistakes), 'error')} to fix, listed above.",
                 **found,
             )
-        _announce(found)
+        if STEP not in os.environ:
+            _announce(found)
         return found
 
     def _without_become(self, hosts: list[str], task_vars: dict[str, Any]) -> list[str]:

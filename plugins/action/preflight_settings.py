@@ -22,7 +22,10 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._checks import (
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.assertions import renamed
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.audit import waiver_variable
 from ansible_collections.k8n.cluster.plugins.plugin_utils._cluster_dir import whose_cluster
-from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import ControllerAction
+from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import (
+    ControllerAction,
+    say_operation,
+)
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import roles
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import validation
 from ansible_collections.k8n.cluster.plugins.plugin_utils._text.outside import printable, show
@@ -45,6 +48,7 @@ class ActionModule(ControllerAction):
     }
 
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+        say_operation(task_vars)
         started = datetime.now(timezone.utc).strftime("%Y-%m-%dT%H:%M:%SZ")
         ignored = targets.mistakes(self._task, task_vars, arguments["all_hosts"], read_only=True)
         if elsewhere := [*whose_cluster.mistakes(), *ignored]:

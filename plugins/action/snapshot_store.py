@@ -127,7 +127,7 @@ class ActionModule(ControllerAction):
             coverage.record(options.inventory_dir, path, content)
         except StateError as exc:
             self._display.warning(str(exc))
-        deleted = store.prune(path, options.kept, operation.STATE.read(options.inventory_dir))
+        deleted = store.prune(path, options.kept, operation.read(options.inventory_dir).started)
         return {
             "changed": True,
             "path": str(path),

@@ -22,6 +22,7 @@ description:
   - Results that are ok, changed or skipped are not shown, and a C(debug) message is shown once. Kubespray's own debug
     values and expected warnings go only to the log.
   - Without a terminal, or if E(CI) is set, it prints one line per play and one every 30 seconds.
+    The steps of C(apply), C(maintain) and C(restore) print no line per play.
   - The final summary has the result, the cause, the log path and the next command. After a successful
     C(k8n.cluster.verify), it also shows the nodes, the kubeconfig path and next steps.
   - The log contains all results and warnings in the format of P(ansible.builtin.default#callback). With C(-v),
@@ -136,7 +137,8 @@ class CallbackModule(CallbackBase):
             call,
             family,
             report,
-            None if live else self._say,
+            # An operation announces its steps and nodes itself.
+            None if live or command.STEP in os.environ else self._say,
             columns,
         )
         self._default = callback_loader.get("ansible.builtin.default")

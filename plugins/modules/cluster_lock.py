@@ -31,9 +31,11 @@ options:
       - V(claimed) tries to take the lease on the task's host. Claim hosts one at a time, in sorted order.
       - V(locked) checks the results of the claims. If another run holds a lease on any host, the task releases its
         own leases and fails.
+      - V(idle) waits for the commands that an unfinished operation has left running on the task's host. It needs
+        C(ps), and was added in 0.4.0.
       - V(released) removes this run's leases.
     type: str
-    choices: [claimed, locked, released]
+    choices: [claimed, locked, idle, released]
     required: true
   required:
     description: Whether O(state=locked) also fails if no lease could be written because every host was unreachable or
@@ -63,4 +65,9 @@ hosts:
   elements: str
   returned: success
   sample: [node-10-10-1-2]
+resumes:
+  description: Whether the cluster directory records an unfinished operation, whose commands may still run.
+  type: bool
+  returned: if O(state=locked) has taken the lock
+  version_added: 0.4.0
 """

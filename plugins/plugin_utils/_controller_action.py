@@ -25,7 +25,7 @@ from ._ansible.refused import RefusedError
 from ._execution import fix_options
 from ._files import private_file
 from ._files.state.store import StateError
-from ._progress import journal
+from ._progress import journal, notice
 from ._text.outside import printable_lines
 
 display = Display()
@@ -40,6 +40,17 @@ def bulleted(mistakes: Iterable[str]) -> str:
 def say(text: str, color: str | None = None) -> None:
     """Print a text of our own, which may hold names and words of others."""
     display.display(printable_lines(fix_options.added(text)), color=color)
+
+
+def say_operation(task_vars: dict[str, Any]) -> None:
+    """Once per run, unless the progress callback says it on the last screen."""
+    said, hosts = journal.own().with_suffix(".notice"), task_vars["groups"].get("all")
+    if not hosts or C.DEFAULT_STDOUT_CALLBACK == "k8n.cluster.progress" or said.exists():
+        return
+    directory = task_vars["hostvars"][hosts[0]].get("inventory_dir")
+    if directory and (text := notice.of(Path(str(directory))).text):
+        said.touch()
+        display.display(text)
 
 
 def columns() -> int:

@@ -22,7 +22,7 @@ from .._files.state.store import StateError
 from .._lifecycle.playbooks import SNAPSHOT, extra_vars
 from .._live.installed import Installed
 from .._text.words import some
-from . import runs
+from . import attempt, runs
 from .child import StoppedError
 from .parent import Parent
 
@@ -47,7 +47,8 @@ def take(parent: Parent, options: Options, operation: str, rotate: bool) -> bool
     copied = options.last_copy
     missing = Fix("The change is done, but no snapshot has it.", [playbook("snapshot")])
     try:
-        failed = call([SNAPSHOT, *keep_all])
+        with attempt.without_terminal(options.inventory_dir):
+            failed = call([SNAPSHOT, *keep_all])
     except StoppedError as exc:
         raise RefusedError("", f"Interrupted. {missing}") from exc
     if failed:

@@ -40,7 +40,14 @@ def added(text: str) -> str:
     here, *elsewhere = _ELSEWHERE.split(text, maxsplit=1)
     if not _PLAYBOOK.search(here) or not (given := of_run()):
         return text
-    return "".join([_PLAYBOOK.sub(lambda found: f"{found[0]} {given}", here), *elsewhere])
+    # The recorded command of an operation has them already.
+    lines = (
+        line
+        if f" {given} " in f"{line} "
+        else _PLAYBOOK.sub(lambda found: f"{found[0]} {given}", line)
+        for line in here.split("\n")
+    )
+    return "".join(["\n".join(lines), *elsewhere])
 
 
 def of_run(without: Collection[str] = ()) -> str:

@@ -17,8 +17,9 @@ import fcntl
 import os
 import select
 import termios
+import threading
 
-from . import streams
+from . import hangup, streams
 from .processes import POLL_SECONDS
 
 _LOCAL_MODES = 3
@@ -30,16 +31,17 @@ _CHUNK = 65536
 class Relay:
     """Copies input, output, the window size and the input mode."""
 
-    def __init__(self, keyboard: int, screen: int) -> None:
+    def __init__(self, keyboard: int, screen: int, has_input: bool) -> None:
         self._keyboard, self._screen = keyboard, screen
         self._master, self.terminal = os.openpty()
         self._mode = _MIRRORED
-        self._connected = True
-        self._resize()
+        self._connected = has_input
+        with contextlib.suppress(OSError):
+            self._resize()
 
     def pump(self, foreground: bool) -> bool:
         """Wait briefly and copy what is ready. Returns whether the child wrote anything."""
-        listening = foreground and self._connected
+        listening = foreground and self._connected and not hangup.is_lost(self._keyboard)
         sources = [self._master, self._keyboard] if listening else [self._master]
         ready = select.select(sources, [], [], POLL_SECONDS)[0]
         output = b""
@@ -73,3 +75,29 @@ class Relay:
             attributes[_LOCAL_MODES] = attributes[_LOCAL_MODES] & ~_MIRRORED | mode
             termios.tcsetattr(self._keyboard, termios.TCSANOW, attributes)
             self._mode = mode
+
+
+class Pipe:
+    """Between a child run and a pipe of the parent, so that the child does not fail if the reader exits."""
+
+    def __init__(self, target: int) -> None:
+        self._target, self._closed = target, threading.Event()
+        self._source, self.inlet = os.pipe()
+        self._thread = threading.Thread(target=self._copy)
+
+    def start(self) -> None:
+        self._thread.start()
+
+    def close(self) -> None:
+        """Print the remaining output. A daemon of the child may keep the pipe open."""
+        self._closed.set()
+        self._thread.join()
+
+    def _copy(self) -> None:
+        while True:
+            is_last = self._closed.is_set()
+            if select.select([self._source], [], [], 0 if is_last else POLL_SECONDS)[0]:
+                with contextlib.suppress(OSError):
+                    streams.write(self._target, os.read(self._source, _CHUNK))
+            elif is_last:
+                return

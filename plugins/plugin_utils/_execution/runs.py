@@ -20,6 +20,7 @@ from ansible import context
 
 from .._ansible.refused import RefusedError
 from .._cluster_dir import up
+from .._files.state import operation
 from .._files.state.store import DIRECTORY, StateError
 from .._inventory import deployed
 from .._lifecycle import model, run
@@ -28,7 +29,7 @@ from .._lifecycle.playbooks import SNAPSHOT
 from .._progress import journal
 from .._progress.command import INHERITED, STEP, TYPED
 from .._text.lines import clip
-from . import fix_options, streams
+from . import attempt, fix_options, streams
 from .child import StoppedError
 from .lock import holder
 from .parent import Parent
@@ -71,11 +72,13 @@ def steps(
         announce(text)
 
     try:
-        code = run.run(plan, list(context.CLIARGS["inventory"]), directory, call, say, runners)
+        with attempt.recorded(directory, operation.APPLY):
+            if code := run.run(
+                plan, list(context.CLIARGS["inventory"]), directory, call, say, runners
+            ):
+                raise RefusedError("", messages[-1], **result, rc=code)
     except StoppedError as exc:
         raise RefusedError("", INTERRUPTED, **result) from exc
-    if code:
-        raise RefusedError("", messages[-1], **result, rc=code)
     return {**result, "rc": 0}
 
 
@@ -125,25 +128,28 @@ def site(parent: Parent, directory: Path, check_mode: bool = False) -> dict[str,
     if not journal.Operation.read(journal.own()).is_summarised:
         # An earlier import of up may have been for another cluster.
         journal.Operation().write(journal.own())
-    site_playbook = playbook = str(directory / up.SITE)
+    site_playbook = str(directory / up.SITE)
     environment = {
         **command.environment,
         TYPED: json.dumps(sys.argv),
         INHERITED: fix_options.of_run(without=("inventory",)),
     }
+
+    def call(playbook: str) -> None:
+        argv = [playbook if word == site_playbook else word for word in command.argv]
+        if code := parent.run(argv, playbook, environment):
+            message = f"{playbook} exited with status {code}. Fix the error above, then run the same command again."
+            if (children := journal.Operation.read(journal.own())).cause:
+                message += (
+                    f" Cause: {clip(children.cause.splitlines()[0], 200)} Full log: {children.log}"
+                )
+            raise RefusedError("", message, **result, rc=code)
+
     try:
-        code = parent.run(command.argv, playbook, environment)
-        if not code and (directory / deployed.FILE).exists():
-            playbook = SNAPSHOT
-            argv = [playbook if word == site_playbook else word for word in command.argv]
-            code = parent.run(argv, playbook, environment)
+        with attempt.recorded(directory, operation.UP):
+            call(site_playbook)
+            if (directory / deployed.FILE).exists():
+                call(SNAPSHOT)
     except StoppedError as exc:
         raise RefusedError("", INTERRUPTED, **result) from exc
-    if code:
-        message = f"{playbook} exited with status {code}. Fix the error above, then run the same command again."
-        if (children := journal.Operation.read(journal.own())).cause:
-            message += (
-                f" Cause: {clip(children.cause.splitlines()[0], 200)} Full log: {children.log}"
-            )
-        raise RefusedError("", message, **result, rc=code)
     return {**result, "rc": 0}

@@ -22,6 +22,7 @@ from ansible.utils.display import Display
 
 from .._progress import journal
 from .._text.outside import printable_lines
+from . import hangup
 
 
 def _duplicate() -> tuple[int, ...]:
@@ -32,6 +33,10 @@ def _duplicate() -> tuple[int, ...]:
 
 
 STANDARD = _duplicate()
+# isatty() is false once a terminal is closed.
+TERMINALS = frozenset(filter(os.isatty, STANDARD))
+if STANDARD:
+    hangup.install()
 # Otherwise a plan or a warning would reach a pipe only after the output of the child runs that it announces.
 if STANDARD and isinstance(sys.stdout, io.TextIOWrapper):
     sys.stdout.reconfigure(line_buffering=True)
@@ -48,9 +53,15 @@ def is_direct() -> bool:
 
 
 def write(descriptor: int, data: bytes) -> None:
-    """Write all of it."""
-    while data:
-        data = data[os.write(descriptor, data) :]
+    """Write all of it. During an operation, a file takes the place of a lost stream."""
+    try:
+        while data:
+            data = data[os.write(descriptor, data) :]
+    except OSError:
+        if descriptor not in STANDARD:
+            raise
+        with hangup.replacement() as file:
+            write(file, data)
 
 
 def say(text: str) -> None:

@@ -14,6 +14,7 @@ import fcntl
 import os
 import select
 import signal
+import stat
 import subprocess
 import termios
 import threading
@@ -23,7 +24,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from . import processes, streams
-from .relay import Relay
+from .relay import Pipe, Relay
 
 GROUP = "children"
 # Each with the seconds to wait. From ansible-core 2.19 on only a signal that the child catches reaches its workers.
@@ -44,12 +45,7 @@ def supervise(command: Command, main: int, lifeline: int, output: int) -> int:
 
     output is the pipe for what goes through Display.
     """
-    stdin, relay = subprocess.DEVNULL, None
-    stdout, stderr = streams.STANDARD[1:] if streams.is_direct() else (output, output)
-    if streams.STANDARD and os.isatty(keyboard := streams.STANDARD[0]):
-        relay = Relay(keyboard, next(filter(os.isatty, (stdout, stderr, keyboard))))
-        stdin = relay.terminal
-        stdout, stderr = (stdin if os.isatty(each) else each for each in (stdout, stderr))
+    (stdin, stdout, stderr), relay, pipes = _connect(output)
     try:
         for path in command.pipes:
             os.mkfifo(path, 0o600)
@@ -61,11 +57,13 @@ def supervise(command: Command, main: int, lifeline: int, output: int) -> int:
             stdout=stdout,
             stderr=stderr,
             start_new_session=True,
-            preexec_fn=_take_terminal if relay else None,
+            preexec_fn=None if stdin == subprocess.DEVNULL else _take_terminal,
         )
     except OSError as exc:
         streams.write(output, f"Cannot run {command.argv[0]}: {exc}\n".encode())
         return _NOT_FOUND
+    for each in pipes:
+        each.start()
     try:
         for pipe in command.pipes.items():
             threading.Thread(target=_serve, args=pipe, daemon=True).start()
@@ -75,8 +73,33 @@ def supervise(command: Command, main: int, lifeline: int, output: int) -> int:
             _stop(child, relay)
         if relay:
             relay.close()
+        for each in pipes:
+            each.close()
     code = child.wait()
     return code if code >= 0 else _SIGNALLED - code
+
+
+def _connect(output: int) -> tuple[list[int], Relay | None, list[Pipe]]:
+    """The child's standard streams. It gets none that can be lost."""
+    keyboard = streams.STANDARD[0] if streams.STANDARD else subprocess.DEVNULL
+    targets = streams.STANDARD[1:] if streams.is_direct() else (output, output)
+    terminals = [each for each in (*targets, keyboard) if each in streams.TERMINALS]
+    relay = Relay(terminals[-1], terminals[0], keyboard in terminals) if terminals else None
+    found, pipes = (
+        [relay.terminal if relay and keyboard in terminals else subprocess.DEVNULL],
+        list[Pipe](),
+    )
+    for target in targets:
+        if relay and target in terminals:
+            found.append(relay.terminal)
+        elif target == output or stat.S_ISREG(os.fstat(target).st_mode):
+            found.append(target)
+        else:
+            # With 2>&1, one pipe keeps the order.
+            if not (pipes and os.path.sameopenfile(*targets)):
+                pipes.append(Pipe(target))
+            found.append(pipes[-1].inlet)
+    return found, relay, pipes
 
 
 def _take_terminal() -> None:

@@ -79,7 +79,7 @@ class Review:
                 )
             model.STATE.write(folder, made.text())
             if not made.steps and not findings.blocking:
-                operation.end(folder)
+                operation.settle(folder, operation.APPLY, operation.RESTORE, operation.UP)
             if made.steps and not self.arguments["apply"]:
                 self.say(
                     Fix(

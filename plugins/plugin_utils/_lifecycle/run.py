@@ -94,6 +94,7 @@ def execute(
     for number, step in enumerate(steps[done:], done + 1):
         say(f"\nSTEP {number} of {len(steps)}: {step.title}")
         began = time.monotonic()
+        operation.note_step(folder, f"step {number} of {len(steps)} ({step.title})")
         for path, content in step.files().items():
             private_file.write(folder / path, content)
         checked = any(before.members for before in steps[: number - 1])

@@ -16,7 +16,7 @@ from pathlib import Path
 from typing import Any
 
 from .._text.lines import printable, short
-from . import journal, line, quiet, resume, summary, timings
+from . import journal, line, notice, quiet, resume, summary, timings
 from .command import GENERATED
 from .count import Count, chosen, tasks_of
 from .family import Family
@@ -110,6 +110,7 @@ class Run:
         self._summary = ""
         self._task_path = ""
         self._first_attempt = 0
+        self._directory: Path | None = None
 
     def _tasks(self, play: Any) -> frozenset[str]:
         call = self._call
@@ -135,6 +136,12 @@ class Run:
         self._unsaid_play = self.state.play
         if not self._key:
             hosts = play.get_variable_manager().get_vars(play=play)["groups"].get("all", [])
+            if hosts and (
+                folder := play.get_variable_manager()
+                ._inventory.get_host(hosts[0])
+                .vars.get("inventory_dir")
+            ):
+                self._directory = Path(str(folder))
             names = [each.get_name().strip() for each in self._plays]
             self._key = timings.key(self._name, names, len(hosts), self._call.options)
             earlier = timings.load(self._logs, self._key) if self._logs else None
@@ -286,17 +293,27 @@ class Run:
         resume_lines = (
             [] if self._well else with_options(self._advice).splitlines() or self._resume(wrong)
         )
+        news = notice.of(self._directory) if self._directory else notice.Notice()
         lines = summary.closing(
             state,
             self.count,
             self._family.log,
-            resume_lines,
+            resume_lines if self._well else self._with_notice(resume_lines, news),
             interrupted=stats is None,
             check=self._call.check,
             recent=recent,
             columns=self._columns,
         )
-        return [*lines, (f"\n{self._summary}", "plain")] if self._well and self._summary else lines
+        after = filter(None, (self._summary, news.text)) if self._well else ()
+        return [*lines, *((f"\n{text}", "plain") for text in after)]
+
+    def _with_notice(self, advice: list[str], news: notice.Notice) -> list[str]:
+        """The last screen has one command. This run's own advice wins if it is about the same operation."""
+        is_own = news.resumes == self._call.command
+        if not news.text or (is_own and any(each.startswith("  ") for each in advice)):
+            return advice
+        kept = [] if news.resumes and not self._advice else [*advice, ""]
+        return [*kept, *news.text.splitlines()]
 
     def keep(self) -> None:
         """Remember how long this run took if it came to a good end; StateError if that cannot be written."""

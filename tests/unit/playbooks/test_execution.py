@@ -126,7 +126,7 @@ class Site:
         plan = {"version": 1, "steps": [STEP] * steps, "refused": [], "etcd": "", "digest": ""}
         (self.directory / ".k8n/plan.json").write_text(json.dumps(plan))
 
-    def start(self, *arguments, cwd=None, terminal=None, **environment):
+    def start(self, *arguments, cwd=None, terminal=None, pipe=None, **environment):
         def prepare():
             signal.signal(signal.SIGINT, signal.SIG_DFL)
             if terminal:
@@ -136,7 +136,7 @@ class Site:
         with output.open("w") as file:
             process = subprocess.Popen(  # pylint: disable=subprocess-popen-preexec-fn
                 [*COMMAND, *arguments], cwd=cwd or self.directory, env=apart.environment(self.root, **environment),
-                stdin=terminal or subprocess.DEVNULL, stdout=terminal or file, stderr=subprocess.STDOUT,
+                stdin=terminal or subprocess.DEVNULL, stdout=terminal or pipe or file, stderr=subprocess.STDOUT,
                 start_new_session=True, preexec_fn=prepare,
             )  # fmt: skip
         process.output = output.read_text
@@ -203,6 +203,93 @@ def test_a_signal_stops_the_step_and_starts_nothing(site, send, name):
     until(lambda: not processes_in(site.directory))
     assert "STEP 2" not in process.output()
     assert site.log() == []
+
+
+def last_screen(site):
+    """Of another playbook."""
+    (site.directory / "other.yml").write_text(
+        "- {hosts: b, gather_facts: false, tasks: [raw: 'true']}"
+    )
+    return site.run("other.yml", code=0, ANSIBLE_STDOUT_CALLBACK="k8n.cluster.progress")
+
+
+@pytest.mark.parametrize(
+    ("kind", "callback"),
+    [("terminal", "k8n.cluster.progress"), ("terminal", "default"), ("pipe", "default")],
+)
+def test_a_lost_terminal_stops_neither_the_steps_nor_the_importing_playbook(site, kind, callback):
+    site.plan(WAITS, LOGS, steps=2)
+    ours, theirs = os.openpty() if kind == "terminal" else os.pipe()
+    process = site.start(
+        "wrapper.yml", ANSIBLE_STDOUT_CALLBACK=callback, TERM="xterm", CI="", **{kind: theirs}
+    )
+    os.close(theirs)
+    read_until(ours, lambda _screen: site.log(".pid"))
+    os.close(ours)
+    if kind == "terminal":
+        # As a login shell does.
+        os.killpg(process.pid, signal.SIGHUP)
+    assert f"process {process.pid} in step 1 of 2" in last_screen(site)
+    assert site.locks()
+    site.proceed()
+    assert process.wait(SECONDS) == 2
+    assert site.log() == ["on", *["step west {{ 6*7 }} 1"] * 2, "off True 2"]
+    output = Path(re.search(r"FINISHED: apply .*\nIts log: (.+)", last_screen(site))[1])
+    assert re.findall("STEP 2|DONE|smoke test", output.read_text())[:3] == [
+        "STEP 2",
+        "DONE",
+        "smoke test",
+    ]
+    assert output.stat().st_mode & 0o777 == 0o600
+
+
+def read_until(descriptor, condition):
+    screen = bytearray()
+
+    def holds():
+        while select.select([descriptor], [], [], 0)[0] and (data := os.read(descriptor, 65536)):
+            screen.extend(data)
+        return condition(screen)
+
+    until(holds)
+
+
+def test_a_hangup_before_the_approval_ends_the_run(site):
+    site.plan(LOGS)
+    (site.playbooks / "plan.yml").write_text(f"{PLAN}    - pause: {{prompt: Approve}}")
+    ours, theirs = os.openpty()
+    process = site.start("k8n.cluster.apply", terminal=theirs)
+    os.close(theirs)
+    read_until(ours, lambda screen: b"Approve:" in screen)
+    os.killpg(process.pid, signal.SIGHUP)
+    assert process.wait(SECONDS) == -signal.SIGHUP
+    os.close(ours)
+    until(lambda: not site.locks())
+    assert site.log() == []
+
+
+def test_the_printed_command_resumes_after_the_commands_on_the_hosts(site):
+    site.plan(WAITS, LOGS)
+    process = site.start("k8n.cluster.apply", "-e", "note=again")
+    until(lambda: site.log(".pid"))
+    os.killpg(process.pid, signal.SIGKILL)
+    until(lambda: not site.locks())
+    site.proceed()
+    # A mock of the host's process list.
+    orphan = site.root / "orphan"
+    orphan.write_text("7 1 0 kubeadm kubeadm upgrade apply\n")
+    site.script("ps", f"cat {orphan}")
+    *_rest, heading, command = last_screen(site).splitlines()
+    assert heading.startswith("To resume it")
+    resumed = site.start(
+        *command.partition("-i hosts")[2].split(), PATH=f"{site.root}:{os.environ['PATH']}"
+    )
+    until(lambda: "a still runs kubeadm (pid 7)" in resumed.output() or resumed.poll() is not None)
+    assert site.log() == []
+    orphan.write_text("")
+    assert resumed.wait(SECONDS) == 0, resumed.output()
+    assert site.log() == ["step again 1"]
+    assert not (site.directory / ".k8n/operation.json").exists()
 
 
 def processes_in(directory):

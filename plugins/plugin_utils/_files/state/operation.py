@@ -5,30 +5,178 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The start time of a change that apply has not finished. It protects the snapshot from before that change."""
+"""The record of unfinished operations: how to resume them, and what an upgrade has done. Functions raise StateError."""
 
 from __future__ import annotations
 
+import fcntl
+import os
 import time
+from collections.abc import Iterator
+from contextlib import ExitStack, contextmanager, suppress
+from dataclasses import asdict, dataclass, field
 from pathlib import Path
+from typing import Any, TypeVar
 
 from .store import DIRECTORY, StateFile, deleting
+
+APPLY, MAINTAIN, RESTORE, UP = "apply", "maintain", "restore", "up"
+RUNNING, INTERRUPTED, FAILED, FINISHED = "running", "interrupted", "failed", "finished"
+# What the last operation printed after it lost its terminal.
+OUTPUT = DIRECTORY / "operation.log"
+_T = TypeVar("_T")
+
+
+@dataclass
+class Attempt:
+    """The last run of an operation. command has no secrets. A killed run stays RUNNING in the file."""
+
+    command: str = "ansible-playbook k8n.cluster.apply -b"
+    cwd: str = ""
+    began: int = 0
+    pid: int = 0
+    log: str = ""
+    state: str = INTERRUPTED
+    step: str = ""
+    # When the unfinished attempt before this one began, or 0.
+    resumes: int = 0
+
+
+@dataclass
+class Upgrade:
+    """By host name."""
+
+    # A digest of the versions and settings that each host gets.
+    targets: dict[str, str] = field(default_factory=dict)
+    done: list[str] = field(default_factory=list)
+    # The order in which the current run of Kubespray drains them.
+    waves: list[list[str]] = field(default_factory=list)
+    # Those that the user has cordoned.
+    kept: list[str] = field(default_factory=list)
+
+    @property
+    def active(self) -> list[str]:
+        """The hosts that Kubespray was working on."""
+        done = {*self.done}
+        return next(
+            filter(None, ([host for host in wave if host not in done] for wave in self.waves)), []
+        )
+
+    @property
+    def cordons(self) -> list[str]:
+        """The hosts whose cordon, if they have one, is the upgrade's."""
+        return [host for host in self.active if host not in self.kept]
+
+
+@dataclass
+class Record:
+    """started is the first attempt of an unfinished apply, or 0. It protects the snapshot from before that change."""
+
+    started: int = 0
+    attempts: dict[str, Attempt] = field(default_factory=dict)
+    upgrade: Upgrade | None = None
+
+    @property
+    def unfinished(self) -> dict[str, Attempt]:
+        return {name: each for name, each in self.attempts.items() if each.state != FINISHED}
+
+    def forget(self, *names: str) -> None:
+        self.attempts = {name: each for name, each in self.attempts.items() if name not in names}
+        if APPLY in names:
+            self.started, self.upgrade = 0, None
+
+
+def _typed(kind: type[_T], data: dict[str, Any]) -> _T:
+    if not all(isinstance(data[name], type(default)) for name, default in vars(kind()).items()):
+        raise ValueError("its structure is invalid")
+    return kind(**data)
+
+
+def _parse(data: dict[str, Any]) -> Record:
+    started = int(data["started"])
+    # 0.3.0 records only that.
+    if "attempts" not in data:
+        return Record(started, {APPLY: Attempt(began=started)})
+    attempts = {name: _typed(Attempt, each) for name, each in data["attempts"].items()}
+    upgrade = _typed(Upgrade, data["upgrade"]) if data["upgrade"] else None
+    if upgrade and not all(
+        isinstance(host, str) for hosts in (upgrade.done, *upgrade.waves) for host in hosts
+    ):
+        raise ValueError("its structure is invalid")
+    return Record(started, attempts, upgrade)
+
 
 STATE = StateFile(
     DIRECTORY / "operation.json",
     1,
-    lambda data: int(data["started"]),
+    _parse,
     deleting("Copy the snapshots that you want to keep, then delete this file."),
 )
 
 
+def read(directory: Path) -> Record:
+    record = STATE.read(directory) or Record()
+    for attempt in record.attempts.values():
+        if attempt.state == RUNNING and not _is_held(directory):
+            attempt.state = INTERRUPTED
+    return record
+
+
+@contextmanager
+def editing(directory: Path) -> Iterator[Record]:
+    """An empty record leaves no file."""
+    record = read(directory)
+    yield record
+    if record != Record():
+        STATE.write(directory, STATE.dumps(asdict(record)))
+    elif (directory / STATE.path).exists():
+        (directory / STATE.path).unlink()
+
+
 def begin(directory: Path) -> None:
-    """A retry keeps the time of the first attempt. Raises StateError."""
-    if STATE.read(directory) is None:
-        STATE.write(directory, STATE.dumps({"started": int(time.time())}))
+    """A retry keeps the time of the first attempt."""
+    with editing(directory) as record:
+        record.started = record.started or int(time.time())
 
 
 def end(directory: Path) -> None:
-    """Raises StateError."""
-    if STATE.read(directory) is not None:
-        (directory / STATE.path).unlink()
+    with editing(directory) as record:
+        record.started, record.upgrade = 0, None
+
+
+def note_step(directory: Path, step: str) -> None:
+    with editing(directory) as record:
+        for attempt in record.attempts.values():
+            if attempt.state == RUNNING:
+                attempt.step = step
+
+
+def settle(directory: Path, *names: str) -> None:
+    """The cluster shows that these operations need no resume. One that still runs ends its own record."""
+    if not _is_held(directory):
+        with editing(directory) as record:
+            record.forget(*{*names} - ({*record.attempts} - {*record.unfinished}))
+
+
+@contextmanager
+def holding(directory: Path) -> Iterator[None]:
+    """Marks the operation as running. Unlike a process ID, the mark ends with a kill or a reboot."""
+    with ExitStack() as stack:
+        with suppress(OSError):
+            _lock(stack, directory, fcntl.LOCK_SH)
+        yield
+
+
+def _is_held(directory: Path) -> bool:
+    with ExitStack() as stack:
+        try:
+            _lock(stack, directory, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        except OSError as exc:
+            return isinstance(exc, BlockingIOError)
+    return False
+
+
+def _lock(stack: ExitStack, directory: Path, how: int) -> None:
+    descriptor = os.open(directory / DIRECTORY, os.O_RDONLY)
+    stack.callback(os.close, descriptor)
+    fcntl.flock(descriptor, how)

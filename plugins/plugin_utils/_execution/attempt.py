@@ -1,0 +1,70 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""One run of up, apply, maintain or restore, from its last question to its result."""
+
+from __future__ import annotations
+
+import os
+import sys
+import time
+from collections.abc import Iterator
+from contextlib import AbstractContextManager, contextmanager
+from pathlib import Path
+
+from .._files.state import git, operation
+from .._progress import command, journal
+from . import hangup, processes, streams
+from .child import StoppedError
+
+
+def without_terminal(directory: Path) -> AbstractContextManager[None]:
+    """Meanwhile, the loss of the terminal does not stop the run."""
+    return hangup.survived(directory / operation.OUTPUT, streams.STANDARD[1:])
+
+
+@contextmanager
+def recorded(directory: Path, name: str) -> Iterator[None]:
+    """Any exception leaves the operation unfinished. Raises StateError."""
+    git.protect(directory)
+    own = operation.Attempt(
+        command.masked(sys.argv)[0],
+        os.getcwd(),
+        int(time.time()),
+        processes.main_pid(),
+        journal.Operation.read(journal.own()).log,
+        operation.RUNNING,
+    )
+    with operation.editing(directory) as record:
+        own.resumes = record.unfinished.get(name, operation.Attempt()).began
+        others = {other: each for other, each in record.unfinished.items() if other != name}
+        record.attempts = {**others, name: own}
+    # An earlier import of the same playbook may be writing to it.
+    if not any(map(hangup.is_lost, streams.STANDARD[1:])):
+        (directory / operation.OUTPUT).unlink(missing_ok=True)
+    state = operation.FAILED
+    with operation.holding(directory), without_terminal(directory):
+        try:
+            yield
+            state = operation.FINISHED
+        except StoppedError:
+            state = operation.INTERRUPTED
+            raise
+        finally:
+            _end(directory, name, own, state)
+
+
+def _end(directory: Path, name: str, own: operation.Attempt, state: str) -> None:
+    with operation.editing(directory) as record:
+        own = record.attempts.get(name, own)
+        own.state, own.log = state, journal.Operation.read(journal.own()).log
+        if state == operation.FINISHED:
+            # It has verified the cluster, so a repeated restore would only discard its work.
+            record.forget(name, operation.RESTORE, operation.UP)
+        # Nobody has seen a result that went to the file.
+        if state != operation.FINISHED or (directory / operation.OUTPUT).exists():
+            record.attempts[name] = own

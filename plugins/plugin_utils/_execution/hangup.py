@@ -1,0 +1,79 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""An operation outlives its terminal, and prints to a file from then on.
+
+At any other time a hangup ends the run as usual: Ansible would wait for the answer to a prompt forever.
+"""
+
+from __future__ import annotations
+
+import os
+import select
+import signal
+import threading
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
+from pathlib import Path
+
+from . import processes
+
+
+def _link() -> Path:
+    """It exists while the run is protected, and names the file."""
+    return processes.run_directory() / "k8n-output"
+
+
+def install() -> None:
+    """In the main process. Its tasks inherit the handler."""
+    if (
+        threading.current_thread() is threading.main_thread()
+        and signal.getsignal(signal.SIGHUP) == signal.SIG_DFL
+    ):
+        signal.signal(signal.SIGHUP, _hung_up)
+
+
+def _hung_up(number: int, _frame: object) -> None:
+    if not _link().is_symlink():
+        signal.signal(number, signal.SIG_DFL)
+        os.kill(os.getpid(), number)
+    with suppress(OSError), replacement() as file:
+        for descriptor in filter(is_lost, (1, 2)):
+            os.dup2(file, descriptor)
+
+
+def is_lost(descriptor: int) -> bool:
+    """Whether it is a closed terminal, or a pipe without a reader."""
+    poll = select.poll()
+    poll.register(descriptor, select.POLLOUT)
+    return any(events & (select.POLLERR | select.POLLHUP) for _descriptor, events in poll.poll(0))
+
+
+@contextmanager
+def replacement() -> Iterator[int]:
+    """The descriptor of the file. Raises OSError outside an operation."""
+    descriptor = os.open(_link().readlink(), os.O_WRONLY | os.O_APPEND | os.O_CREAT, 0o600)
+    try:
+        yield descriptor
+    finally:
+        os.close(descriptor)
+
+
+@contextmanager
+def survived(output: Path, streams: tuple[int, ...]) -> Iterator[None]:
+    """streams are the standard output and error of the main process."""
+    with suppress(FileExistsError):
+        _link().symlink_to(output)
+    try:
+        yield
+    finally:
+        if not any(map(is_lost, streams)):
+            _link().unlink(missing_ok=True)
+        else:
+            # A closed pipe sends no signal.
+            with suppress(OSError):
+                os.kill(processes.main_pid(), signal.SIGHUP)
