@@ -1,7 +1,7 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# A child run of maintain. The extra variable _k8n_maintain names the hosts of each play; the other plays have none.
+# A child run of maintain or an upgrade. The extra variable _k8n_maintain names the hosts of each play that runs.
 - name: Configure SSH access to the hosts
   ansible.builtin.import_playbook: k8n.cluster.reach
 
@@ -29,6 +29,21 @@
       k8n.cluster.cluster_maintain:
         report_to: "{{ _k8n_maintain.report_to }}"
       run_once: true
+
+- name: Find out whether kubeadm's health check was only late
+  hosts: "{{ _k8n_maintain.health_check | default('all:!all', true) }}"
+  gather_facts: false
+  become: true
+  strategy: linear
+  vars: *variables
+  tasks:
+    - name: Read the events of its Job
+      k8n.cluster.kubeadm_health_check:
+        bin_dir: "{{ bin_dir | default(omit) }}"
+        kube_config_dir: "{{ kube_config_dir | default(omit) }}"
+      register: __k8n_health_check
+
+    - *report
 
 - name: Drain the node and run the maintenance tasks
   hosts: "{{ _k8n_maintain.work | default('all:!all', true) }}"

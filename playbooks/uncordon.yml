@@ -1,8 +1,7 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# A step of apply, after an upgrade that has failed. That begins only where no node is cordoned, so that each that is
-# now was cordoned by Kubespray, which leaves it so: it opens only what it has cordoned in the same run.
+# A step of apply. _k8n_uncordon has the hosts that an unfinished upgrade has cordoned; if it is empty, all count.
 - name: Configure SSH access to the hosts
   ansible.builtin.import_playbook: k8n.cluster.reach
 
@@ -11,6 +10,10 @@
   gather_facts: false
   become: true
   vars:
+    _k8n_uncordon: []
+    _k8n_nodes: >-
+      {% for host in _k8n_uncordon %}node/{{ hostvars[host].kube_override_hostname | default(host, true) | lower }}
+      {% endfor %}
     _k8n_kubectl: "{{ bin_dir | default('/usr/local/bin') }}/kubectl"
     _k8n_login: "--kubeconfig={{ kube_config_dir | default('/etc/kubernetes') }}/admin.conf"
   tasks:
@@ -27,4 +30,5 @@
       ansible.builtin.command:
         argv: ["{{ _k8n_kubectl }}", "{{ _k8n_login }}", uncordon, "{{ item }}"]
       loop: "{{ __k8n_cordoned.stdout_lines }}"
+      when: _k8n_uncordon | length == 0 or item in _k8n_nodes.split()
       changed_when: true

@@ -17,6 +17,11 @@
     _k8n_nodes: "{{ ansible_play_batch | map('extract', __k8n_roll.nodes) | list }}"
     _k8n_gate: "{{ __k8n_roll.gate }}"
 
+- name: Record the upgraded nodes
+  k8n.cluster.roll_settings:
+    upgraded: "{{ ansible_play_batch }}"
+  run_once: true
+
 - name: Mark the node as upgraded
   ansible.builtin.set_fact:
     __k8n_upgraded: true

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import os
 from typing import Any, ClassVar
 
 from ansible.utils.vars import load_extra_vars
@@ -24,6 +25,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action imp
     say,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.collection import SWITCH
+from ansible_collections.k8n.cluster.plugins.plugin_utils._progress.command import STEP
 from ansible_collections.k8n.cluster.plugins.plugin_utils._text.lines import counted
 
 
@@ -74,7 +76,12 @@ class ActionModule(ControllerAction):
             refused=bool(mistakes),
             told=told or frozenset(),
         )
-        say("\n" + shown + "\n")
+        # The steps of an operation would repeat it for each run.
+        is_routine = STEP in os.environ and not (
+            mistakes or any(gate["state"] == "fails" for gate in audit["gates"])
+        )
+        if not is_routine:
+            say("\n" + shown + "\n")
         found = {
             "ignore_assert_errors": decision.ignore_assert_errors,
             "accepted": [

@@ -98,6 +98,8 @@ class ActionModule(ControllerAction):
         )
         diagnosis = (arguments["diagnosis"] or {}).get("diagnosis", {})
         explained = diagnosed.explain(report, diagnosis.get("hosts", ()))
+        if "upgrade" in diagnosis:
+            diagnosed.explain_upgrade(report, **diagnosis["upgrade"])
         if diagnosis.get("text"):
             say(f"\n{diagnosis['text']}")
         written, last = self._write(report, arguments["dest"])

@@ -55,6 +55,8 @@ nodes:
     node5:
       pods: 12
       single: [default/web-7c5b]
+      together: []
+      spread: {default/ReplicaSet/web: 1, default/StatefulSet/db: 3}
       lost: []
       data: [default/cache-0]
       bound: [default/db-0]

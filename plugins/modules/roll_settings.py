@@ -16,6 +16,13 @@ description:
 extends_documentation_fragment:
   - k8n.cluster.attributes
   - k8n.cluster.building_block
+options:
+  upgraded:
+    description: Hosts to record as finished in a step of C(k8n.cluster.apply), so that a resume skips them.
+    type: list
+    elements: str
+    default: []
+    version_added: 0.4.0
 """
 
 EXAMPLES = r"""

@@ -11,7 +11,7 @@ from __future__ import annotations
 
 from collections import Counter
 from functools import partial
-from typing import Any, Collection, Mapping
+from typing import Any, Collection, Iterable, Mapping
 from urllib.parse import quote
 
 from . import policies
@@ -158,6 +158,16 @@ def _evictions(pods: Any, budgets: Any) -> dict[str, Any]:
     return {"forbidden": sorted(forbidden), "overlapping": overlapping}
 
 
+def spread(ready: Iterable[tuple[str, str]]) -> dict[str, dict[str, int]]:
+    """From the node and the workload of each ready pod: by node, its workloads and how many nodes serve each."""
+    distinct = set(ready)
+    nodes = Counter(name for _node, name in distinct)
+    found: dict[str, dict[str, int]] = {}
+    for node, name in distinct:
+        found.setdefault(node, {})[name] = nodes[name]
+    return found
+
+
 def forecast(
     pods: Any, budgets: Any, node: str, volumes: Any = (), selected: Collection[str] | None = None
 ) -> dict[str, Any]:
@@ -165,6 +175,7 @@ def forecast(
 
     single have no other pod that does their work meanwhile, lost are made again by nobody, data have a volume that goes
     with them, bound have one that stays on the host; forbidden are the budgets that let none of the node's pods go now.
+    together have other replicas, but no ready one on another node. spread is described in spread().
     overlapping are pods under several budgets. If selected is given, the drain evicts only those pods.
     """
     there = {each["claim"] for each in volumes if each["local"] or node in each["only"]}
@@ -174,12 +185,29 @@ def forecast(
     if selected is not None:
         leaving = [pod for pod in leaving if _name(pod) in selected]
 
+    replicas = [
+        (pod, "/".join(pod["owner"][:3]))
+        for pod in leaving
+        if pod["owner"] and pod["ready"] and pod["owner"][1] != "Job"
+    ]
+    owners = {tuple(pod["owner"]): name for pod, name in replicas}
+    serving = spread(
+        (pod["node"], name)
+        for pod in alive
+        if pod["ready"] and (name := owners.get(tuple(pod["owner"] or ())))
+    )
+    nodes = serving.get(node, {})
+
     def named(chosen: Any) -> list[str]:
         return [_name(each) for each in chosen][:_MAX_NAMED]
 
     return {
         "pods": len(leaving),
         "single": named(pod for pod in leaving if pod["owner"] and count[tuple(pod["owner"])] == 1),
+        "together": named(
+            pod for pod, name in replicas if nodes[name] == 1 < count[tuple(pod["owner"])]
+        ),
+        "spread": nodes,
         "lost": named(pod for pod in leaving if not pod["owner"]),
         "data": named(pod for pod in leaving if pod["data"]),
         "bound": named(pod for pod in leaving if there.intersection(pod["claims"])),

@@ -9,7 +9,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
 from typing import Any, NamedTuple
 
@@ -19,6 +19,7 @@ from .._inventory.deployed import Deployed
 from .._live.cluster import Cluster
 from .changes import Changes
 from .members import Change
+from .node_roll import NodeRoll
 from .obstacles import Release
 
 
@@ -47,6 +48,7 @@ class UpgradeContext(NamedTuple):
     forecast: Mapping[str, Any]
     changed: Changes
     release: Release
+    roll: NodeRoll
 
 
 class RecoveryContext(NamedTuple):
@@ -68,3 +70,11 @@ class RunContext(NamedTuple):
     inventories: Sequence[str]
     folder: Path
     checked: bool
+
+
+class Execution(NamedTuple):
+    """call runs ansible-playbook and returns its status."""
+
+    folder: Path
+    call: Callable[[Sequence[str]], int]
+    say: Callable[[str], None]

@@ -52,7 +52,7 @@ def divide(
         return [work if each == work else each for each in commands]
     local = dict.fromkeys(host for group in _LOCAL_GROUPS for host in groups.get(group, ()))
     workers = [host for host in groups.get("kube_node", ()) if host not in local]
-    if isinstance(step, Upgrade) and workers:
+    if isinstance(step, Upgrade) and (workers := step.nodes.pending(workers)):
         work = OnRunners(workers, variables, drains=True)
         return [*step.around_workers(work, [*local], groups["kube_control_plane"])]
     return []

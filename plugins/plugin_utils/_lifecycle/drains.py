@@ -18,7 +18,7 @@ from .._text.words import some
 from .messages import MORE_PODS, Refusal
 from .options import ACCEPT_BUDGETS
 
-_SHAPE = {**DRAIN, "overlapping": [{"pod": str, "budgets": [str]}]}
+_SHAPE = {**DRAIN, "together": [str], "overlapping": [{"pod": str, "budgets": [str]}]}
 
 
 def effective(
@@ -29,7 +29,7 @@ def effective(
         nothing: dict[str, Any] = {key: [] for key in _SHAPE}
         return {**nothing, "pods": 0, "notes": ["Cordoned but not drained: drain_nodes is false."]}
     found = (
-        {"overlapping": [], **drain, "notes": [], "accepted": accepted}
+        {"overlapping": [], "together": [], **drain, "notes": [], "accepted": accepted}
         if isinstance(drain, Mapping)
         else {}
     )

@@ -20,10 +20,14 @@ from .._kubespray import versions
 from .._live.cluster import Cluster
 from .._text.lines import counted
 from .._text.words import some
+from . import waves
+from .node_roll import NodeRoll
 
+_MAX_WAVES = 20
 # By the keys of a drain's forecast.
 LOSSES = {
     "single": "unavailable until rescheduled (single replica)",
+    "together": "unavailable until rescheduled (all ready replicas are on this node)",
     "lost": "permanently deleted (no controller recreates them)",
     "data": "their emptyDir data is lost",
     "bound": "unavailable until the node returns (local volumes)",
@@ -31,7 +35,10 @@ LOSSES = {
 
 
 def of_upgrade(
-    cluster: Cluster, changes: Mapping[str, tuple[str, str]], drains: Mapping[str, Any]
+    cluster: Cluster,
+    changes: Mapping[str, tuple[str, str]],
+    drains: Mapping[str, Any],
+    roll: NodeRoll,
 ) -> Iterator[str]:
     """changes has the versions of Kubespray, Kubernetes and etcd, before and after; drains a forecast for each host."""
     named = (f"{what} {was} to {now}" for what, (was, now) in changes.items() if was != now)
@@ -45,24 +52,38 @@ def of_upgrade(
             "The API is down while kubeadm replaces the only API server: for up to a minute, or 20 seconds if it "
             "runs with shutdown-send-retry-after (docs/upgrade.md). Pods keep running."
         )
-    workers = len([host for host in drains if host not in cluster.control_plane])
-    # Kubespray's own share, where serial is not given.
-    at_once = max(1, workers // 5)
-    evicted = sum(drain["pods"] for drain in drains.values())
-    then = f", then {counted(workers, 'worker')}, by default {at_once} at a time" if workers else ""
-    yield (
-        f"Each node is drained, upgraded and uncordoned: the control plane one by one{then}. Pods to "
-        f"evict: {evicted}."
-    )
+    drains = {host: drain for host, drain in drains.items() if host not in (*roll.done, *roll.kept)}
+    yield from _order(roll, drains)
     notes: dict[str, list[str]] = {}
     for host, drain in drains.items():
         for note in drain.get("notes", ()):
             notes.setdefault(note, []).append(host)
     yield from (f"{some(hosts)}: {note}" for note, hosts in notes.items())
     for host, drain in drains.items():
-        losses = [f"{text}: {some(drain[key])}" for key, text in LOSSES.items() if drain[key]]
+        losses = [f"{text}: {some(drain[key])}" for key, text in LOSSES.items() if drain.get(key)]
         if losses:
             yield f"{host}: {'; '.join(losses)}."
+
+
+def _order(roll: NodeRoll, drains: Mapping[str, Any]) -> Iterator[str]:
+    if roll.done:
+        yield f"Already upgraded, and not drained again: {some(roll.done)}."
+    if roll.kept:
+        yield f"Cordoned by someone else, so neither drained nor uncordoned: {some(roll.kept)}."
+    workers = roll.pending(roll.workers)
+    planned = [*waves.chosen(workers, roll.limits, waves.spreads(drains))]
+    size = "one by one" if len(planned) == len(workers) else f"in {counted(len(planned), 'wave')}"
+    parts = ["the control plane one by one"] if roll.pending(roll.control_plane) else []
+    parts += [f"{counted(len(workers), 'worker')} {size}"] if workers else []
+    if parts:
+        evicted = sum(drain["pods"] for drain in drains.values())
+        yield f"Each node is drained, upgraded and uncordoned: {', then '.join(parts)}. Pods to evict: {evicted}."
+    if workers and roll.has_waves:
+        yield from (
+            f"Wave {number}: {some(wave, 10)}"
+            for number, wave in enumerate(planned[:_MAX_WAVES], 1)
+        )
+        yield waves.RULE
 
 
 def _begun(cluster: Cluster, kubernetes: str, count: int) -> Iterator[str]:

@@ -35,6 +35,7 @@ from .._text.outside import word
 from .._text.words import some
 from . import drains, members, renewals
 from .messages import NO_NODES, VERIFY, Refusal
+from .node_roll import NodeRoll
 
 _PATH = on_control_node(
     "ansible-playbook k8n.cluster.upgrade_path", purpose="To list the releases in between"
@@ -65,18 +66,19 @@ def of_cluster(
     forecast: Mapping[str, Any],
     groups: Mapping[str, Sequence[str]],
     release: Release,
+    roll: NodeRoll,
 ) -> Iterator[Refusal]:
     """All at once; the arguments are those of upgrade.make()."""
     made = record.versions.get("kubespray", "")
     yield from _too_far(made, kubernetes_version(cluster, record), release)
     if there := cluster.node_of:
         yield from _moves(cluster, record, groups, made)
-        yield from _unwell(cluster, lost)
+        yield from _unwell(cluster, lost, roll)
         yield from members.unwell(cluster, None)
         yield from _etcd_untold(cluster)
         yield from _etcd_too_old(cluster, release, made)
         yield from _v2_store(cluster, release)
-        yield from _undrained(there, forecast)
+        yield from _undrained({host: there[host] for host in roll.pending(there)}, forecast, roll)
     else:
         yield NO_NODES
     yield from renewals.ended(cluster, ())
@@ -174,10 +176,10 @@ def _moves(
         )
 
 
-def _unwell(cluster: Cluster, lost: Mapping[str, Problem]) -> Iterator[Refusal]:
-    """After a run that has failed apply opens what was cordoned in it, so that no node may be cordoned before."""
+def _unwell(cluster: Cluster, lost: Mapping[str, Problem], roll: NodeRoll) -> Iterator[Refusal]:
+    """Kubespray does not drain a cordoned node, so no upgrade begins with one."""
     for host, node in cluster.node_of.items():
-        if host in lost:
+        if host in lost or host in roll.active:
             continue
         if node.ready != "True":
             yield (
@@ -187,7 +189,7 @@ def _unwell(cluster: Cluster, lost: Mapping[str, Problem]) -> Iterator[Refusal]:
                     [on_control_node(BY_HAND, purpose="If an interrupted upgrade is the cause")],
                 ),
             )
-        elif node.cordoned:
+        elif node.cordoned and host not in roll.kept:
             since = f" since {node.cordoned_since}" if node.cordoned_since else ""
             yield (
                 f"{host} is cordoned{since}, manually or by an interrupted upgrade. Kubespray would not uncordon it.",
@@ -260,13 +262,16 @@ def _v2_store(cluster: Cluster, release: Release) -> Iterator[Refusal]:
             return
 
 
-def _undrained(there: Mapping[str, Node], forecast: Mapping[str, Any]) -> Iterator[Refusal]:
+def _undrained(
+    there: Mapping[str, Node], forecast: Mapping[str, Any], roll: NodeRoll
+) -> Iterator[Refusal]:
+    """A budget may wait for a node that the upgrade has cordoned."""
     unknown = []
     for host, node in there.items():
         drain = forecast.get(node.name)
         if not isinstance(drain, Mapping) or not fits(drain, DRAIN):
             unknown.append(host)
-        elif obstacle := drains.obstacle(drain):
+        elif not roll.cordons and host not in roll.kept and (obstacle := drains.obstacle(drain)):
             why, fix = obstacle
             yield f"{host} cannot be drained: {why} The drain would time out.", fix
     if unknown:

@@ -9,6 +9,8 @@
 
 from __future__ import annotations
 
+import json
+import shlex
 from collections.abc import Mapping
 from typing import Any, NamedTuple
 
@@ -28,6 +30,7 @@ class Options(NamedTuple):
     repair: bool = False
     budgets: tuple[str, ...] = ()
     full_run: bool = False
+    serial: object = None
 
     def arguments(self) -> str:
         """The same, to append to a command."""
@@ -37,7 +40,14 @@ class Options(NamedTuple):
             ACCEPT_BUDGETS: ",".join(self.budgets),
             FULL_RUN: "true" if self.full_run else "",
         }
-        return "".join(f" -e {name}={value}" for name, value in given.items() if value)
+        words = [f"{name}={value}" for name, value in given.items() if value]
+        if self.serial is not None:
+            words.append(
+                json.dumps({"serial": self.serial})
+                if isinstance(self.serial, list)
+                else f"serial={self.serial}"
+            )
+        return "".join(f" -e {shlex.quote(word)}" for word in words)
 
 
 def read(extra: Mapping[str, Any], variables: Mapping[str, Any]) -> Options:

@@ -28,10 +28,12 @@ from .._checks.settings.wanted import Wanted, is_upgrade, wanted_by
 from .._files.snapshots import store
 from .._files.snapshots.options import Options as SnapshotOptions
 from .._files.snapshots.options import StoreError
+from .._files.state import operation
 from .._inventory import deployed, roles
-from .._kubespray import collection
+from .._kubespray import collection, upgrade_tags
 from .._kubespray.settings import chosen, recorded
 from .._kubespray.settings.history import History
+from .._kubespray.settings.values import Values
 from .._live.cluster import Cluster
 from .._live.diagnosis import Action, State
 from .._text.words import some
@@ -50,11 +52,13 @@ from . import (
     releases,
     removed_apis,
     upgrade,
+    waves,
     way_back,
 )
 from .api_risks import Risk
 from .effects.planning import Effects
 from .effects.verdicts import Verdict
+from .node_roll import NodeRoll
 from .step import Step
 from .steps import repair
 from .steps.reinstall import Reinstall
@@ -107,10 +111,15 @@ def propose(
         for name, host in cluster.hosts.items()
     }
     baseline = drift.finished(drift.STATE.read(folder) or {}, record)
-    drifted = drift.changed(baseline, arguments["probes"])
+    upgrades = is_upgrade(record, wanted)
+    begun = operation.read(folder).upgrade if upgrades else None
+    # What an unfinished upgrade has changed is not drift.
+    drifted = {} if begun else drift.changed(baseline, arguments["probes"])
     findings = health.evaluate(cluster, lost, drifted, wishes.levels, host_checks)
     given = options.read(load_extra_vars(loader), Settled(hostvars[next(iter(cluster.hosts))]))
-    upgrades = is_upgrade(record, wanted)
+    # A play keyword does not see the inventory's variables.
+    if upgrades and "serial" in {*task.get_play().vars, *load_extra_vars(loader)}:
+        given = given._replace(serial=Values(task_vars, loader).get("serial"))
     expected = arguments["expected"].get("settings", {})
     # Drift is repaired only on request, and an upgrade changes the templates.
     trusted = {
@@ -137,7 +146,10 @@ def propose(
     )
     if record and upgrades:
         release = _release(arguments["settings"], wanted, wishes)
-        made = upgrade.make(cluster, lost, record, *found, release)
+        roll = _roll(cluster, task_vars, given.serial, arguments["settings"], settings.digests)
+        if begun:
+            roll = roll.after(begun, cluster, release.kubernetes)
+        made = upgrade.make(cluster, lost, record, *found, release, roll)
         made = removed_apis.checked(
             made, arguments["apis"], cluster.control_plane, release.kubernetes, given.confirmed
         )
@@ -326,6 +338,32 @@ def _drains(
         )
         for node in {*forecast, *hosts}
     }
+
+
+def _roll(
+    cluster: Cluster,
+    task_vars: Mapping[str, Any],
+    serial: object,
+    settings: Mapping[str, Any],
+    digests: chosen.Digests,
+) -> NodeRoll:
+    roll = NodeRoll.of(cluster, task_vars["groups"])
+    try:
+        limits = waves.limits(waves.DEFAULT_SERIAL if serial is None else serial, len(roll.workers))
+    except ValueError as exc:
+        raise RefusedError("", str(exc)) from exc
+    versions = (settings["kubespray"]["version"], settings["kube_version"])
+    return roll._replace(
+        limits=limits,
+        names={
+            host: str(
+                Settled(task_vars["hostvars"][host]).get("kube_override_hostname") or host
+            ).lower()
+            for host in roll.workers
+        },
+        targets={host: model.digest(versions, digests.get(host))[:16] for host in cluster.hosts},
+        cluster_tags=upgrade_tags.of_cluster(Path(settings["kubespray"]["path"])),
+    )
 
 
 def _release(

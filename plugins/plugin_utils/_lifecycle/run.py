@@ -25,6 +25,7 @@ from .._text.fixes import extended
 from .._text.words import some
 from . import cert_manager
 from .commands import commands, with_checks
+from .context import Execution
 from .distributed import OnRunners, Runners, divide
 from .effects import outcome, planning
 from .effects.verdicts import Status
@@ -91,6 +92,7 @@ def execute(
     done: int = 0,
 ) -> int:
     """Run the steps after the first done. call runs ansible-playbook. Returns the status of the first failure."""
+    execution = Execution(folder, call, say)
     for number, step in enumerate(steps[done:], done + 1):
         say(f"\nSTEP {number} of {len(steps)}: {step.title}")
         began = time.monotonic()
@@ -104,9 +106,11 @@ def execute(
         send = runners.prepare(work) if runners and work else None
         runs = planning.commands(step, cert_manager.commands(step, divided if send else local))
         for arguments in [[*step.first_run], *runs] if step.first_run and number == 1 else runs:
-            if code := send() if send and arguments is work else call(arguments):
-                for cleanup in step.cleanup(arguments):
-                    call(cleanup)
+            if arguments is runs[0]:
+                step.start(folder)
+            if code := send() if send and arguments is work else step.run(arguments, execution):
+                for cleanup in step.cleanup(arguments, folder):
+                    step.run(cleanup, execution)
                 say(
                     f"{STOPPED} in step {number} of {len(steps)} ({step.title}), at {arguments[0]}. "
                     f"{_stopped(step, arguments)}"

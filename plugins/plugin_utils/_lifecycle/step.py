@@ -17,7 +17,7 @@ from typing import Any, ClassVar
 
 from .._live.cluster import Cluster
 from . import playbooks
-from .context import PlanContext, RecoveryContext, RunContext, UpgradeContext
+from .context import Execution, PlanContext, RecoveryContext, RunContext, UpgradeContext
 from .messages import Refusal
 from .playbooks import AFTER_STEP, KUBESPRAY, SNAPSHOT, Command, extra_vars, limit
 
@@ -122,7 +122,14 @@ class Step(ABC):
         """Files that the commands need, relative to the inventory directory."""
         return {}
 
-    def cleanup(self, failed: Command) -> Iterable[Command]:
+    def start(self, folder: Path) -> None:  # noqa: B027 - optional hook
+        """Update stored state before the first command, but after first_run. Raises StateError."""
+
+    def run(self, command: Command, execution: Execution) -> int:
+        """One of the commands, for a kind that depends on what the cluster shows by then. Returns its status."""
+        return execution.call(command)
+
+    def cleanup(self, failed: Command, folder: Path) -> Iterable[Command]:
         """What runs after a failed command."""
         return ()
 

@@ -26,6 +26,7 @@ from . import changes, kinds, obstacles
 from .context import UpgradeContext
 from .messages import Refusal
 from .model import Plan
+from .node_roll import NodeRoll
 from .obstacles import Release
 from .step import Step
 
@@ -40,6 +41,7 @@ def make(
     made_from: str,
     changed: changes.Changes,
     release: Release,
+    roll: NodeRoll,
 ) -> Plan:
     """As plan.make(), for a cluster that was deployed with another Kubespray or Kubernetes.
 
@@ -51,10 +53,10 @@ def make(
         # Hosts that leave are said below.
         if each["id"] not in (*BY_UPGRADE, LEFT)
     ]
-    refused += obstacles.of_cluster(cluster, lost, record, forecast, groups, release)
+    refused += obstacles.of_cluster(cluster, lost, record, forecast, groups, release, roll)
     steps: tuple[Step, ...] = ()
     if not refused:
-        context = UpgradeContext(cluster, record, forecast, changed, release)
+        context = UpgradeContext(cluster, record, forecast, changed, release, roll)
         steps = tuple(step for kind in kinds.KINDS for step in kind.plan_upgrade(context))
         refused += changed.refused
     return Plan(steps, tuple(refused), cluster.etcd_state.standing, made_from)

@@ -253,8 +253,9 @@ REFUSALS = (
         r"CreateJob",
         "kubeadm's upgrade health check Job did not complete in time.",
         Fix(
-            "Check for nodes that a failed upgrade left cordoned, a pause image that cannot be pulled, or a"
-            " webhook that rejects the pod.",
+            "The control plane may have been electing its leaders after a restart; k8n.cluster.apply then retries."
+            " Otherwise check for cordoned nodes, a pause image that cannot be pulled, or a webhook or quota that"
+            " rejects the Job.",
             [
                 on_control_plane("kubectl get nodes"),
                 on_control_plane("kubectl -n kube-system get pods,events"),

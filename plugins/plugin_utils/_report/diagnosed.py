@@ -11,15 +11,36 @@ from __future__ import annotations
 
 from collections.abc import Collection
 
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Problem
+
 from .._checks.deployed.situation import ID
 from .._checks.model import DEPLOYED, Stage, Unknown
 from .._checks.registry import REGISTRY
+from .._checks.settings.kept import BY_UPGRADE
 from .model import BLOCK, Report
 
+_OF_UPGRADE = (*BY_UPGRADE, "configuration_not_loaded", "host_changed", "version_skew")
 # Another host's loss does not cause these.
 _LOCAL = (
     "certificate_", "clock_", "container_engine_", "referenced_file_", "service_not_enabled", "sysctl_",
 )  # fmt: skip
+
+
+def explain_upgrade(report: Report, problem: Problem, cordons: Collection[str]) -> None:
+    """What an unfinished upgrade has done becomes this one problem, unless an older release was installed again."""
+    if any(row.problem["id"] == problem["id"] for row in report.rows):
+        return
+    for place in report.places:
+        names = (*_OF_UPGRADE, *(["node_cordoned"] if place.name in cordons else []))
+        judged = place.judged
+        if found := [each for each in judged.problems if each["id"] in names]:
+            worst = max(found, key=lambda each: each["severity"] == BLOCK)
+            judged.problems[:] = [
+                {**problem, "severity": worst["severity"]},
+                *(each for each in judged.problems if each not in found),
+            ]
+            judged.passed[:] = [name for name in judged.passed if name != problem["id"]]
+            judged.unknown.extend(Unknown(each["id"], problem["message"]) for each in found)
 
 
 def explain(report: Report, lost: Collection[str]) -> bool:

@@ -23,6 +23,7 @@ from collections.abc import Callable, Collection, Mapping, Sequence
 
 from .._execution.lock.lease import HostError
 from .._kubespray.settings.values import Values
+from .._lifecycle.waves import Spreads
 from . import waves
 from .shell import Shell
 from .variables import CERTIFICATE_KEY, UnsupportedError
@@ -92,11 +93,24 @@ class Cluster:
 
     def states(self) -> dict[str, str]:
         """The state of each node, by host. Raises HostError."""
-        output = self._run(
-            "kubectl", f"--kubeconfig={self._config}/admin.conf", "--request-timeout=60s", "get", "nodes", "-o",
-            f"jsonpath={waves.JSONPATH}",
-        )  # fmt: skip
-        return waves.states(output, self._names)
+        return waves.states(self._get("nodes", waves.JSONPATH), self._names)
+
+    def spreads(self) -> Spreads:
+        """Raises HostError."""
+        return waves.spreads(self._get("pods", waves.PODS_JSONPATH), self._names)
+
+    def _get(self, kind: str, jsonpath: str) -> str:
+        login = f"--kubeconfig={self._config}/admin.conf"
+        return self._run(
+            "kubectl",
+            login,
+            "--request-timeout=60s",
+            "get",
+            kind,
+            "-A",
+            "-o",
+            f"jsonpath={jsonpath}",
+        )
 
     def join_variables(self) -> dict[str, object]:
         """Extra variables for a wave. No batch may be running. Raises HostError."""

@@ -24,14 +24,14 @@ from .._ansible.refused import RefusedError
 from .._execution import child, passwords, processes, runs, streams
 from .._execution.options import of_command
 from .._execution.parent import Parent
-from .._files.state.store import DIRECTORY
 from .._kubespray import collection
 from .._kubespray.settings.values import Values
 from .._kubespray.settings.variables import KubesprayVariables
+from .._lifecycle import waves
 from .._lifecycle.distributed import OnRunners
 from .._report import inherited
 from .._text.outside import printable_lines
-from . import options, package, rollout, variables, waves
+from . import options, package, rollout, variables
 from .cluster import Cluster
 from .shell import Shell
 
@@ -84,7 +84,11 @@ class Remote:
 
     def _limits(self, work: OnRunners) -> list[int]:
         # A play keyword does not see the inventory's variables.
-        given = {"serial": "20%", **self._parent.variables, **self._parent.extra_vars}
+        given = {
+            "serial": waves.DEFAULT_SERIAL,
+            **self._parent.variables,
+            **self._parent.extra_vars,
+        }
         return waves.limits(Values(given, self._loader).get("serial"), len(work.hosts))
 
     def _user_variables(self) -> dict[str, Values]:
@@ -112,9 +116,15 @@ class Remote:
         arguments = [
             word for each in of_command(kept) if each.name in _ARGUMENTS for word in each.words
         ]
-        logs = self._directory / DIRECTORY / "runners"
         make = partial(
-            rollout.Rollout, work, self._options, limits, arguments, cluster, packed, logs
+            rollout.Rollout,
+            work,
+            self._options,
+            limits,
+            arguments,
+            cluster,
+            packed,
+            self._directory,
         )
         code = child.supervised(partial(_supervise, make))
         if code not in (0, rollout.FAILED):

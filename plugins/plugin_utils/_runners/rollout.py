@@ -9,6 +9,7 @@
 
 from __future__ import annotations
 
+import re
 import secrets
 import tempfile
 import threading
@@ -20,8 +21,11 @@ from pathlib import Path
 
 from .._execution.lock.lease import HostError
 from .._files import private_file
+from .._files.state import operation
+from .._files.state.store import DIRECTORY
 from .._lifecycle.distributed import OnRunners
 from .._lifecycle.playbooks import KUBESPRAY, limit
+from .._progress import journal
 from .._report import runners
 from .._text.lines import counted
 from .._text.words import some
@@ -36,6 +40,8 @@ WAIT_SECONDS, POLL_SECONDS = 300, 5
 # Receptor does not report a dead node, and a slow download prints nothing.
 SILENCE_SECONDS = 900
 _LAST_LINES = 20
+_CHANGED = re.compile(r"^(\S+) +: ok=\d+ +changed=([1-9]\d{0,8})", re.MULTILINE)
+_COLOR = re.compile(r"\x1b\[[\d;]*m")
 
 
 @dataclass
@@ -48,7 +54,7 @@ class Rollout:
     arguments: Sequence[str]
     cluster: Cluster
     package: Package
-    logs: Path
+    directory: Path
     say: Callable[[str], None]
     stopped: threading.Event = field(default_factory=threading.Event)
 
@@ -60,6 +66,7 @@ class Rollout:
         self._done: set[str] = set()
         self._lost: set[str] = set()
         self._codes: list[int] = []
+        self._changes: list[tuple[str, str]] = []
 
     def run(self) -> int:
         """Returns 0, FAILED or HALTED."""
@@ -70,12 +77,27 @@ class Rollout:
                 return FAILED
             if not (wave := self._plan(pending, limits[0] if limits else 0)):
                 return HALTED
+            self._note(wave[0])
             self._run_wave(*wave)
+            self._note(wave[0])
             if self._codes:
                 return max(self._codes)
             if not self._lost:
                 limits = limits[1:] or limits
         return 0
+
+    def _note(self, wave: list[str]) -> None:
+        """Batches have neither the operation's record nor its journal."""
+        with operation.editing(self.directory) as record:
+            if record.upgrade and self.work.drains:
+                record.upgrade.done = sorted({*record.upgrade.done, *self._done})
+                record.upgrade.drains([sorted({*wave, *self._lost})])
+        totals = journal.Operation.read(journal.own())
+        while self._changes:
+            host, count = self._changes.pop()
+            totals.hosts = sorted({*totals.hosts, host})
+            totals.changed[host] = totals.changed.get(host, 0) + int(count)
+        totals.write(journal.own())
 
     def _plan(self, pending: list[str], most: int) -> tuple[list[str], dict[str, object]] | None:
         deadline, last = time.monotonic() + WAIT_SECONDS, ""
@@ -83,7 +105,9 @@ class Rollout:
             try:
                 live = self.cluster.states()
                 wave = (
-                    waves.to_upgrade(pending, self._lost, live, most)
+                    waves.to_upgrade(
+                        pending, self._lost, live, most, self.cluster.spreads() if most > 1 else {}
+                    )
                     if self.work.drains
                     else waves.to_add(pending, self._lost, live, {*self.work.hosts})
                 )
@@ -168,9 +192,16 @@ class Rollout:
         return lost
 
     def _record(self, number: int, name: str, files: Mapping[str, bytes]) -> None:
-        log, output = self.logs / f"{name}.log", files.get(runners.OUTPUT, b"")
-        self.logs.mkdir(mode=0o700, exist_ok=True)
+        log, output = (
+            self.directory / DIRECTORY / "runners" / f"{name}.log",
+            files.get(runners.OUTPUT, b""),
+        )
+        log.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
         private_file.write(log, output)
+        recap = _CHANGED.findall(
+            _COLOR.sub("", output.decode(errors="replace").rpartition("PLAY RECAP")[2])
+        )
+        self._changes.extend([each for each in recap if each[0] in self._batches[number]])
         if files[runners.STATUS].strip() == b"0":
             self._done.update(self._batches[number])
             self._lost.difference_update(self._batches[number])

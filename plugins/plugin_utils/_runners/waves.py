@@ -13,13 +13,21 @@ import re
 from collections.abc import Collection, Mapping, Sequence
 from typing import NamedTuple
 
-from .._text.outside import show
+from ansible_collections.k8n.cluster.plugins.module_utils._cluster.drain import spread
+
+from .._lifecycle.waves import Spreads, chosen
 
 JSONPATH = (
     '{range .items[*]}node={.metadata.name},{.status.conditions[?(@.type=="Ready")].status},'
     '{.spec.unschedulable}{"\\n"}{end}'
 )
 _NODE = re.compile(r"^node=([a-z0-9.-]+),(\w*),(\w*)\r?$", re.MULTILINE)
+PODS_JSONPATH = (
+    "{range .items[*]}pod={.spec.nodeName},{.metadata.namespace},"
+    "{.metadata.ownerReferences[?(@.controller==true)]['kind','name']},"
+    '{.status.conditions[?(@.type=="Ready")].status},{.metadata.deletionTimestamp}{"\\n"}{end}'
+)
+_READY_POD = re.compile(r"^pod=([^,\s]+),([^,\s]+),(\w+) ([^,\s]+),True,\r?$", re.MULTILINE)
 READY, NOT_READY, CORDONED, ABSENT = "Ready", "not Ready", "cordoned", "not registered"
 
 
@@ -39,17 +47,17 @@ def states(output: str, node_names: Mapping[str, str]) -> dict[str, str]:
     return {host: found.get(name, ABSENT) for host, name in node_names.items()}
 
 
-def limits(serial: object, workers: int) -> list[int]:
-    """The hosts per wave that Ansible's serial allows. The last entry repeats. Raises ValueError."""
-    found = []
-    for each in serial if isinstance(serial, list) and serial else [serial]:
-        if not (match := re.fullmatch(r"(\d+)(%?)", str(each))):
-            raise ValueError(
-                f"serial is {show(serial)}; expected a number, a percentage or a list of them."
-            )
-        number = int(match[1])
-        found.append(max(1, workers * number // 100) if match[2] else number or workers)
-    return found
+def spreads(output: str, node_names: Mapping[str, str]) -> Spreads:
+    """From kubectl's output for PODS_JSONPATH."""
+    found = spread(
+        (
+            node,
+            f"{namespace}/{kind}/{name.rpartition('-')[0] or name if kind == 'ReplicaSet' else name}",
+        )
+        for node, namespace, kind, name in _READY_POD.findall(output)
+        if kind not in ("DaemonSet", "Job", "Node")
+    )
+    return {host: found.get(name, {}) for host, name in node_names.items()}
 
 
 def to_add(
@@ -64,13 +72,21 @@ def to_add(
 
 
 def to_upgrade(
-    pending: Sequence[str], lost: Collection[str], live: Mapping[str, str], limit: int
+    pending: Sequence[str],
+    lost: Collection[str],
+    live: Mapping[str, str],
+    limit: int,
+    known: Spreads,
 ) -> Wave:
     """Every unavailable node counts against the limit. Those that a lost batch left behind go first."""
     unavailable = [host for host in live if live[host] != READY]
     unfinished = [host for host in pending if host in lost and live[host] in (NOT_READY, CORDONED)]
     available = [host for host in pending if live[host] == READY]
-    return Wave([*unfinished, *available[: max(0, limit - len(unavailable))]], unavailable)
+    size = len(unfinished) + max(0, limit - len(unavailable))
+    candidates = [*unfinished, *available] if size > len(unfinished) else unfinished
+    wave = next(chosen(candidates, [size], known), [])
+    # An unfinished host that must wait is still unavailable.
+    return Wave(wave[: size - len({*unfinished} - {*wave})], unavailable)
 
 
 def split(hosts: Sequence[str], runners: int, size: int) -> list[Sequence[str]]:

@@ -21,6 +21,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
     Fix,
     Problem,
     block,
+    on_control_node,
     on_host,
 )
 
@@ -33,6 +34,7 @@ from ..._inventory import deployed
 from ..._live.cluster import Cluster
 from ..._live.diagnosis import NOTHING, Action, Backup, Diagnosis, Known, State, diagnose
 from ..._live.installed import Hosts
+from ..._progress import notice
 from ..._progress.command import STEP
 from ..._text.words import some
 from ..commands import playbook
@@ -51,6 +53,7 @@ CHECKS = (
 )
 # An extra variable of the runs that carry out the action.
 RECOVERING = "_k8n_recovering"
+_UPGRADE = "upgrade_unfinished"
 KEEP_DATA = ("-e", "k8n_restore_data=false")
 _KEYS_LOST = "The Kubernetes CA key, the service account key and any encryption key were only on the control plane."
 
@@ -62,6 +65,8 @@ class Situation(NamedTuple):
     diagnosis: Diagnosis
     fix: str
     record: deployed.Deployed | None = None
+    # The hosts that an unfinished upgrade has cordoned.
+    cordons: Sequence[str] = ()
 
     @property
     def message(self) -> str:
@@ -93,7 +98,13 @@ def add_to(result: dict[str, Any], situation: Situation) -> dict[str, Any]:
     if {*situation.diagnosis.states.values()} == {State.HEALTHY} and not situation.problems:
         result["cluster"]["passed"].append(ID)
     affected = situation.diagnosis.hosts(*{*State} - {State.HEALTHY, State.DOWN})
-    return {**result, "diagnosis": {"text": situation.text, "hosts": affected}}
+    diagnosis: dict[str, Any] = {"text": situation.text, "hosts": affected}
+    if situation.diagnosis.action is Action.RESUME_UPGRADE:
+        diagnosis["upgrade"] = {
+            "cordons": [*situation.cordons],
+            "problem": block(_UPGRADE, "An upgrade is unfinished.", situation.fix),
+        }
+    return {**result, "diagnosis": diagnosis}
 
 
 def installed(probes: Mapping[str, Any]) -> dict[str, Any]:
@@ -122,13 +133,16 @@ def of_run(
         record = deployed.STATE.read(options.inventory_dir)
     with contextlib.suppress(StoreError, OSError):
         snapshot = store.latest(options.directory)
+    operations = operation.Record()
+    with contextlib.suppress(StateError):
+        operations = operation.read(options.inventory_dir)
     known = Known(nodes={*cluster.node_of} if cluster else ())
     if record:
         known = Known(
             {each.name for each in record.control_plane},
             {each.name for each in record.etcd},
             {each.name for each in record.hosts},
-            unfinished=_unfinished(options.inventory_dir, record, cluster),
+            unfinished=_unfinished(options.inventory_dir, record, cluster, operations),
         )
     if snapshot:
         complete = store.kind(snapshot) != store.WITHOUT_KEYS
@@ -136,10 +150,29 @@ def of_run(
     diagnosis = diagnose(hosts, known)
     if diagnosis.action is Action.START_API:
         return Situation(hosts, diagnosis, _start_api(hosts, hostvars), record)
-    return Situation(hosts, diagnosis, advice(diagnosis, snapshot), record)
+    fix = advice(diagnosis, snapshot)
+    resumed = {
+        Action.RESUME_UPGRADE: operation.APPLY,
+        Action.RESUME_MAINTENANCE: operation.MAINTAIN,
+    }
+    if attempt := operations.unfinished.get(resumed.get(diagnosis.action, "")):
+        is_running = attempt.state == operation.RUNNING
+        fix = (
+            "Wait until it has finished."
+            if is_running
+            else Fix(Fix(fix).text, [on_control_node(notice.command(attempt))])
+        )
+    return Situation(
+        hosts, diagnosis, fix, record, operations.upgrade.cordons if operations.upgrade else ()
+    )
 
 
-def _unfinished(directory: Path, record: deployed.Deployed, cluster: Cluster | None) -> Action:
+def _unfinished(
+    directory: Path,
+    record: deployed.Deployed,
+    cluster: Cluster | None,
+    operations: operation.Record,
+) -> Action:
     """A record counts only while the live nodes agree with it."""
     nodes = cluster.nodes or () if cluster and STEP not in os.environ else ()
     if (directory / DIRECTORY / "maintain.json").exists() and any(node.cordoned for node in nodes):
@@ -149,7 +182,7 @@ def _unfinished(directory: Path, record: deployed.Deployed, cluster: Cluster | N
     }
     return (
         Action.RESUME_UPGRADE
-        if upgraded and (directory / operation.STATE.path).exists()
+        if (nodes and operations.upgrade) or (upgraded and operations.started)
         else Action.NONE
     )
 
@@ -222,7 +255,7 @@ def advice(diagnosis: Diagnosis, snapshot: Path | None) -> str:
             "snapshot" if diagnosis.survivors else "verify",
         ),
         Action.RESUME_MAINTENANCE: ("Resume the maintenance, with the same variables.", "maintain"),
-        Action.RESUME_UPGRADE: ("Resume the upgrade.", "plan"),
+        Action.RESUME_UPGRADE: ("Resume the upgrade.", "apply"),
     }[diagnosis.action]  # fmt: skip
     if not command:
         return ""

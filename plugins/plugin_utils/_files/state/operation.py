@@ -53,6 +53,10 @@ class Upgrade:
     waves: list[list[str]] = field(default_factory=list)
     # Those that the user has cordoned.
     kept: list[str] = field(default_factory=list)
+    is_uncordoned: bool = False
+
+    def drains(self, waves: list[list[str]]) -> None:
+        self.waves, self.is_uncordoned = waves, False
 
     @property
     def active(self) -> list[str]:
@@ -65,7 +69,7 @@ class Upgrade:
     @property
     def cordons(self) -> list[str]:
         """The hosts whose cordon, if they have one, is the upgrade's."""
-        return [host for host in self.active if host not in self.kept]
+        return [host for host in self.active if host not in self.kept and not self.is_uncordoned]
 
 
 @dataclass

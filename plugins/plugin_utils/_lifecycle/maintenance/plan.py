@@ -10,12 +10,13 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
+from types import MappingProxyType
 from typing import Any, NamedTuple
 
 from ..._inventory import quorum
 from ..._text.lines import counted
 from ..._text.words import some
-from .. import drains
+from .. import drains, waves
 from ..interrupts import LOSSES
 from .options import ALWAYS, IF_REQUIRED, Options
 from .progress import Progress
@@ -42,6 +43,11 @@ class Plan(NamedTuple):
     progress: Progress
     survey: Survey
     systems: Mapping[str, System]
+    spreads: waves.Spreads = MappingProxyType({})
+
+    @property
+    def wave_size(self) -> int:
+        return self.request.options.batch_size(len(self.request.zones) - len(self.request.core))
 
     @property
     def unfinished(self) -> list[str]:
@@ -87,10 +93,14 @@ class Plan(NamedTuple):
             else:
                 by_zone[request.zones[host]].append(host)
         found += sorted(single, key=lambda batch: leader in batch)
-        size = request.options.batch_size(len(request.zones) - len(request.core))
         for hosts in by_zone.values():
-            found += [hosts[start : start + size] for start in range(0, len(hosts), size)]
+            found += waves.chosen(hosts, [self.wave_size], self.spreads)
         return [*found, *last]
+
+    def knowing(self, forecast: Mapping[str, Any]) -> Plan:
+        """The same plan, with the pods where this forecast has them."""
+        by_host = {host: forecast.get(self.survey.node_name(host)) for host in self.pending}
+        return self._replace(spreads=waves.spreads(by_host))
 
     def drain(self, host: str, forecast: Mapping[str, Any]) -> dict[str, Any] | None:
         """The host's forecast under its drain variables. None if unknown."""
@@ -120,6 +130,8 @@ def describe(plan: Plan, forecast: Mapping[str, Any]) -> Iterator[str]:
     if pending:
         yield f"\netcd: {plan.survey.cluster.etcd_state.standing}"
         yield _downtime(plan.survey, pending)
+        if plan.wave_size > 1:
+            yield waves.RULE
         if seconds := plan.request.options.gate.timeout:
             yield f"Before each next drain, the evicted workloads have {seconds} s to become as ready as they were."
 

@@ -81,6 +81,7 @@ class Roll:
         saved = progress.load(self.directory, request.options, alive, obsolete, cordoned)
         plan = Plan(request, saved, survey, systems(results))
         forecast = self._forecast(plan)
+        plan = plan.knowing(forecast)
         findings = health.lines("UNHEALTHY", plan.survey.findings.blocking)
         self.say("\n".join([*describe(plan, forecast), *findings]))
         if refused := [*text.refusals(refusals.at_start(plan, forecast))]:
@@ -93,6 +94,8 @@ class Roll:
         saved.done += sorted({*plan.unfinished} - {*plan.pending})
         # Ordered again each time, because the etcd leader can change.
         while batches := plan.batches():
+            if plan.wave_size > 1 and batches[0][0] not in self.request.core:
+                batches = plan.knowing(self._forecast(plan)).batches()
             batch = batches[0]
             self.say(f"\nMAINTAINING {', '.join(batch)} ({counted(len(plan.pending))} left)")
             plan = self._maintain(plan, batch)

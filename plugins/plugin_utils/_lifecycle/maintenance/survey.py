@@ -29,7 +29,7 @@ from .. import health
 # By the name under which maintain_hosts.yml registers them, without the prefix __k8n_, then by host.
 Results = Mapping[str, Mapping[str, Any]]
 REGISTERED = ("cluster_probe", "traffic", "system")
-REGISTERED_ONCE = ("wanted", "forecast")
+REGISTERED_ONCE = ("wanted", "forecast", "health_check")
 _SYSTEM = {
     "boot": str, "boot_id": str, "pid_namespace": str, "reboot_required": Maybe(bool), "package_manager": str,
     "unheld": [str],

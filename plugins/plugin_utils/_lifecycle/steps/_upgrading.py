@@ -9,17 +9,42 @@
 
 from __future__ import annotations
 
+from dataclasses import dataclass, field, replace
+from pathlib import Path
+from typing import Any
+
 from ..messages import FIX_TASK
+from ..node_roll import NodeRoll
 from ..playbooks import PREFLIGHT, Command, extra_vars
-from ..step import Step
+from ..step import OPTIONAL, Step
 
 # By default each run makes etcd's certificates again, and restarts its members for that.
 VARIABLES = {"force_etcd_cert_refresh": False}
 
 
+@dataclass(frozen=True)
 class Upgrading(Step):
+    """roll holds the fields of a NodeRoll. It says how far the upgrade is, and needs no new approval."""
+
     # The requirements of the target release, on every host.
     first_run = (PREFLIGHT, *extra_vars(k8n_planned={"upgrade": []}))
+
+    roll: dict[str, Any] = field(default_factory=dict, metadata=OPTIONAL)
+
+    @property
+    def nodes(self) -> NodeRoll:
+        return NodeRoll(**self.roll)
+
+    def left_of(self, saved: Step) -> Step | None:
+        return (
+            super().left_of(replace(saved, roll=self.roll))
+            if isinstance(saved, Upgrading)
+            else None
+        )
+
+    def start(self, folder: Path) -> None:
+        if self.roll:
+            self.nodes.record(folder)
 
     def _snapshot(self) -> Command:
         # Keep all: each attempt takes one, and only the first has the data from before the upgrade.

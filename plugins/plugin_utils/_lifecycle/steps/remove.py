@@ -68,7 +68,7 @@ def _evicted(drain: Mapping[str, Any]) -> Iterator[str]:
     # The host does not come back.
     bound = "cannot be rescheduled (local volumes on this host)"
     for key, text in {**LOSSES, "bound": bound}.items():
-        if drain[key]:
+        if drain.get(key):
             yield f"{view.capital(text)}: {some(drain[key])}."
 
 

@@ -10,13 +10,15 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from pathlib import Path
 
 from ..._inventory.quorum import losses
 from ..._kubespray import versions
 from .. import changes, interrupts, obstacles, playbooks
-from ..context import RunContext, UpgradeContext
+from ..context import Execution, RunContext, UpgradeContext
 from ..playbooks import AFTER_FULL_RUN, KUBESPRAY, Command, extra_vars
 from ..step import Step
+from . import _draining
 from ._upgrading import VARIABLES, Upgrading
 from .upgrade_etcd import UpgradeEtcd
 
@@ -34,7 +36,7 @@ class Upgrade(Upgrading):
 
     @classmethod
     def plan_upgrade(cls, context: UpgradeContext) -> Iterator[Step]:
-        cluster, record, forecast, changed, release = context
+        cluster, record, forecast, changed, release, roll = context
         there = cluster.node_of
         drains = {host: forecast[node.name] for host, node in there.items()}
         versions_of = {
@@ -47,11 +49,11 @@ class Upgrade(Upgrading):
         }
         if any(UpgradeEtcd.plan_upgrade(context)):
             versions_of["etcd"] = (release.etcd, release.etcd)
-        effects = [*interrupts.of_upgrade(cluster, versions_of, drains)]
+        effects = [*interrupts.of_upgrade(cluster, versions_of, drains, roll)]
         if changed.reached:
             effects.append(changes.come_too(changed.reached))
         effects += (each["message"] for each in release.problems)
-        loses = tuple(pod for drain in drains.values() for pod in drain["lost"])
+        loses = tuple(pod for host in roll.pending(drains) for pod in drains[host]["lost"])
         # kubeadm sends each kube-proxy to the first control plane host, and Kubespray undoes that only on workers.
         only_heads = len(there) == len(cluster.control_plane) > 1
         if only_heads:
@@ -67,14 +69,30 @@ class Upgrade(Upgrading):
             effects.append(
                 "Each drain is delayed by a minute, because the controller manager restarts when etcd does."
             )
-        yield cls((), "upgrade_cluster", variables, {}, tuple(effects), only_heads, loses)
+        yield cls(
+            (),
+            "upgrade_cluster",
+            variables,
+            {},
+            tuple(effects),
+            only_heads,
+            loses,
+            roll=roll._asdict(),
+        )
 
     @property
     def outdates_kubeconfig(self) -> bool:
         return True
 
     def commands(self, context: RunContext) -> Iterator[Command]:
-        yield from (self._snapshot(), self._kubespray())
+        nodes = self.nodes
+        yield from self._begin()
+        if nodes.done or nodes.has_waves:
+            yield from self._before_workers(nodes.pending([*nodes.control_plane, *nodes.others]))
+            if workers := nodes.pending(nodes.workers):
+                yield self._kubespray(*workers)
+        else:
+            yield self._kubespray()
         if self.control_plane:
             yield _KUBE_PROXY
         yield _ADOPT
@@ -83,12 +101,28 @@ class Upgrade(Upgrading):
         self, workers: Command, others: Sequence[str], control_plane: Sequence[str]
     ) -> Iterator[Command]:
         """The same upgrade, with a separate command for the workers."""
-        yield from (self._snapshot(), playbooks.FACTS, self._kubespray(*others))
+        yield from (*self._begin(), *self._before_workers(self.nodes.pending(others)))
         # Otherwise the first batches would race to replace the ConfigMap that kubeadm has just reset.
         yield [*_KUBE_PROXY, *playbooks.limit(*control_plane)]
         yield from (workers, _ADOPT)
 
-    def cleanup(self, failed: Command) -> Iterator[Command]:
-        # A later run of Kubespray uncordons only the nodes that it cordoned itself.
-        if failed[0] == KUBESPRAY:
-            yield ["k8n.cluster.uncordon"]
+    def _begin(self) -> Iterator[Command]:
+        if self.nodes.cordons:
+            yield _draining.uncordon(self.nodes.cordons)
+        yield self._snapshot()
+
+    def _before_workers(self, hosts: Sequence[str]) -> Iterator[Command]:
+        yield playbooks.FACTS
+        if hosts:
+            yield self._kubespray(*hosts)
+        if self.nodes.done:
+            tags = ",".join(["download", "facts", *self.nodes.cluster_tags])
+            yield [*self._kubespray(*self.nodes.done), "--tags", tags]
+
+    def run(self, command: Command, execution: Execution) -> int:
+        if self.roll and self._kubespray()[-1] in command and "--tags" not in command:
+            return _draining.run(command, self.nodes, execution)
+        return _draining.call(command, execution)
+
+    def cleanup(self, failed: Command, folder: Path) -> Iterator[Command]:
+        return _draining.cleanup(folder) if failed[0] == KUBESPRAY else iter(())

@@ -45,6 +45,7 @@ class UpgradeEtcd(Upgrading):
                 effects,
                 tags="download,etcd,facts",
                 verifies=False,
+                roll=context.roll._asdict(),
             )
 
     def commands(self, context: RunContext) -> Iterator[Command]:

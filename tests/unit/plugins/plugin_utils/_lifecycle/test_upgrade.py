@@ -35,6 +35,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import (
     upgrade,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.commands import commands
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.node_roll import NodeRoll
 from recorded_cluster import (
     DRAIN,
     HEAD,
@@ -70,10 +71,15 @@ def planned(
     lost: dict[str, Problem] | None = None,
     etcd: Sequence[str] = (),
     changed: changes.Changes = changes.NOTHING,
+    earlier=None,
+    limits=(1,),
 ) -> model.Plan:
     inventory = inventory or cluster()
     drains = dict.fromkeys([*HOSTS, NEW], QUIET) if forecast is None else forecast
     groups = {"etcd": [*etcd] or inventory.etcd, "kube_control_plane": inventory.control_plane}
+    roll = NodeRoll.of(inventory, groups)._replace(
+        limits=limits, cluster_tags=["apps"], names={host: host for host in inventory.hosts}
+    )
     return upgrade.make(
         inventory,
         lost or {},
@@ -84,6 +90,7 @@ def planned(
         "digest",
         changed,
         release,
+        roll.after(earlier, inventory, release.kubernetes) if earlier else roll,
     )
 
 
@@ -122,8 +129,8 @@ def test_an_upgrade_says_what_it_interrupts(tmp_path: Path) -> None:
         "   Kubespray 2.31.0 to 2.32.0, Kubernetes 1.35.4 to 1.36.0. An etcd snapshot is taken first.",
         "   The API is down while kubeadm replaces the only API server: for up to a minute, or 20 seconds if it runs "
         "with shutdown-send-retry-after (docs/upgrade.md). Pods keep running.",
-        "   Each node is drained, upgraded and uncordoned: the control plane one by one, then 2 workers, by default "
-        "1 at a time. Pods to evict: 9.",
+        "   Each node is drained, upgraded and uncordoned: the control plane one by one, then 2 workers one by one. "
+        "Pods to evict: 9.",
         f"   {LAST}: permanently deleted (no controller recreates them): default/bare; their emptyDir data is lost: "
         "default/cache-0; unavailable until the node returns (local volumes): default/db-0.",
         "   weave_x is set, and nothing reads it.",
@@ -439,7 +446,7 @@ def test_after_a_run_that_failed_the_nodes_are_opened_again(tmp_path: Path) -> N
         return 2 * (arguments[0] == fails)
 
     for fails, after in (
-        ("k8n.cluster.kubespray", ["k8n.cluster.uncordon"]),
+        ("k8n.cluster.kubespray", ["k8n.cluster.maintain_hosts", "k8n.cluster.uncordon"]),
         ("k8n.cluster.snapshot", []),
     ):
         ran.clear()

@@ -11,6 +11,7 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.k8n.cluster.plugins.plugin_utils._execution.lock.lease import HostError
+from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state import operation
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import model, run
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.distributed import (
     OnRunners,
@@ -18,6 +19,8 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.distributed
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.steps.add import Add
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.steps.upgrade import Upgrade
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.waves import limits
+from ansible_collections.k8n.cluster.plugins.plugin_utils._progress import journal
 from ansible_collections.k8n.cluster.plugins.plugin_utils._runners import rollout, waves
 from ansible_collections.k8n.cluster.plugins.plugin_utils._runners.options import Options
 
@@ -26,6 +29,7 @@ WORKERS = [f"w{number}" for number in range(9)]
 
 class Mock:
     first, shared = "cp", ("cp",)
+    pods = ""
 
     def __init__(self, logs):
         self.live = dict.fromkeys(["cp", *WORKERS], waves.READY)
@@ -35,6 +39,9 @@ class Mock:
     def states(self):
         self.unavailable.append({host for host in self.live if self.live[host] != waves.READY})
         return dict(self.live)
+
+    def spreads(self):
+        return waves.spreads(self.pods, {host: host for host in self.live})
 
     def join_variables(self):
         return {}
@@ -59,7 +66,10 @@ class Mock:
         if self.extra[root].get("upgrade_node_always_cordon"):
             self.live.update(dict.fromkeys(hosts, waves.READY))
         self.finished.extend(hosts)
-        return {"rc": b"0"}, ""
+        return {
+            "rc": b"0",
+            "stdout": f"PLAY RECAP\n\x1b[0;33m{hosts[0]}\x1b[0m  : ok=9  changed=7".encode(),
+        }, ""
 
     def run(self, runners, limits=(), size=100):
         work = OnRunners(WORKERS, {}, bool(limits))
@@ -87,11 +97,31 @@ def test_the_limit_holds_across_runners_and_losses(mock, seed):
     assert {*mock.live.values()} == {waves.READY}
 
 
+def test_no_wave_has_all_ready_replicas(mock):
+    mock.pods = (
+        "pod=w0,shop,ReplicaSet web-1,True,\r\npod=w1,shop,ReplicaSet web-2,True,\n"
+        "pod=w5,shop,ReplicaSet web-1,False,\npod=w6,shop,ReplicaSet web-1,True,2027-01-01T00:00:00Z\n"
+        "pod=w0,shop,DaemonSet logs,True,\npod=w2,shop,DaemonSet logs,True,\n"
+    )
+    assert mock.run(["good"] * 2, [2]) == 0
+    assert mock.unavailable[:2] == [{"w0", "w2"}, {"w1", "w3"}]
+
+
+def test_batches_are_recorded_and_counted(mock, tmp_path):
+    journal.Operation().write(journal.own())
+    with operation.editing(tmp_path) as record:
+        record.upgrade = operation.Upgrade()
+    assert mock.run(["good", "fails"], [2]) == rollout.FAILED
+    upgrade = operation.read(tmp_path).upgrade
+    assert (upgrade.done, sorted(upgrade.done + upgrade.cordons)) == (mock.finished, ["w0", "w1"])
+    assert journal.Operation.read(journal.own()).changed == dict.fromkeys(mock.finished, 7)
+
+
 def test_serial_can_be_a_list(mock):
-    assert mock.run(["good"] * 2, waves.limits([1, "50%"], 9)) == 0
+    assert mock.run(["good"] * 2, limits([1, "50%"], 9)) == 0
     assert [*map(len, mock.unavailable)] == [1, 4, 4]
     with pytest.raises(ValueError, match="expected a number"):
-        waves.limits("half", 9)
+        limits("half", 9)
 
 
 def test_a_node_that_someone_else_cordoned_counts_and_is_left_alone(mock):
@@ -133,14 +163,14 @@ def test_states_are_read_by_node_name():
     assert [*found.values()] == [waves.READY, waves.CORDONED, waves.NOT_READY, waves.ABSENT]
 
 
-def test_control_plane_and_etcd_hosts_stay_with_the_control_node():
+def test_control_plane_and_etcd_hosts_stay_with_the_control_node(tmp_path):
     groups = {"kube_control_plane": ["a"], "etcd": ["a", "b"], "kube_node": ["a", "b", "c"]}
     step = Upgrade((), "upgrade_cluster")
     _snapshot, _facts, local, proxy, work, _adopt = divide(step, [], groups)
     assert local[1:3] == ["--limit", "a,b"]
     assert proxy[1:] == ["--tags", "facts,kube-proxy", "--limit", "a"]
     assert (work.hosts, work.drains) == (["c"], True)
-    assert [*step.cleanup(work)] == [["k8n.cluster.uncordon"]]
+    assert [*step.cleanup(work, tmp_path)] == [["k8n.cluster.uncordon"]]
     assert not divide(step, [], {**groups, "kube_node": ["b"]})
     assert not divide(Add(("a",), "cluster"), [], groups)
 

@@ -1,0 +1,59 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""The Job with which `kubeadm upgrade apply` tests the cluster.
+
+A new kubelet restarts the control plane pods, and Kubespray starts kubeadm without waiting for their leader election.
+"""
+
+from __future__ import annotations
+
+import calendar
+import re
+import time
+from contextlib import suppress
+from typing import Any
+
+from .ask import AskError
+from .evicted import Lister
+
+# The name ends with this host's time in milliseconds.
+_NAME = re.compile(r"upgrade-health-check-(\d{10})\d{3}")
+# kubeadm waits for 15 s, and looks once a second.
+_LATE_SECONDS, _RECENT_SECONDS = 14, 180
+_WAIT_SECONDS, _POLL_SECONDS = 90, 2
+_JOBS = "/apis/batch/v1/namespaces/kube-system/jobs"
+_COMPLETED = "/api/v1/namespaces/kube-system/events?fieldSelector=involvedObject.kind%3DJob,reason%3DCompleted"
+
+
+def was_late(listed: Lister) -> bool:
+    """Whether the newest Job has completed, but after kubeadm gave up. Events outlive the Job."""
+    since, deadline = time.time() - _RECENT_SECONDS, time.monotonic() + _WAIT_SECONDS
+    while time.monotonic() < deadline:
+        with suppress(AskError):
+            jobs = listed(_JOBS, lambda job: _created(job["metadata"]))
+            completed = dict(
+                listed(_COMPLETED, lambda event: (_created(event["involvedObject"]), _time(event)))
+            )
+            newest = max([0, *jobs, *completed])
+            if newest < since:
+                return False
+            if newest in completed:
+                return bool(completed[newest] - newest >= _LATE_SECONDS)
+        time.sleep(_POLL_SECONDS)
+    return False
+
+
+def _created(reference: Any) -> int:
+    found = _NAME.fullmatch(reference["name"])
+    return int(found[1]) if found else 0
+
+
+def _time(event: Any) -> int:
+    return calendar.timegm(
+        time.strptime(event["metadata"]["creationTimestamp"], "%Y-%m-%dT%H:%M:%SZ")
+    )

@@ -1,0 +1,114 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""A run of upgrade_cluster.yml that drains nodes: its waves, its cordons, and its retry."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
+from pathlib import Path
+
+from ..._files.state import operation
+from ..._progress import journal
+from ..._text.words import some
+from .. import waves
+from ..context import Execution
+from ..maintenance import child
+from ..node_roll import NodeRoll
+from ..playbooks import Command, extra_vars, limit
+
+_UNCORDON = "k8n.cluster.uncordon"
+_RETRIES = 2
+
+
+def uncordon(hosts: Sequence[str]) -> Command:
+    """A later run of Kubespray would neither drain nor uncordon them."""
+    return [_UNCORDON, *extra_vars(_k8n_uncordon=hosts)]
+
+
+def cleanup(folder: Path) -> Iterator[Command]:
+    """A plan of 0.3.0 records no nodes. It starts only if none is cordoned."""
+    if not (upgrade := operation.read(folder).upgrade):
+        yield [_UNCORDON]
+    elif upgrade.cordons:
+        yield uncordon(upgrade.cordons)
+
+
+def call(command: Command, execution: Execution) -> int:
+    """Any other command of the step. After an uncordon, a new cordon is the user's."""
+    if not (code := execution.call(command)) and command[0] == _UNCORDON:
+        with operation.editing(execution.folder) as record:
+            if record.upgrade:
+                record.upgrade.is_uncordoned = True
+    return code
+
+
+def run(command: Command, nodes: NodeRoll, execution: Execution) -> int:
+    """A --limit must follow the playbook."""
+    hosts = [*nodes.control_plane, *nodes.workers]
+    if command[1] == "--limit":
+        named = {*command[2].split(",")}
+        hosts = [host for host in hosts if host in named]
+        if nodes.has_waves and named <= {*nodes.workers}:
+            return _in_waves(command, hosts, nodes, execution)
+    _note(execution.folder, [[host] for host in hosts])
+    command = [*command, *(extra_vars(serial=1) if nodes.has_waves else [])]
+    for retry in range(1, _RETRIES + 1):
+        if not (code := execution.call(command)) or not _was_late(
+            nodes.control_plane[0], execution
+        ):
+            return code
+        execution.say(
+            f"\nRETRY {retry} of {_RETRIES}: kubeadm's health check passed, but after kubeadm had given up."
+        )
+        replace(journal.Operation.read(journal.own()), cause="").write(journal.own())
+        if any(map(execution.call, cleanup(execution.folder))):
+            return code
+    return execution.call(command)
+
+
+def _was_late(first: str, execution: Execution) -> bool:
+    upgrade = operation.read(execution.folder).upgrade
+    if not upgrade or first not in upgrade.active:
+        return False
+    results = child.run(execution.call, {"health_check": [first]})
+    return results is not None and results["health_check"].get("late") is True
+
+
+def _in_waves(command: Command, pending: list[str], nodes: NodeRoll, execution: Execution) -> int:
+    limits = [*nodes.limits]
+    while pending:
+        known = _spreads(pending, nodes, execution) if limits[0] > 1 and pending[1:] else {}
+        wave = next(waves.chosen(pending, limits, known))
+        execution.say(f"\nWAVE: {some(wave, 10)}")
+        _note(execution.folder, [wave])
+        if code := execution.call(
+            [command[0], *limit(*wave), *command[3:], *extra_vars(serial="100%")]
+        ):
+            return code
+        pending, limits = [host for host in pending if host not in wave], limits[1:] or limits
+    return 0
+
+
+def _spreads(hosts: Sequence[str], nodes: NodeRoll, execution: Execution) -> waves.Spreads:
+    selectors = {nodes.names[host]: "" for host in hosts}
+    results = child.run(
+        execution.call, {"forecast": nodes.control_plane[:1], "selectors": selectors}
+    )
+    found = results and results["forecast"].get("nodes")
+    return (
+        waves.spreads({host: found.get(nodes.names[host]) for host in hosts})
+        if isinstance(found, Mapping)
+        else {}
+    )
+
+
+def _note(folder: Path, order: list[list[str]]) -> None:
+    with operation.editing(folder) as record:
+        if record.upgrade:
+            record.upgrade.drains(order)

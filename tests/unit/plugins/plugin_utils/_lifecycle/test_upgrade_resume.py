@@ -1,0 +1,84 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""An upgrade of the recorded cluster is interrupted and resumed. The child runs are a mock."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+
+import pytest
+from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state import operation
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import model, run
+from recorded_cluster import HEAD, HOSTS, RECORDED, cluster
+from test_upgrade import QUIET, RELEASE, planned
+
+ONE, TWO = (host for host in HOSTS if host != HEAD)
+SAME_ETCD = RELEASE._replace(etcd="3.6.10")
+ORDER = [[HEAD], [ONE], [TWO]]
+
+
+def resumed(earlier, upgraded=(), cordoned=(), not_ready=()):
+    found = json.loads(json.dumps(RECORDED["whole"][HEAD]))
+    for node in found["kubernetes"]["nodes"]:
+        node.update(cordoned=node["name"] in cordoned, ready=str(node["name"] not in not_ready))
+        node.update({"version": "v1.36.0"} if node["name"] in upgraded else {})
+    return planned(cluster(found={HEAD: found}), SAME_ETCD, earlier=earlier)
+
+
+def executed(plan, folder, failures=0, **report):
+    """The status, the limit of each run that drains, and the uncordoned hosts."""
+    drains, uncordoned = [], []
+
+    def call(words):
+        if words[0].endswith("maintain_hosts"):
+            step = json.loads(Path(words[2][1:]).read_text())["_k8n_maintain"]
+            Path(step["report_to"]).write_text(json.dumps(report))
+        elif words[0].endswith("uncordon"):
+            uncordoned.extend(json.loads(words[2])["_k8n_uncordon"])
+        elif '"upgrade_cluster"' in str(words) and "--tags" not in words:
+            drains.append(words[2] if words[1] == "--limit" else "all")
+            return 2 * (len(drains) <= failures)
+        return 0
+
+    return run.execute(model.read(plan.text()).steps, [], folder, call, print), drains, uncordoned
+
+
+def test_it_skips_finished_nodes_and_keeps_the_cordon_of_the_user(tmp_path):
+    plan = resumed(operation.Upgrade(done=[HEAD], waves=ORDER), [HEAD, ONE], [ONE, TWO], [ONE])
+    assert plan.left_of(model.read(planned(release=SAME_ETCD).text())) == plan
+    assert executed(plan, tmp_path) == (0, [f"{ONE},{TWO}"], [ONE])
+
+
+@pytest.mark.parametrize(("targets", "upgraded"), [({}, []), ({HEAD: "other settings"}, [HEAD])])
+def test_the_record_alone_skips_nothing(tmp_path, targets, upgraded):
+    assert executed(resumed(operation.Upgrade(targets, [HEAD], ORDER), upgraded), tmp_path)[1] == [
+        "all"
+    ]
+
+
+def test_another_node_that_is_not_ready_still_blocks():
+    assert not resumed(operation.Upgrade(waves=ORDER), not_ready=[TWO]).steps
+
+
+@pytest.mark.parametrize(
+    ("late", "failures", "code", "runs"), [(True, 1, 0, 2), (True, 9, 2, 3), (False, 1, 2, 1)]
+)
+def test_only_a_late_health_check_is_retried(tmp_path, late, failures, code, runs):
+    found = executed(planned(release=SAME_ETCD), tmp_path, failures, health_check={"late": late})
+    assert found == (code, ["all"] * runs, [HEAD] * min(runs, failures))
+
+
+def test_a_cordon_after_the_cleanup_is_the_users(tmp_path):
+    executed(planned(release=SAME_ETCD), tmp_path, 1, health_check={})
+    assert executed(resumed(operation.read(tmp_path).upgrade, cordoned=[HEAD]), tmp_path)[2] == []
+
+
+@pytest.mark.parametrize(("nodes", "waves"), [(2, [ONE, TWO]), (3, [f"{ONE},{TWO}"])])
+def test_waves_follow_the_pods_of_the_moment(tmp_path, nodes, waves):
+    plan = planned(release=SAME_ETCD, limits=[2])
+    assert f"Wave 1: {ONE}, {TWO}" in plan.steps[0].effects
+    forecast = {"nodes": {host: {**QUIET, "spread": {"web": nodes}} for host in HOSTS}}
+    assert executed(plan, tmp_path, forecast=forecast)[1] == [HEAD, *waves]
