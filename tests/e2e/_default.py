@@ -22,13 +22,11 @@ import _place
 import _supplied
 import yaml
 from _cluster import LAB, RECORDER, ROOT, LabCluster, well
-from _release import REPOSITORY, activated
+from _release import REPOSITORY
 
 ADDRESSES = [f"10.107.70.{number}" for number in range(11, 15)]
 FIRST, SECOND, THIRD, SPARE = (f"node-{each.replace('.', '-')}" for each in ADDRESSES)
 RELEASE = "v2.31.0"
-# The ansible-core of older releases does not run on the hosts' Python.
-OLDER_PYTHON = "python3.12"
 PASSWORD = "sudo-password-of-the-operator"
 HOME = "/home/server"
 # The lab overrides these variables only because it cannot build the component beside them.
@@ -45,17 +43,12 @@ OFFLINE = (
 )
 
 
-def older_python():
-    """The directory of pyenv's build, which can be copied to a host; None without one."""
-    return next(Path.home().glob(".pyenv/versions/3.12*"), None)
-
-
 class DefaultCluster(LabCluster):
     """Three etcd members and a spare host. Commands run on FIRST."""
 
-    def __init__(self, folder, place):
-        super().__init__(folder, "e2e-default", ADDRESSES)
-        self.release, self.newest_place = RELEASE, place
+    def __init__(self, folder, place, newest_place):
+        super().__init__(folder, folder.name, ADDRESSES)
+        self.newest_place = newest_place
         self.place, self.image, self.versions = place, place.tools(self.gateway), place.versions()
         self.network_plugin = "calico" if _supplied.read().has("calico/node") else "flannel"
 
@@ -128,11 +121,11 @@ class DefaultCluster(LabCluster):
         if (self.directory / "activate").exists():
             well(self.paste(f"{install} ../k8n-cluster"))
 
-    def supply(self, release, interpreter="python3"):
+    def _supply(self, release):
         """Put a Kubespray release and its wheels on the control node."""
         well(self.shell("rm -rf kubespray"))
         self.unpack(["git", "-C", REPOSITORY, "archive", release], "kubespray")
-        python = self.said(FIRST, f"{interpreter} -V").split()[1]
+        python = self.said(FIRST, "python3 -V").split()[1]
         wheels = _place.cache() / f"wheels-{release}-{python}"
         download = [
             sys.executable,
@@ -151,14 +144,7 @@ class DefaultCluster(LabCluster):
     def set_up_control_node(self):
         """The README's installation, from wheels and a Kubespray directory."""
         self.attach()
-        self.supply(RELEASE)
-        if self.release != RELEASE:
-            self.unpack(["tar", "-c", "--exclude=test", "-C", older_python(), "."], "python")
-            self.said(FIRST, f"echo {HOME}/python/lib > /etc/ld.so.conf.d/e2e.conf && ldconfig")
-            # Through a symbolic link, its virtual environments would not find the standard library.
-            script = shlex.quote(f'#!/bin/sh\nexec {HOME}/python/bin/{OLDER_PYTHON} "$@"')
-            self.said(FIRST, f"echo {script} | install /dev/stdin /usr/local/bin/{OLDER_PYTHON}")
-            self.supply(self.release, OLDER_PYTHON)
+        self._supply(RELEASE)
         self.unpack(["tar", "-c", "-C", self.state, "id_ed25519"], ".ssh")
         install = "start/bin/pip install -q --no-index --find-links wheels ansible-core"
         well(self.shell(f"python3 -m venv start && {install}"))
@@ -208,8 +194,8 @@ class DefaultCluster(LabCluster):
         self.require_password(host)
 
 
-def described(say, release=RELEASE):
-    """The cluster before its hosts are booted."""
+def described(say, kubernetes=""):
+    """The cluster before its hosts are booted. kubernetes is an older version to start with."""
     supplied = _supplied.read()
     available = [variable for variable, name in NEEDS.items() if supplied.has(name)]
     place = _place.make(say, defaults=[*NOT_FORCED, *available])
@@ -218,28 +204,26 @@ def described(say, release=RELEASE):
         say(
             f"{_supplied.VARIABLE} supplies no {NEEDS[variable]}: using {variable}={overrides[variable]}"
         )
-    folder = ROOT / ".cache" / "e2e-default"
+    folder = ROOT / ".cache" / ("e2e-older" if kubernetes else "e2e-default")
     folder.mkdir(exist_ok=True)
-    cluster = DefaultCluster(folder, place)
-    cluster.release = release
-    if release != RELEASE:
-        local = LabCluster(folder, "older", ADDRESSES)
-        local.install(release)
-        cluster.place = _place.make(
-            say, activated(local.directory), defaults=[*NOT_FORCED, *available]
-        )
+    first = (
+        _place.make(say, defaults=[*NOT_FORCED, *available], kubernetes=kubernetes)
+        if kubernetes
+        else place
+    )
+    cluster = DefaultCluster(folder, first, place)
     cluster.write_spec(name_server=_place.name_server(cluster.gateway))
     return cluster
 
 
 @contextmanager
-def running(say, release=RELEASE, extra=""):
+def running(say):
     """A newly deployed cluster."""
-    cluster = described(say, release)
+    cluster = described(say)
     try:
         cluster.create()
-        with cluster.newest_place.serve(cluster.gateway):
-            well(cluster.deploy(extra))
+        with cluster.place.serve(cluster.gateway):
+            well(cluster.deploy())
             yield cluster
     finally:
         cluster.lab("down")

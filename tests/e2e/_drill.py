@@ -47,6 +47,12 @@ def change(cluster, **variables):
     return step, ran
 
 
+def resume_command(output):
+    """The one on the last screen, or None."""
+    last = printed("\n".join(output.splitlines()[-23:]))
+    return next((each.line for each in last if each.purpose == "To resume it"), None)
+
+
 def accept_host_keys(cluster, ran):
     """Paste the fix for changed SSH host keys. Returns whether the run has printed one."""
     lines = [each.line for each in printed(ran.output) if each.purpose == "In a cluster directory"]

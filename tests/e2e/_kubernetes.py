@@ -56,9 +56,9 @@ def is_ready(thing: dict[str, Any]) -> bool:
     return conditions.get("Ready") == "True" or thing["status"].get("phase") == "Succeeded"
 
 
-def settles(what: Callable[[], bool]) -> bool:
+def settles(what: Callable[[], bool], seconds: float = SETTLES_WITHIN) -> bool:
     """Whether it becomes true in time; of a host that does not answer yet nothing is."""
-    until = time.monotonic() + SETTLES_WITHIN
+    until = time.monotonic() + seconds
     while time.monotonic() < until:
         with contextlib.suppress(AssertionError, subprocess.TimeoutExpired):
             if what():
@@ -76,6 +76,12 @@ def assert_ready(cluster: Cluster) -> None:
 
 
 def wait_for_restart(cluster, hosts, since):
+    assert settles(lambda: has_restarted(cluster, hosts, since)), kubectl(
+        cluster, "get pods -A -o wide"
+    )
+
+
+def has_restarted(cluster, hosts, since):
     """The API shows the pods as they were before a power loss, until their kubelet reports new containers."""
     booted = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(since))
 
@@ -92,12 +98,8 @@ def wait_for_restart(cluster, hosts, since):
         leases = items(cluster, "-n kube-system lease/kube-scheduler lease/kube-controller-manager")
         return all(each["spec"]["renewTime"] > booted for each in leases)
 
-    def pods():
-        return items(cluster, "pods -A -l app.kubernetes.io/name!=k8n-verify")
-
-    assert settles(lambda: all(map(is_back, pods())) and has_leaders()), kubectl(
-        cluster, "get pods -A -o wide"
-    )
+    pods = items(cluster, "pods -A -l app.kubernetes.io/name!=k8n-verify")
+    return all(map(is_back, pods)) and has_leaders()
 
 
 def whole(cluster: LabCluster) -> LabCluster:

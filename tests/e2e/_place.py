@@ -98,12 +98,14 @@ def make(
     environment: Mapping[str, str] | None = None,
     settings: str = "",
     defaults: Collection[str] = (),
+    kubernetes: str = "",
 ) -> Place:
     """Make what the cache does not have; raises BuildError or EvaluationError with what to do.
 
     environment: that in which ansible-playbook finds another Kubespray than the installed one.
     settings: further group_vars, as text, whose images are needed too.
     defaults: variables of group_vars.yml that keep Kubespray's default instead.
+    kubernetes: another version than Kubespray's default.
     """
     if missing := _programs.missing_toolchain():
         raise _programs.BuildError(missing)
@@ -111,7 +113,10 @@ def make(
     folder.mkdir(parents=True, exist_ok=True)
     with (folder / "lock").open("w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
-        return _make(folder, say, environment, settings, _settings(defaults))
+        common = _settings(defaults)
+        if kubernetes:
+            common["z-hosts.yml"] += f"kube_version: {kubernetes}\n"
+        return _make(folder, say, environment, settings, common)
 
 
 def _make(folder, say, environment, settings, common):

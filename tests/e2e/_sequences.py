@@ -7,14 +7,17 @@
 from __future__ import annotations
 
 import random
+import time
 from collections.abc import Callable
 from typing import NamedTuple
 
-from _cluster import APPLY, KILLED, NAMED, Watch, kill, well
+from _cluster import APPLY, KILLED, NAMED, VERIFY, Watch, kill, well
 from _default import ADDRESSES, FIRST, SECOND, SPARE, THIRD
-from _drill import follow_advice, steps
-from _kubernetes import items, kubectl, ready
-from stages import maintenance, recovery, workers
+from _drill import follow_advice, resume_command, steps
+from _kubernetes import has_restarted, items, kubectl, ready, settles
+from stages import maintenance, recovery, upgrades, workers
+
+_BOOT_SECONDS = 90
 
 
 class Operation(NamedTuple):
@@ -65,7 +68,7 @@ def maintain(cluster):
         "-e",
         "k8n_maintain_tasks=work.yml k8n_maintain_reboot=never",
     )
-    points = ("/maintain_hosts.yml", "/work.yml")
+    points = ("Cordon and drain the node", "/work.yml")
     return Operation(
         command, points, lambda: not cluster.on_host(THIRD, "test -e /root/maintained").returncode
     )
@@ -79,6 +82,13 @@ def restore(cluster):
     return Operation(
         command, points, lambda: "not-in-the" not in kubectl(cluster, "get configmaps")
     )
+
+
+def upgrade(cluster):
+    cluster.configure(cluster.newest_place)
+    steps(cluster)
+    points = ("Wait for etcd up", "Record the upgraded nodes")
+    return Operation(APPLY, points, lambda: upgrades.is_upgraded(cluster))
 
 
 OPERATIONS = (scale, setting, renew, maintain, restore)
@@ -108,26 +118,37 @@ class Turn(NamedTuple):
         else:
             assert cluster.run(*command, watch=Watch(points[self.point], kill)).code in KILLED
             if self.fault != "killed run":
-                recovery.power_cycle(
-                    cluster, [self.host] if self.fault == "power loss" else [*cluster.hosts]
+                hosts, since = (
+                    [self.host] if self.fault == "power loss" else [*cluster.hosts],
+                    time.time(),
                 )
-            _resume(cluster, command)
+                recovery.power_cycle(cluster, hosts)
+                # The operation may have stopped what would come back.
+                settles(lambda: has_restarted(cluster, hosts, since), _BOOT_SECONDS)
+            _resume(cluster)
         assert is_done()
 
 
-def _resume(cluster, command):
-    """A killed run prints nothing, and the manual says to repeat it. Hosts may still be starting."""
-    if cluster.run(*command).code:
-        follow_advice(cluster, "-e", "k8n_verify_wait_seconds=120")
-        steps(cluster)
-        well(cluster.run(*command))
+def _resume(cluster):
+    """A killed run prints nothing, so the user asks verify."""
+    output = cluster.run(*VERIFY, "-e", "k8n_verify_workload=false").output
+    if command := resume_command(output):
+        well(cluster.paste(command))
+    else:
+        follow_advice(cluster)
 
 
-def sequence(seed):
+def play(life, say, seed, choices=OPERATIONS):
+    for turn in sequence(seed, choices):
+        say(f"seed {seed}: {turn}")
+        life.checked(turn)
+
+
+def sequence(seed, choices=OPERATIONS):
     """Each operation once, and each fault at least once."""
     chance = random.Random(seed)
     operations, faults = (
-        chance.sample(each, len(each)) for each in (OPERATIONS, (*FAULTS, chance.choice(FAULTS)))
+        chance.sample(each, len(each)) for each in (choices, (*FAULTS, chance.choice(FAULTS)))
     )
     return [
         Turn(*each, chance.choice((FIRST, SECOND, THIRD)), chance.randrange(2))

@@ -30,6 +30,15 @@ def cordoned(cluster: LabCluster) -> str:
     return kubectl(cluster, "get nodes --field-selector=spec.unschedulable=true -o name")
 
 
+def drained(ran):
+    """The hosts that Kubespray has drained, in order."""
+    return [
+        each.host
+        for each in ran.results
+        if each.task.endswith(" : Drain node") and each.state == "passes"
+    ]
+
+
 def version_of(kubespray: Path) -> str:
     """That of the Kubespray that is installed there."""
     return str(json.loads((kubespray / "MANIFEST.json").read_text())["collection_info"]["version"])

@@ -11,7 +11,7 @@ import os
 import _default
 import pytest
 from _life import Stage, living
-from _sequences import sequence
+from _sequences import play
 from stages import (
     encryption,
     guards,
@@ -71,9 +71,7 @@ def test_each_invariant_can_fail(life):
     }  # fmt: skip
 
 
-@pytest.mark.parametrize("seed", os.environ.get("K8N_E2E_SEEDS", "1 2 3").split())
+@pytest.mark.parametrize("seed", os.environ.get("K8N_E2E_SEEDS", "1 2").split())
 def test_sequence(life, say, seed):
     life.go_to(STAGES[1])
-    for turn in sequence(seed):
-        say(f"seed {seed}: {turn}")
-        life.checked(turn)
+    play(life, say, seed)

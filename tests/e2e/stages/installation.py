@@ -28,7 +28,11 @@ def up(cluster):
     )
     assert "password is required" in cluster.shell("sudo -n true").output
     assert len([*(cluster.directory / ".k8n/snapshots").glob("*.auto.tar.gz")]) == 1
+    copy_snapshots(cluster)
 
+
+def copy_snapshots(cluster):
+    """As verify advises."""
     ran, findings = _invariants.verify(cluster, "-e", "k8n_verify_workload=false")
     assert "snapshot_single_copy" in findings
     assert cluster.on_host(SECOND, "test -e /var/backups/k8n").returncode

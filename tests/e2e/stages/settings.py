@@ -23,8 +23,8 @@ MANAGED = (
     "/etc/kubernetes /etc/containerd /etc/nginx /etc/cni /etc/ssl/etcd /etc/etcd.env /etc/crictl.yaml /etc/nerdctl "
     "/etc/systemd/system /etc/sysctl.d /etc/modules-load.d /usr/local/bin /opt/cni/bin"
 )
-# Every full run makes backups and a new join token.
-VOLATILE = ("~", ".old", "/kubeadm-client.conf")
+# A full run makes backups, a join token and a list of downloads. Flannel's pod resets the owner of its plugin.
+VOLATILE = ("~", ".old", "/kubeadm-client.conf", "/kubeadm-images.yaml", "/opt/cni/bin/flannel")
 
 
 def downloaded(ran):
@@ -125,7 +125,8 @@ def narrow_settings(cluster):
     well(full)
     assert downloaded(full)
     after = state(cluster)
-    assert {key for key in {*before, *after} if before.get(key) != after.get(key)} == set()
+    changed = {key for key in {*before, *after} if before.get(key) != after.get(key)}
+    assert not changed, str(changed)
 
 
 def leftovers(cluster):

@@ -10,13 +10,13 @@ import shlex
 
 import _invariants
 from _asked import api, ask_a_service, assert_no_request_lost, outages
-from _cluster import APPLY, DEPLOY, NO_DOWNLOADS, SNAPSHOT, assert_hosts, well
+from _cluster import APPLY, DEPLOY, NO_DOWNLOADS, SNAPSHOT, apply_until, assert_hosts, well
 from _default import RELEASE
 from _drill import refusals, steps
 from _fixes import printed
 from _kubernetes import assert_ready, assert_web, kubectl
-from _stacked import ADDRESSES, CONTROL_PLANE, FIRST
-from _upgrade import OLD, assert_upgraded, cordoned, versions
+from _stacked import ADDRESSES, CONTROL_PLANE, FIRST, SECOND
+from _upgrade import OLD, assert_upgraded, cordoned, drained, versions
 
 KEEP_ONE = ("-e", "k8n_snapshots_kept=1")
 
@@ -40,16 +40,18 @@ def deploy_previous_release(cluster):
 
 
 def upgrade(cluster):
-    """It is refused, fails halfway and is resumed. No request to the API or to a Service is lost."""
+    """It is refused, killed at the second host and resumed. No request to the API or to a Service is lost."""
     ask_a_service(cluster, FIRST)
     cluster.use(RELEASE)
     _stale_variable_and_v2_key(cluster)
     assert steps(cluster) == [("upgrade_etcd", *CONTROL_PLANE), ("upgrade",)]
     with outages(cluster, FIRST, api(ADDRESSES[:3])) as away:
-        _fail_halfway(cluster)
+        apply_until(cluster, rf'Drain node", .*"host": "{SECOND}"')
+        assert cordoned(cluster) == f"node/{SECOND}"
         snapshots = {*cluster.directory.glob(".k8n/snapshots/*.tar.gz")}
         _no_way_back(cluster)
-        well(cluster.run(*APPLY, *KEEP_ONE))
+        well(resumed := cluster.run(*APPLY, *KEEP_ONE))
+    assert drained(resumed) == CONTROL_PLANE[1:]
     assert_upgraded(cluster, cluster.place)
     assert max(away, default=0) <= 1
     assert_no_request_lost(cluster, FIRST)
@@ -66,16 +68,6 @@ def _stale_variable_and_v2_key(cluster):
     assert "coreos.com" in key
     (fix,) = (each.line for each in printed(cluster.outputs[-1]) if each.where == FIRST)
     cluster.said(FIRST, f"sudo sh -c {shlex.quote(fix)}")
-
-
-def _fail_halfway(cluster):
-    """At kubeadm's own health check, which creates a Job."""
-    kubectl(cluster, "create quota no-jobs --hard=count/jobs.batch=0 --namespace kube-system")
-    stopped = cluster.run(*APPLY)
-    kubectl(cluster, "delete quota no-jobs --namespace kube-system")
-    assert stopped.code
-    assert "CreateJob" in stopped.output, stopped.output[-5000:]
-    assert not cordoned(cluster)
 
 
 def _no_way_back(cluster):

@@ -1,0 +1,127 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The default cluster is upgraded from its control plane host, by kube_version."""
+
+from __future__ import annotations
+
+import subprocess
+import time
+
+import _invariants
+from _background import repeated
+from _cluster import APPLY, PLAN, RUN_AT_MOST, apply_until, well
+from _default import ADDRESSES, FIRST, PASSWORD, SECOND, SPARE, THIRD
+from _drill import refusals, resume_command, steps
+from _kubernetes import kubectl, settles
+from _slow import always_served, stateful_set
+from _upgrade import cordoned, drained, versions
+
+from .installation import copy_snapshots
+
+PREVIOUS = "1.34.3"
+# Kubernetes 1.35 has removed it.
+GATE = "SizeMemoryBackedVolumes"
+SETTING = f"kube_feature_gates: [{GATE}=true]"
+# A mock of their siblings, because 1.35 removes no suitable flag or admission plugin.
+OTHER_REMOVALS = (
+    "kubectl -n kube-system get cm kubeadm-config -o yaml | sed 's/^ *- name: event-ttl/"
+    "      - {name: insecure-port, value: x}\\n      - {name: enable-admission-plugins, value: PodSecurityPolicy}\\n&/'"
+    " | kubectl replace -f -"
+)
+API_SERVER = "ps -ww -C kube-apiserver -o args="
+# The controller manager is away for longer than kubeadm waits for its Job.
+LATE_LEADER = (
+    "until pgrep -f 'kubeadm upgrade [a]pply'; do sleep 0.2; done; "
+    "for tick in $(seq 100); do pkill -STOP kube-controller; sleep 0.2; done; pkill -CONT kube-controller"
+)
+
+
+def up_with_previous_kubernetes(cluster):
+    cluster.hosts[SPARE] = ADDRESSES[3]
+    well(cluster.deploy(SETTING))
+    # The sequences need a copy if they reinstall the control node.
+    copy_snapshots(cluster)
+    assert versions(cluster) == {f"v{PREVIOUS}"}
+
+
+def is_upgraded(cluster):
+    new = cluster.newest_place.versions()
+    return versions(cluster) == {f"v{new['kubernetes']}"} and all(
+        new["etcd"] in cluster.said(host, "/proc/$(pidof etcd)/exe --version")
+        for host in cluster.groups()["etcd"]
+    )
+
+
+def closed_terminal(cluster):
+    """The SSH connection is closed while kubeadm runs, whose health check is late. Workers go in waves of two."""
+    cluster.configure(cluster.newest_place, SETTING)
+    assert GATE in str(refusals(cluster))
+    cluster.configure(cluster.newest_place)
+    cluster.said(FIRST, OTHER_REMOVALS)
+    cluster.said(
+        FIRST, f"cat > /run/late.sh << 'END'\n{LATE_LEADER}\nEND\nsystemd-run sh /run/late.sh"
+    )
+    with stateful_set(cluster), always_served(cluster):
+        assert steps(cluster, "-e", "serial=2")[-1] == ("upgrade",)
+        _hang_up_during_kubeadm(cluster, " ".join([*APPLY, "-K -e serial=2"]))
+        pid = cluster.state_file("operation.json")["attempts"]["apply"]["pid"]
+        with repeated(
+            lambda: time.sleep(8) or cluster.on_host(FIRST, "kubectl get nodes").stdout
+        ) as seen:
+            assert settles(
+                lambda: not (cluster.home.parents[1] / f"proc/{pid}").exists(), RUN_AT_MOST
+            )
+    output = (cluster.directory / ".k8n/operation.log").read_text()
+    assert cluster.state_file("operation.json")["attempts"]["apply"]["state"] == "finished", output[
+        -5000:
+    ]
+    assert "[ERROR CreateJob]" in output
+    assert is_upgraded(cluster)
+    assert GATE not in cluster.said(FIRST, API_SERVER)
+    waves = [
+        {row.split()[0] for row in table.splitlines() if "SchedulingDisabled" in row}
+        for table in seen
+    ]
+    assert set().union(*waves) >= {SECOND, THIRD, SPARE}
+    assert not any(wave >= {SECOND, THIRD} for wave in waves)
+
+
+def _hang_up_during_kubeadm(cluster, command):
+    screen = cluster.folder / "terminal.txt"
+    line = f"export LANG=C.UTF-8 TERM=xterm; cd prod && . ./activate && {command}"
+    argv = ["ssh", "-tt", *cluster.ssh, FIRST, line]
+    with screen.open("wb") as file, subprocess.Popen(
+        argv, stdin=subprocess.PIPE, stdout=file, bufsize=0
+    ) as ssh:
+        try:
+            assert settles(lambda: b"BECOME password" in screen.read_bytes())
+            ssh.stdin.write(f"{PASSWORD}\n".encode())
+            # The hosts' processes are visible from here.
+            kubeadm = ["pgrep", "-f", "kubeadm upgrade apply"]
+            assert settles(
+                lambda: ssh.poll() is not None or subprocess.call(kubeadm) == 0, RUN_AT_MOST
+            )
+            assert ssh.poll() is None, screen.read_text()[-5000:]
+        finally:
+            ssh.kill()
+
+
+def killed_twice(cluster):
+    """Among the etcd members, and at the second worker. The user cordons the last one meanwhile."""
+    cluster.configure(cluster.newest_place)
+    steps(cluster)
+    apply_until(cluster, "Wait for etcd up")
+    apply_until(cluster, rf'Drain node", .*"host": "{THIRD}"')
+    kubectl(cluster, f"cordon {SPARE}")
+    ran, findings = _invariants.verify(cluster)
+    assert "upgrade_unfinished" in findings
+    assert "host_changed" not in findings
+    command = resume_command(ran.output)
+    assert resume_command(well(cluster.run(*PLAN))) == command
+    well(resumed := cluster.paste(command))
+    assert drained(resumed) == [THIRD]
+    assert is_upgraded(cluster)
+    assert cordoned(cluster) == f"node/{SPARE}"
+    kubectl(cluster, f"uncordon {SPARE}")
