@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Each target does its own setup. Those that depend on `setup` need root on Debian 12 or 13.
-.PHONY: help tools check lint types unit format docs setup demo demo-down test test-all e2e e2e-all e2e-one e2e-default e2e-online vm bench
+.PHONY: help tools check lint types unit format docs setup demo demo-down test test-all e2e e2e-all e2e-one e2e-default e2e-stacked e2e-online vm bench
 
 TOOLS := .cache/tools
 # Python imports the checkout as ansible_collections.k8n.cluster through this link.
@@ -67,6 +67,9 @@ e2e-one: setup ## deploy a cluster on one host
 
 e2e-default: setup ## the life cycle of the README's cluster; STAGE=NAME runs one stage; K8N_E2E_BUNDLE=DIRECTORY supplies Calico
 	@.venv/bin/nox -s e2e -- $(if $(STAGE),'tests/e2e/test_life_default.py::test_stage[$(STAGE)]',--resume tests/e2e/test_life_default.py)
+
+e2e-stacked: setup ## the life cycle of three control plane hosts; STAGE=NAME runs one stage
+	@.venv/bin/nox -s e2e -- $(if $(STAGE),'tests/e2e/test_life_stacked.py::test_stage[$(STAGE)]',--resume tests/e2e/test_life_stacked.py)
 
 e2e-online: setup ## deploy on four machines with internet access; see tests/e2e/README.md
 	@.venv/bin/nox -s "e2e-online(kubespray='v2.31.0')"

@@ -10,9 +10,9 @@ import shlex
 
 import _invariants
 from _asked import api, ask_a_service, assert_no_request_lost, outages
-from _cluster import APPLY, DEPLOY, NO_DOWNLOADS, SNAPSHOT, apply_until, assert_hosts, well
+from _cluster import DEPLOY, NO_DOWNLOADS, SNAPSHOT, apply_until, assert_hosts, well
 from _default import RELEASE
-from _drill import refusals, steps
+from _drill import refusals, resume_command, steps
 from _fixes import printed
 from _kubernetes import assert_ready, assert_web, kubectl
 from _stacked import ADDRESSES, CONTROL_PLANE, FIRST, SECOND
@@ -49,8 +49,12 @@ def upgrade(cluster):
         apply_until(cluster, rf'Drain node", .*"host": "{SECOND}"')
         assert cordoned(cluster) == f"node/{SECOND}"
         snapshots = {*cluster.directory.glob(".k8n/snapshots/*.tar.gz")}
+        ran, findings = _invariants.verify(cluster, "-e", "k8n_verify_workload=false")
         _no_way_back(cluster)
-        well(resumed := cluster.run(*APPLY, *KEEP_ONE))
+        well(resumed := cluster.paste(f"{resume_command(ran.output)} {shlex.join(KEEP_ONE)}"))
+    assert findings & {"upgrade_unfinished", "host_changed", "node_cordoned"} == {
+        "upgrade_unfinished"
+    }
     assert drained(resumed) == CONTROL_PLANE[1:]
     assert_upgraded(cluster, cluster.place)
     assert max(away, default=0) <= 1

@@ -1,0 +1,13 @@
+---
+# SPDX-FileCopyrightText: 2026 k8n contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+minor_changes:
+  - up, apply, maintain, restore - continue if the terminal is lost, and print to ``.k8n/operation.log``.
+  - All playbooks say how to follow a running operation, or how to resume an unfinished one.
+  - up, apply, maintain, restore - a resume waits for commands that still run on the hosts.
+  - apply - a resumed upgrade skips finished nodes. Steps print upgraded nodes instead of plays and passed audits.
+bugfixes:
+  - apply, maintain - never drain all the nodes that serve a workload together. The plan shows the waves.
+  - apply - retry an upgrade if kubeadm's health check Job completed late.
+  - apply - a failed upgrade uncordons only its own nodes, and the summary counts the changes on runners.
+  - plan, verify - the cordons and changes of an unfinished upgrade are not reported as obstacles or drift.
