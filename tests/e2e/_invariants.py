@@ -22,7 +22,8 @@ from _kubernetes import apply, items, kubectl
 _KEYS = "/etc/ssl/etcd/ssl/ca*.pem /etc/kubernetes/ssl/{*ca.*,sa.*,secrets_encryption.yaml}"
 # The product's announcement of each loss. It exists only as text.
 _ANNOUNCED = {
-    "volume": r"installs [^.]*{host}[^.]*\. Node objects are kept; local volumes are not restored",
+    "volume": r"installs [^.]*{host}[^.]*\. Node objects are kept; local volumes are not restored"
+    r"|Persistent volumes are not restored\. The control plane is rebuilt on [^.]*{host}",
     "kubeconfig": "existing kubeconfig files and service account tokens stop working"
     "|Copies of admin.conf keep the old address",
     "downtime": "all containers restart|Newer pods are stopped|RESET: the whole cluster",

@@ -383,11 +383,11 @@
   put: "after[1] > before[1] + 2"
   tests: [plugins/plugin_utils/_lifecycle/test_upgrade.py]
 - file: plugins/plugin_utils/_lifecycle/obstacles.py
-  find: 'elif node.cordoned:'
+  find: 'elif node.cordoned and host not in roll.kept:'
   put: "elif False:"
   tests: [plugins/plugin_utils/_lifecycle/test_upgrade.py]
 - file: plugins/plugin_utils/_lifecycle/run.py
-  find: 'call(cleanup)'
+  find: 'step.run(cleanup, execution)'
   put: "pass"
   tests: [plugins/plugin_utils/_lifecycle/test_upgrade.py]
 - file: plugins/plugin_utils/_report/answers.py

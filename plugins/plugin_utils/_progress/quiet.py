@@ -22,6 +22,8 @@ _WARNING = re.compile(r"\[WARNING\]: ?")
 _OF_ANYBODY = re.compile(
     # Groups that Kubespray's plays name, and that an inventory need not have.
     r"Could not match supplied host pattern, ignoring: (?:bastion|calico_rr|_kubespray_\w+)\b"
+    # Kubespray's own name for the size of a wave.
+    r"|Found variable using reserved name:? '?serial\b"
     # Ansible has made what it needs.
     r"|Module remote_tmp \S+ did not exist and was created "
 )

@@ -62,6 +62,8 @@ def test_what_leaves_a_node_and_what_forbids_it():
     assert drain.forecast(pods, budgets, "n1", [*map(drain.keep_volume, volumes)]) == {
         "pods": 3,
         "single": ["default/one-a"],
+        "together": [],
+        "spread": {},
         "lost": ["default/own-a"],
         "data": ["default/web-a"],
         "bound": ["default/own-a"],
