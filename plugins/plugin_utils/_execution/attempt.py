@@ -17,7 +17,7 @@ from contextlib import AbstractContextManager, contextmanager
 from pathlib import Path
 
 from .._files.state import git, operation
-from .._progress import command, journal
+from .._progress import command, journal, notice
 from . import hangup, processes, streams
 from .child import StoppedError
 
@@ -30,6 +30,11 @@ def without_terminal(directory: Path) -> AbstractContextManager[None]:
 @contextmanager
 def recorded(directory: Path, name: str) -> Iterator[None]:
     """Any exception leaves the operation unfinished. Raises StateError."""
+    # up takes the cluster lock only in its child run, which is then refused.
+    if name == operation.UP and operation.is_running(directory):
+        streams.say(notice.of(directory).text)
+        yield
+        return
     git.protect(directory)
     own = operation.Attempt(
         command.masked(sys.argv)[0],

@@ -10,6 +10,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -20,9 +21,12 @@ from .._ansible import terminal
 from .._ansible.refused import RefusedError
 from .._checks.deployed.model import APPLY, PLAN
 from .._files.state import git, operation
+from .._files.state.store import StateError
 from .._progress import journal
 from .._text.words import some
 from . import guard, model, reset, result, run, text
+from .health import Health
+from .maintenance import progress
 from .proposal import Proposal
 
 
@@ -79,7 +83,7 @@ class Review:
                 )
             model.STATE.write(folder, made.text())
             if not made.steps and not findings.blocking:
-                operation.settle(folder, operation.APPLY, operation.RESTORE, operation.UP)
+                _settle(folder, findings)
             if made.steps and not self.arguments["apply"]:
                 self.say(
                     Fix(
@@ -127,6 +131,22 @@ class Review:
         self.say("\n".join(["", *lines, *text.offer(made, proposal.optional_step), ""]))
         if proposal.recovery_advice:
             self.say("\n".join(["", *proposal.recovery_advice, ""]))
+
+
+def _settle(folder: Path, findings: Health) -> None:
+    """A healthy cluster that matches the inventory can only have a maintenance left to resume."""
+    finished = [operation.APPLY, operation.RESTORE, operation.UP]
+    cordoned = {host for host, problem in findings.warnings if problem["id"] == "node_cordoned"}
+    # maintain reports a damaged file.
+    with suppress(StateError):
+        roll = progress.STATE.read(folder)
+        if not roll or progress.is_obsolete(
+            folder,
+            roll,
+            [host for host, each in roll.active.items() if each.worked and host not in cordoned],
+        ):
+            finished.append(operation.MAINTAIN)
+    operation.settle(folder, *finished)
 
 
 def _ask(display: Any) -> None:

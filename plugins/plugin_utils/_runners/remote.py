@@ -24,6 +24,7 @@ from .._ansible.refused import RefusedError
 from .._execution import child, passwords, processes, runs, streams
 from .._execution.options import of_command
 from .._execution.parent import Parent
+from .._files.state.store import StateError
 from .._kubespray import collection
 from .._kubespray.settings.values import Values
 from .._kubespray.settings.variables import KubesprayVariables
@@ -158,7 +159,7 @@ def _supervise(
     threading.Thread(target=watch, daemon=True).start()
     try:
         return running.run()
-    except OSError as exc:
+    except (OSError, StateError) as exc:
         say(f"Cannot run the batches: {exc}.")
     except Exception:
         # This process has no stderr, so any unexpected error would be lost.

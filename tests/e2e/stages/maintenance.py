@@ -11,7 +11,7 @@ from contextlib import nullcontext
 from _background import QUICK_SHUTDOWN, Firmware, repeated
 from _cluster import APPLY, well
 from _default import FIRST, THIRD
-from _drill import steps
+from _drill import resume_command, steps
 from _faults import Broken, Fault
 from _kubernetes import items, settles
 from _slow import always_served, stateful_set
@@ -99,8 +99,10 @@ def _roll(cluster, month, watching):
     power_loss(cluster, [FIRST])
     if month == 1:
         assert settles(lambda: cluster.on_host(FIRST, f"kubectl uncordon {FIRST}").returncode == 0)
+        assert steps(cluster) == []
+        assert not (cluster.directory / ".k8n/operation.json").exists()
     else:
-        well(cluster.run(*command))
+        well(cluster.paste(resume_command(stopped)))
         assert not (cluster.directory / ".k8n/maintain.json").exists()
 
     assert not any(node["spec"].get("unschedulable") for node in items(cluster, "nodes"))

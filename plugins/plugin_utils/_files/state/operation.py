@@ -121,7 +121,7 @@ STATE = StateFile(
 def read(directory: Path) -> Record:
     record = STATE.read(directory) or Record()
     for attempt in record.attempts.values():
-        if attempt.state == RUNNING and not _is_held(directory):
+        if attempt.state == RUNNING and not is_running(directory):
             attempt.state = INTERRUPTED
     return record
 
@@ -157,7 +157,7 @@ def note_step(directory: Path, step: str) -> None:
 
 def settle(directory: Path, *names: str) -> None:
     """The cluster shows that these operations need no resume. One that still runs ends its own record."""
-    if not _is_held(directory):
+    if not is_running(directory):
         with editing(directory) as record:
             record.forget(*{*names} - ({*record.attempts} - {*record.unfinished}))
 
@@ -171,7 +171,7 @@ def holding(directory: Path) -> Iterator[None]:
         yield
 
 
-def _is_held(directory: Path) -> bool:
+def is_running(directory: Path) -> bool:
     with ExitStack() as stack:
         try:
             _lock(stack, directory, fcntl.LOCK_EX | fcntl.LOCK_NB)

@@ -51,6 +51,16 @@ def test_an_unreadable_record_is_kept(tmp_path, stored, text):
     assert (stored.read_text(), notice.of(tmp_path).text) == (text, "")
 
 
+def test_a_second_up_leaves_the_record_and_the_output_of_the_first(tmp_path, stored):
+    with attempt.recorded(tmp_path, operation.UP):
+        (tmp_path / operation.OUTPUT).touch()
+        before = stored.read_text()
+        with pytest.raises(StoppedError), attempt.recorded(tmp_path, operation.UP):
+            raise StoppedError
+        assert stored.read_text() == before
+        assert notice.of(tmp_path).text.endswith(f"tail -f {tmp_path / operation.OUTPUT}")
+
+
 def test_only_the_commands_of_recent_tasks_are_waited_for():
     rows = [
         "10 1 50 1 sudo", "11 10 50 0 python3.13", "12 11 49 0 apt-get", "20 1 40 0 kubeadm", "30 1 40 0 kubelet",
