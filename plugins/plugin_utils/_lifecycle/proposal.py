@@ -112,9 +112,9 @@ def propose(
     }
     baseline = drift.finished(drift.STATE.read(folder) or {}, record)
     upgrades = is_upgrade(record, wanted)
-    begun = operation.read(folder).upgrade if upgrades else None
+    begun = operation.read(folder).upgrade
     # What an unfinished upgrade has changed is not drift.
-    drifted = {} if begun else drift.changed(baseline, arguments["probes"])
+    drifted = {} if begun and upgrades else drift.changed(baseline, arguments["probes"])
     findings = health.evaluate(cluster, lost, drifted, wishes.levels, host_checks)
     given = options.read(load_extra_vars(loader), Settled(hostvars[next(iter(cluster.hosts))]))
     # A play keyword does not see the inventory's variables.
@@ -131,7 +131,7 @@ def propose(
     settings = _settings(
         task, loader, folder, cluster, [*drifted], wanted.settings, arguments, effects
     )
-    offered = None if upgrades else repair.step(drifted)
+    offered = None if upgrades or begun else repair.step(drifted)
     changed = settings.changed._replace(
         repair=drifted if given.repair else None, full_run=given.full_run
     )

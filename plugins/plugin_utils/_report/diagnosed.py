@@ -19,7 +19,13 @@ from .._checks.registry import REGISTRY
 from .._checks.settings.kept import BY_UPGRADE
 from .model import BLOCK, Report
 
-_OF_UPGRADE = (*BY_UPGRADE, "configuration_not_loaded", "host_changed", "version_skew")
+_OF_UPGRADE = (
+    *BY_UPGRADE,
+    "configuration_not_loaded",
+    "host_changed",
+    "snapshot_cannot_rebuild",
+    "version_skew",
+)
 # Another host's loss does not cause these.
 _LOCAL = (
     "certificate_", "clock_", "container_engine_", "referenced_file_", "service_not_enabled", "sysctl_",
