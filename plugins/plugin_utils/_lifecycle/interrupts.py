@@ -52,7 +52,8 @@ def of_upgrade(
             "The API is down while kubeadm replaces the only API server: for up to a minute, or 20 seconds if it "
             "runs with shutdown-send-retry-after (docs/upgrade.md). Pods keep running."
         )
-    drains = {host: drain for host, drain in drains.items() if host not in (*roll.done, *roll.kept)}
+    undrained = {*roll.done, *roll.kept}
+    drains = {host: drain for host, drain in drains.items() if host not in undrained}
     yield from _order(roll, drains)
     notes: dict[str, list[str]] = {}
     for host, drain in drains.items():

@@ -41,6 +41,9 @@ def command(attempt: operation.Attempt) -> str:
 
 def of(directory: Path) -> Notice:
     """Of the newest unfinished operation: a restore comes before the change that made it necessary."""
+    # A child run is part of the operation.
+    if INHERITED in os.environ:
+        return Notice()
     try:
         record = operation.read(directory)
     except StateError:
@@ -52,8 +55,7 @@ def of(directory: Path) -> Notice:
         and not (directory / DIRECTORY / "maintain.json").exists()
     ):
         record.forget(operation.MAINTAIN)
-    # A child run is part of the operation.
-    if not record.attempts or INHERITED in os.environ:
+    if not record.attempts:
         return Notice()
     name, attempt = [*(record.unfinished or record.attempts).items()][-1]
     output = directory / operation.OUTPUT
