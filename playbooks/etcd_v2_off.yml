@@ -19,8 +19,19 @@
         regexp: ^ETCD_ENABLE_V2=.*
         replace: ETCD_ENABLE_V2=false
 
-    # Also where nothing has changed: an earlier run may have ended between the two. It returns when the member serves.
+    # Not by the file: an earlier run may have ended between the two.
+    - name: Check whether the running member has the v2 API
+      ansible.builtin.shell: |
+        pids=$(pidof etcd) || echo unknown
+        for pid in $pids; do grep -aizE '^ETCD_ENABLE_V2=[t1]' "/proc/$pid/environ"; done
+        true
+      changed_when: false
+      check_mode: false
+      register: __k8n_v2
+
+    # It returns when the member serves.
     - name: Restart the etcd member
       ansible.builtin.systemd_service:
         name: etcd
         state: restarted
+      when: (__k8n_v2.stdout ~ __k8n_v2.stderr) | length > 0

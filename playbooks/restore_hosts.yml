@@ -5,6 +5,22 @@
 - name: Configure SSH access to the hosts
   ansible.builtin.import_playbook: k8n.cluster.reach
 
+# Kubespray refuses --limit unless it has facts of the other hosts, and cached facts expire. No task connects.
+- name: Provide facts for dead workers
+  hosts: "{{ (k8n_rebuild | default({})).dead | default('all:!all', true) }}"
+  gather_facts: false
+  become: false
+  strategy: linear
+  tasks:
+    - name: Cache the addresses
+      ansible.builtin.set_fact:
+        ansible_default_ipv4: "{{ ansible_default_ipv4 | default({'address': _k8n_address}) }}"
+        main_access_ip: "{{ main_access_ip | default(access_ip) | default(_k8n_address) }}"
+        main_ip: "{{ main_ip | default(_k8n_address) }}"
+        cacheable: true
+      vars:
+        _k8n_address: "{{ ip | default(ansible_host) }}"
+
 # On the host, so that every control node sees it and it cannot outlive the installation.
 - name: Mark the hosts whose recovery starts
   hosts: "{{ (k8n_rebuild | default({})).begin | default('all:!all', true) }}"

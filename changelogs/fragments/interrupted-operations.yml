@@ -11,3 +11,6 @@ bugfixes:
   - apply - retry an upgrade if kubeadm's health check Job completed late.
   - apply - a failed upgrade uncordons only its own nodes, and the summary counts the changes on runners.
   - plan, verify - the cordons and changes of an unfinished upgrade are not reported as obstacles or drift.
+  - plan, apply, restore - recover a host that is lost during an upgrade. ``k8n_accept_dead`` leaves out a dead worker.
+  - verify - does not record an unfinished upgrade as complete, which left the workers on the old version.
+  - apply - the next drain waits for the leaders of a restarted control plane.

@@ -6,6 +6,8 @@
   k8n.cluster.node_drain:
     state: recorded
     progress: true
+    # Nothing would replace the evicted pods, or take them out of their Services.
+    leader_wait: "{{ 120 if 'kube_control_plane' in group_names else 0 }}"
     nodes: "{{ _k8n_nodes }}"
     bin_dir: "{{ hostvars[groups['kube_control_plane'][0]].bin_dir | default(omit) }}"
     kube_config_dir: "{{ hostvars[groups['kube_control_plane'][0]].kube_config_dir | default(omit) }}"

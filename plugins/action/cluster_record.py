@@ -15,7 +15,10 @@ from ansible import context
 from ansible.utils.display import Display
 from ansible.utils.vars import load_extra_vars
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.settled import Settled
-from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.settings.wanted import wanted_by
+from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.settings.wanted import (
+    is_upgrade,
+    wanted_by,
+)
 from ansible_collections.k8n.cluster.plugins.plugin_utils._cluster_dir import record
 from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import (
     ControllerAction,
@@ -77,6 +80,10 @@ class ActionModule(ControllerAction):
         addresses = {name: _address(variables[name], name) for name in variables}
         wanted = wanted_by(inventory, {}, arguments["settings"])
         before_this = deployed.STATE.read(Path(folder), arguments["adopt"])
+        # Once the control plane is upgraded, verify passes. With the new versions recorded, no plan would finish it.
+        is_checked = not (arguments["installed"] or arguments["adopt"])
+        if is_checked and is_upgrade(before_this, wanted) and operation.read(Path(folder)).upgrade:
+            return {"path": None}
         settings = recorded.STATE.read(Path(folder), arguments["adopt"])
         made = deployed.of_groups(inventory, addresses)
         left = deployed.leaving(before_this, addresses, arguments["nodes"])

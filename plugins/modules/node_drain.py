@@ -52,6 +52,11 @@ options:
     type: bool
     default: false
     version_added: 0.3.0
+  leader_wait:
+    description: Seconds that V(recorded) first waits at most for an active controller manager and scheduler.
+    type: int
+    default: 0
+    version_added: 0.4.0
   pod_selector:
     description: A label selector that limits the drain.
     type: str
@@ -113,7 +118,11 @@ from typing import Any, Callable, Sequence
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.k8n.cluster.plugins.module_utils._arguments import LOGIN
-from ansible_collections.k8n.cluster.plugins.module_utils._cluster import evicted, node_drain
+from ansible_collections.k8n.cluster.plugins.module_utils._cluster import (
+    evicted,
+    health_check,
+    node_drain,
+)
 from ansible_collections.k8n.cluster.plugins.module_utils._cluster.ask import (
     BARE,
     AskError,
@@ -136,6 +145,7 @@ def main() -> None:
             "node": {"type": "str"},
             "nodes": {"type": "list", "elements": "str", "default": []},
             "wait": {"type": "int", "default": 600},
+            "leader_wait": {"type": "int", "default": 0},
             "accept": {"type": "list", "elements": "str", "default": []},
             "progress": {"type": "bool", "default": False},
             "state": {
@@ -168,6 +178,7 @@ def main() -> None:
         elif state == "uncordoned":
             changed = node_drain.uncordon(kubectl, node)
         elif state == "recorded" and not module.check_mode:
+            health_check.wait_for_leaders(listed, given["leader_wait"])
             waiting = records.record(given["nodes"])
         elif not module.check_mode and (
             waiting := records.wait(given["nodes"], given["accept"], given["wait"])

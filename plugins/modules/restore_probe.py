@@ -142,6 +142,11 @@ kubelet_version:
   returned: with O(read_data)
   type: str
   version_added: 0.4.0
+etcd_version:
+  description: The version of the installed etcd; empty if there is none, or if kubeadm manages it.
+  returned: with O(read_data)
+  type: str
+  version_added: 0.4.0
 free_bytes:
   description: The free space for O(etcd_data_dir) in bytes.
   returned: success

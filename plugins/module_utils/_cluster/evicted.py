@@ -15,10 +15,12 @@ from __future__ import annotations
 import json
 import time
 from collections import Counter
+from contextlib import suppress
 from pathlib import Path
-from typing import Any, Callable, Collection, Iterator, NamedTuple, Sequence
+from typing import Any, Callable, Collection, Iterator, Mapping, NamedTuple, Sequence
 from urllib.parse import quote
 
+from . import drain, policies
 from .ask import AskError
 
 # Lists an API path, and keeps of each item what the second argument returns.
@@ -37,6 +39,7 @@ class Pod(NamedTuple):
     node: str
     is_ready: bool
     grace_seconds: int
+    labels: Mapping[str, str]
 
 
 def _pod(item: Any) -> Pod:
@@ -56,6 +59,7 @@ def _pod(item: Any) -> Pod:
         item["spec"].get("nodeName", ""),
         conditions.get("Ready") == "True" and "deletionTimestamp" not in metadata,
         item["spec"].get("terminationGracePeriodSeconds", 0),
+        metadata.get("labels") or {},
     )
 
 
@@ -66,7 +70,7 @@ class Records:
         self._directory, self._listed = Path(kube_config_dir, "k8n-evicted"), listed
 
     def record(self, nodes: Collection[str]) -> list[str]:
-        """Returns the workloads that may be slow to stop. A resumed drain keeps the higher number."""
+        """Returns what a drain may wait for. A resumed drain keeps the higher number."""
         selector = f"?fieldSelector=spec.nodeName%3D{quote(min(nodes))}" if len(nodes) == 1 else ""
         pods = [
             pod
@@ -77,7 +81,8 @@ class Records:
             Counter(pod.workload for pod in pods),
             {node: self._read(node) for node in nodes},
         )
-        evicted = sorted({pod for pod in pods if pod.node in found})
+        leaving = [pod for pod in pods if pod.node in found]
+        evicted = sorted({(pod.workload, pod.node, pod.grace_seconds) for pod in leaving})
         for workload, node, *_rest in evicted:
             ready = self._state(workload)[0] if selector else totals[workload]
             found[node][workload] = max(ready, found[node].get(workload, 0))
@@ -86,11 +91,33 @@ class Records:
             new = self._directory / f".{node}"
             new.write_text(json.dumps(counts), encoding="utf-8")
             new.replace(self._directory / node)
-        return [
-            f"{pod.workload.replace('/', ' ', 1)} on {pod.node} (grace period {pod.grace_seconds} s)"
-            for pod in evicted
-            if pod.grace_seconds > _DEFAULT_GRACE_SECONDS
+        slow = [
+            f"{workload.replace('/', ' ', 1)} on {node} (grace period {grace} s)"
+            for workload, node, grace in evicted
+            if grace > _DEFAULT_GRACE_SECONDS
         ]
+        with suppress(AskError):
+            slow += self._budgets(leaving) if leaving else ()
+        return slow
+
+    def _budgets(self, pods: Sequence[Pod]) -> Iterator[str]:
+        """Those that allow fewer disruptions than a node has pods."""
+        by_namespace: dict[str, list[Pod]] = {}
+        for pod in pods:
+            by_namespace.setdefault(pod.workload.split("/")[1], []).append(pod)
+        for budget in self._listed("/apis/policy/v1/poddisruptionbudgets", drain.keep_budget):
+            covered = Counter(
+                pod.node
+                for pod in by_namespace.get(budget["namespace"], ())
+                if budget["selector"] is not None
+                and policies.selects(budget["selector"], pod.labels)
+            )
+            yield from (
+                f"PodDisruptionBudget {budget['namespace']}/{budget['name']} on {node} "
+                f"({budget['allowed']} of {count} evictions allowed)"
+                for node, count in covered.items()
+                if count > budget["allowed"]
+            )
 
     def waiting(self, nodes: Collection[str], accepted: Collection[str]) -> Iterator[str]:
         """One request for each recorded workload. accepted are NAMESPACE/NAME."""

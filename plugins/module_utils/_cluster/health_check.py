@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The Job with which `kubeadm upgrade apply` tests the cluster.
+"""The control plane after a restart: its leaders, and the Job with which `kubeadm upgrade apply` tests it.
 
 A new kubelet restarts the control plane pods, and Kubespray starts kubeadm without waiting for their leader election.
 """
@@ -26,6 +26,8 @@ _NAME = re.compile(r"upgrade-health-check-(\d{10})\d{3}")
 # kubeadm waits for 15 s, and looks once a second.
 _LATE_SECONDS, _RECENT_SECONDS = 14, 180
 _WAIT_SECONDS, _POLL_SECONDS = 90, 2
+_LEADERS = ("kube-controller-manager", "kube-scheduler")
+_LEASES = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases"
 _JOBS = "/apis/batch/v1/namespaces/kube-system/jobs"
 _COMPLETED = "/api/v1/namespaces/kube-system/events?fieldSelector=involvedObject.kind%3DJob,reason%3DCompleted"
 
@@ -46,6 +48,22 @@ def was_late(listed: Lister) -> bool:
                 return bool(completed[newest] - newest >= _LATE_SECONDS)
         time.sleep(_POLL_SECONDS)
     return False
+
+
+def wait_for_leaders(listed: Lister, seconds: float) -> None:
+    """Until both have renewed their leases. A timeout is no error: leader election can be turned off."""
+    deadline = time.monotonic() + seconds
+    first: set[Any] = set()
+    while time.monotonic() < deadline:
+        with suppress(AskError):
+            leases = listed(
+                _LEASES, lambda each: (each["metadata"]["name"], each["spec"].get("renewTime"))
+            )
+            now = {each for each in leases if each[0] in _LEADERS}
+            first = first or now
+            if first.isdisjoint(now):
+                return
+        time.sleep(_POLL_SECONDS)
 
 
 def _created(reference: Any) -> int:

@@ -40,6 +40,8 @@ def collect(given: Mapping[str, Any]) -> dict[str, Any]:
         found.update(
             kubelet_version=kubelet.partition(" v")[2], data_version="", encrypted_sample=None
         )
+        member = versions.said_by(f"{given['bin_dir']}/etcd", _ASK_SECONDS) if found["etcd"] else ""
+        found["etcd_version"] = member.rpartition(" ")[2].lstrip("v")
         if found["etcd_data"]:
             found.update(stored_data.collect(installed.etcd_member(given)[2]))
     return {

@@ -52,7 +52,7 @@ def of_upgrade(
             "The API is down while kubeadm replaces the only API server: for up to a minute, or 20 seconds if it "
             "runs with shutdown-send-retry-after (docs/upgrade.md). Pods keep running."
         )
-    undrained = {*roll.done, *roll.kept}
+    undrained = {*roll.done, *roll.kept, *roll.dead}
     drains = {host: drain for host, drain in drains.items() if host not in undrained}
     yield from _order(roll, drains)
     notes: dict[str, list[str]] = {}
@@ -69,6 +69,8 @@ def of_upgrade(
 def _order(roll: NodeRoll, drains: Mapping[str, Any]) -> Iterator[str]:
     if roll.done:
         yield f"Already upgraded, and not drained again: {some(roll.done)}."
+    if roll.dead:
+        yield f"Left out: {some(roll.dead)}. The upgrade stays unfinished until each is back, reinstalled or removed."
     if roll.kept:
         yield f"Cordoned by someone else, so neither drained nor uncordoned: {some(roll.kept)}."
     workers = roll.pending(roll.workers)
@@ -84,6 +86,8 @@ def _order(roll: NodeRoll, drains: Mapping[str, Any]) -> Iterator[str]:
             f"Wave {number}: {some(wave, 10)}"
             for number, wave in enumerate(planned[:_MAX_WAVES], 1)
         )
+        if planned[_MAX_WAVES:]:
+            yield f"The first {_MAX_WAVES} of {len(planned)} waves are listed."
         yield waves.RULE
 
 

@@ -36,6 +36,8 @@ class NodeRoll(NamedTuple):
     # Cordoned by an earlier attempt, and by someone else since the upgrade began.
     cordons: Sequence[str] = ()
     kept: Sequence[str] = ()
+    # Workers that are down. The upgrade leaves them out, and stays unfinished.
+    dead: Sequence[str] = ()
 
     @classmethod
     def of(cls, cluster: Cluster, groups: Mapping[str, Sequence[str]]) -> NodeRoll:
@@ -72,8 +74,8 @@ class NodeRoll(NamedTuple):
         return max(self.limits) > 1 and len(self.workers) > 1
 
     def pending(self, hosts: Iterable[str]) -> list[str]:
-        done = {*self.done}
-        return [host for host in hosts if host not in done]
+        skipped = {*self.done, *self.dead}
+        return [host for host in hosts if host not in skipped]
 
     def record(self, folder: Path) -> None:
         """Before the first change of an attempt. Raises StateError."""

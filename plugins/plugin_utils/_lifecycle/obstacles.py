@@ -36,6 +36,7 @@ from .._text.words import some
 from . import drains, members, renewals
 from .messages import NO_NODES, VERIFY, Refusal
 from .node_roll import NodeRoll
+from .options import DEAD
 
 _PATH = on_control_node(
     "ansible-playbook k8n.cluster.upgrade_path", purpose="To list the releases in between"
@@ -73,6 +74,7 @@ def of_cluster(
     yield from _too_far(made, kubernetes_version(cluster, record), release)
     if there := cluster.node_of:
         yield from _moves(cluster, record, groups, made)
+        yield from _dead(cluster, lost, roll)
         yield from _unwell(cluster, lost, roll)
         yield from members.unwell(cluster, None)
         yield from _etcd_untold(cluster)
@@ -179,7 +181,7 @@ def _moves(
 def _unwell(cluster: Cluster, lost: Mapping[str, Problem], roll: NodeRoll) -> Iterator[Refusal]:
     """Kubespray does not drain a cordoned node, so no upgrade begins with one."""
     for host, node in cluster.node_of.items():
-        if host in lost or host in roll.active:
+        if host in lost or host in roll.active or host in roll.dead:
             continue
         if node.ready != "True":
             yield (
@@ -199,7 +201,31 @@ def _unwell(cluster: Cluster, lost: Mapping[str, Problem], roll: NodeRoll) -> It
                 ),
             )
     for host, problem in lost.items():
-        yield f"{host}: {problem['message']}", for_host(fix_of(problem), host)
+        if host not in roll.dead:
+            yield f"{host}: {problem['message']}", for_host(fix_of(problem), host)
+
+
+def _dead(cluster: Cluster, lost: Mapping[str, Problem], roll: NodeRoll) -> Iterator[Refusal]:
+    workers = {*roll.workers} - {*cluster.etcd}
+    down = [
+        host for host, node in cluster.node_of.items() if host in workers and node.ready != "True"
+    ]
+    if alive := [host for host in roll.dead if host not in down]:
+        yield (
+            f"{DEAD} names {some(alive)}; expected workers that are not Ready and do not run etcd.",
+            f"Remove each from {DEAD}. A node stays Ready for a minute after it goes down.",
+        )
+    elif new := [host for host in down if host in lost and host not in roll.dead]:
+        command = playbook(
+            "plan",
+            "-e",
+            f"{DEAD}={','.join([*roll.dead, *new])}",
+            purpose="To upgrade the others first",
+        )
+        yield (
+            f"The upgrade cannot reach {some(new)}.",
+            Fix("Start or reinstall each host.", [command]),
+        )
 
 
 def _etcd_untold(cluster: Cluster) -> Iterator[Refusal]:

@@ -20,7 +20,7 @@ from .._ansible.refused import RefusedError
 from .._text.outside import is_word, show
 
 CONFIRM, REPAIR, ACCEPT_BUDGETS = "k8n_confirm", "k8n_repair", "k8n_accept_budgets"
-FULL_RUN = "k8n_full_run"
+FULL_RUN, DEAD = "k8n_full_run", "k8n_accept_dead"
 
 
 class Options(NamedTuple):
@@ -30,6 +30,7 @@ class Options(NamedTuple):
     repair: bool = False
     budgets: tuple[str, ...] = ()
     full_run: bool = False
+    dead: tuple[str, ...] = ()
     serial: object = None
 
     def arguments(self) -> str:
@@ -39,6 +40,7 @@ class Options(NamedTuple):
             REPAIR: "true" if self.repair else "",
             ACCEPT_BUDGETS: ",".join(self.budgets),
             FULL_RUN: "true" if self.full_run else "",
+            DEAD: ",".join(self.dead),
         }
         words = [f"{name}={value}" for name, value in given.items() if value]
         if self.serial is not None:
@@ -57,6 +59,7 @@ def read(extra: Mapping[str, Any], variables: Mapping[str, Any]) -> Options:
         flag(extra, REPAIR),
         name_list(variables, ACCEPT_BUDGETS, "NAMESPACE/NAME"),
         flag(variables, FULL_RUN),
+        name_list(variables, DEAD, "HOST"),
     )
 
 

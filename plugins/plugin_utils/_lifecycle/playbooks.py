@@ -38,6 +38,8 @@ def limit(*hosts: str) -> list[str]:
 # What starts, or moves to other hosts, has its time. Not as after deploy, which takes all that is on the hosts for
 # Kubespray's: it has not run on those that stay.
 AFTER_STEP = extra_vars(k8n_verify_after_step=True)
+# For preflight: other versions than the deployed ones are expected.
+IN_UPGRADE = extra_vars(k8n_planned={"upgrade": []})
 AFTER_DEPLOY = extra_vars(k8n_verify_after_deploy=True)
 # For adopt: what is on the hosts is Kubespray's, and a setting that no run brings stays a difference.
 AFTER_FULL_RUN = {"k8n_verify_after_deploy": True, "k8n_verify_after_step": True}

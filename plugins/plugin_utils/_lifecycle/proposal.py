@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
 from pathlib import Path
 from typing import Any, NamedTuple
 
@@ -23,7 +24,8 @@ from .._checks import levels
 from .._checks.deployed import drift, gather, situation
 from .._checks.deployed.model import CLUSTER
 from .._checks.deployed.situation import Situation
-from .._checks.settings.kept import LEFT
+from .._checks.settings import ahead, live
+from .._checks.settings.kept import BY_UPGRADE, LEFT
 from .._checks.settings.wanted import Wanted, is_upgrade, wanted_by
 from .._files.snapshots import store
 from .._files.snapshots.options import Options as SnapshotOptions
@@ -58,6 +60,7 @@ from . import (
 from .api_risks import Risk
 from .effects.planning import Effects
 from .effects.verdicts import Verdict
+from .mid_upgrade import Remaining
 from .node_roll import NodeRoll
 from .step import Step
 from .steps import repair
@@ -147,6 +150,7 @@ def propose(
     if record and upgrades:
         release = _release(arguments["settings"], wanted, wishes)
         roll = _roll(cluster, task_vars, given.serial, arguments["settings"], settings.digests)
+        roll = roll._replace(dead=[*given.dead])
         if begun:
             roll = roll.after(begun, cluster, release.kubernetes)
         made = upgrade.make(cluster, lost, record, *found, release, roll)
@@ -168,11 +172,17 @@ def propose(
         made = made._replace(steps=tuple(cert_manager.protected(step, kept) for step in made.steps))
     now = situation.of_run(groups, hostvars, situation.installed(arguments["probes"]), cluster)
     if now.diagnosis.blocks and now.diagnosis.action is not Action.RECOVER_MEMBERS:
-        made, advice = _diagnosed(made, now, record, arguments["differences"]), list[str]()
+        upgrading = _remaining(arguments["states"], now) if begun and upgrades else None
+        made, advice = (
+            _diagnosed(made, now, record, arguments["differences"], upgrading),
+            list[str](),
+        )
     else:
         made, advice = _with_recovery(
             made, cluster, record, groups, hostvars, now.diagnosis.hosts(State.DAMAGED)
         )
+    if begun and upgrades and now.diagnosis.blocks:
+        made = made._replace(steps=tuple(replace(step, verifies=False) for step in made.steps))
     if now.diagnosis.blocks:
         # Their fixes assume installed hosts.
         findings = health.Health([(CLUSTER, problem) for problem in now.problems])
@@ -219,20 +229,34 @@ def _whole_cluster(
     return cluster, lost
 
 
+def _remaining(states: Mapping[str, Any], now: Situation) -> Remaining:
+    """By their files, because the API and etcd may be down."""
+    servers = (
+        live.control_plane(states.get(host, {}))
+        for host in now.hosts.control_plane
+        if host not in now.diagnosis.lost
+    )
+    return Remaining(
+        [each["version"] for each in servers if each],
+        [ahead.programs(states.get(host, {})).get("etcd") for host in now.hosts.survivors],
+    )
+
+
 def _diagnosed(
     made: model.Plan,
     now: Situation,
     record: deployed.Deployed | None,
     differences: Mapping[str, Any],
+    upgrading: Remaining | None,
 ) -> model.Plan:
     """Only the action of the diagnosis. A lost host gets the versions and settings that the others have."""
     if now.diagnosis.action is not Action.REINSTALL:
         return made._replace(steps=(), refused=((now.message, now.fix),))
-    step = Reinstall.of(now, record)
+    step = Reinstall.of(now, record, upgrading)
     refused = [
         (each["message"], fix_of(each).text)
         for each in _blocking(differences)
-        if each["id"] not in (LEFT, "cluster_member_moved")
+        if each["id"] not in (LEFT, "cluster_member_moved", *(BY_UPGRADE if upgrading else ()))
     ]
     if not isinstance(step, Step):
         refused.append(step)

@@ -13,7 +13,7 @@ objects stay too, with labels and taints. Every run can be repeated.
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from typing import NamedTuple
 
 from .._checks.deployed.situation import RECOVERING
@@ -23,7 +23,18 @@ from .._live.installed import Hosts
 from .._text.words import some
 from . import cert_manager
 from .messages import Refusal
-from .playbooks import FACTS, KUBESPRAY, PREFLIGHT, PREPARE, Command, extra_vars, limit, on_hosts
+from .mid_upgrade import Remaining
+from .playbooks import (
+    FACTS,
+    IN_UPGRADE,
+    KUBESPRAY,
+    PREFLIGHT,
+    PREPARE,
+    Command,
+    extra_vars,
+    limit,
+    on_hosts,
+)
 
 # The tags of the roles that precede etcd in cluster.yml.
 BASE = "bootstrap_os,preinstall,container-engine,download"
@@ -55,6 +66,8 @@ class Reinstallation(NamedTuple):
     # Whether etcd's member list can be completed beforehand, so that Kubespray need not run on the survivors.
     readmit: bool
     by_kubeadm: bool
+    # During an upgrade, the versions that fit the remaining hosts.
+    pins: Mapping[str, str] = {}
 
     @classmethod
     def of(cls, found: Hosts, lost: Sequence[str], members: Sequence[str]) -> Reinstallation:
@@ -84,6 +97,15 @@ class Reinstallation(NamedTuple):
             found.by_kubeadm,
         )
 
+    def during_upgrade(self, remaining: Remaining) -> Reinstallation:
+        return self._replace(
+            pins=remaining.pins(self.servers != [*self.control_plane], self._runs_on_survivors)
+        )
+
+    @property
+    def _runs_on_survivors(self) -> bool:
+        return bool(self.joining) and not self.readmit and not self.by_kubeadm
+
     @property
     def servers(self) -> list[str]:
         """The control plane hosts that still have the keys."""
@@ -91,6 +113,9 @@ class Reinstallation(NamedTuple):
 
     def effects(self) -> Iterator[str]:
         yield f"Kubespray installs {some(self.hosts)}. Node objects are kept; local volumes are not restored."
+        if self.pins:
+            named = " and ".join(f"{name} {version}" for name, version in self.pins.items())
+            yield f"The upgrade waits: to match the remaining hosts, this step uses {named}."
         if not self.has_quorum:
             yield (
                 f"etcd has lost quorum, and is rebuilt from the newest data on {some(self.survivors)}. Writes that had "
@@ -102,7 +127,8 @@ class Reinstallation(NamedTuple):
     def prepare(self) -> Iterator[Command]:
         if self.unchecked:
             yield [PREPARE, *limit(*self.unchecked)]
-            yield [PREFLIGHT, *limit(*self.unchecked), *IN_RECOVERY]
+            upgrade = [*IN_UPGRADE, *extra_vars(**self.pins)] if self.pins else []
+            yield [PREFLIGHT, *limit(*self.unchecked), *IN_RECOVERY, *upgrade]
 
     def keys_and_members(self, **plays: object) -> Iterator[Command]:
         """plays are further plays of restore_hosts.yml."""
@@ -134,12 +160,18 @@ class Reinstallation(NamedTuple):
 
     def install(self, *arguments: str) -> Iterator[Command]:
         def kubespray(*hosts: str) -> Command:
-            return [KUBESPRAY, *limit(*dict.fromkeys(hosts)), *_NARROW, *arguments]
+            return [
+                KUBESPRAY,
+                *limit(*dict.fromkeys(hosts)),
+                *_NARROW,
+                *extra_vars(**self.pins),
+                *arguments,
+            ]
 
         first = self.control_plane[0]
         others = [host for host in self.hosts if host != first]
         yield FACTS
-        if self.joining and not self.readmit and not self.by_kubeadm:
+        if self._runs_on_survivors:
             # Kubespray adds members only in a run on all of them.
             yield [*kubespray(*self.joining), "--tags", BASE]
             yield [*kubespray(*self.survivors, *self.joining), "--tags", "download,facts,etcd"]

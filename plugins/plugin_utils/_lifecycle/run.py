@@ -35,6 +35,9 @@ from .step import Step
 
 SAVED = STATE.path
 STOPPED = "\nSTOPPED"
+UPGRADE_WAITS = Fix(
+    ". The upgrade is unfinished.", [on_control_node(PLAN, purpose="Once all hosts are up")]
+)
 
 
 def _seconds(data: dict[str, Any]) -> dict[str, float]:
@@ -138,7 +141,10 @@ def run(
     operation.begin(folder)
     if code := execute(plan.steps, inventories, folder, call, say, runners):
         return code
-    operation.end(folder)
+    # An upgrade outlasts the recovery of a host, and waits for a dead one.
+    is_upgrading = operation.read(folder).upgrade and not plan.steps[-1].verifies
+    if not is_upgrading:
+        operation.end(folder)
     # What comes next is another plan.
     (folder / SAVED).unlink()
     end = (
@@ -146,6 +152,8 @@ def run(
         if plan.steps[-1].verifies
         else Fix(". The cluster's hosts do not match the inventory yet.", [on_control_node(PLAN)])
     )
+    if is_upgrading:
+        end = UPGRADE_WAITS
     if settings := outcome.load(folder):
         say(outcome.text(settings))
     if pending := [name for name, each in settings.items() if each.status is Status.PENDING]:

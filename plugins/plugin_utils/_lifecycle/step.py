@@ -51,8 +51,6 @@ class Step(ABC):
     changes_etcd_members: ClassVar[bool] = False
     # The user must then confirm with the cluster name.
     resets_hosts: ClassVar[bool] = False
-    # A command that comes before the others if this is the first step of the plan.
-    first_run: ClassVar[tuple[str, ...]] = ()
     needs_ready_hosts: ClassVar[bool] = True
     needs_valid_certificates: ClassVar[bool] = True
 
@@ -135,6 +133,11 @@ class Step(ABC):
 
     def finish(self, folder: Path) -> None:  # noqa: B027 - optional hook
         """Update stored state after the last command. Raises StateError."""
+
+    @property
+    def first_run(self) -> tuple[str, ...]:
+        """A command that comes before the others if this is the first step of the plan."""
+        return ()
 
     @property
     def title(self) -> str:

@@ -40,10 +40,11 @@ class Installed(NamedTuple):
     missing_files: Sequence[Mapping[str, str]] = ()
     ca_keys: Mapping[str, Sequence[str]] = MappingProxyType({})
     service_account_key: str = ""
-    # These three only with the option read_data.
+    # These only with the option read_data.
     encrypted_sample: Mapping[str, str] | None = None
     data_version: str = ""
     kubelet_version: str = ""
+    etcd_version: str = ""
 
     @property
     def has_data(self) -> bool:
@@ -65,6 +66,7 @@ _SHAPE = {
     "encrypted_sample": Added({"provider": str, "name": str, "start": str}),
     "data_version": Added(str),
     "kubelet_version": Added(str),
+    "etcd_version": Added(str),
     "key_files": Added([str]),
     "encryption_keys": Added([str]),
     "missing_files": Added([{"path": str, "component": str}]),

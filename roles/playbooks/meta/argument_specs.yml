@@ -268,6 +268,10 @@ argument_specs:
               PodDisruptionBudgets (C(NAMESPACE/NAME)) that do not block a plan; in C(group_vars/all) or with C(-e).
             type: list
             elements: str
+          k8n_accept_dead:
+            description: Workers that are down, and are left out of a maintenance or an upgrade.
+            type: list
+            elements: str
       k8n_repair:
         description: Plan a step that repairs drift; only with C(-e).
         type: bool
@@ -355,10 +359,6 @@ argument_specs:
         description: Start an unfinished roll again; only with C(-e).
         type: bool
         default: false
-      k8n_accept_dead:
-        description: Workers that are down, and are left out.
-        type: list
-        elements: str
 
   reset:
     short_description: Remove the cluster from all hosts

@@ -6,15 +6,18 @@
 
 from __future__ import annotations
 
+import shutil
 import subprocess
 import time
 
 import _invariants
+import yaml
 from _background import repeated
-from _cluster import APPLY, PLAN, RUN_AT_MOST, apply_until, well
+from _cluster import APPLY, PLAN, RUN_AT_MOST, VERIFY, apply_until, assert_etcd_healthy, well
 from _default import ADDRESSES, FIRST, PASSWORD, SECOND, SPARE, THIRD
-from _drill import refusals, resume_command, steps
-from _kubernetes import kubectl, settles
+from _drill import accept_host_keys, carry_out, refusals, resume_command, steps
+from _fixes import printed
+from _kubernetes import kubectl, ready, settles
 from _slow import always_served, stateful_set
 from _upgrade import cordoned, drained, versions
 
@@ -109,19 +112,58 @@ def _hang_up_during_kubeadm(cluster, command):
 
 
 def killed_twice(cluster):
-    """Among the etcd members, and at the second worker. The user cordons the last one meanwhile."""
-    cluster.configure(cluster.newest_place)
+    """Between two etcd members, after which one is reinstalled; and at the second worker, after which one is down."""
+    cluster.configure(cluster.newest_place, both_versions(cluster))
     steps(cluster)
     apply_until(cluster, "Wait for etcd up")
+
+    cluster.reinstall(THIRD)
+    assert accept_host_keys(cluster, cluster.run(*VERIFY))
+    recovered = carry_out(
+        cluster, printed(cluster.run(*VERIFY).output.partition("NEXT: ")[2])[0].line
+    )
+    assert_etcd_healthy(cluster, [FIRST, SECOND, THIRD])
+    assert settles(lambda: ready(cluster) == {*cluster.hosts})
+    assert versions(cluster) == {f"v{PREVIOUS}"}
+    well(cluster.paste(_command(recovered, "Once all hosts are up")))
     apply_until(cluster, rf'Drain node", .*"host": "{THIRD}"')
-    kubectl(cluster, f"cordon {SPARE}")
-    ran, findings = _invariants.verify(cluster)
-    assert "upgrade_unfinished" in findings
-    assert "host_changed" not in findings
-    command = resume_command(ran.output)
-    assert resume_command(well(cluster.run(*PLAN))) == command
-    well(resumed := cluster.paste(command))
-    assert drained(resumed) == [THIRD]
+
+    kubectl(cluster, f"cordon {FIRST}")
+    ran, findings = _invariants.verify(cluster, "-e", "k8n_verify_workload=false")
+    assert findings & {"upgrade_unfinished", "host_changed"} == {"upgrade_unfinished"}
+    assert resume_command(well(cluster.run(*PLAN))) == resume_command(ran.output) is not None
+
+    cluster.off(SPARE)
+    # As after a day.
+    shutil.rmtree(cluster.directory / ".k8n/facts")
+    assert settles(lambda: SPARE not in ready(cluster))
+    others = carry_out(cluster, _command(cluster.run(*PLAN), "To upgrade the others first"))
+    assert drained(others) == [THIRD]
+    cluster.on(SPARE)
+    assert settles(lambda: SPARE in ready(cluster))
+    assert drained(carry_out(cluster, _command(others, "Once all hosts are up"))) == [SPARE]
     assert is_upgraded(cluster)
-    assert cordoned(cluster) == f"node/{SPARE}"
-    kubectl(cluster, f"uncordon {SPARE}")
+    assert cordoned(cluster) == f"node/{FIRST}"
+    kubectl(cluster, f"uncordon {FIRST}")
+
+
+def _command(ran, purpose):
+    lines = [each.line for each in printed(ran.output) if each.purpose == purpose]
+    assert lines, ran.output[-5000:]
+    return lines[-1]
+
+
+def both_versions(cluster):
+    """As in Kubespray, the checksums follow kube_version. The lab also has a directory of files for each."""
+    old, new = (
+        yaml.safe_load(place.group_vars(cluster.gateway)["z-place.yml"])
+        for place in (cluster.place, cluster.newest_place)
+    )
+    is_old = f"kube_version | default('') == '{PREVIOUS}'"
+    return yaml.safe_dump(
+        {
+            name: f"{{{{ '{old[name]}' if {is_old} else '{new[name]}' }}}}"
+            for name in new
+            if old.get(name, new[name]) != new[name]
+        }
+    )

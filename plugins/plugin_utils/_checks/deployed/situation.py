@@ -255,7 +255,7 @@ def advice(diagnosis: Diagnosis, snapshot: Path | None) -> str:
             "snapshot" if diagnosis.survivors else "verify",
         ),
         Action.RESUME_MAINTENANCE: ("Resume the maintenance, with the same variables.", "maintain"),
-        Action.RESUME_UPGRADE: ("Resume the upgrade.", "apply"),
+        Action.RESUME_UPGRADE: ("Resume the upgrade.", "plan"),
     }[diagnosis.action]  # fmt: skip
     if not command:
         return ""

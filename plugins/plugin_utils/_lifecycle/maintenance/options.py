@@ -22,10 +22,10 @@ from ansible.module_utils.parsing.convert_bool import boolean
 from ..._ansible.refused import RefusedError
 from ..._text.outside import show
 from .. import options as plan_options
+from ..options import DEAD
 
 ALWAYS, IF_REQUIRED, NEVER = "always", "if_required", "never"
 RESTART = "k8n_maintain_restart"
-DEAD = "k8n_accept_dead"
 _TASKS = "k8n_maintain_tasks"
 _GATE = "k8n_workload_gate"
 # The value of a variable for one host, or None.

@@ -20,7 +20,8 @@ from ..._files.state import git
 from ..._files.state.store import DIRECTORY, StateFile, deleting
 from ..._live.shape import fits
 from ..._text.words import some
-from .options import DEAD, RESTART, Options, Work
+from ..options import DEAD
+from .options import RESTART, Options, Work
 
 # After this time, the finished hosts need maintenance again.
 _MAX_AGE_SECONDS = 7 * 86400

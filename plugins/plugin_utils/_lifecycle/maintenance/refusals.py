@@ -21,7 +21,8 @@ from ..._text.fixes import for_host
 from ..._text.words import some
 from .. import drains
 from ..messages import VERIFY, Refusal
-from .options import DEAD, NEVER
+from ..options import DEAD
+from .options import NEVER
 from .plan import Plan
 from .survey import Survey
 

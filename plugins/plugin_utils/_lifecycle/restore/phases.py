@@ -36,6 +36,7 @@ from ..playbooks import (
 from ..reinstallation import BASE, IN_RECOVERY, NO_WAIT, Reinstallation, deployed_members
 from ..step import Step
 from .model import STATE, Mode, Request
+from .survivors import upgrading
 
 # A snapshot has no kubeconfig, and the control node may be new.
 _FETCH = extra_vars(k8n_fetch_kubeconfig=True)
@@ -118,7 +119,9 @@ def reinstallation(request: Request) -> Reinstallation:
         if request.lacks_keys and not request.servers
         else ()
     )
-    return Reinstallation.of(found, [*dict.fromkeys(lost)], deployed_members(found, request.record))
+    work = Reinstallation.of(found, [*dict.fromkeys(lost)], deployed_members(found, request.record))
+    remaining = upgrading(request) if found.survivors else None
+    return work.during_upgrade(remaining) if remaining else work
 
 
 def _keep_data(request: Request) -> list[Phase]:
@@ -146,7 +149,9 @@ def _keep_data(request: Request) -> list[Phase]:
             "keys", "Install the keys and update the etcd members", work.keys_and_members(**plays)
         ),
         _phase("hosts", f"Install {some(work.hosts)}", install),
-        _verify(on_hosts(finish=work.hosts), fetch=True),
+        _phase("finish", "Finish the recovery", [on_hosts(finish=work.hosts)])
+        if work.pins
+        else _verify(on_hosts(finish=work.hosts), fetch=True),
     ]
 
 

@@ -107,4 +107,5 @@ def execute(
     (directory / STATE.path).unlink(missing_ok=True)
     kept = mode(request, rebuild) in (Mode.KEEP_DATA, Mode.KEYS)
     result = "etcd has kept its data" if kept else "the snapshot is restored"
-    say(f"\nDONE: {result}, and the cluster is verified.")
+    end = ", and the cluster is verified." if planned[-1].name != "finish" else run.UPGRADE_WAITS
+    say(f"\nDONE: {result}{end}")

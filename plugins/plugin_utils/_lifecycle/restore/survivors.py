@@ -24,12 +24,14 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix
 
 from ..._checks.commands import playbook
 from ..._files.snapshots.options import plain_str
+from ..._files.state import operation
 from ..._inventory import deployed
 from ..._kubespray import versions
 from ..._text.outside import word
 from ..._text.words import some
 from .. import identity
 from ..messages import Refusal
+from ..mid_upgrade import Remaining
 from ..options import CONFIRM
 from . import ciphers
 from .model import Request
@@ -48,11 +50,29 @@ def version(request: Request) -> str:
     return max(newest("data_version"), newest("kubelet_version"), key=versions.minor)
 
 
+def upgrading(request: Request) -> Remaining | None:
+    """None unless the inventory is ahead of the record, and a host or the data has not caught up with it."""
+    recorded = request.record.versions.get("kubernetes", "") if request.record else ""
+    running, wanted = version(request), str(request.settings.get("kubernetes") or "")
+    hosts = request.hosts
+    found = {host: each for host, each in hosts.found.items() if each}
+    is_behind = recorded in (running, *(each.kubelet_version for each in found.values()))
+    if (
+        recorded
+        and versions.order(recorded) < versions.order(wanted)
+        and is_behind
+        and running in (recorded, wanted)
+    ):
+        return Remaining([running], [found[host].etcd_version for host in hosts.survivors])
+    return None
+
+
 def other_version(request: Request) -> Iterator[Refusal]:
     running, wanted = version(request), str(request.settings.get("kubernetes") or "")
     if (
         running
         and wanted
+        and not upgrading(request)
         and (
             versions.minor(running) != versions.minor(wanted)
             or versions.order(wanted) < versions.order(running)
@@ -68,7 +88,13 @@ def other_version(request: Request) -> Iterator[Refusal]:
 def update_record(request: Request, directory: Path) -> None:
     """A directory from before an upgrade would make the checks demand the old release. Raises StateError."""
     record, running = request.record, version(request)
-    if record and running and record.versions.get("kubernetes", running) != running:
+    if upgrading(request):
+        # The control node, with its record of the upgrade, may have been lost too.
+        with operation.editing(directory) as operations:
+            operations.upgrade = operations.upgrade or operation.Upgrade(
+                waves=[[*request.control_plane]]
+            )
+    elif record and running and record.versions.get("kubernetes", running) != running:
         now = deployed.versions(running, request.kubespray, record, True)
         deployed.STATE.write(directory, record._replace(versions=now).text())
 

@@ -9,13 +9,14 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any
 
 from ..messages import FIX_TASK
 from ..node_roll import NodeRoll
-from ..playbooks import PREFLIGHT, Command, extra_vars
+from ..playbooks import FACTS, IN_UPGRADE, PREFLIGHT, Command, extra_vars, limit, on_hosts
 from ..step import OPTIONAL, Step
 
 # By default each run makes etcd's certificates again, and restarts its members for that.
@@ -26,14 +27,29 @@ VARIABLES = {"force_etcd_cert_refresh": False}
 class Upgrading(Step):
     """roll holds the fields of a NodeRoll. It says how far the upgrade is, and needs no new approval."""
 
-    # The requirements of the target release, on every host.
-    first_run = (PREFLIGHT, *extra_vars(k8n_planned={"upgrade": []}))
-
     roll: dict[str, Any] = field(default_factory=dict, metadata=OPTIONAL)
 
     @property
     def nodes(self) -> NodeRoll:
         return NodeRoll(**self.roll)
+
+    @property
+    def first_run(self) -> tuple[str, ...]:
+        """The requirements of the target release, on every host."""
+        return (PREFLIGHT, *IN_UPGRADE, *self._alive)
+
+    @property
+    def _alive(self) -> list[str]:
+        return (
+            limit("all", "localhost", *(f"!{host}" for host in self.nodes.dead))
+            if self.nodes.dead
+            else []
+        )
+
+    def _facts(self) -> Iterator[Command]:
+        if self.nodes.dead:
+            yield on_hosts(dead=self.nodes.dead)
+        yield [*FACTS, *self._alive]
 
     def left_of(self, saved: Step) -> Step | None:
         return (
@@ -48,7 +64,7 @@ class Upgrading(Step):
 
     def _snapshot(self) -> Command:
         # Keep all: each attempt takes one, and only the first has the data from before the upgrade.
-        return [*super()._snapshot(), *extra_vars(k8n_snapshots_kept=0)]
+        return [*super()._snapshot(), *extra_vars(k8n_snapshots_kept=0), *self._alive]
 
     def advice(self) -> str:
         return f"The cluster is partly upgraded: make no other changes until the upgrade is finished. {FIX_TASK}"

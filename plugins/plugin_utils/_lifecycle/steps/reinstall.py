@@ -17,6 +17,7 @@ from ..._checks.deployed.situation import Situation
 from ..._inventory.deployed import Deployed
 from ..context import RunContext
 from ..messages import FIX_TASK
+from ..mid_upgrade import Remaining
 from ..playbooks import AFTER_STEP, SNAPSHOT, VERIFY, Command, on_hosts
 from ..reinstallation import Reinstallation, deployed_members, new_hosts
 from ..step import Planned, Step
@@ -33,11 +34,15 @@ class Reinstall(Step):
     work: dict[str, Any] = field(default_factory=dict)
 
     @classmethod
-    def of(cls, situation: Situation, record: Deployed | None) -> Planned:
+    def of(
+        cls, situation: Situation, record: Deployed | None, upgrading: Remaining | None = None
+    ) -> Planned:
         found, lost = situation.hosts, situation.diagnosis.lost
         if refused := new_hosts(found, record):
             return refused
         work = Reinstallation.of(found, lost, deployed_members(found, record))
+        if upgrading:
+            work = work.during_upgrade(upgrading)
         is_core = not {*lost}.isdisjoint(found.core)
         return cls(
             tuple(lost),

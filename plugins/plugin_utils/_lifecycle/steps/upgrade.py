@@ -77,6 +77,7 @@ class Upgrade(Upgrading):
             tuple(effects),
             only_heads,
             loses,
+            verifies=not roll.dead,
             roll=roll._asdict(),
         )
 
@@ -87,7 +88,7 @@ class Upgrade(Upgrading):
     def commands(self, context: RunContext) -> Iterator[Command]:
         nodes = self.nodes
         yield from self._begin()
-        if nodes.done or nodes.has_waves:
+        if nodes.done or nodes.dead or nodes.has_waves:
             yield from self._before_workers(nodes.pending([*nodes.control_plane, *nodes.others]))
             if workers := nodes.pending(nodes.workers):
                 yield self._kubespray(*workers)
@@ -112,12 +113,12 @@ class Upgrade(Upgrading):
         yield self._snapshot()
 
     def _before_workers(self, hosts: Sequence[str]) -> Iterator[Command]:
-        yield playbooks.FACTS
+        yield from self._facts()
         if hosts:
             yield self._kubespray(*hosts)
-        if self.nodes.done:
+        if done := [host for host in self.nodes.done if host not in self.nodes.dead]:
             tags = ",".join(["download", "facts", *self.nodes.cluster_tags])
-            yield [*self._kubespray(*self.nodes.done), "--tags", tags]
+            yield [*self._kubespray(*done), "--tags", tags]
 
     def run(self, command: Command, execution: Execution) -> int:
         if self.roll and self._kubespray()[-1] in command and "--tags" not in command:

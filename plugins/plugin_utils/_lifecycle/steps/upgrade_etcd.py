@@ -14,7 +14,7 @@ from collections.abc import Iterator
 from ..._inventory.quorum import losses
 from ..._kubespray import versions
 from ..context import RunContext, UpgradeContext
-from ..playbooks import FACTS, Command, limit
+from ..playbooks import Command, limit
 from ..step import Step
 from ._upgrading import VARIABLES, Upgrading
 
@@ -49,5 +49,9 @@ class UpgradeEtcd(Upgrading):
             )
 
     def commands(self, context: RunContext) -> Iterator[Command]:
-        yield from (self._snapshot(), FACTS, ["k8n.cluster.etcd_v2_off", *limit(*self.hosts)])
+        yield from (
+            self._snapshot(),
+            *self._facts(),
+            ["k8n.cluster.etcd_v2_off", *limit(*self.hosts)],
+        )
         yield from ([*self._kubespray(host), "--tags", self.tags] for host in self.hosts)

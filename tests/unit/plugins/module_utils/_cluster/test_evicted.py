@@ -24,6 +24,9 @@ class Api:
 
     def __call__(self, path, keep):
         self.requests += 1
+        if "budgets" in path:
+            budget = {"metadata": {"namespace": "db", "name": "one"}, "spec": {"selector": {}}}
+            return [keep({**budget, "status": {"disruptionsAllowed": 1}})]
         selected = path.partition("%3D")[2]
         if "/pods" not in path:
             status = {"readyReplicas": sum(name == selected for name, _node in self.ready)}
@@ -74,7 +77,7 @@ def test_a_workload_that_was_scaled_down_is_not_awaited(tmp_path):
 def test_the_requests_do_not_grow_with_the_cluster(tmp_path, others):
     api = Api(others=others)
     assert [*drained(tmp_path, api).waiting(["a"], ())]
-    assert api.requests == 3
+    assert api.requests == 4
 
 
 def test_a_damaged_record_is_not_overwritten(tmp_path):
@@ -82,3 +85,11 @@ def test_a_damaged_record_is_not_overwritten(tmp_path):
     (tmp_path / "k8n-evicted/a").write_text("{")
     with pytest.raises(AskError, match="is damaged"):
         records.record(["a"])
+
+
+def test_a_budget_that_delays_a_drain_is_named(tmp_path):
+    api = Api(others=1)
+    api.ready += [("db", "a"), ("app0", "b")]
+    assert evicted.Records(tmp_path, api).record(["a", "b"]) == [
+        "PodDisruptionBudget db/one on a (1 of 2 evictions allowed)"
+    ]

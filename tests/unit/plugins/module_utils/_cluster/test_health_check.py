@@ -41,3 +41,20 @@ def test_the_evidence(monkeypatch, jobs, expected):
         return [*map(keep, found)]
 
     assert health_check.was_late(listed) is expected
+
+
+def test_both_leaders_must_renew(monkeypatch):
+    monkeypatch.setattr(health_check, "_POLL_SECONDS", 0)
+    answers = ["", "111", "121", "", "131", "241", "unread"]
+
+    def listed(_path, keep):
+        if not (times := answers.pop(0)):
+            raise health_check.AskError("connection refused")
+        names = ("kube-controller-manager", "kube-scheduler", "another")
+        return [
+            keep({"metadata": {"name": name}, "spec": {"renewTime": at}})
+            for name, at in zip(names, times)
+        ]
+
+    health_check.wait_for_leaders(listed, 60)
+    assert answers == ["unread"]

@@ -10,7 +10,9 @@ import base64
 
 import pytest
 from ansible_collections.k8n.cluster.plugins.module_utils._cluster import stored_data
-from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.restore import model
+from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state import operation
+from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import deployed
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.restore import model, run
 from ansible_collections.k8n.cluster.tests.unit.plugins.plugin_utils._lifecycle.test_restore import (
     INSTALLED,
     SURVIVOR,
@@ -107,3 +109,25 @@ def test_versions(tmp_path, stored, kubelet, found):
     )
     reasons = refused(given(b={**member, "kubelet_version": kubelet}))
     assert [f"Kubernetes {found}," in each for each in reasons] == [True] * bool(found)
+
+
+@pytest.mark.parametrize("stored", ["1.34.3", "1.35.4"])
+def test_the_control_plane_is_lost_during_an_upgrade(tmp_path, stored):
+    asked = given(
+        b={
+            **SURVIVOR,
+            "data_version": stored,
+            "kubelet_version": "1.34.3",
+            "etcd_version": "3.6.10",
+        }
+    )
+    record = deployed.of_groups(
+        {"kube_control_plane": asked.control_plane, "etcd": asked.members},
+        {host: host for host in asked.probes},
+    )
+    asked, runs = asked._replace(record=record._replace(versions={"kubernetes": "1.34.3"})), []
+    assert not refused(asked)
+    run.execute(asked, None, tmp_path, runs.append, print)
+    assert f'{{"kube_version": "{stored}", "etcd_version": "3.6.10"}}' in runs[-2]
+    assert operation.read(tmp_path).upgrade
+    assert deployed.STATE.read(tmp_path) is None

@@ -73,12 +73,16 @@ def planned(
     changed: changes.Changes = changes.NOTHING,
     earlier=None,
     limits=(1,),
+    dead=(),
 ) -> model.Plan:
     inventory = inventory or cluster()
     drains = dict.fromkeys([*HOSTS, NEW], QUIET) if forecast is None else forecast
     groups = {"etcd": [*etcd] or inventory.etcd, "kube_control_plane": inventory.control_plane}
     roll = NodeRoll.of(inventory, groups)._replace(
-        limits=limits, cluster_tags=["apps"], names={host: host for host in inventory.hosts}
+        limits=limits,
+        dead=dead,
+        cluster_tags=["apps"],
+        names={host: host for host in inventory.hosts},
     )
     return upgrade.make(
         inventory,

@@ -10,10 +10,12 @@ import json
 from pathlib import Path
 
 import pytest
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import block
 from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state import operation
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import model, run
-from recorded_cluster import HEAD, HOSTS, RECORDED, cluster
-from test_upgrade import QUIET, RELEASE, planned
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.mid_upgrade import Remaining
+from recorded_cluster import HEAD, HOSTS, NEW, RECORDED, cluster, with_worker
+from test_upgrade import QUIET, RELEASE, made_with, planned
 
 ONE, TWO = (host for host in HOSTS if host != HEAD)
 SAME_ETCD = RELEASE._replace(etcd="3.6.10")
@@ -82,3 +84,30 @@ def test_waves_follow_the_pods_of_the_moment(tmp_path, nodes, waves):
     assert f"Wave 1: {ONE}, {TWO}" in plan.steps[0].effects
     forecast = {"nodes": {host: {**QUIET, "spread": {"web": nodes}} for host in HOSTS}}
     assert executed(plan, tmp_path, forecast=forecast)[1] == [HEAD, *waves]
+
+
+@pytest.mark.parametrize(
+    ("newest", "pins"), [(False, ["1.34.3", "3.5.33"]), (True, ["1.35.4", "3.6.10"])]
+)
+def test_a_lost_host_gets_versions_that_fit_the_others(newest, pins):
+    remaining = Remaining(["1.35.4", None, "1.34.3", "9.9.{{ x }}"], ["3.6.10", "", "3.5.33"])
+    assert [*remaining.pins(newest, newest).values()] == pins
+
+
+def test_only_a_dead_worker_is_left_out(tmp_path):
+    def without(*dead):
+        inventory = cluster([*HOSTS, NEW], found=with_worker(ready="Unknown"))
+        return planned(
+            inventory,
+            SAME_ETCD,
+            made_with("2.31.0", NEW),
+            lost={NEW: block("x", "Down.", "Start it.")},
+            dead=dead,
+        )
+
+    assert f"-e k8n_accept_dead={NEW}" in without().refused[0][1]
+    assert not without(NEW, ONE).steps
+    assert executed(without(NEW), tmp_path)[1] == [HEAD, f"{ONE},{TWO}"]
+    model.STATE.write(tmp_path, without(NEW).text())
+    assert run.run(without(NEW), [], tmp_path, lambda _words: 0, print) == 0
+    assert operation.read(tmp_path).upgrade
