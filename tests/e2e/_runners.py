@@ -17,7 +17,8 @@ from contextlib import contextmanager
 from importlib.metadata import version
 from threading import Event
 
-from _cluster import LabCluster
+from _cluster import APPLY, DEPLOY, NO_DOWNLOADS, LabCluster, well
+from _kubernetes import ready
 
 _PACKAGES = ("ansible-core", "ansible-runner", "jmespath", "netaddr")
 _COLLECTIONS = (
@@ -38,6 +39,29 @@ _PROGRAMS = {
 
 def name(address: str) -> str:
     return f"node-{address.replace('.', '-')}"
+
+
+NODES = [f"10.107.83.{number}" for number in range(11, 16)]
+RUNNERS = ["10.107.83.21", "10.107.83.22"]
+FIRST, *WORKERS = map(name, NODES)
+LAYOUT = {"control_plane": NODES[:1], "etcd": 1, "workers": "all", "vars": NO_DOWNLOADS}
+
+
+def deploy_first(cluster):
+    cluster.listed(NODES[:1])
+    install(cluster, RUNNERS)
+    well(cluster.run(*DEPLOY))
+
+
+def join(cluster, *options):
+    """Apply the plan that adds the workers."""
+    well(ran := cluster.run(*APPLY, *options))
+    assert (
+        ready(cluster)
+        == {host["name"] for host in cluster.recorded()["hosts"]}
+        == {FIRST, *WORKERS}
+    )
+    return ran
 
 
 def install(cluster: LabCluster, addresses: Sequence[str]) -> None:
