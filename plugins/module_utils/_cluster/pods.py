@@ -230,6 +230,9 @@ def _is_in_a_loop(container: Any, now: float) -> bool:
     running = (container.get("state") or {}).get("running") or {}
     if int(container.get("restartCount") or 0) < _LOOP_RESTARTS or not ended or not running:
         return False
+    # containerd reports that of a container which was running when its host went down.
+    if ended.get("reason") == "Unknown":
+        return False
     try:
         lived = _seconds(ended.get("finishedAt")) - _seconds(ended.get("startedAt"))
         lives = now - _seconds(running.get("startedAt"))

@@ -9,6 +9,7 @@ from __future__ import annotations
 import graphlib
 import pytest
 from ansible_collections.k8n.cluster.plugins.module_utils._cluster import pods
+from ansible_collections.k8n.cluster.plugins.module_utils._cluster.pods import pods as system_pods
 from ansible_collections.k8n.cluster.plugins.module_utils._host import failures
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed import (
     causes,
@@ -216,3 +217,20 @@ def test_no_findings_explain_each_other_in_a_circle():
         graph.add(effect, *explained_by)
 
     assert "pod_network_broken" in graph.static_order()
+
+
+@pytest.mark.parametrize(("reason", "unhealthy"), [("Error", 1), ("Unknown", 0)])
+def test_a_power_loss_is_not_a_crash(reason, unhealthy):
+    at = "1970-01-01T00:00:00Z"
+    ended = {"terminated": {"reason": reason, "exitCode": 255, "startedAt": at, "finishedAt": at}}
+    container = {
+        "ready": True,
+        "restartCount": 3,
+        "state": {"running": {"startedAt": at}},
+        "lastState": ended,
+    }
+    pod = {
+        "metadata": {"name": "a"},
+        "status": {"phase": "Running", "containerStatuses": [container]},
+    }
+    assert len(system_pods({"items": [pod]}, 10)["not_well"]) == unhealthy
