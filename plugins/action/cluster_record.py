@@ -15,6 +15,7 @@ from ansible import context
 from ansible.utils.display import Display
 from ansible.utils.vars import load_extra_vars
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.settled import Settled
+from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed import drift
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.settings.wanted import (
     is_upgrade,
     wanted_by,
@@ -36,7 +37,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings im
     recorded,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings.history import History
-from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import changes
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import changes, manual_edits
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.effects import outcome
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.effects.model import STEP
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.effects.verdicts import (
@@ -189,6 +190,10 @@ class ActionModule(ControllerAction):
                 )
                 text = history.text(digests, installed)
                 recorded.STATE.write(folder, text, self._task.check_mode, arguments["adopt"])
+                if arguments["adopt"] and (
+                    edits := manual_edits.find(history, drift.STATE.read(folder) or {}).lines
+                ):
+                    say("\n".join([*edits, ""]))
         except Exception as exc:  # whatever it is: the cluster is well, and only plan wants to know
             display.warning(
                 f"{changes.FILE} was not written, so k8n.cluster.plan may wrongly report changed settings: {exc}"

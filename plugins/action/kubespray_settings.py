@@ -10,11 +10,13 @@ from pathlib import Path
 from typing import Any
 
 from ansible import constants as C
+from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.isolation import isolated
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.model import Unknown, all_unknown
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.reasons import NO_SETTINGS
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.requirements import (
     evaluate,
     model,
+    shapes,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.settings import (
     downloads as download_checks,
@@ -70,27 +72,31 @@ class ActionModule(ControllerAction):
                 self._task.get_variable_manager().extra_vars,
             )
             values = cluster.control_plane
+            found = given(self._task.get_variable_manager(), task_vars["groups"])
+            directory = Path(str(found["inventory_dir"])) if found.get("inventory_dir") else None
             judged = wrong.judge(
                 images.wrong(values),
                 downloads.wrong(values),
                 versions.read(kubespray.version, values.text("kube_version"), values.raw),
                 images.misshapen(values),
-                *self._given(root, task_vars, values),
+                *self._given(root, found, values, directory),
             )
             settings = collect.settings(kubespray, cluster)
             judged.add(download_checks.CHECKS, download_checks.judge(values, settings["downloads"]))
-            judged.join(evaluate.judge(values))
+            judged.join(
+                evaluate.judge(
+                    values, isolated("setting_invalid", shapes.find, root, found, values, directory)
+                )
+            )
             return {**settings, **judged.as_result()}
         except collection.KubesprayError:
             # Which controller_check says, with its cure.
             return _nothing()
 
     def _given(
-        self, root: Path, task_vars: dict[str, Any], values: Values
+        self, root: Path, found: dict[str, Any], values: Values, directory: Path | None
     ) -> tuple[list[unread.Unread] | Unknown, list[booleans.AsText] | Unknown]:
         """Of what the user has set, what Kubespray does not read and what it misreads."""
-        found = given(self._task.get_variable_manager(), task_vars["groups"])
-        directory = Path(str(found["inventory_dir"])) if found.get("inventory_dir") else None
         # Before ansible-core 2.19 there is no such setting, and all are allowed.
         strict = not getattr(C, "ALLOW_BROKEN_CONDITIONALS", True)
         try:

@@ -133,6 +133,18 @@ versions:
   sample:
     etcd: 3.6.10
     kubelet: 1.35.4
+storage:
+  description: The values of Kubespray's storage variables that the components on the host are configured with.
+  returned: if the host shows any
+  type: dict
+  version_added: 0.4.0
+  sample: {etcd_deployment_type: host, etcd_data_dir: /var/lib/etcd, calico_datastore: kdd}
+unused_etcd_peers:
+  description: The peer URLs in etcd's data.
+  returned: if the data has no Kubernetes objects
+  type: list
+  elements: str
+  version_added: 0.4.0
 timeouts:
   description: The commands that timed out twice, keyed by the affected return value.
   returned: if a command timed out

@@ -32,7 +32,7 @@ _QUANTITY = re.compile(rf"(\d+(?:\.\d+)?)({'|'.join(_QUANTITIES)})")
 
 
 def of_text(content: str, prefix: str = "") -> Iterator[Entry]:
-    return ((prefix + name, _normal(name, value)) for name, value in pairs(content))
+    return ((prefix + name, normal(name, value)) for name, value in pairs(content))
 
 
 def of_object(value: Any, path: str = "") -> Iterator[Entry]:
@@ -57,14 +57,14 @@ def of_object(value: Any, path: str = "") -> Iterator[Entry]:
         )
         yield from of_text(text, f"{path}:")
     elif value is not None:
-        yield path, _normal(path, str(value))
+        yield path, normal(path, str(value))
 
 
 def digests(entries: Iterable[Entry]) -> set[str]:
     return {hashlib.sha256(f"{name}\n{value}".encode()).hexdigest()[:12] for name, value in entries}
 
 
-def _normal(name: str, value: str) -> str:
+def normal(name: str, value: str) -> str:
     """The API server and kubeadm write quantities and durations in their own form."""
     value = value.strip("\"'")
     quantity = _QUANTITY.fullmatch(value)

@@ -97,6 +97,11 @@ def pairs(content: str) -> Iterator[tuple[str, str]]:
         yield name if name.startswith("--") else path, value.rstrip(" \\")
 
 
+def is_exact(value: str) -> bool:
+    """Whether settings() has neither hidden nor shortened it."""
+    return value != _HIDDEN and len(value) <= _MAX_TEXT
+
+
 def _value(name: str, values: list[str]) -> str:
     value = ", ".join(sorted(values))
     if _SECRET.search(name) or _LOGIN.search(value):

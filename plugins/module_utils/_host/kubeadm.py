@@ -16,7 +16,7 @@ from pathlib import Path
 from typing import Any, Mapping
 
 from .._commands import CommandTimeoutError, run_read_only, timed_out
-from . import control_plane
+from . import control_plane, storage_settings
 from .files import line, names, text, there
 from .processes import commands
 from .versions import said_by
@@ -89,7 +89,16 @@ def state(wants: Mapping[str, Any], root: Path = Path("/")) -> dict[str, Any]:
         # A kubelet that has what it needs for it joins by itself.
         joins = found["joining"] and not found["joined"] and _runs("kubelet", root)
         if not (at_work or joins) or time.monotonic() > deadline:
-            return {**found, "versions": versions, **({"timeouts": timeouts} if timeouts else {})}
+            optional = {
+                "timeouts": timeouts,
+                "storage": storage_settings.collect(wants, root),
+                "unused_etcd_peers": storage_settings.unused_etcd_peers(wants, root),
+            }
+            return {
+                **found,
+                "versions": versions,
+                **{name: each for name, each in optional.items() if each},
+            }
         time.sleep(_PAUSE_SECONDS)
 
 

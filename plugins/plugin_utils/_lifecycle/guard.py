@@ -14,6 +14,7 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import Any
 
 from .._checks.deployed.shape import fits
+from .._checks.settings.live import storage
 from .._kubespray import collection
 from .._kubespray.settings.history import History
 from .._kubespray.settings.variables import KubesprayVariables
@@ -26,6 +27,7 @@ from .options import CONFIRM
 
 _NOT_MOVED = "Kubespray does not move the existing data."
 _RECREATED = "If the registry's PersistentVolumeClaim cannot be updated, Kubespray deletes it with the stored images."
+_DETECTED = ("calico_datastore", "etcd")
 _CLAIM = ("registry_disk_size", "registry_storage_access_mode", "registry_storage_class")
 # Any change of these strands data, if the variable beside it has that value.
 _STORAGE: dict[str, tuple[str, object] | None] = {
@@ -80,7 +82,51 @@ def of_task(
         )
         for host, server in live.items():
             risks += api_risks.find(server, variables.of_host(host))
+    if history:
+        risks = _observed(
+            risks, history, {host: answers[host] for host in live if host in history.digests}
+        )
     return [*dict.fromkeys(risks)]
+
+
+def _observed(risks: Sequence[Risk], history: History, states: Mapping[str, Any]) -> list[Risk]:
+    """What the control plane hosts show outranks the record, for all hosts that want the same value."""
+    found = [*risks]
+    for host, state in states.items():
+        values = history.values(host)
+        wanted = {
+            name: values.text(name)
+            for name, when in _STORAGE.items()
+            if when and values.get(when[0]) == when[1]
+        }
+        for name, value in storage(state, wanted).items():
+            if value == wanted[name]:
+                if all(
+                    history.values(each).raw(name) == values.raw(name) for each in history.digests
+                ):
+                    found = [risk for risk in found if risk.variable != name or risk not in risks]
+            # Kubespray detects that one on existing hosts.
+            elif (name, value) != _DETECTED and not any(risk.variable == name for risk in found):
+                found.append(
+                    Risk(name, f"{host} uses {value}, and would get {wanted[name]}", _NOT_MOVED)
+                )
+    return found
+
+
+def of_new_hosts(
+    history: History, states: Mapping[str, Any], hosts: Sequence[str]
+) -> Iterator[Refusal]:
+    """A blank host has no file from which Kubespray could detect Calico's datastore."""
+    name, value = _DETECTED
+    if any(storage(state, {name: value}) == {name: value} for state in states.values()) and any(
+        history.values(host).get("kube_network_plugin") == "calico"
+        and history.values(host).get(name) != value
+        for host in hosts
+    ):
+        yield (
+            "Calico stores its data in etcd, but new hosts would use Kubernetes.",
+            f"Set {name}: {value}.",
+        )
 
 
 def recorded(

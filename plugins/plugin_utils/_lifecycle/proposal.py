@@ -46,6 +46,7 @@ from . import (
     drains,
     guard,
     health,
+    manual_edits,
     model,
     obstacles,
     options,
@@ -92,6 +93,7 @@ class Proposal(NamedTuple):
     optional_step: Step | None
     recovery_advice: Sequence[str]
     situation: Situation
+    overwritten: Sequence[str] = ()
 
 
 def propose(
@@ -186,8 +188,39 @@ def propose(
     if now.diagnosis.blocks:
         # Their fixes assume installed hosts.
         findings = health.Health([(CLUSTER, problem) for problem in now.problems])
+    edits = manual_edits.Overwritten()
+    if settings.history and made.steps:
+        blank = [
+            host
+            for host in cluster.kubelets
+            if host not in cluster.node_of or host in now.diagnosis.lost
+        ]
+        refused = (
+            [*guard.of_new_hosts(settings.history, arguments["states"], blank)]
+            if cluster.node_of
+            else []
+        )
+        deployed_with = record.versions if record else {}
+        if not (begun or given.repair or now.diagnosis.blocks) and any(
+            step.configures_cluster for step in made.steps
+        ):
+            edits = manual_edits.find(
+                settings.history,
+                drift.said(arguments["probes"]),
+                made.steps,
+                deployed_with.get("kubernetes", ""),
+            )
+        # The templates of another release explain some, and so does a change of the members.
+        if deployed_with.get("kubespray") == wanted.kubespray and not any(
+            step.members for step in made.steps
+        ):
+            refused += edits.refusals(given.confirmed)
+        if refused:
+            made = made._replace(steps=(), refused=(*made.refused, *refused))
     optional = offered if findings.drift else None
-    return Proposal(made, stored, folder, record, given, settings, findings, optional, advice, now)
+    return Proposal(
+        made, stored, folder, record, given, settings, findings, optional, advice, now, edits.lines
+    )
 
 
 def _check_levels(

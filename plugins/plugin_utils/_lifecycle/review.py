@@ -118,6 +118,7 @@ class Review:
         settings = proposal.settings
         review = [
             *text.settings(settings.lines, settings.uncompared),
+            *proposal.overwritten,
             *guard.confirmations(settings.risks, proposal.given.confirmed),
         ]
         if (now := proposal.situation).fix:

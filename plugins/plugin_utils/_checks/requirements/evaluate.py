@@ -10,7 +10,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import problem_of
 
@@ -33,7 +33,7 @@ _PLACEHOLDER = re.compile(r"<([\w.]+)>")
 _MAX_SHOWN = 120
 
 
-def judge(values: Values) -> Judged:
+def judge(values: Values, misshapen: Iterable[Finding] = ()) -> Judged:
     """values are those of the first control plane host."""
     variables = Variables(values)
     findings: list[Finding] = []
@@ -41,6 +41,13 @@ def judge(values: Values) -> Judged:
         for rule in rules:
             found = isolated(check, _apply, check, rule, variables)
             findings += [each for each in found if each not in findings]
+    # A rule that names the variable has the better fix.
+    named = " ".join(each["message"] for each in findings if isinstance(each, dict))
+    findings += (
+        each
+        for each in misshapen
+        if not isinstance(each, dict) or each["message"].split()[0] not in named
+    )
     return Judged().add(CHECKS, findings)
 
 

@@ -12,20 +12,27 @@ Kubespray compares nothing: its cluster.yml would make a second cluster, move me
 
 from __future__ import annotations
 
+import shlex
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from pathlib import Path
 from types import MappingProxyType
 from typing import Any
 
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import block, on_control_node
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
+    block,
+    on_control_node,
+    on_host,
+)
 
 from ..._files.state.store import StateError
 from ..._inventory.deployed import FILE, STATE, Deployed, Settings
 from ..._inventory.roles import CONTROL_PLANE, ETCD
 from ..._kubespray.settings import recorded
-from ..._text.outside import word
+from ..._text.outside import address, word
+from ..._text.words import some
 from ..deployed import drift
 from ..deployed.model import CLUSTER, PLAN, hosts_of
+from ..deployed.shape import fits
 from ..isolation import isolated_by_place
 from ..model import HOST, INVENTORY, Check, Finding, Judged, Stage, Unknown, by_place
 from ..reasons import NO_SETTINGS
@@ -178,8 +185,21 @@ def judge(
         return
     sources = {host: live.settings_of(answers[host], plugin) for host in runs}
     moved = dict(_moved(wanted, runs, answers))
+    # The wanted values are those of these two hosts. Other hosts may have their own.
+    members = wanted.groups.get(ETCD) or heads
+    for hosts, prefix in ((heads, "containerd_"), (members, "etcd_")) if runs else ():
+        for host in hosts[:1]:
+            own = {
+                name: value for name, value in wanted.settings.items() if name.startswith(prefix)
+            }
+            sources[host] = {**sources.get(host, {}), **live.storage(answers.get(host), own)}
+    if not runs and wanted.settled:
+        yield from ((CLUSTER, finding) for finding in _old_peers(wanted, answers))
     if record:
-        sources[str(FILE)] = record.settings
+        observed = {name for each in sources.values() for name in each}
+        sources[f"{FILE}; not observed on a host"] = {
+            name: value for name, value in record.settings.items() if name not in observed
+        }
         moved |= _recorded(wanted, record)
     if not wanted.settings and sources:
         yield CLUSTER, Unknown(_SETTING, NO_SETTINGS)
@@ -189,6 +209,35 @@ def judge(
         *_kubespray(wanted, record, {found["version"] for found in runs.values()}),
     ):
         yield CLUSTER, finding
+
+
+def _old_peers(wanted: Wanted, answers: Mapping[str, Mapping[str, Any]]) -> Iterator[Finding]:
+    """After a first deployment that failed at etcd."""
+    members = wanted.groups.get(ETCD, ())
+    peers = {
+        host: hosts_of(urls)
+        for host in members
+        if fits(urls := answers.get(host, {}).get("unused_etcd_peers"), [str])
+    }
+    old = {
+        each
+        for found in peers.values()
+        for each in found
+        if address(each) and wanted.hosts.get(each) not in members
+    }
+    if old:
+        new = sorted(each for each, host in wanted.hosts.items() if host in members)
+        data = shlex.quote(f"{wanted.settings.get('etcd_data_dir') or '/var/lib/etcd'}/member")
+        yield block(
+            _MOVED,
+            f"The etcd data on {some(peers)} has peers at {some(sorted(old))}, but the inventory has {some(new)}. "
+            "etcd would keep the old addresses and never reach quorum.",
+            "That data has no Kubernetes objects. Stop etcd and move it aside.",
+            [
+                on_host(f"systemctl stop etcd; mv -T --backup=numbered {data} {data}.old", host)
+                for host in peers
+            ],
+        )
 
 
 def _version(

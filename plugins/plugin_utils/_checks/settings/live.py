@@ -9,11 +9,12 @@
 
 from __future__ import annotations
 
+import posixpath
 from collections.abc import Mapping
 from typing import Any
 
 from ..._inventory.deployed import Settings, settings
-from ..._text.outside import word
+from ..._text.outside import is_word, word
 from ..deployed.shape import Maybe, fits
 
 # What module_utils/_host/control_plane.py returns, and the names of the network plugins' files.
@@ -58,6 +59,18 @@ def settings_of(state: Mapping[str, Any], plugin: object) -> Settings:
         )
     except ValueError:
         return {}
+
+
+def storage(state: object, wanted: Mapping[str, object]) -> dict[str, str]:
+    """The host's values of these variables. The same path keeps the wanted spelling."""
+    found = state.get("storage") if isinstance(state, Mapping) else None
+    return {
+        name: str(wanted[name])
+        if posixpath.normpath(value) == posixpath.normpath(str(wanted[name]))
+        else value
+        for name, value in (found.items() if isinstance(found, Mapping) else ())
+        if wanted.get(name) and isinstance(value, str) and is_word(value)
+    }
 
 
 def _named(words: Mapping[str, str], text: str) -> list[str]:

@@ -59,7 +59,7 @@ class Predictor:
         """old is None if the variable was not set."""
         if self._or_default(name, old) == self.values.raw(name):
             return Difference((), True)
-        values = self._with({name: old})
+        values = self.with_old({name: old})
         then = Renderer(self._roles.index, values)
         tasks = [
             task for task in self._tasks(name) if self._now.may_run(task) or then.may_run(task)
@@ -85,14 +85,14 @@ class Predictor:
 
     def written(self, name: str, old: Mapping[str, Any]) -> dict[tuple[str, str], frozenset[Entry]]:
         """What the readers of a variable wrote with all these old values, by kind and target."""
-        rendered = Renderer(self._roles.index, self._with(old)).render(self._tasks(name))
+        rendered = Renderer(self._roles.index, self.with_old(old)).render(self._tasks(name))
         return {each[:2]: each.entries for found in rendered for each in found or ()}
 
     def _or_default(self, name: str, value: Any) -> Any:
         default = defaults(self._roles.index).get(name)
         return value if value is not None else UNKNOWN if has_lookup(default) else default
 
-    def _with(self, old: Mapping[str, Any]) -> Values:
+    def with_old(self, old: Mapping[str, Any]) -> Values:
         old = {name: self._or_default(name, value) for name, value in old.items()}
         return self.values.edited(
             lambda given: {

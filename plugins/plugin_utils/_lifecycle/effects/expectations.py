@@ -26,6 +26,7 @@ from ..._kubespray.prediction.conditions import OF_HOST, UNKNOWN
 from ..._kubespray.prediction.difference import Change, Difference, Predictor
 from ..._kubespray.reach import Roles
 from ..._kubespray.settings.history import History
+from ..manual_edits import old_value
 from . import remedies
 from .model import Check, Expected, FollowUp, nothing
 
@@ -101,23 +102,17 @@ class Builder:
             self._predictors[id(values)] = Predictor(self._roles, values)
         return self._predictors[id(values)]
 
-    def _old(self, name: str, host: str) -> Any:
-        if name not in self._history.recorded.hosts[host]:
-            return None
-        try:
-            return json.loads(self._history.old_value(name, host) or "")
-        except ValueError:
-            return UNKNOWN
-
     def _old_values(self, host: str) -> dict[str, Any]:
         return {
-            name: self._old(name, host) for name, hosts in self._changed.items() if host in hosts
+            name: old_value(self._history, name, host)
+            for name, hosts in self._changed.items()
+            if host in hosts
         }
 
     def _variable(self, name: str, hosts: Sequence[str], is_changed: bool) -> Expected:
         found, alike = nothing(is_changed), dict[tuple[int, str], list[str]]()
         for host in sorted(hosts, key=lambda host: host != self._first):
-            old = self._old(name, host) if is_changed else None
+            old = old_value(self._history, name, host) if is_changed else None
             alike.setdefault((id(self._history.values(host)), str(old)), []).append(host)
         groups = [*alike.values()][: None if name in outputs.VARIABLES else _MAX_RENDERED]
         if len(groups) < len(alike):
@@ -155,7 +150,7 @@ class Builder:
             map(OF_HOST.fullmatch, predictor.values.read_by(strings(value)))
         ):
             return Difference()
-        old = self._old(name, host) if found["is_changed"] else None
+        old = old_value(self._history, name, host) if found["is_changed"] else None
         if old is not UNKNOWN or value is None or isinstance(value, str):
             difference = predictor.difference(
                 name, old, _MAX_TASKS if found["is_changed"] else _MAX_TASKS_UNCHANGED

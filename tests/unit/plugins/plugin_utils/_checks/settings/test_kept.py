@@ -270,7 +270,7 @@ def test_a_setting_that_a_live_cluster_keeps(
 ) -> None:
     if not live:
         write(tmp_path)
-    where = "n1" if live else ".k8n/deployed.json"
+    where = "n1" if live else ".k8n/deployed.json; not observed on a host"
     assert found(settings=settings, states=None if live else {}, folder=tmp_path) == [
         block(
             "cluster_setting_changed",

@@ -1,0 +1,11 @@
+---
+# SPDX-FileCopyrightText: 2026 k8n contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+minor_changes:
+  - adopt, plan - list manual edits that Kubespray would overwrite, and the variables that keep them. To lose them,
+    pass ``-e k8n_confirm=manual_edits``.
+bugfixes:
+  - adopt, plan, preflight - read etcd's type, data directories and Calico's datastore from the hosts.
+  - preflight - detect old peer addresses in the etcd data of a failed first deployment.
+  - plan, preflight - refuse a variable that is not the list or mapping that Kubespray needs.
+  - verify - a pod that restarted after a power loss is not reported as crashing.

@@ -1,0 +1,90 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""Variables that are not the list or the mapping that Kubespray's default is, and that Kubespray uses as such."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Mapping
+from pathlib import Path
+from typing import Any
+
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Problem, block
+
+from ..._kubespray.index import source
+from ..._kubespray.index.tasks import playbook
+from ..._kubespray.prediction.conditions import Conditions, defaults, has_lookup, prepared
+from ..._kubespray.settings.unread import places
+from ..._kubespray.settings.values import Values
+
+# The uses that fail, or that take a string apart. A for loop and join also accept a mapping.
+_AS_LIST = r"""'loop': ['"]\{\{ *NAME *\}\}|\bNAME \+ |\+ NAME\b(?! *\|)"""
+_AS_ITERABLE = r"\bfor \w+ in NAME *-?%|\bNAME(, true\))?\)? *\| *join\b"
+_AS_MAPPING = r"\bNAME(\.(items|keys|values)\(| *\| *(dict2items|dictsort|combine)\b|\[)"
+
+
+def find(
+    root: Path, given: Mapping[str, Any], values: Values, directory: Path | None
+) -> Iterator[Problem]:
+    """given are the user's variables. Raises KubesprayError."""
+    index = source.of(root)
+    for name, raw in given.items() if index.matching("playbooks/cluster.yml") else ():
+        default = defaults(index).get(name)
+        if (
+            not isinstance(default, (list, Mapping))
+            or _shape(raw) == _shape(default)
+            or has_lookup(raw)
+        ):
+            continue
+        value = values.get(name)
+        # Before 2.19, ansible-core converts a string that looks like a list.
+        if (
+            not value
+            or _shape(value) == _shape(default)
+            or (isinstance(value, str) and value.lstrip()[:1] in "[{")
+        ):
+            continue
+        use = (
+            _AS_MAPPING
+            if isinstance(default, Mapping)
+            else _AS_LIST
+            if isinstance(value, Mapping)
+            else f"{_AS_LIST}|{_AS_ITERABLE}"
+        )
+        if file := _used(index, values, name, use):
+            where = ", ".join(places(directory, [name]).get(name, ()))
+            yield block(
+                "setting_invalid",
+                f"{name}{f' ({where})' if where else ''} is {_shape(value)}, "
+                f"but Kubespray's {file} needs {_shape(default)}.",
+                "Write it as in the sample group_vars of this Kubespray release, or remove it.",
+            )
+
+
+def _shape(value: object) -> str:
+    return (
+        "a mapping"
+        if isinstance(value, Mapping)
+        else "a list"
+        if isinstance(value, (list, tuple))
+        else "a single value"
+    )
+
+
+def _used(index: source.Index, values: Values, name: str, use: str) -> str:
+    """The file of the first task that may run and does not test the type itself."""
+    decided = Conditions(index, prepared(index, values))
+    for task in (each for each in playbook(index).tasks if name in each.words):
+        text = "".join([str(task.scopes), *map(index.text, task.templates)])
+        if (
+            re.search(use.replace("NAME", name), text)
+            and not re.search(rf"\b{name} is (not )?(string|mapping|iterable|sequence)", text)
+            and decided.runs(task) is not False
+        ):
+            return task.source[0]
+    return ""

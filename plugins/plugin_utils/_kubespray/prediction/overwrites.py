@@ -1,0 +1,166 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""The entries of a host's configuration files that Kubespray's templates do not produce."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Iterator, Mapping
+from typing import Any, NamedTuple
+
+from ansible_collections.k8n.cluster.plugins.module_utils._cluster.entries import Entry, normal
+from ansible_collections.k8n.cluster.plugins.module_utils._cluster.settings import is_exact
+
+from ..index.parsing import words_of
+from ..index.source import Index
+from ..index.tasks import Task, playbook
+from ..settings.values import Values
+from .conditions import UNKNOWN, defaults, set_at_run_time
+from .rendering import Renderer
+
+# By path and name, as the drift check reads them.
+Files = Mapping[str, Mapping[str, str]]
+# Other programs rewrite the rest of the files that the drift check reads.
+_WRITTEN = (
+    "/config.toml",
+    "/etcd.env",
+    "/kubelet.env",
+    "/kubelet-config.yaml",
+    "/kubeadm-config.yaml",
+)
+# kubeadm adds these itself: cmd/kubeadm/app/phases/controlplane/manifests.go.
+_OF_KUBEADM = re.compile(
+    r"--(advertise-address|allocate-node-cidrs|allow-privileged|authorization-mode|bind-address|client-ca-file"
+    r"|cluster-(cidr|name|signing-(cert|key)-file)|enable-bootstrap-token-auth|etcd-(\w+file|servers)|(\w+-)?kubeconfig"
+    r"|kubelet-(client-.*|preferred-address-types)|leader-elect|proxy-client-.*|requestheader-.*|root-ca-file"
+    r"|secure-port|service-account-(issuer|.*key-file)|service-cluster-ip-range|tls-(cert|private-key)-file"
+    r"|use-service-account-credentials)=.*"
+    r"|--enable-admission-plugins=NodeRestriction|--controllers=\*,bootstrapsigner,tokencleaner"
+)
+
+
+class Edit(NamedTuple):
+    """written is what Kubespray puts in its place; empty if it removes the entry."""
+
+    path: str
+    name: str
+    value: str
+    written: str
+
+    @property
+    def key(self) -> str:
+        return self.name.lstrip("-").rpartition(".")[2]
+
+    @property
+    def is_flag(self) -> bool:
+        return "/manifests/" in self.path
+
+
+class Templates:
+    """values come from prepared(). Raises KubesprayError."""
+
+    def __init__(self, index: Index, values: Values) -> None:
+        self.index, self.values = index, values
+        self.tasks: dict[str, Task] = {}
+        writers = {
+            task.source: task
+            for task in playbook(index).tasks
+            if isinstance(options := task.entry.get("template"), Mapping)
+            and str(options.get("dest")).endswith(_WRITTEN)
+            and task.role != "download"
+        }
+        self._writers = [*writers.values()]
+        names = words_of(str([task.entry["template"].get("src") for task in self._writers]))
+        self._facts = [
+            task
+            for task in playbook(index).tasks
+            if "set_fact" in task.entry and task.facts & names
+        ]
+        self._now = self.render(values)
+        self._accepted = [self._now, self.render(values.beside(self._of_run()))]
+        # The run adds these if it detects that cgroup driver.
+        if cgroupfs := values.raw("kubelet_config_extra_args_cgroupfs"):
+            self.accept(values.beside({"kubelet_config_extra_args": cgroupfs}))
+
+    def accept(self, values: Values) -> None:
+        """What these variables produce is no edit either."""
+        self._accepted.append(self.render(values))
+
+    def render(self, values: Values, path: str = "") -> dict[str, frozenset[Entry]]:
+        """By path. A file whose template cannot be predicted is left out."""
+        tasks, found = [*self._facts, *([self.tasks[path]] if path else self._writers)], {}
+        manifests = f"{values.text('kube_config_dir')}/manifests"
+        for task, outputs in zip(tasks, Renderer(self.index, values).render(tasks)):
+            for each in outputs or ():
+                if each.kind == "file" or (
+                    each.kind == "flags" and not values.raw("kubeadm_patches")
+                ):
+                    target = (
+                        each.target if each.kind == "file" else f"{manifests}/{each.target}.yaml"
+                    )
+                    found[target], self.tasks[target] = each.entries, task
+        return found
+
+    def unknown_among(self, names: Iterable[str]) -> set[str]:
+        """The variables that need facts or a lookup. A text becomes a placeholder, but a mapping loses its keys."""
+        raw = {name: self.values.raw(name) for name in names}
+        return {
+            name
+            for name, value in raw.items()
+            if not isinstance(defaults(self.index).get(name), str)
+            and (value is UNKNOWN or (value and self.values.get(name) is None))
+        }
+
+    def unpredicted(self, files: Files) -> list[str]:
+        return [
+            path
+            for path in files
+            if path.endswith((*_WRITTEN, "/kube-apiserver.yaml")) and path not in self._now
+        ]
+
+    def edits(self, files: Files) -> Iterator[Edit]:
+        for path, entries in self._now.items():
+            for name, value in files.get(path, {}).items():
+                edit = Edit(
+                    path,
+                    name,
+                    value,
+                    ", ".join(sorted(each for key, each in entries if key == name)),
+                )
+                if (
+                    edit.is_flag
+                    and not edit.written
+                    and (name[:2] != "--" or _OF_KUBEADM.fullmatch(f"{name}={value}"))
+                ):
+                    continue
+                if not any(has(each.get(path, ()), edit) for each in self._accepted):
+                    yield edit
+
+    def _of_run(self) -> dict[str, Any]:
+        """The defaults that a run may replace, and the texts that depend on which hosts there are."""
+        later = set_at_run_time(self.index)
+        return {
+            name: UNKNOWN
+            for task in self.tasks.values()
+            for name in task.words
+            if isinstance(raw := self.values.raw(name), str)
+            and (name in later or "groups[" in raw)
+            and name not in str(task.scopes)
+        }
+
+
+def has(entries: Iterable[Entry], edit: Edit) -> bool:
+    """Whether they may keep the edit."""
+
+    def parts(value: str) -> set[str]:
+        return {normal(edit.name, part) for part in value.split(", ")}
+
+    values = ", ".join(found := [value for name, value in entries if name == edit.name])
+    return bool(found) and (
+        UNKNOWN in values or not is_exact(edit.value) or parts(edit.value) <= parts(values)
+    )

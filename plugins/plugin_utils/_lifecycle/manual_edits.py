@@ -1,0 +1,138 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""The manual edits that the next run of Kubespray would overwrite, for adopt and plan."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from typing import Any, NamedTuple
+
+import yaml
+
+from .._kubespray.index.tasks import Task
+from .._kubespray.prediction import keeping
+from .._kubespray.prediction.conditions import UNKNOWN
+from .._kubespray.prediction.difference import Predictor
+from .._kubespray.prediction.overwrites import Edit, Files, Templates
+from .._kubespray.reach import Roles
+from .._kubespray.settings.history import History
+from .._text.outside import printable
+from .._text.words import some
+from .changes import UPGRADE_SETUP
+from .messages import Refusal
+from .options import CONFIRM
+from .step import Step
+
+NAME = "manual_edits"
+# Hosts with the same variables, or with the same edits, count once.
+_MAX_GROUPS = 8
+_MAX_LISTED = 30
+
+
+class Overwritten(NamedTuple):
+    lines: Sequence[str] = ()
+    # Those with edits that no change of the settings can explain.
+    hosts: Sequence[str] = ()
+
+    def refusals(self, confirmed: Collection[str]) -> Iterator[Refusal]:
+        if self.hosts and NAME not in confirmed:
+            yield (
+                f"Kubespray would overwrite manual edits on {some(self.hosts)}.",
+                "Set the variables listed above, or undo the edits. To lose them, "
+                f"add: -e {CONFIRM}={','.join([*confirmed, NAME])}",
+            )
+
+
+def old_value(history: History, name: str, host: str) -> Any:
+    """None if it was not set, and UNKNOWN if it was not recorded."""
+    if name not in history.recorded.hosts[host]:
+        return None
+    try:
+        return json.loads(history.old_value(name, host) or "")
+    except ValueError:
+        return UNKNOWN
+
+
+def find(
+    history: History,
+    files: Mapping[str, Files],
+    steps: Sequence[Step] | None = None,
+    kubernetes: str = "",
+) -> Overwritten:
+    """By these steps, or by any run. kubernetes is the deployed version. Raises KubesprayError."""
+    changed = history.changed(history.recorded.hosts)
+    groups: dict[tuple[int, str], tuple[dict[str, Any], list[str]]] = {}
+    for host in (each for each in history.digests if files.get(each)):
+        old = {
+            name: old_value(history, name, host) for name, hosts in changed.items() if host in hosts
+        }
+        old |= {"kube_version": kubernetes} if kubernetes else {}
+        groups.setdefault((id(history.values(host)), str(old)), (old, []))[1].append(host)
+    if not groups:
+        return Overwritten()
+    roles, certain, unpredicted = Roles(history.root), [], set[str]()
+    alike: dict[tuple[Edit, ...], tuple[Templates, list[str]]] = {}
+    for old, hosts in [*groups.values()][:_MAX_GROUPS]:
+        predictor = Predictor(roles, history.values(hosts[0]))
+        templates = Templates(roles.index, predictor.values)
+        if old:
+            templates.accept(predictor.with_old(old))
+        unknown = {name for name, value in old.items() if value is UNKNOWN}
+        hidden = roles.derived(unknown | templates.unknown_among(history.own(hosts[0])))
+        for host in hosts:
+            unpredicted.update(map(printable, templates.unpredicted(files[host])))
+            edits = tuple(
+                each
+                for each in templates.edits(files[host])
+                if steps is None
+                or any(_writes(step, host, each, templates.tasks[each.path]) for step in steps)
+            )
+            if edits:
+                alike.setdefault(edits, (templates, []))[1].append(host)
+            if any(templates.tasks[each.path].words.isdisjoint(hidden) for each in edits):
+                certain.append(host)
+    lines = [
+        line for edits, each in [*alike.items()][:_MAX_GROUPS] for line in _lines(edits, *each)
+    ]
+    if rest := [
+        host
+        for table in (groups, alike)
+        for _each, hosts in [*table.values()][_MAX_GROUPS:]
+        for host in hosts
+    ]:
+        lines.append(
+            f"\nManual edits are not listed for {some(rest)}: the limit is {_MAX_GROUPS} kinds of host."
+        )
+    if unpredicted:
+        lines.append(f"\nNot checked for manual edits: {some(sorted(unpredicted))}.")
+    return Overwritten(lines, certain)
+
+
+def _writes(step: Step, host: str, edit: Edit, task: Task) -> bool:
+    if not step.configures_cluster or (step.limited_to and host not in step.limited_to):
+        return False
+    if edit.is_flag:
+        return UPGRADE_SETUP in step.variables or (
+            step.playbook == "upgrade_cluster" and not step.tags
+        )
+    return not step.tags or task.runs_with({*step.tags.split(",")})
+
+
+def _lines(edits: Sequence[Edit], templates: Templates, hosts: Sequence[str]) -> Iterator[str]:
+    variables, kept = keeping.variables(templates, edits)
+    yield f"\nOVERWRITTEN by Kubespray on {some(hosts)}:"
+    for each in edits[:_MAX_LISTED]:
+        # Not the new value, which may be a secret.
+        outcome = f"{'replaced' if each.written else 'removed'}{'' if each in kept else '; no variable was found'}"
+        yield f"   {printable(f'{each.path}: {each.name} is {each.value} ({outcome})')}"
+    if edits[_MAX_LISTED:]:
+        yield f"   and {len(edits) - _MAX_LISTED} more"
+    if variables:
+        yield "   To keep these values, merge this into the variables of those hosts:"
+        yield from yaml.safe_dump(json.loads(json.dumps(variables)), sort_keys=False).splitlines()

@@ -1,0 +1,168 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The cluster is compared with the real Kubespray's templates, and outranks the record."""
+
+from __future__ import annotations
+
+import re
+
+import pytest
+import yaml
+from ansible_collections.k8n.cluster.plugins.module_utils._host import storage_settings
+from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.requirements import shapes
+from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.settings import kept
+from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.settings.wanted import Wanted
+from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import deployed
+from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.index.source import Index
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import guard, manual_edits
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.steps.settings import Settings
+from ansible_collections.k8n.cluster.tests.unit.predicted import chosen
+from ansible_collections.k8n.cluster.tests.unit.real_kubespray import needs_kubespray
+from test_effects import history
+
+pytestmark = needs_kubespray
+KUBELET, API = (
+    "/etc/kubernetes/kubelet-config.yaml",
+    "/etc/kubernetes/manifests/kube-apiserver.yaml",
+)
+RUNTIME = 'plugins."io.containerd.cri.v1.runtime".containerd.runtimes.gpu.runtime_type'
+
+
+@pytest.fixture(autouse=True)
+def without_address_filters(monkeypatch):
+    """Unit tests have no ansible.utils."""
+    text = Index.text
+    monkeypatch.setattr(
+        Index,
+        "text",
+        lambda *given: re.sub(r"\| *ansible\.utils\.\w+(\([^)]*\))?", "", text(*given)),
+    )
+
+
+@pytest.mark.parametrize(
+    ("path", "name", "value", "variable"),
+    [
+        (KUBELET, "maxPods", "250", "kubelet_max_pods"),
+        (KUBELET, "logging.verbosity", "4", "kubelet_config_extra_args"),
+        (API, "--event-ttl", "2h", "event_ttl_duration"),
+        (API, "--goaway-chance", "0.001", "kube_kubeadm_apiserver_extra_args"),
+        ("/etc/etcd.env", "ETCD_GRPC_KEEPALIVE_TIMEOUT", "9s", "etcd_extra_vars"),
+        (
+            "/etc/containerd/config.toml",
+            RUNTIME,
+            '"io.containerd.runc.v2"',
+            "containerd_additional_runtimes",
+        ),
+    ],
+)
+def test_the_printed_variable_keeps_the_edit(path, name, value, variable):
+    files = {"one": {path: {name: value}}}
+    found = manual_edits.find(history({}, {}), files)
+    assert [*found.refusals(())] and not [*found.refusals(["manual_edits"])]
+    pasted = yaml.safe_load("\n".join(found.lines[3:]))
+    assert [*pasted] == [variable]
+    assert not manual_edits.find(history(pasted, pasted), files).lines
+
+
+def test_an_old_setting_and_what_the_run_decides_are_no_edits():
+    kubelet = {
+        "maxPods": "99",
+        "resolvConf": '"/run/systemd/resolve/resolv.conf"',
+        "cgroupDriver": "cgroupfs",
+        "systemCgroups": "/system.slice",
+    }
+    files = {"one": {KUBELET: kubelet, API: {"--secure-port": "6443", "--apiserver-count": "3"}}}
+    assert not manual_edits.find(history({"kubelet_max_pods": 99}, {}), files).lines
+
+
+def test_a_value_from_facts_needs_no_confirmation():
+    given = {"kubelet_config_extra_args": {"podsPerCore": "{{ ansible_processor_vcpus }}"}}
+    assert not manual_edits.find(
+        history(given, given), {"one": {KUBELET: {"podsPerCore": "4"}}}
+    ).hosts
+
+
+@pytest.mark.parametrize(("tags", "hosts"), [("apps", []), ("kubelet", ["one"]), ("", ["one"])])
+def test_only_a_step_that_writes_the_file_counts(tags, hosts):
+    files = {"one": {KUBELET: {"maxPods": "{{ 6 * 7 }}"}}}
+    found = manual_edits.find(history({}, {}), files, [Settings((), "cluster", tags=tags)])
+    assert found.hosts == hosts
+    assert "kubelet_max_pods" not in str(found.lines)
+
+
+@pytest.mark.parametrize(
+    ("name", "value", "blocks"),
+    [
+        ("kubeadm_patches", {"enabled": False}, True),
+        ("kube_feature_gates", "A=true", True),
+        ("etcd_extra_vars", ["A=1"], True),
+        ("containerd_additional_runtimes", {"name": "a"}, True),
+        ("kubeadm_patches", "{{ [] }}", False),
+        ("crio_registries", "unused with containerd", False),
+    ],
+)
+def test_shapes(name, value, blocks):
+    found = chosen(**{name: value})
+    assert bool([*shapes.find(found.root, found.own("one"), found.values("one"), None)]) is blocks
+
+
+def test_calico_in_etcd(tmp_path):
+    (tmp_path / "etc/cni/net.d").mkdir(parents=True)
+    (tmp_path / "etc/cni/net.d/10-calico.conflist").write_text('{"etcd_endpoints": "a"}')
+    states = {"one": {"storage": storage_settings.collect({}, tmp_path)}}
+    assert [*guard.of_new_hosts(history({}, {}), states, ["one"])]
+    fixed = history({}, {"calico_datastore": "etcd"})
+    assert not [*guard.of_new_hosts(fixed, states, ["one"])]
+    (risk,) = guard.recorded(fixed, True)
+    assert guard._observed([risk], fixed, states) == []
+
+
+def findings(state, recorded=None, **settings):
+    groups = {"kube_control_plane": ["one"], "etcd": ["one"]}
+    record = recorded and deployed.of_groups(groups, {"one": "192.0.2.1"})._replace(
+        settings=recorded
+    )
+    wanted = Wanted(groups, {"192.0.2.1": "one"}, True, settings, "1.35.4", "", "")
+    return [each["id"] for _place, each in kept.judge(wanted, record, {"one": state}, {})]
+
+
+@pytest.mark.parametrize(
+    ("name", "live"),
+    [
+        ("etcd_deployment_type", "host"),
+        ("etcd_data_dir", "/srv/etcd/"),
+        ("containerd_storage_dir", "/srv/c"),
+    ],
+)
+def test_the_live_value_outranks_the_record(tmp_path, name, live):
+    (tmp_path / "etc/containerd").mkdir(parents=True)
+    (tmp_path / "etc/containerd/config.toml").write_text('root = "/srv/c"')
+    (tmp_path / "etc/etcd.env").write_text("ETCD_DATA_DIR=/srv/etcd")
+    server = {
+        "version": None,
+        "cluster_name": None,
+        "services": [],
+        "pods": [],
+        "etcd": [],
+        "runtime": None,
+    }
+    state = {"control_plane": server, "storage": storage_settings.collect({}, tmp_path)}
+    assert findings(state, {name: "wrong"}, **{name: "wrong"}) == ["cluster_setting_changed"]
+    assert findings(state, {name: "wrong"}, **{name: live}) == []
+
+
+@pytest.mark.parametrize(
+    ("last", "keys", "blocks"), [(9, "", True), (1, "", False), (9, "/registry/pods", False)]
+)
+def test_the_peers_of_a_failed_first_deployment(tmp_path, last, keys, blocks):
+    (tmp_path / "var/lib/etcd/member/snap").mkdir(parents=True)
+    (tmp_path / "var/lib/etcd/member/snap/db").write_text(
+        f'"peerURLs":["https://192.0.2.{last}:2380"]{keys}'
+    )
+    state = {
+        "control_plane": None,
+        "unused_etcd_peers": storage_settings.unused_etcd_peers({}, tmp_path),
+    }
+    assert findings(state) == ["cluster_member_moved"] * blocks
