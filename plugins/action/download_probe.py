@@ -43,7 +43,9 @@ class ActionModule(ControllerAction):
             expected = host_downloads.expected(values, urls)
         except (collection.KubesprayError, host_downloads.UnverifiableError) as exc:
             return {"complete": False, "reason": str(exc)}
-        sources = host_downloads.sources(values, urls) if arguments["fetch"] else None
+        sources = (
+            host_downloads.sources(values, urls, expected["images"]) if arguments["fetch"] else None
+        )
         fetch = {"fetch": True, "sources": json.dumps(sources)} if sources else {}
         result = self._execute_module(
             "k8n.cluster.download_probe", {"expected": expected, **fetch}, task_vars=task_vars

@@ -35,7 +35,7 @@ options:
       - C(vars) may contain templates and vaulted values, as in a YAML inventory. Otherwise only O(vars), O(compose),
         O(groups) and O(keyed_groups) are templated.
       - Ansible and the other hosts reach a host at its access address, which defaults to its own address.
-      - One entry expands to at most 65,536 addresses.
+      - One entry expands to at most 65,536 addresses, and the list to at most 1,048,576.
       - IPv6 addresses become Kubespray's C(ip6) and C(access_ip6). If all hosts are IPv6-only, the group C(all) gets
         C(ipv4_stack=false) and C(ipv6_stack=true). If all are dual-stack, it gets C(ipv6_stack=true). C(group_vars)
         override these.

@@ -21,11 +21,12 @@ from pathlib import Path
 from typing import IO, Any, Callable, Mapping, Sequence
 
 from .._commands import run
+from .._host import pulls
 from . import downloaded
 from .ask import do
 
 _AT_ONCE = 4
-_PULL_SECONDS = 900.0
+_PULL_SECONDS, _REQUEST_SECONDS = 900.0, 10.0
 # On a slower link, images that are pulled in the background might arrive after Kubespray's timeouts.
 _FAST_SECONDS = 60.0
 _WHEN_READY = """
@@ -40,7 +41,7 @@ class FetchError(Exception):
 
 
 def fetch(expected: Mapping[str, Any], sources: Mapping[str, Any], open_url: Opener) -> None:
-    """sources has the URLs by checksum, and Kubespray's pull command. Raises FetchError."""
+    """sources has the URLs by checksum, the registries by image, and the pull command. Raises FetchError."""
     began = time.monotonic()
     files = [
         each
@@ -55,6 +56,8 @@ def fetch(expected: Mapping[str, Any], sources: Mapping[str, Any], open_url: Ope
         elif images and time.monotonic() - began > _FAST_SECONDS:
             raise FetchError("the link is too slow to pull the images in the background")
         elif images:
+            # Nothing would report a failure in the background.
+            list(pool.map(lambda image: _check(image, sources["registries"].get(image)), images))
             _pull_later(expected["crictl"], pull, images)
 
 
@@ -95,6 +98,11 @@ def _file(file: Mapping[str, Any], url: str, open_url: Opener) -> None:
 def _pull(pull: Sequence[str], image: str) -> None:
     if run({"kind": "command", "argv": [*pull, image]}, _PULL_SECONDS)["rc"]:
         raise FetchError(f"{image} could not be pulled")
+
+
+def _check(image: str, registry: Mapping[str, Any] | None) -> None:
+    if registry is None or pulls.probe({**registry, "image": image}, {}, _REQUEST_SECONDS):
+        raise FetchError(f"a test pull of {image} failed")
 
 
 def _pull_later(crictl: str, pull: Sequence[str], images: Sequence[str]) -> None:

@@ -17,6 +17,8 @@ from typing import Any, Callable, Iterator, Mapping, Sequence
 
 _SECONDS_EACH = 6.0
 _SECONDS_ALL = 9.0
+# A download resolves up to three names. The real clients' timeouts start afterwards.
+_LOOKUPS, _SECONDS_LOOKUPS = 3, 18.0
 _MAX_ASKED = 64
 _MAX_ERROR = 200
 
@@ -25,8 +27,8 @@ def collect(wants: Mapping[str, Any]) -> dict[str, Any]:
     """failed: {url, status, error} of URLs of wants, failed_registries: {host, status, error} of its registries.
 
     Of the URLs, {url, machines}, those for this host's machine are asked for, which is returned too. proxies are those
-    that were to be used, without their logins. failed_charts and failed_packages are present if there are any, and
-    ca_missing if the host lacks the file in https_proxy_cert_file.
+    that were to be used, without their logins. failed_charts, failed_packages and failed_pulls are present if there
+    are any, and ca_missing if the host lacks the file in https_proxy_cert_file.
     """
     machine = os.uname().machine
     found: dict[str, Any] = {
@@ -61,7 +63,7 @@ def _requests(
 ) -> Iterator[tuple[str, dict[str, str], Callable[[], dict[str, Any]]]]:
     """Each request with the key and the subject under which its failure is reported."""
     # Loaded only where something is asked for: that takes longer than all else here.
-    from . import clients, registry, repositories
+    from . import clients, pulls, registry, repositories
 
     verify = wants.get("verify_certificates") is not False
     for each in [url for url in wants.get("urls", ()) if machine in url["machines"]][:_MAX_ASKED]:
@@ -70,6 +72,12 @@ def _requests(
     for each in wants.get("registries", ())[:_MAX_ASKED]:
         task = partial(registry.probe, each, proxies, _SECONDS_EACH)
         yield "failed_registries", {"host": each["host"]}, task
+        if "image" in each:
+            yield (
+                "failed_pulls",
+                {"host": each["host"]},
+                partial(pulls.probe, each, proxies, _SECONDS_EACH),
+            )
     for each in wants.get("charts", ()):
         task = partial(clients.chart, each, proxies, _SECONDS_EACH)
         yield "failed_charts", {"url": each["url"]}, task
@@ -98,11 +106,18 @@ def _at_once(tasks: Sequence[Callable[[], dict[str, Any]]]) -> list[dict[str, An
     for thread in threads:
         thread.start()
     for thread in threads:
-        thread.join(max(0.0, deadline - time.monotonic()))
+        while thread.is_alive() and (left := deadline + _lookup_allowance() - time.monotonic()) > 0:
+            thread.join(left)
     if errors:
         raise errors[0]
     # A copy: what comes in later is late.
     return list(answers)
+
+
+def _lookup_allowance() -> float:
+    from . import web
+
+    return min(_LOOKUPS * max(web.lookup_seconds), _SECONDS_LOOKUPS)
 
 
 def without_login(url: str) -> str:

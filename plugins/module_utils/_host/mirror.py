@@ -12,27 +12,17 @@ from __future__ import annotations
 import hashlib
 import json
 from concurrent.futures import ThreadPoolExecutor
-from functools import partial
-from typing import Any, Callable, Iterator, Mapping
+from typing import Any, Callable, Mapping
 
-from . import reference, registry, web
+from . import reference, web
 from .asked import RATE_LIMITED, Answer
 from .downloads import without_passwords
+from .pulls import ACCEPT, sources
 
 _SECONDS_EACH_STEP = 30.0
 _AT_ONCE = 4
 _BLOCK = 1 << 20
 _MOST_MANIFEST = 4 << 20
-_ACCEPT = ", ".join(
-    (
-        "application/vnd.oci.image.index.v1+json",
-        "application/vnd.docker.distribution.manifest.list.v2+json",
-        "application/vnd.oci.image.manifest.v1+json",
-        "application/vnd.docker.distribution.manifest.v2+json",
-    )
-)
-
-
 # Such as the page of a login, which some servers give whoever asks.
 _NO_IMAGE = "the registry's response is not an image manifest"
 
@@ -84,41 +74,13 @@ def _file(opened: Any, file: Mapping[str, Any]) -> None:
         raise _WrongError(f"{size:,} bytes with {found}, expected {file['checksum']}")
 
 
-def _sources(
-    proxies: Mapping[str, str], entry: Mapping[str, Any], image: reference.Reference
-) -> Iterator[tuple[web.Open, str]]:
-    """For each endpoint that serves the image, an opener and the URL of its repository."""
-    listed = registry.endpoints(entry)
-    # Certificates and plain HTTP have their own checks; this one compares the content.
-    plain = f"http://{image.registry}/v2"
-    if ":" in image.registry and plain not in [each["url"] for each in listed]:
-        listed.append({"url": plain})
-    for endpoint in listed:
-        prefix = endpoint.get("replaces", "")
-        if f"/{image.path}/".startswith(f"{prefix}/"):
-            opened = registry.opener({**endpoint, "verify": False}, proxies, _SECONDS_EACH_STEP)
-            if (
-                entry.get("runtime") == "containerd"
-                and f"//{image.registry}/" not in endpoint["url"]
-            ):
-                opened = partial(_with_namespace, opened, image.registry)
-            yield opened, endpoint["url"] + f"/{image.path}"[len(prefix) :]
-
-
-def _with_namespace(
-    opened: web.Open, namespace: str, method: str, url: str, headers: Mapping[str, str]
-) -> Any:
-    """containerd tells a mirror which registry it stands in for."""
-    return opened(method, f"{url}?ns={namespace}", headers)
-
-
 def _image(proxies: Mapping[str, str], image: Mapping[str, Any]) -> None:
     """Its manifest, and for each architecture all that belongs to it."""
     name = reference.parse(image["name"])
     if name is None:
         raise _WrongError("its name is not a valid image reference")
     errors = []
-    for opened, base in _sources(proxies, image["registry"], name):
+    for opened, base in sources(proxies, image["registry"], name, _SECONDS_EACH_STEP):
         try:
             manifest = _manifest(
                 opened, base, name.digest or name.tag, name.digest or image["digest"]
@@ -135,7 +97,7 @@ def _image(proxies: Mapping[str, str], image: Mapping[str, Any]) -> None:
 
 
 def _manifest(opened: Any, base: str, name: str, digest: str | None) -> Any:
-    with opened("GET", f"{base}/manifests/{name}", {"Accept": _ACCEPT}) as answer:
+    with opened("GET", f"{base}/manifests/{name}", {"Accept": ACCEPT}) as answer:
         body = answer.read(_MOST_MANIFEST)
     algorithm = digest[:6] if digest and digest.startswith(("sha384", "sha512")) else "sha256"
     found = f"{algorithm}:{hashlib.new(algorithm, body).hexdigest()}"

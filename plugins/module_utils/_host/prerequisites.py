@@ -5,14 +5,21 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Whether the interfaces and files that the inventory names exist, and the version of glibc."""
+"""Whether the interfaces and files that the inventory names exist, and what the platform offers."""
 
 from __future__ import annotations
 
 import os
+import re
+import shutil
 import socket
 from pathlib import Path
 from typing import Any, Mapping
+
+from .files import text
+
+_X86_64_V2 = {"cx16", "lahf_lm", "pni", "popcnt", "sse4_1", "sse4_2", "ssse3"}
+_HEAD_BYTES = 16384
 
 
 def collect(wants: Mapping[str, Any]) -> dict[str, Any]:
@@ -21,7 +28,24 @@ def collect(wants: Mapping[str, Any]) -> dict[str, Any]:
         "interfaces": {name: _is_interface(name) for name in wants.get("required_interfaces", ())},
         "files": {name: _exists(name) for name in wants.get("required_files", ())},
         "glibc": _glibc(),
+        "cpu_lacks": cpu_lacks(text("/proc/cpuinfo", _HEAD_BYTES) or ""),
+        "dnf_python": dnf_python(shutil.which("dnf")),
     }
+
+
+def cpu_lacks(cpuinfo: str) -> list[str]:
+    """The missing features of x86-64-v2. Other architectures have no such line."""
+    flags = re.search(r"^flags\s*:(.*)\n", cpuinfo, re.MULTILINE)
+    return sorted(_X86_64_V2.difference(flags[1].split())) if flags else []
+
+
+def dnf_python(dnf: str | None) -> str:
+    """The version under which Ansible's dnf module restarts itself; empty if dnf is no Python script."""
+    interpreter = re.match(r"#! *(/\S+)", (dnf and text(dnf, _HEAD_BYTES)) or "")
+    version = (
+        re.search(r"python(\d\.\d+)", os.path.realpath(interpreter[1])) if interpreter else None
+    )
+    return version[1] if version else ""
 
 
 def _is_interface(name: str) -> bool:

@@ -45,6 +45,9 @@ _UNITS = frozenset(
     )
 )
 _NODE_NAME = re.compile(r"--hostname-override=([^\s\"']+)")
+# A later one hides a file of the same name.
+_UNIT_PATH = ("lib", "usr/lib", "usr/local/lib", "run", "etc")
+_COMMAND = re.compile(r"^ *ExecStart *= *[-@:+!]*(\S+)", re.MULTILINE)
 _ETCD = "/var/lib/etcd"
 
 
@@ -63,4 +66,22 @@ def collect(wants: Mapping[str, Any], root: Path = Path("/")) -> dict[str, Any]:
         "paths": paths + [f"{_NETWORKS}/{network}" for network in networks[:_MAX_NETWORKS]],
         "units": running(_UNITS, root),
         "node_name": name and name.group(1)[:253],
+        **({"commands": commands} if (commands := _commands(root)) else {}),
     }
+
+
+def _commands(root: Path) -> list[dict[str, str]]:
+    """The drop-ins that replace the command of a unit that Kubespray writes. systemd applies them by file name."""
+    found = {}
+    for unit in ("kubelet", "containerd", "etcd"):
+        directories = (f"{top}/systemd/system/{unit}.service.d" for top in _UNIT_PATH)
+        files = {
+            name: f"{each}/{name}"
+            for each in directories
+            for name in names(root / each)
+            if name.endswith(".conf")
+        }
+        for _name, path in sorted(files.items()):
+            for program in _COMMAND.findall(text(root / path) or ""):
+                found[unit] = {"unit": unit, "file": f"/{path}", "program": program[:200]}
+    return [*found.values()]

@@ -12,12 +12,14 @@ from __future__ import annotations
 import contextlib
 import functools
 import http.client
+import socket
 import ssl
 import threading
 import time
 import urllib.error
 import urllib.request
 from typing import Any, Callable, Mapping, NamedTuple
+from urllib.parse import urlsplit
 
 from . import no_proxy
 from .asked import RATE_LIMITED, Answer, Ask
@@ -52,6 +54,42 @@ def get_url(proxies: Mapping[str, str]) -> Behavior:
     return Behavior(ca=tuple(filter(None, [proxies.get("ssl_cert_file")])), retries=3)
 
 
+class RedirectError(OSError):
+    """The server to which a request was redirected cannot be reached."""
+
+
+# How long each name took that was resolved.
+lookup_seconds = [0.0]
+
+
+@functools.lru_cache(maxsize=None)
+def _addresses(host: str) -> list[str]:
+    began = time.monotonic()
+    found = socket.getaddrinfo(host, None, 0, socket.SOCK_STREAM)
+    lookup_seconds.append(time.monotonic() - began)
+    return [str(each[4][0]) for each in found]
+
+
+def _connect(server: tuple[str, int], *options: Any) -> socket.socket:
+    *others, last = _addresses(server[0])
+    for address in others:
+        with contextlib.suppress(OSError):
+            return socket.create_connection((address, server[1]), *options)
+    return socket.create_connection((last, server[1]), *options)
+
+
+class _ResolvedOnce(urllib.request.HTTPSHandler, urllib.request.HTTPHandler):
+    """A runtime reuses its connections. With a dead first name server, each new lookup would take seconds."""
+
+    def do_open(self, http_class: Any, req: Any, **options: Any) -> Any:
+        def connection(*given: Any, **named: Any) -> Any:
+            made = http_class(*given, **named)
+            made._create_connection = _connect
+            return made
+
+        return super().do_open(connection, req, **options)
+
+
 class _Redirected(urllib.request.HTTPRedirectHandler):
     """Asks the other place with the same method: before Python 3.13 that becomes a GET, which fetches all of it."""
 
@@ -62,6 +100,20 @@ class _Redirected(urllib.request.HTTPRedirectHandler):
             # The next server may be reached without the proxy.
             asked.remove_header("Proxy-authorization")
         return asked
+
+    def http_error_302(self, req: Any, fp: Any, code: int, msg: str, headers: Any) -> Any:
+        try:
+            return super().http_error_302(req, fp, code, msg, headers)
+        except urllib.error.URLError as exc:
+            if isinstance(exc, urllib.error.HTTPError) or not (
+                server := urlsplit(headers["Location"] or "").hostname
+            ):
+                raise
+            raise RedirectError(
+                f"it redirects to {server}, which failed: {said(exc).error}"
+            ) from exc
+
+    http_error_301 = http_error_303 = http_error_307 = http_error_302
 
     def http_error_308(self, req: Any, fp: Any, _code: int, *others: Any) -> Any:
         """Python follows this status only from 3.11 on."""
@@ -119,7 +171,7 @@ def opener(
     with _CONTEXT_LOCK:
         context = _context(verify, behavior)
     director = urllib.request.build_opener(
-        _Proxied(proxies, behavior.go), urllib.request.HTTPSHandler(context=context), _Redirected
+        _Proxied(proxies, behavior.go), _ResolvedOnce(context=context), _Redirected
     )
 
     def once(method: str, url: str, headers: Mapping[str, str]) -> Any:

@@ -67,15 +67,16 @@ def _destinations(image: str, kube_config_dir: str) -> Iterator[Destination]:
     mirrors = registries.read(text(f"/etc/containerd/certs.d/{parsed.registry}/hosts.toml") or "")
     url = urlsplit(mirrors[0][0] if mirrors else f"https://{parsed.registry}")
     address = name = url.hostname or ""
-    # getaddrinfo has no timeout, so a name server must have answered first.
-    if (
-        not _is_remote(name)
-        and servers
-        and own
-        and not _error(partial(_resolve, servers[0], name), _HOST_SECONDS)
-    ):
+    # The host can use a local resolver, and pods cannot. getaddrinfo has no timeout, so one must have answered first.
+    resolvers = [each for each in dict.fromkeys([*servers, *listed]) if each not in own][
+        :_MAX_SERVERS
+    ]
+    working = (
+        each for each in resolvers if not _error(partial(_resolve, each, name), _HOST_SECONDS)
+    )
+    if not _is_remote(name) and own and (resolver := next(working, "")):
         yield Destination(
-            f"the name {name}", partial(_resolve, servers[0], name), partial(_resolve, own[0], name)
+            f"the name {name}", partial(_resolve, resolver, name), partial(_resolve, own[0], name)
         )
         try:
             address = socket.gethostbyname(name)

@@ -184,6 +184,12 @@ def question(found: Found) -> str:
 
 def no_key(found: Found) -> str:
     """Why a run cannot go on to these hosts."""
+    if silent := [f"{word(each.address)} port {each.port}" for each, _why in found.silent]:
+        return (
+            f"No SSH server responds at {some(silent, _NAMED)}. Check each address, and that the machine is on. For "
+            "another port or a jump host, add -e k8n_port=PORT or -e k8n_jump_host=USER@ADDRESS. Then run the command "
+            "again. Nothing was written."
+        )
     return (
         f"No SSH host key is known for {counted(len(found.unknown))} ({some(_names(found), _NAMED)}), so Ansible "
         "cannot connect. Set k8n_known_hosts=FILE to supply their keys, or k8n_trust_host_keys=true to trust the "

@@ -12,17 +12,26 @@ from ipaddress import IPv4Address, IPv4Network
 
 from .._text.outside import show
 from .entries import Address, EntryError, Network, explain_bare_name, parse_entry
-from .items import Item
+from .items import Item, valid_entry
 from .mapping import read_mapping
 from .mistakes import Mistakes
 from .names import name_mistake
 from .node import Node, check_usable
 
 MAX_ADDRESSES = 65_536
+MAX_TOTAL = 2**20
 
 
 def read_nodes(items: Iterable[Item], mistakes: Mistakes) -> list[Node]:
     """The nodes of all entries, in order; entries with mistakes are left out."""
+    items = [*items]
+    if (total := sum(map(_size, items))) > MAX_TOTAL:
+        mistakes.add(
+            items[0].place,
+            f"the list has {total:,} addresses, more than the limit of {MAX_TOTAL:,}; "
+            "list only the addresses of actual hosts",
+        )
+        return []
     nodes: list[Node] = []
     for item in items:
         start = len(nodes) + 1
@@ -34,6 +43,20 @@ def read_nodes(items: Iterable[Item], mistakes: Mistakes) -> list[Node]:
         elif (node := read_mapping(item.value, item.place, start, mistakes)) is not None:
             nodes.append(node)
     return nodes
+
+
+def _size(item: Item) -> int:
+    """An entry that is invalid or too large has its own error."""
+    word = item.value
+    entry = (
+        valid_entry(word)
+        if isinstance(word, str) and "," not in word and ("/" in word or "-" in word)
+        else None
+    )
+    if entry is None or entry.first is None or entry.last is None:
+        return 1
+    first, last = _usable_span(entry.first, entry.last, entry.network)
+    return count if (count := int(last) - int(first) + 1) <= MAX_ADDRESSES else 1
 
 
 def _node(

@@ -95,7 +95,7 @@ def find(
             )
             if edits:
                 alike.setdefault(edits, (templates, []))[1].append(host)
-            if any(templates.tasks[each.path].words.isdisjoint(hidden) for each in edits):
+            if any(not templates.tasks[each.path].reads(hidden) for each in edits):
                 certain.append(host)
     lines = [
         line for edits, each in [*alike.items()][:_MAX_GROUPS] for line in _lines(edits, *each)

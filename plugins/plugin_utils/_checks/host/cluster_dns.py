@@ -10,6 +10,7 @@
 from __future__ import annotations
 
 import ipaddress
+import json
 from collections.abc import Iterator, Mapping
 from typing import Any
 
@@ -166,6 +167,14 @@ def _forwarding(
             else f"{path} gives CoreDNS no upstream server outside the cluster, so CoreDNS fails to start."
         )
         yield problem_of(_FORWARDING, "block" if certain else "warn", message, _SET_UPSTREAM)
+    # Kubespray's last play has added it, after the first pods had read the file.
+    elif own := [each for each in servers[:_MAX_SERVERS] if each in _own(host)]:
+        yield warn(
+            _FORWARDING,
+            f"{path} lists the cluster's own DNS address {own[0]}. A DNS pod that restarts forwards to itself, and "
+            "may exit with a loop error.",
+            f"Set upstream_dns_servers: {json.dumps([*filter(None, map(address, outside))])}, then plan and apply.",
+        )
 
 
 def _own(host: Host) -> list[str]:

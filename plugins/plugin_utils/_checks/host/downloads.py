@@ -86,10 +86,17 @@ def wants(host: Host) -> dict[str, Any]:
                 "host": entry["host"],
                 "mirrors": entry.get("mirrors", []),
                 **{key: entry[key] for key in _OF_RUNTIME if key in entry},
+                **_sample(downloads, entry),
             }
             for entry in _on(host, downloads.get("registries"))
         ],
     }
+
+
+def _sample(downloads: Mapping[str, Any], registry: Mapping[str, Any]) -> dict[str, str]:
+    """One image of a public registry. mirror_check tests all images of the user's own."""
+    names = (each["name"] for each in downloads.get("images") or () if not downloads.get("offline"))
+    return next(({"image": name} for name in names if name.startswith(f"{registry['host']}/")), {})
 
 
 def _asked(entries: Sequence[Mapping[str, Any]], offline: bool) -> list[dict[str, Any]]:
@@ -211,12 +218,28 @@ def _registries(found: Mapping[str, Any], host: Host, through: str) -> Iterator[
         )
         yield from (Skipped(check.id, where or reason) for check in CHECKS[1:])
     failures = {each["host"]: each for each in found["failed_registries"]}
+    pulls = {each["host"]: each for each in found.get("failed_pulls", ())}
     causes_found = {each.get("works_with") for each in failures.values()}
     if None in causes_found and "http" not in causes_found:
         yield Skipped("registry_plain_http", "A registry is not reachable.")
     for registry in downloads.get("registries") or ():
         if registry["host"] in failures:
             yield _registry(registry, failures[registry["host"]], host, through)
+        # The runtime may have credentials.
+        elif (pull := pulls.get(registry["host"])) and pull["status"] != _UNAUTHORIZED:
+            # It also waits longer.
+            yield (
+                block if pull.get("is_redirected") and not _only_addons(registry, host) else warn
+            )(
+                "registry_unreachable",
+                f"The registry {registry['host']} responds{through}, but a test pull failed: {_why(pull)}.",
+                causes.fix(pull) or _REACH,
+            )
+
+
+def _only_addons(registry: Mapping[str, Any], host: Host) -> bool:
+    groups = host.groups.intersection(registry.get("on") or ())
+    return bool(groups) and groups.issubset(registry.get("optional_on", ()))
 
 
 def _registry(
@@ -241,9 +264,7 @@ def _registry(
             "service does not read that file, so it cannot pull images from there.",
             causes.TRUST_STORE,
         )
-    groups = host.groups.intersection(registry.get("on") or ())
-    only_addons = groups and groups.issubset(registry.get("optional_on", ()))
-    return (warn if only_addons or failure["status"] == RATE_LIMITED else block)(
+    return (warn if _only_addons(registry, host) or failure["status"] == RATE_LIMITED else block)(
         "registry_unreachable",
         f"The registry {name} cannot be reached{through}: {_why(failure)}. Affected images: {registry['what']}.",
         causes.fix(failure, causes.REGISTRY_TRUST.get(runtime, "")) or _REACH,

@@ -254,6 +254,19 @@ KINDS = {
         "Install the generic kernel and reboot the host.",
         "warn",
     ),
+    "cpu": _Kind(
+        _SYSTEM,
+        lambda _value, facts: some(facts.get("cpu_lacks"), 7),
+        "The release in {variable} requires an {value} CPU, but this host's lacks {found}.",
+        "Choose a newer CPU model in the hypervisor, or set {variable} to a 3.30 release.",
+    ),
+    "dnf_python": _Kind(
+        _SYSTEM,
+        lambda value, facts: version(found := facts.get("dnf_python")) < version(value) and found,
+        "dnf runs on Python {found}, but Ansible's dnf module requires {value}, whatever ansible_python_interpreter "
+        "is. Kubespray could not install packages.",
+        "Install release 9 or later of this distribution.",
+    ),
     "glibc": _Kind(
         _SYSTEM,
         _old_glibc,

@@ -88,6 +88,7 @@ def wants(host: Host) -> dict[str, Any]:
 def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
     """The findings for what module_utils/_host/remains.py collected."""
     units = found["units"]
+    yield from isolated("remains_of_cluster", _drop_ins, found, host)
     if units is None:
         for check in CHECKS:
             yield Unknown(check.id, "Cannot list the running services without systemd.")
@@ -107,6 +108,27 @@ def _clusters(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
             "remains_of_cluster",
             "No leftovers were found, but some directories are readable only by root.",
         )
+
+
+def _drop_ins(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
+    programs = (host.settings.get("directories") or {}).get("bin") or "/usr/local/bin"
+    is_node = host.is_control_plane or host.is_node
+    used = {
+        "kubelet": is_node,
+        "etcd": host.is_etcd_member,
+        "containerd": is_node and host.settings.get("container_manager") == "containerd",
+    }
+    for each in found.get("commands", ()):
+        unit, file = each["unit"], word(each["file"])
+        if used.get(unit) and each["program"] != f"{programs}/{unit}":
+            # A wrapper may start Kubespray's program, and a node that has joined shows that it works.
+            is_other = each["program"].endswith("/kubelet") and _JOINED not in found["paths"]
+            yield (block if is_other else warn)(
+                "remains_of_cluster",
+                f"{file} starts {word(each['program'])} instead of Kubespray's {unit}.",
+                "Remove the package that owns this file, or disable the file.",
+                [on_host(f"mv -n -- {file} {file}.disabled && systemctl daemon-reload")],
+            )
 
 
 def _products(units: Sequence[str], paths: Sequence[str]) -> Iterator[Finding]:

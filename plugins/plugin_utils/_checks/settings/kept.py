@@ -215,7 +215,7 @@ def _old_peers(wanted: Wanted, answers: Mapping[str, Mapping[str, Any]]) -> Iter
     """After a first deployment that failed at etcd."""
     members = wanted.groups.get(ETCD, ())
     peers = {
-        host: hosts_of(urls)
+        host: hosts_of(urls or ())
         for host in members
         if fits(urls := answers.get(host, {}).get("unused_etcd_peers"), [str])
     }

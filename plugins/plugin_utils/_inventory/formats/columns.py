@@ -11,7 +11,7 @@ from __future__ import annotations
 
 import ipaddress
 import re
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import NamedTuple
 
 from ..._text.outside import show
@@ -70,6 +70,11 @@ def _key(heading: str) -> str:
     return "".join(_words(heading))
 
 
+def _choice(heading: str) -> str:
+    """Unlike _key(), it keeps letters of any script."""
+    return re.sub(r"[\W_]+", "", heading.casefold())
+
+
 def is_heading(text: str) -> bool:
     """Whether a column with this heading may hold the hosts' addresses."""
     words = _words(text)
@@ -94,21 +99,35 @@ def names_other_machines(key: str) -> bool:
 
 
 def choosing(*names: str) -> str:
-    """How to select columns or outputs."""
-    return (
-        f"to choose, append their names to the file name, as in FILE#{','.join(map(_key, names))}"
-    )
+    """How to select columns or outputs. Without names, no choice is suggested."""
+    example = ",".join(map(_choice, names)) or "NAME,NAME"
+    return f"to choose, append their names to the file name, as in FILE#{example}"
 
 
 def selected(names: Row, only: Sequence[str], mistakes: Mistakes) -> list[int]:
-    """The positions of the chosen names; none if one is missing."""
-    keys = [*map(_key, names.cells)]
-    if missing := [each for each in only if _key(each) not in keys]:
-        mistakes.add(
-            names.place, f"there is no {show(missing[0])}; expected one of {some(keys, 20)}"
+    """The positions of the chosen names; none if one is missing or ambiguous."""
+    positions = []
+    for name in only:
+        # 0.3.0 suggests names without their non-ASCII letters.
+        forms: list[Callable[[str], str]] = [
+            str.strip,
+            _choice,
+            *([_key] if name.isascii() else []),
+        ]
+        matches = (
+            [at for at, cell in enumerate(names.cells) if form(cell) == form(name)]
+            for form in forms
         )
-        return []
-    return [keys.index(_key(each)) for each in only]
+        found = next(filter(None, matches), list[int]())
+        if len({names.cells[at] for at in found}) != 1:
+            problem = (
+                f"{show(name)} matches several names" if found else f"there is no {show(name)}"
+            )
+            expected = [show(names.cells[at]) for at in found] or map(_choice, names.cells)
+            mistakes.add(names.place, f"{problem}; expected one of {some(expected, 20)}")
+            return []
+        positions.append(found[0])
+    return positions
 
 
 def read_rows(
@@ -154,7 +173,9 @@ def read_rows(
             mistakes.warn(header.place, f"{ignored}; if it holds the hostnames, rename it to name")
     for row in rows:
         fields = {
-            key: _without_prefix(row.cell(column))
+            key: _without_prefix(
+                row.cell(column), "name" in columns and bool(row.cell(columns["name"]))
+            )
             for key, column in columns.items()
             if row.cell(column)
         }
@@ -165,19 +186,25 @@ def read_rows(
                 " heading, or quote the value that contains the separator",
             )
         elif "ip" in fields or "ip6" in fields:
+            if fields.get("ip", "").endswith("/31"):
+                mistakes.warn(
+                    row.place,
+                    f"{show(fields['ip'])} is read as two hosts; for one, remove the prefix length",
+                )
             yield host_item(row.place, fields)
         else:
             mistakes.add(row.place, "this row has no address; add one or remove the row")
 
 
-def _without_prefix(cell: str) -> str:
+def _without_prefix(cell: str, is_named: bool) -> str:
     """IPAM tools write a host as 10.0.0.4/24. 10.0.0.0/24 stays a network."""
     try:
         found = ipaddress.ip_interface(cell) if "/" in cell else None
     except ValueError:
         return cell
     is_host = found and (
-        found.ip != found.network.network_address or found.network.num_addresses == 1
+        found.ip != found.network.network_address
+        or found.network.num_addresses <= (2 if is_named else 1)
     )
     return cell.partition("/")[0] if is_host else cell
 
@@ -230,6 +257,8 @@ def _address_columns(header: Row, rows: Sequence[Row], mistakes: Mistakes) -> di
             _OTHER_ADDRESSES.intersection(_words(heading))
             or not any(is_address(row.cell(column)) for row in rows)
         ):
+            continue
+        if field in columns and all(row.cell(column) == row.cell(columns[field]) for row in rows):
             continue
         if field in columns:
             mistakes.add(

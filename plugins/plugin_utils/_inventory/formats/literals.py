@@ -163,8 +163,9 @@ def _read_object(value: dict[str, Any], place: str, mistakes: Mistakes) -> Itera
         if len(keys) > 1:
             mistakes.add(
                 place,
-                f"both {show(keys[0])} and {show(keys[1])} contain addresses; keep one list that contains all nodes"
-                f" (with Terraform, select one output by name); {choosing(*keys[:2])}",
+                f"{'' if keys[2:] else 'both '}{some(map(show, keys[:-1]), 20)} and {show(keys[-1])} contain"
+                " addresses; keep one list that contains all nodes"
+                f" (with Terraform, select one output by name); {choosing()}",
             )
         elif keys:
             if _is_doubtful(keys[0], value):

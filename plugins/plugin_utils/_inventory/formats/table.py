@@ -118,6 +118,9 @@ def _by_position(lines: Sequence[str]) -> list[str]:
             if _RULE.fullmatch(line)
             else {cell.start(): cell[0] for cell in _CELL.finditer(line)}
         )
+        # A concatenated table has its own widths.
+        if [*cells.values()] == _CELL.findall(lines[header]):
+            starts = dict.fromkeys(cells, "")
         if (
             not 1 < len(starts) <= _MOST_COLUMNS
             or cells.keys() - starts.keys()

@@ -10,12 +10,13 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from typing import Any
 
 from ansible_collections.k8n.cluster.plugins.module_utils._host import reference
 
 from .downloads import KUBEADM_IMAGES
+from .endpoints import Runtime
 from .values import Values
 
 # With these, the role is off, does more than fill the host, or runs again after a reboot.
@@ -74,7 +75,9 @@ def expected(values: Values, urls: dict[str, Any] | None = None) -> dict[str, An
     }
 
 
-def sources(values: Values, urls: Mapping[str, str]) -> dict[str, Any] | None:
+def sources(
+    values: Values, urls: Mapping[str, str], images: Iterable[str] = ()
+) -> dict[str, Any] | None:
     """What the host needs to fetch them itself; None if only Kubespray can."""
     # network_facts computes no_proxy during the run.
     if (
@@ -84,10 +87,22 @@ def sources(values: Values, urls: Mapping[str, str]) -> dict[str, Any] | None:
     ):
         return None
     pull = values.text("image_pull_command")
+    runtime = Runtime(values)
+    registries = {
+        name: {
+            "host": image.registry,
+            "runtime": runtime.name,
+            "configured": runtime.configures(image.registry),
+            "endpoints": runtime.endpoints(image),
+        }
+        for name in images
+        if (image := reference.parse(name))
+    }
     return (
         {
             "urls": urls,
             "pull": pull,
+            "registries": registries,
             "validate_certs": values.flag("download_validate_certs") is not False,
         }
         if pull

@@ -108,6 +108,9 @@ def _network_plugin(values: Values) -> Iterator[dict[str, Any]]:
         yield _entry("kernel", "cilium_version", "5.10" if recent else "5.4")
         if values.flag("cilium_auto_direct_node_routes"):
             yield _entry("on_link", "cilium_auto_direct_node_routes", first)
+    # https://github.com/projectcalico/calico/issues/11352
+    if plugin == "calico" and version(values.text("calico_version")) >= (3, 31):
+        yield _entry("cpu", "calico_version", "x86-64-v2")
     if plugin == "calico" and values.flag("calico_bpf_enabled"):
         yield _entry("generic_kernel", "calico_bpf_enabled", "CONFIG_NET_SCHED")
 
@@ -141,6 +144,7 @@ def _software(values: Values) -> Iterator[dict[str, Any]]:
         values.text("containerd_version")
     ) >= (2, 1):
         yield _entry("glibc", "containerd_static_binary", "false")
+    yield _entry("dnf_python", "kubespray_version", "3.8")
     if values.flag("kata_containers_enabled"):
         yield _entry("device", "kata_containers_enabled", "/dev/kvm", "kube_node")
     if values.flag("ntp_enabled"):

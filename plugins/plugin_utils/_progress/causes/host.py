@@ -61,7 +61,8 @@ TABLE = (
     Known(
         r"future feature annotations is not defined|requires a minimum of Python",
         "The host's Python is too old for this ansible-core.",
-        "Install a newer Python and set ansible_python_interpreter to its path.",
+        "Install a newer Python and set ansible_python_interpreter to its path. If a dnf task failed, upgrade the"
+        " operating system instead: dnf always uses the system's Python.",
     ),
     Known(
         r"modprobe: \w+: Module \S+ not found|No such file or directory: '/lib/modules/",

@@ -10,7 +10,6 @@ import socket
 import ssl
 import threading
 import time
-import urllib.request
 
 import pytest
 from ansible_collections.k8n.cluster.plugins.module_utils._host import downloads, web
@@ -154,12 +153,12 @@ def test_a_registry_that_is_not_there(closed):
 def test_how_certificates_are_verified(monkeypatch, verify, mode):
     contexts = []
 
-    class Handler(urllib.request.HTTPSHandler):
+    class Handler(web._ResolvedOnce):
         def __init__(self, context):
             contexts.append(context)
             super().__init__(context=context)
 
-    monkeypatch.setattr("urllib.request.HTTPSHandler", Handler)
+    monkeypatch.setattr(web, "_ResolvedOnce", Handler)
     web.client({}, 1.0, verify)
 
     assert {(context.verify_mode, context.check_hostname) for context in contexts} == {

@@ -33,10 +33,7 @@ def read(directory, text, selector=""):
             "VM,IP,Host\none,192.0.2.11,esx1\ntwo,192.0.2.12,esx1",
             ["one,192.0.2.11", "two,192.0.2.12"],
         ),
-        (
-            '{"masters": {"value": ["192.0.2.11"]}, "workers": {"value": ["192.0.2.12"]}}',
-            ["192.0.2.11", "192.0.2.12"],
-        ),
+        ("name,공인 IP,사설 IP\none,198.51.100.11,192.0.2.11", ["one,192.0.2.11"]),
         ('{"node_ips": {"value": []}, "bastion_ip": {"value": "192.0.2.7"}}', ["192.0.2.7"]),
     ],
 )
@@ -84,3 +81,33 @@ def test_a_name_that_may_be_the_hypervisor_is_a_warning(tmp_path, text):
     read_nodes_file("list", tmp_path, mistakes := Mistakes())
     (warning,) = mistakes.warnings
     assert read(tmp_path, text, re.search(r"FILE(#\S+)", warning)[1]) == ["one,192.0.2.11"]
+
+
+def test_all_outputs_are_named_and_none_is_suggested(tmp_path):
+    text = '{"a": ["198.51.100.7"], "b": ["192.0.2.11"], "c": ["192.0.2.12"]}'
+    with pytest.raises(IpListError, match=r"'a', 'b' and 'c' .*FILE#NAME,NAME"):
+        read(tmp_path, text)
+    assert read(tmp_path, text, "#b,c") == ["192.0.2.11", "192.0.2.12"]
+
+
+@pytest.mark.parametrize(
+    ("text", "selector"),
+    [
+        (
+            "Name,IP Address,IPv4 Address\na,192.0.2.2/31,192.0.2.2/31\nb,192.0.2.4/24,192.0.2.4/24",
+            "",
+        ),
+        (
+            "NAME  SPOT  IP         OTHER\na           192.0.2.2  192.0.2.9\n"
+            "NAME   SPOT  IP         OTHER\nb            192.0.2.4  192.0.2.8",
+            "#name,ip",
+        ),
+    ],
+)
+def test_exports(tmp_path, text, selector):
+    assert read(tmp_path, text, selector) == ["a,192.0.2.2", "b,192.0.2.4"]
+
+
+def test_the_total_is_limited(tmp_path):
+    with pytest.raises(IpListError, match="13,106,800 addresses"):
+        read(tmp_path, "\n".join(f"10.{each}.0.0/16" for each in range(200)))

@@ -32,12 +32,14 @@ RUNTIME = 'plugins."io.containerd.cri.v1.runtime".containerd.runtimes.gpu.runtim
 
 @pytest.fixture(autouse=True)
 def without_address_filters(monkeypatch):
-    """Unit tests have no ansible.utils."""
+    """Unit tests load no collections."""
     text = Index.text
     monkeypatch.setattr(
         Index,
         "text",
-        lambda *given: re.sub(r"\| *ansible\.utils\.\w+(\([^)]*\))?", "", text(*given)),
+        lambda *given: re.sub(
+            r"\| *ansible\.utils\.\w+(\([^)]*\))?|ansible\.builtin\.", "", text(*given)
+        ),
     )
 
 

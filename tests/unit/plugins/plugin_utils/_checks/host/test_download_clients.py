@@ -13,9 +13,11 @@ import socket
 import ssl
 import subprocess
 import threading
+import time
 
 import pytest
 import yaml
+from ansible_collections.k8n.cluster.plugins.module_utils._cluster import prefetch
 from ansible_collections.k8n.cluster.plugins.module_utils._host import (
     downloads as collector,
 )
@@ -39,6 +41,7 @@ from ansible_collections.k8n.cluster.tests.unit.plugins.plugin_utils._kubespray.
 )
 
 DIGEST = "sha256:" + "a" * 64
+IMAGE = {"config": {"digest": DIGEST}}
 DEAD = "http://dead.test:3128"
 
 
@@ -48,7 +51,7 @@ def _sandbox(monkeypatch, tmp_path):
     resolve, find = socket.getaddrinfo, repositories.find
 
     def getaddrinfo(host, *rest):
-        if host not in ("good.test", "other.test"):
+        if host not in ("good.test", "other.test", "127.0.0.1"):
             raise socket.gaierror(socket.EAI_NONAME, "no such name")
         return resolve("127.0.0.1", *rest)
 
@@ -57,6 +60,8 @@ def _sandbox(monkeypatch, tmp_path):
     monkeypatch.setattr(repositories, "find", lambda proxies: find(proxies, tmp_path))
     monkeypatch.setattr(repositories, "output", lambda *_arguments: "")
     monkeypatch.setattr(web, "_WAIT_SECONDS", 0)
+    monkeypatch.setattr(web, "lookup_seconds", [0.0])
+    web._addresses.cache_clear()
     monkeypatch.setattr(collector, "_SECONDS_EACH", 60)
     monkeypatch.setattr(collector, "_SECONDS_ALL", 60)
 
@@ -77,7 +82,7 @@ def serve():
     """Starts a server; respond(request) returns its status, headers and body."""
     servers = []
 
-    def start(respond=lambda _request: (200, {}, {}), certificate=None):
+    def start(respond=lambda _request: (200, {}, IMAGE), certificate=None):
         class Handler(http.server.BaseHTTPRequestHandler):
             def handle(self):
                 if not certificate and self.request.recv(1, socket.MSG_PEEK) == b"\x16":
@@ -379,3 +384,39 @@ def test_no_proxy_of_go(entry, direct, proxied):
 )
 def test_references(text, normalized):
     assert str(reference.parse(text)) == normalized
+
+
+def without_storage(request):
+    return (
+        (307, {"Location": "http://storage.test/blob"}, {})
+        if "/blobs/" in request.path
+        else (200, {}, IMAGE)
+    )
+
+
+def test_the_storage_of_a_registry_is_blocked(check, serve):
+    host = serve(without_storage)
+    found = check(images=host, **mirrors(host, f"http://{host}"))
+    assert found.startswith("block") and "storage.test" in found
+
+
+def test_an_image_is_not_left_to_a_pull_that_will_fail(serve, monkeypatch):
+    def fetch(host):
+        sources = {
+            "pull": "/absent",
+            "registries": {"a.test/b:1": {"host": "a.test", "mirrors": [f"http://{host}"]}},
+        }
+        prefetch.fetch({"files": [], "images": ["a.test/b:1"], "crictl": "/absent"}, sources, None)
+
+    started = []
+    monkeypatch.setattr(prefetch, "_pull_later", lambda *given: started.append(given))
+    fetch(serve())
+    with pytest.raises(prefetch.FetchError):
+        fetch(serve(without_storage))
+    assert len(started) == 1
+
+
+def test_slow_lookups_extend_the_time_limit(check, serve, monkeypatch):
+    monkeypatch.setattr(collector, "_SECONDS_ALL", 0.01)
+    web.lookup_seconds.append(6)
+    assert check(f"http://{serve(lambda _request: time.sleep(0.1) or (200, {}, {}))}/file") == ""

@@ -15,6 +15,10 @@ import pytest
 import yaml
 from ansible.parsing.dataloader import DataLoader
 from ansible_collections.k8n.cluster.plugins.module_utils._host.collect import PARTS
+from ansible_collections.k8n.cluster.plugins.module_utils._host.prerequisites import (
+    cpu_lacks,
+    dnf_python,
+)
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.host.judge import JUDGES
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.model import Host, Judged
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings import (
@@ -62,7 +66,7 @@ def system(name="debian", version="12", kernel="6.1.0"):
 
 
 def judged(name, host, found):
-    common = {**system(), "network": NETWORK, "kubeadm": None, "root": True}
+    common = {**system(), "network": NETWORK, "kubeadm": None, "root": True, "dnf_python": ""}
     return Judged().add(JUDGES[name].CHECKS, JUDGES[name].judge({**common, **found}, host))
 
 
@@ -159,7 +163,8 @@ UBUNTU = system("ubuntu", "24.04")
         ("systemd_resolved_disable_stub_listener: true", {}, STUB, []),
         ("dns_mode: manual", {}, STUB, []),
         ("", {}, {ETC: "169.254.25.10"}, [BROKEN]),
-        ("", {}, {ETC: "169.254.25.10 192.0.2.53"}, []),
+        ("", {}, {ETC: "169.254.25.10 192.0.2.53"}, [(BROKEN[0], "warn")]),
+        ("upstream_dns_servers: [192.0.2.53]", {}, {ETC: "169.254.25.10 192.0.2.53"}, []),
         ("", {}, {ETC: "::1 192.0.2.53"}, [(BROKEN[0], "warn")]),
         ("disable_host_nameservers: true", {}, PLAIN, [(BROKEN[0], "warn"), BROKEN]),
         ("disable_host_nameservers: true, nameservers: [192.0.2.53]", {}, {ETC: "127.0.0.1"}, []),
@@ -330,3 +335,45 @@ def test_a_listener_beside_an_installed_api_server_passes():
     taken = {"protocol": "tcp", "port": 6443, "address": "192.0.2.9", "process": "haproxy"}
     found = {"taken": [taken], "kubeadm": {"ran": True}}
     assert judged("ports", host_with(BOUND), found).passed == ["port_taken"]
+
+
+@pytest.mark.parametrize(
+    ("calico", "cpu", "python", "blocks"),
+    [
+        ("3.31.5", "flags", "3.9", 1),
+        ("3.30.6", "flags", "3.12", 0),
+        ("3.31.5", "Features", "3.9", 0),
+        ("3.30.6", "flags", "3.6", 1),
+    ],
+)
+def test_the_platform(tmp_path, calico, cpu, python, blocks):
+    (tmp_path / "platform").symlink_to(f"platform-python{python}")
+    write(tmp_path, "dnf", f"#!{tmp_path}/platform -s\n")
+    found = {
+        "cpu_lacks": cpu_lacks(f"{cpu}\t: fpu cx16\n"),
+        "dnf_python": dnf_python(f"{tmp_path}/dnf"),
+    }
+    assert (
+        levels(judged("prerequisites", host_with(f"{CALICO}, calico_version: {calico}"), found))
+        == [(SYSTEM[0], "block")] * blocks
+    )
+
+
+@pytest.mark.parametrize(("unit", "level"), [("kubelet", "block"), ("containerd", "warn")])
+def test_the_printed_command_disables_a_drop_in(tmp_path, unit, level):
+    def problems():
+        return judged("remains", host, PARTS["remains"].collect({}, tmp_path)).problems
+
+    host = host_with("")
+    host.settings["container_manager"] = "containerd"
+    write(
+        tmp_path,
+        f"usr/lib/systemd/system/{unit}.service.d/10-a.conf",
+        f"ExecStart=\nExecStart=/usr/bin/{unit} -v",
+    )
+    write(tmp_path, f"etc/systemd/system/{unit}.service.d/20-b.conf", "LimitNOFILE=9")
+    (problem,) = problems()
+    assert problem["severity"] == level
+    move = problem["commands"][0]["line"].partition("&&")[0].replace(" /usr", " usr")
+    subprocess.run(move.split(), cwd=tmp_path, check=True)
+    assert not problems()
