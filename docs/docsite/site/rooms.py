@@ -35,7 +35,7 @@ ROOMS = {
     "_checks": "the check registry, severity levels and all evaluators; `audit` applies waivers to assertions",
     "_lifecycle": "planning and applying changes, upgrades, maintenance and restore; `steps` one file per step kind",
     "_execution": "child runs of Ansible: what they inherit, their terminal and signals; `lock` the cluster lock",
-    "_report": "preflight's report: model, terminal, HTML, JUnit, files",
+    "_report": "the reports of preflight and verify in each format, and their batches",
     "_runners": "worker batches of `apply` on other machines: waves, fencing, what a runner receives",
 }
 # The loose files, which rooms do not import: what actions derive from.

@@ -181,3 +181,13 @@ def test_an_import_deploys_in_its_place_with_its_variables(tmp_path: Path) -> No
     assert re.findall(r"<((?:on|site|off)[^{>]*)>", done.stdout) == [
         "on", "site node-10-1-1-2 False /usr/local/bin", "off 0"
     ], done.stdout  # fmt: skip
+
+
+def test_a_silent_host_is_not_blamed_on_its_key(tmp_path, monkeypatch):
+    kubespray_inside(tmp_path / "cluster")
+    (tmp_path / "bin").mkdir()
+    for name in ("ssh", "ssh-keyscan"):
+        (tmp_path / "bin" / name).symlink_to("/bin/false")
+    monkeypatch.setenv("PATH", str(tmp_path / "bin"), prepend=":")
+    done = up(tmp_path, "-e", "k8n_nodes=192.0.2.31 k8n_trust_host_keys=true")
+    assert "No SSH server responds at 192.0.2.31 port 22." in done.stdout

@@ -18,7 +18,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory.sources imp
 
 
 def read(directory, text, selector=""):
-    (directory / "list").write_text(text)
+    (directory / "list").write_text(text, encoding="utf-8")
     mistakes = Mistakes()
     items = read_nodes_file(f"list{selector}", directory, mistakes)
     read_nodes(items, mistakes)
