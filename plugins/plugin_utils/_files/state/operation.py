@@ -86,8 +86,6 @@ class Record:
 
     def forget(self, *names: str) -> None:
         self.attempts = {name: each for name, each in self.attempts.items() if name not in names}
-        if APPLY in names:
-            self.started, self.upgrade = 0, None
 
 
 def _typed(kind: type[_T], data: dict[str, Any]) -> _T:
@@ -160,6 +158,8 @@ def settle(directory: Path, *names: str) -> None:
     if not is_running(directory):
         with editing(directory) as record:
             record.forget(*{*names} - ({*record.attempts} - {*record.unfinished}))
+            if APPLY in names:
+                record.started, record.upgrade = 0, None
 
 
 @contextmanager

@@ -11,6 +11,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import block
+from ansible_collections.k8n.cluster.plugins.plugin_utils._execution import attempt
 from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state import operation
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import model, run
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.mid_upgrade import Remaining
@@ -110,4 +111,5 @@ def test_only_a_dead_worker_is_left_out(tmp_path):
     assert executed(without(NEW), tmp_path)[1] == [HEAD, f"{ONE},{TWO}"]
     model.STATE.write(tmp_path, without(NEW).text())
     assert run.run(without(NEW), [], tmp_path, lambda _words: 0, print) == 0
+    attempt._end(tmp_path, operation.APPLY, operation.Attempt(), operation.FINISHED)
     assert operation.read(tmp_path).upgrade
