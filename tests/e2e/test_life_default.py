@@ -29,6 +29,7 @@ STAGES = [
     Stage(encryption.encrypt, checkpoint=True),
     Stage(encryption.old_snapshot_and_saved_key, branch=True),
     Stage(encryption.old_snapshot_without_the_key, branch=True),
+    Stage(settings.manual_edits, branch=True),
     Stage(recovery.lost_control_plane),
     Stage(workers.add_used_worker),
     Stage(workers.remove_worker),

@@ -6,10 +6,12 @@
 
 from __future__ import annotations
 
+import re
+
 import yaml
 from _cluster import ADOPT, KUBESPRAY, PLAN, SNAPSHOT, well
 from _default import FIRST, SECOND, THIRD
-from _drill import change
+from _drill import change, refusals, steps
 from _kubernetes import items, kubectl, settles
 
 GATE = "MaxUnavailableStatefulSet=true"
@@ -193,3 +195,24 @@ def feature_gate_and_addon(cluster):
     )
     well(cluster.run(*ADOPT))
     well(cluster.run(*SNAPSHOT))
+
+
+def manual_edits(cluster):
+    """adopt names them, plan refuses to lose them, and the printed variables keep them."""
+    edits = {
+        "/etc/kubernetes/kubelet-config.yaml": ("s/^maxPods: .*/{}/", "maxPods: 123"),
+        "/etc/etcd.env": ("$a {}", "ETCD_GRPC_KEEPALIVE_TIMEOUT=21s"),
+        "/etc/containerd/config.toml": ('s/level = "info"/{}/', 'level = "warn"'),
+    }
+    assert "OVERWRITTEN" not in well(cluster.run(*ADOPT))
+    for path, (script, line) in edits.items():
+        cluster.said(THIRD, f"sed -i '{script.format(line)}' {path}")
+    (variables,) = re.findall(r"of those hosts:\n(.+?)\n\n", well(cluster.run(*ADOPT)), re.DOTALL)
+    cluster.set_variables(kubelet_logfiles_max_nr=6)
+    assert refusals(cluster)
+    assert steps(cluster, "-e", "k8n_confirm=manual_edits")
+    well(cluster.paste("mkdir -p host_vars"))
+    (cluster.directory / f"host_vars/{THIRD}.yml").write_text(variables)
+    change(cluster, k8n_full_run=True)
+    for path, (_script, line) in edits.items():
+        assert hosts_with(cluster, line, path) == {THIRD}
