@@ -168,7 +168,9 @@ def propose(
         made = made._replace(
             steps=disruption.described(made.steps, settings.history, [*changed.reached], cluster)
         )
-    made = made._replace(steps=effects.attach(made.steps, [*changed.reached]))
+    # The follow-ups need all hosts, so they wait for the rest of the upgrade.
+    if not (upgrades and given.dead):
+        made = made._replace(steps=effects.attach(made.steps, [*changed.reached]))
     if any(step.configures_cluster for step in made.steps):
         kept = cert_manager.namespace(task, loader, groups[roles.CONTROL_PLANE][0])
         made = made._replace(steps=tuple(cert_manager.protected(step, kept) for step in made.steps))
