@@ -83,11 +83,10 @@ class ActionModule(ControllerAction):
             )
             settings = collect.settings(kubespray, cluster)
             judged.add(download_checks.CHECKS, download_checks.judge(values, settings["downloads"]))
-            judged.join(
-                evaluate.judge(
-                    values, isolated("setting_invalid", shapes.find, root, found, values, directory)
-                )
-            )
+            named = {each["message"].split()[0] for each in judged.problems}
+            unnamed = {name: value for name, value in found.items() if name not in named}
+            misshapen = isolated("setting_invalid", shapes.find, root, unnamed, values, directory)
+            judged.join(evaluate.judge(values, misshapen))
             return {**settings, **judged.as_result()}
         except collection.KubesprayError:
             # Which controller_check says, with its cure.
