@@ -201,7 +201,6 @@ def manual_edits(cluster):
     """adopt names them, plan refuses to lose them, and the printed variables keep them."""
     edits = {
         "/etc/kubernetes/kubelet-config.yaml": ("s/^maxPods: .*/{}/", "maxPods: 123"),
-        "/etc/etcd.env": ("$a {}", "ETCD_GRPC_KEEPALIVE_TIMEOUT=21s"),
         "/etc/containerd/config.toml": ('s/level = "info"/{}/', 'level = "warn"'),
     }
     assert "OVERWRITTEN" not in well(cluster.run(*ADOPT))

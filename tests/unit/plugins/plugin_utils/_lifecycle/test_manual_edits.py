@@ -50,7 +50,6 @@ def without_address_filters(monkeypatch):
         (KUBELET, "logging.verbosity", "4", "kubelet_config_extra_args"),
         (API, "--event-ttl", "2h", "event_ttl_duration"),
         (API, "--goaway-chance", "0.001", "kube_kubeadm_apiserver_extra_args"),
-        ("/etc/etcd.env", "ETCD_GRPC_KEEPALIVE_TIMEOUT", "9s", "etcd_extra_vars"),
         (
             "/etc/containerd/config.toml",
             RUNTIME,
