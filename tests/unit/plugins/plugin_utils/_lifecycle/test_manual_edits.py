@@ -22,7 +22,8 @@ from ansible_collections.k8n.cluster.tests.unit.predicted import chosen
 from ansible_collections.k8n.cluster.tests.unit.real_kubespray import needs_kubespray
 from test_effects import history
 
-pytestmark = needs_kubespray
+# This Kubespray's kubeadm template cannot be predicted on the newest ansible-core, which it does not support.
+pytestmark = [needs_kubespray, pytest.mark.kubespray_core]
 KUBELET, API = (
     "/etc/kubernetes/kubelet-config.yaml",
     "/etc/kubernetes/manifests/kube-apiserver.yaml",
