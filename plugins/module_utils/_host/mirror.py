@@ -17,12 +17,11 @@ from typing import Any, Callable, Mapping
 from . import reference, web
 from .asked import RATE_LIMITED, Answer
 from .downloads import without_passwords
-from .pulls import ACCEPT, sources
+from .pulls import ACCEPT, MAX_MANIFEST, sources
 
 _SECONDS_EACH_STEP = 30.0
 _AT_ONCE = 4
 _BLOCK = 1 << 20
-_MOST_MANIFEST = 4 << 20
 # Such as the page of a login, which some servers give whoever asks.
 _NO_IMAGE = "the registry's response is not an image manifest"
 
@@ -98,7 +97,7 @@ def _image(proxies: Mapping[str, str], image: Mapping[str, Any]) -> None:
 
 def _manifest(opened: Any, base: str, name: str, digest: str | None) -> Any:
     with opened("GET", f"{base}/manifests/{name}", {"Accept": ACCEPT}) as answer:
-        body = answer.read(_MOST_MANIFEST)
+        body = answer.read(MAX_MANIFEST)
     algorithm = digest[:6] if digest and digest.startswith(("sha384", "sha512")) else "sha256"
     found = f"{algorithm}:{hashlib.new(algorithm, body).hexdigest()}"
     if digest and found != digest:
@@ -123,7 +122,7 @@ def _whole(opened: Any, base: str, manifest: Any, architecture: str) -> None:
         raise _WrongError(f"there is no image for linux/{architecture}")
     config = manifest["config"]["digest"]
     with opened("GET", f"{base}/blobs/{config}", {}) as answer:
-        own = _json(answer.read(_MOST_MANIFEST)).get("architecture")
+        own = _json(answer.read(MAX_MANIFEST)).get("architecture")
     if own != architecture:
         raise _WrongError(f"the image is for linux/{own}, expected linux/{architecture}")
     for layer in manifest["layers"]:

@@ -26,7 +26,7 @@ ACCEPT = ", ".join(
 )
 
 
-_MAX_MANIFEST = 4 << 20
+MAX_MANIFEST = 4 << 20
 
 
 def probe(entry: Mapping[str, Any], proxies: Mapping[str, str], seconds: float) -> dict[str, Any]:
@@ -52,7 +52,7 @@ def probe(entry: Mapping[str, Any], proxies: Mapping[str, str], seconds: float) 
 def _pull(opened: web.Open, base: str, name: str) -> dict[str, Any]:
     def manifest(name: str) -> Any:
         with opened("GET", f"{base}/manifests/{name}", {"Accept": ACCEPT}) as response:
-            return json.loads(response.read(_MAX_MANIFEST))
+            return json.loads(response.read(MAX_MANIFEST))
 
     # A GET would count against the quota.
     if f"//{reference.server(reference.DOCKER_HUB)}/" in base:

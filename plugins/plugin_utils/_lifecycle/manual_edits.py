@@ -59,6 +59,13 @@ def old_value(history: History, name: str, host: str) -> Any:
         return UNKNOWN
 
 
+def old_values(history: History, changed: Mapping[str, Sequence[str]], host: str) -> dict[str, Any]:
+    """changed has the hosts of each variable."""
+    return {
+        name: old_value(history, name, host) for name, hosts in changed.items() if host in hosts
+    }
+
+
 def find(
     history: History,
     files: Mapping[str, Files],
@@ -69,9 +76,7 @@ def find(
     changed = history.changed(history.recorded.hosts)
     groups: dict[tuple[int, str], tuple[dict[str, Any], list[str]]] = {}
     for host in (each for each in history.digests if files.get(each)):
-        old = {
-            name: old_value(history, name, host) for name, hosts in changed.items() if host in hosts
-        }
+        old = old_values(history, changed, host)
         old |= {"kube_version": kubernetes} if kubernetes else {}
         groups.setdefault((id(history.values(host)), str(old)), (old, []))[1].append(host)
     if not groups:

@@ -111,6 +111,7 @@ def _by_position(lines: Sequence[str]) -> list[str]:
     if header is None:
         return []
     starts = dict.fromkeys((cell.start() for cell in _CELL.finditer(lines[header])), "")
+    headings = _CELL.findall(lines[header])
     found = [*lines[:header]]
     for line in lines[header:]:
         cells = (
@@ -119,7 +120,7 @@ def _by_position(lines: Sequence[str]) -> list[str]:
             else {cell.start(): cell[0] for cell in _CELL.finditer(line)}
         )
         # A concatenated table has its own widths.
-        if [*cells.values()] == _CELL.findall(lines[header]):
+        if [*cells.values()] == headings:
             starts = dict.fromkeys(cells, "")
         if (
             not 1 < len(starts) <= _MOST_COLUMNS

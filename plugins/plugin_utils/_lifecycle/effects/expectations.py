@@ -26,7 +26,7 @@ from ..._kubespray.prediction.conditions import OF_HOST, UNKNOWN
 from ..._kubespray.prediction.difference import Change, Difference, Predictor
 from ..._kubespray.reach import Roles
 from ..._kubespray.settings.history import History
-from ..manual_edits import old_value
+from ..manual_edits import old_value, old_values
 from . import remedies
 from .model import Check, Expected, FollowUp, nothing
 
@@ -102,13 +102,6 @@ class Builder:
             self._predictors[id(values)] = Predictor(self._roles, values)
         return self._predictors[id(values)]
 
-    def _old_values(self, host: str) -> dict[str, Any]:
-        return {
-            name: old_value(self._history, name, host)
-            for name, hosts in self._changed.items()
-            if host in hosts
-        }
-
     def _variable(self, name: str, hosts: Sequence[str], is_changed: bool) -> Expected:
         found, alike = nothing(is_changed), dict[tuple[int, str], list[str]]()
         for host in sorted(hosts, key=lambda host: host != self._first):
@@ -166,7 +159,9 @@ class Builder:
     def _add(self, found: Expected, name: str, hosts: list[str]) -> None:
         difference, predictor = self._difference(found, name, hosts[0]), self._predictor(hosts[0])
         values = predictor.values
-        written = cache_result(lambda: predictor.written(name, self._old_values(hosts[0])))
+        written = cache_result(
+            lambda: predictor.written(name, old_values(self._history, self._changed, hosts[0]))
+        )
         found["notes"] += remedies.unused_balancers(difference.changes)
         changes = [
             each
