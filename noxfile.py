@@ -465,10 +465,11 @@ def execution_environment(session: nox.Session) -> None:
 
 @nox.session(venv_backend="none", default=False)
 def bench(session: nox.Session) -> None:
-    """Benchmarks, each as ratios in one run: changes (the default), runners, checks or many."""
+    """Benchmarks, each as ratios in one run: changes (the default), upgrade, runners, checks or many."""
     many = "kubespray/bench.py many many-far --rounds 1"
     suites = {
         "changes": ["kubespray/changes.py"],
+        "upgrade": ["kubespray/upgrade.py"],
         "runners": ["kubespray/runners.py"],
         "checks": [
             "ip_list.py",

@@ -83,7 +83,8 @@ class DefaultCluster(LabCluster):
         )
         argv = ["ssh", *self.ssh, FIRST, f"export LANG=C.UTF-8 COLUMNS=1000 {recorder}; {line}"]
         ran = self._watched(argv, record, watch, f"{PASSWORD}\n")
-        record.unlink(missing_ok=True)
+        with suppress(OSError):
+            shutil.move(record, self.folder / f"run-{self._runs}.jsonl")
         assert PASSWORD not in ran.output
         return ran
 

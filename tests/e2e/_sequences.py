@@ -85,7 +85,7 @@ def restore(cluster):
 
 
 def upgrade(cluster):
-    cluster.configure(cluster.newest_place)
+    cluster.configure(cluster.newest_place, upgrades.both_versions(cluster))
     steps(cluster)
     points = ("Wait for etcd up", "Record the upgraded nodes")
     return Operation(APPLY, points, lambda: upgrades.is_upgraded(cluster))

@@ -5,28 +5,48 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The tags that select the rest of upgrade_cluster.yml on hosts whose nodes are upgraded."""
+"""The tags that select what remains of an interrupted upgrade_cluster.yml."""
 
 from __future__ import annotations
 
+from collections.abc import Mapping
+from typing import Any
 from pathlib import Path
 
 import yaml
 
+_DRAIN = "pre-upgrade"
+
 
 def of_cluster(root: Path) -> list[str]:
-    """Those of the plays that follow the first drain and drain no node. Empty if the playbook has another form."""
+    """Those of the plays that follow the first drain and drain no node."""
+    plays = _from_first_drain(root)
+    return sorted(set[str]().union(*plays).difference(*(tags for tags in plays if _DRAIN in tags)))
+
+
+def from_first_drain(root: Path) -> list[str]:
+    """They leave out the plays that prepare the hosts and install etcd."""
+    return sorted(set[str]().union(*_from_first_drain(root)))
+
+
+def _from_first_drain(root: Path) -> list[set[str]]:
+    """By play. Empty if tags cannot select all of their work."""
     try:
         plays = yaml.safe_load((root / "playbooks/upgrade_cluster.yml").read_bytes())
         tags = [
             {tag for role in play.get("roles", ()) for tag in _listed(role.get("tags", []))}
             for play in plays
         ]
-    except (OSError, yaml.YAMLError, AttributeError, TypeError):
+        first = [_DRAIN in each for each in tags].index(True)
+        return tags[first:] if all(map(_is_tagged, plays[first:])) else []
+    except (OSError, yaml.YAMLError, AttributeError, LookupError, TypeError, ValueError):
         return []
-    draining = [each for each in tags if "pre-upgrade" in each]
-    later = tags[tags.index(draining[0]) :] if draining else []
-    return sorted(set[str]().union(*later).difference(*draining))
+
+
+def _is_tagged(play: Mapping[str, Any]) -> bool:
+    return play.keys().isdisjoint(("pre_tasks", "tasks", "post_tasks")) and all(
+        role.get("tags") or role["role"].endswith("defaults") for role in play["roles"]
+    )
 
 
 def _listed(tags: str | list[str]) -> list[str]:

@@ -38,6 +38,10 @@ class NodeRoll(NamedTuple):
     kept: Sequence[str] = ()
     # Workers that are down. The upgrade leaves them out, and stays unfinished.
     dead: Sequence[str] = ()
+    # As in operation.Upgrade. On prepared hosts, resume_tags select what is left.
+    prepared: Sequence[str] = ()
+    outdated: Sequence[str] = ()
+    resume_tags: Sequence[str] = ()
 
     @classmethod
     def of(cls, cluster: Cluster, groups: Mapping[str, Sequence[str]]) -> NodeRoll:
@@ -54,20 +58,34 @@ class NodeRoll(NamedTuple):
     def after(self, earlier: operation.Upgrade, cluster: Cluster, kubernetes: str) -> NodeRoll:
         """A new kubelet alone does not show that a node is finished, and neither does the record."""
         nodes, ours = cluster.node_of, earlier.cordons
-        done = [
-            host
-            for host in earlier.done
-            if host in nodes
-            and nodes[host].version.removeprefix("v") == kubernetes
-            and earlier.targets.get(host) == self.targets.get(host)
-        ]
+        new = {host for host, node in nodes.items() if node.version.removeprefix("v") == kubernetes}
+        same = {host for host in nodes if earlier.targets.get(host) == self.targets.get(host)}
+        done = [host for host in earlier.done if host in new and host in same]
+        # Kubespray prepares all hosts of a run before it upgrades the first.
+        last_run = {host for wave in earlier.waves for host in wave}
+        has_drained = last_run & {*done, *new.intersection(earlier.outdated)}
+        prepared = {*earlier.prepared, *(last_run if has_drained else ())}
         cordoned = [host for host, node in nodes.items() if node.cordoned]
         return self._replace(
             done=done if self.cluster_tags else [],
             active=earlier.active,
+            prepared=sorted(prepared & same),
             cordons=[host for host in cordoned if host in ours],
             kept=[host for host in cordoned if host not in ours],
         )
+
+    def towards(self, cluster: Cluster, kubernetes: str, etcd: str) -> NodeRoll:
+        """A recovery during the upgrade may have installed the old etcd again."""
+        has_etcd = cluster.etcd_state.in_pods or {*cluster.etcd_state.versions.values()} == {etcd}
+        return self._replace(
+            prepared=self.prepared if has_etcd else [],
+            outdated=[host for host, node in cluster.node_of.items() if node.version.removeprefix("v") != kubernetes],
+        )
+
+    @property
+    def after_preparation(self) -> list[str]:
+        """The options of a run on prepared hosts."""
+        return ["--tags", ",".join(["facts", *self.resume_tags])] if self.resume_tags else []
 
     @property
     def has_waves(self) -> bool:
@@ -81,5 +99,5 @@ class NodeRoll(NamedTuple):
         """Before the first change of an attempt. Raises StateError."""
         with operation.editing(folder) as record:
             record.upgrade = operation.Upgrade(
-                dict(self.targets), [*self.done], [[*self.active]], [*self.kept]
+                dict(self.targets), [*self.done], [[*self.active]], [*self.kept], prepared=[*self.prepared], outdated=[*self.outdated]
             )

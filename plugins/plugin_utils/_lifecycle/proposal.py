@@ -422,6 +422,7 @@ def _roll(
         },
         targets={host: model.digest(versions, digests.get(host))[:16] for host in cluster.hosts},
         cluster_tags=upgrade_tags.of_cluster(Path(settings["kubespray"]["path"])),
+        resume_tags=upgrade_tags.from_first_drain(Path(settings["kubespray"]["path"])),
     )
 
 

@@ -56,6 +56,7 @@ def make(
     refused += obstacles.of_cluster(cluster, lost, record, forecast, groups, release, roll)
     steps: tuple[Step, ...] = ()
     if not refused:
+        roll = roll.towards(cluster, release.kubernetes, release.etcd)
         context = UpgradeContext(cluster, record, forecast, changed, release, roll)
         steps = tuple(step for kind in kinds.KINDS for step in kind.plan_upgrade(context))
         refused += changed.refused

@@ -43,7 +43,8 @@ LATE_LEADER = (
 
 def up_with_previous_kubernetes(cluster):
     cluster.hosts[SPARE] = ADDRESSES[3]
-    well(cluster.deploy(SETTING))
+    well(ran := cluster.deploy(SETTING))
+    cluster.up_seconds = ran.seconds
     # The sequences need a copy if they reinstall the control node.
     copy_snapshots(cluster)
     assert versions(cluster) == {f"v{PREVIOUS}"}

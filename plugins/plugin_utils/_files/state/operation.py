@@ -54,6 +54,10 @@ class Upgrade:
     # Those that the user has cordoned.
     kept: list[str] = field(default_factory=list)
     is_uncordoned: bool = False
+    # Those that have passed Kubespray's plays before the first drain.
+    prepared: list[str] = field(default_factory=list)
+    # Those that had the old kubelet when this attempt began.
+    outdated: list[str] = field(default_factory=list)
 
     def drains(self, waves: list[list[str]]) -> None:
         self.waves, self.is_uncordoned = waves, False
@@ -102,7 +106,7 @@ def _parse(data: dict[str, Any]) -> Record:
     attempts = {name: _typed(Attempt, each) for name, each in data["attempts"].items()}
     upgrade = _typed(Upgrade, data["upgrade"]) if data["upgrade"] else None
     if upgrade and not all(
-        isinstance(host, str) for hosts in (upgrade.done, *upgrade.waves) for host in hosts
+        isinstance(host, str) for hosts in (upgrade.done, upgrade.prepared, upgrade.outdated, *upgrade.waves) for host in hosts
     ):
         raise ValueError("its structure is invalid")
     return Record(started, attempts, upgrade)

@@ -58,6 +58,8 @@ def run(command: Command, nodes: NodeRoll, execution: Execution) -> int:
             return _in_waves(command, hosts, nodes, execution)
     _note(execution.folder, [[host] for host in hosts])
     command = [*command, *(extra_vars(serial=1) if nodes.has_waves else [])]
+    rest = [*command, *nodes.after_preparation]
+    command = rest if hosts and {*hosts} <= {*nodes.prepared} else command
     for retry in range(1, _RETRIES + 1):
         if not (code := execution.call(command)) or not _was_late(
             nodes.control_plane[0], execution
@@ -69,6 +71,7 @@ def run(command: Command, nodes: NodeRoll, execution: Execution) -> int:
         replace(journal.Operation.read(journal.own()), cause="").write(journal.own())
         if any(map(execution.call, cleanup(execution.folder))):
             return code
+        command = rest
     return execution.call(command)
 
 
@@ -87,8 +90,9 @@ def _in_waves(command: Command, pending: list[str], nodes: NodeRoll, execution: 
         wave = next(waves.chosen(pending, limits, known))
         execution.say(f"\nWAVE: {some(wave, 10)}")
         _note(execution.folder, [wave])
+        tags = nodes.after_preparation if {*wave} <= {*nodes.prepared} else []
         if code := execution.call(
-            [command[0], *limit(*wave), *command[3:], *extra_vars(serial="100%")]
+            [command[0], *limit(*wave), *command[3:], *extra_vars(serial="100%"), *tags]
         ):
             return code
         pending, limits = [host for host in pending if host not in wave], limits[1:] or limits

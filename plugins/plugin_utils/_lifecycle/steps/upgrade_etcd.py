@@ -14,7 +14,7 @@ from collections.abc import Iterator
 from ..._inventory.quorum import losses
 from ..._kubespray import versions
 from ..context import RunContext, UpgradeContext
-from ..playbooks import Command, limit
+from ..playbooks import IN_UPGRADE, PREFLIGHT_WITH_FACTS, Command, limit
 from ..step import Step
 from ._upgrading import VARIABLES, Upgrading
 
@@ -34,7 +34,7 @@ class UpgradeEtcd(Upgrading):
             effects = (
                 f"etcd {runs[old[0]]} to {wanted}. That cannot be undone: "
                 "a snapshot, taken first, restores only the data.",
-                "Each member restarts with the v2 API disabled. The members are then upgraded one at a time with "
+                "Members that serve the v2 API restart without it. All are then upgraded one at a time with "
                 "--limit: etcd keeps quorum, and the API stays available.",
             )
             yield cls(
@@ -48,10 +48,21 @@ class UpgradeEtcd(Upgrading):
                 roll=context.roll._asdict(),
             )
 
+    @property
+    def first_run(self) -> tuple[str, ...]:
+        return (PREFLIGHT_WITH_FACTS, *IN_UPGRADE) if self._preflight_has_facts else super().first_run
+
+    @property
+    def _preflight_has_facts(self) -> bool:
+        """This step is always the first of its plan."""
+        return bool(self.roll) and not self.nodes.dead
+
     def commands(self, context: RunContext) -> Iterator[Command]:
         yield from (
             self._snapshot(),
-            *self._facts(),
+            *(() if self._preflight_has_facts else self._facts()),
             ["k8n.cluster.etcd_v2_off", *limit(*self.hosts)],
         )
-        yield from ([*self._kubespray(host), "--tags", self.tags] for host in self.hosts)
+        # The next step checks the certificates and installs the container runtime.
+        skipped = ["--skip-tags", "container-engine,etcd-secrets"] if self.roll else []
+        yield from ([*self._kubespray(host), "--tags", self.tags, *skipped] for host in self.hosts)

@@ -1,0 +1,83 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Time an upgrade of the default cluster with four hosts, and its resume. As root; see tests/bench/README.md."""
+
+from __future__ import annotations
+
+import sys
+import time
+from functools import partial
+
+from runs import set_up
+
+# runs has put tests/e2e on the path.
+# isort: split
+import _default
+import _measured
+from _cluster import APPLY, PLAN, Watch, kill, well
+from _life import Life, Stage, living
+from stages import upgrades
+
+FIRST = Stage(upgrades.up_with_previous_kubernetes, checkpoint=True)
+# The resume has reached the same point when it has run this task again.
+INTERRUPTED = "Check api is up"
+BASELINE = (
+    "ANSIBLE_CONFIG=~/kubespray/ansible.cfg ansible-playbook -i cluster.k8n.yml -b -K "
+    "kubernetes_sigs.kubespray.upgrade_cluster -e '{kubeadm_ignore_preflight_errors: [CreateJob]}'"
+)
+# Plain Kubespray would start the new version with the removed feature gate.
+REPLACE_GATE = (
+    "kubectl -n kube-system get cm kubeadm-config kubelet-config kube-proxy -o yaml "
+    f"| sed s/{upgrades.GATE}/RotateKubeletServerCertificate/ | kubectl replace -f -"
+)
+say = partial(print, flush=True)
+
+
+def before_upgrade(life: Life):
+    life.go_to(FIRST)
+    cluster = life.leave()
+    cluster.configure(cluster.newest_place)
+    return cluster
+
+
+def baseline(cluster):
+    cluster.said(_default.FIRST, REPLACE_GATE)
+    well(ran := cluster.paste(BASELINE))
+    assert upgrades.is_upgraded(cluster)
+    say(f"baseline: {ran.seconds:.0f} s", _measured.plays(ran))
+    return ran.seconds
+
+
+def ours(cluster):
+    """The seconds of the whole upgrade, of its etcd step, and of the work that the resume repeats."""
+    well(cluster.run(*PLAN))
+    killed = cluster.run(*APPLY, watch=Watch(INTERRUPTED, kill))
+    say(f"until the interruption: {killed.seconds:.0f} s", _measured.plays(killed))
+    (etcd,) = cluster.state_file("steps.json")["seconds"].values()
+    began = time.time()
+    well(resumed := cluster.run(*APPLY))
+    assert upgrades.is_upgraded(cluster)
+    say(f"resume: {resumed.seconds:.0f} s", _measured.plays(resumed))
+    repeated = next(each.at for each in resumed.results if INTERRUPTED in each.task) - began
+    return killed.seconds + resumed.seconds - repeated, etcd, repeated
+
+
+def main():
+    """Returns 1 if a target is missed."""
+    set_up()
+    with living(_default.described(say, upgrades.PREVIOUS), [FIRST], say) as life:
+        life.run(FIRST)
+        say(f"up: {(up := life.cluster.up_seconds):.0f} s")
+        plain = baseline(before_upgrade(life))
+        whole, etcd, repeated = ours(before_upgrade(life))
+    rows = [("whole upgrade", whole, plain, 0.8), ("etcd step", etcd, up, 0.25), ("repeated work", repeated, up, 0.15)]
+    say("| | seconds | baseline | ratio | target |\n|---|---|---|---|---|")
+    for name, seconds, base, target in rows:
+        say(f"| {name} | {seconds:.0f} | {base:.0f} | {seconds / base:.2f} | {target} |")
+    return int(any(seconds / base > target for _name, seconds, base, target in rows))
+
+
+if __name__ == "__main__":
+    sys.exit(main())
