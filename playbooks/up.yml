@@ -8,10 +8,13 @@
   gather_facts: false
   become: false
   tags: [always]
-  vars:
+  vars: &local
     ansible_connection: local
     ansible_become: false
     ansible_python_interpreter: "{{ ansible_playbook_python }}"
+    # The first installation takes minutes. init_overwrite may name files of Kubespray's sample.
+    _k8n_hosts_first: >-
+      {{ __k8n_up.controller and __k8n_up.new and not ansible_check_mode and not init_overwrite | default([]) }}
   tasks:
     - name: Determine the cluster directory and the steps to run
       k8n.cluster.cluster_up:
@@ -25,12 +28,12 @@
         name: k8n.cluster.controller
         apply:
           tags: [always]
-      vars:
+      vars: &controller
         controller_dir: "{{ __k8n_up.path }}"
         controller_kubespray_version: "{{ kubespray_version | default('') }}"
         controller_kubespray_source: "{{ k8n_kubespray_source | default('') }}"
         controller_ara: "{{ k8n_ara | default(false) }}"
-      when: __k8n_up.controller
+      when: __k8n_up.controller and not _k8n_hosts_first
 
     - name: Create or update the cluster directory
       ansible.builtin.import_role:
@@ -49,8 +52,49 @@
         init_kubespray_source: "{{ k8n_kubespray_source | default('') }}"
         init_trust_host_keys: "{{ k8n_trust_host_keys | default(false) }}"
         init_known_hosts: "{{ k8n_known_hosts | default('') }}"
+        init_ara: "{{ false if _k8n_hosts_first else k8n_ara | default(false) }}"
+        init_goes_on: true
+        _init_without_sample: "{{ _k8n_hosts_first }}"
+
+# Its child run would inherit the vars of the play above.
+- name: Check the access to the hosts
+  hosts: localhost
+  strategy: linear
+  connection: local
+  gather_facts: false
+  become: false
+  tags: [always]
+  tasks:
+    - name: Test the SSH login
+      k8n.cluster.first_login:
+        path: "{{ __k8n_up.path }}"
+
+- name: Complete a new cluster directory
+  hosts: localhost
+  connection: local
+  gather_facts: false
+  become: false
+  tags: [always]
+  vars: *local
+  tasks:
+    - name: Install Kubespray for the new cluster
+      ansible.builtin.include_role:
+        name: k8n.cluster.controller
+        apply:
+          tags: [always]
+      vars: *controller
+      when: _k8n_hosts_first
+
+    - name: Add Kubespray's sample to the cluster directory
+      ansible.builtin.include_role:
+        name: k8n.cluster.init
+        apply:
+          tags: [always]
+      vars:
+        init_dir: "{{ __k8n_up.path }}"
         init_ara: "{{ k8n_ara | default(false) }}"
         init_goes_on: true
+      when: _k8n_hosts_first
 
 # A child run: Ansible reads ansible.cfg, the inventory and group_vars only when it starts. The child inherits the vars
 # of this play, so it has none of its own.

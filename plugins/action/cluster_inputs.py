@@ -74,6 +74,7 @@ class ActionModule(ControllerAction):
         "known_hosts": {"type": "str", "default": ""},
         "overwrite": {"type": "list", "elements": "str", "default": []},
         "ara": {"type": "bool", "default": False},
+        "sample": {"type": "bool", "default": True},
         "goes_on": {"type": "bool", "default": False},
         "control_plane": {"type": "raw"},
         "etcd": {"type": "raw"},
@@ -134,13 +135,17 @@ class ActionModule(ControllerAction):
         resample = any(plan.is_sample(name) for name in overwrite)
         kubespray = tried(
             lambda: source.choose(
-                arguments["kubespray_version"],
+                arguments["kubespray_version"]
+                or ("" if arguments["sample"] else collection.TESTED_VERSION),
                 arguments["kubespray_source"],
                 place,
                 collection.find(),
                 "" if resample else last.kubespray,
             )
         )
+        # The options for Kubespray are validated in either case.
+        if kubespray and not arguments["sample"]:
+            kubespray = source.Source(None)
         offered = None
         if arguments["known_hosts"]:
             offered = tried(lambda: _offered(arguments["known_hosts"]))

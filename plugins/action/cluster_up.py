@@ -17,6 +17,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.refused impor
 from ansible_collections.k8n.cluster.plugins.plugin_utils._cluster_dir import (
     directory,
     nodes,
+    source,
     up,
     whose_cluster,
 )
@@ -29,6 +30,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._execution.parent impo
     Parent,
     is_imported,
 )
+from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import deployed
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import collection
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import validation
 from ansible_collections.k8n.cluster.plugins.plugin_utils._progress.command import masked
@@ -88,6 +90,7 @@ class ActionModule(ControllerAction):
             "path": str(path),
             "nodes": given,
             "controller": needed,
+            "new": not any((path / each).exists() for each in (source.CURRENT, deployed.FILE)),
             "command": masked(command.typed)[0],
         }
 

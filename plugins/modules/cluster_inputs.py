@@ -52,6 +52,11 @@ options:
     description: Whether to record runs with ARA.
     type: bool
     default: false
+  sample:
+    description: Whether to return the location of Kubespray's sample. If V(false), Kubespray need not be installed.
+    type: bool
+    default: true
+    version_added: 0.4.0
   goes_on:
     description:
       - Whether later tasks of this run connect to the hosts. If V(true), omitting existing inventory hosts from

@@ -58,6 +58,11 @@ controller:
   description: Whether Kubespray must be installed into the directory first.
   type: bool
   returned: success
+new:
+  description: Whether the directory has neither its own Kubespray nor a deployed cluster.
+  type: bool
+  returned: success
+  version_added: 0.4.0
 command:
   description: The command that continues the deployment, without values that look like secrets.
   type: str

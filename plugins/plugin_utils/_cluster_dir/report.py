@@ -42,7 +42,8 @@ def files(directory: Path, steps: Sequence[Step], version: str, check: bool) -> 
     ]
     done = ", ".join(counts) or "all unchanged"
     would = " (check mode: nothing is written)" if check else ""
-    lines = [f"CLUSTER DIRECTORY {directory}, for Kubespray {version}. Files: {done}{would}."]
+    release = f", for Kubespray {version}" if version else ""
+    lines = [f"CLUSTER DIRECTORY {directory}{release}. Files: {done}{would}."]
     rows = [(step.path, _what(step, version)) for step in steps if step.kind not in (SAME, MAKE)]
     if rows:
         lines += ["", *table(("FILE", "WHAT"), rows)]

@@ -79,7 +79,11 @@ class NodeRoll(NamedTuple):
         has_etcd = cluster.etcd_state.in_pods or {*cluster.etcd_state.versions.values()} == {etcd}
         return self._replace(
             prepared=self.prepared if has_etcd else [],
-            outdated=[host for host, node in cluster.node_of.items() if node.version.removeprefix("v") != kubernetes],
+            outdated=[
+                host
+                for host, node in cluster.node_of.items()
+                if node.version.removeprefix("v") != kubernetes
+            ],
         )
 
     @property
@@ -99,5 +103,10 @@ class NodeRoll(NamedTuple):
         """Before the first change of an attempt. Raises StateError."""
         with operation.editing(folder) as record:
             record.upgrade = operation.Upgrade(
-                dict(self.targets), [*self.done], [[*self.active]], [*self.kept], prepared=[*self.prepared], outdated=[*self.outdated]
+                dict(self.targets),
+                [*self.done],
+                [[*self.active]],
+                [*self.kept],
+                prepared=[*self.prepared],
+                outdated=[*self.outdated],
             )

@@ -17,6 +17,7 @@
     known_hosts: "{{ init_known_hosts }}"
     overwrite: "{{ init_overwrite }}"
     ara: "{{ init_ara }}"
+    sample: "{{ not _init_without_sample | default(false) }}"
     goes_on: "{{ init_goes_on }}"
   register: __init_inputs
 

@@ -72,7 +72,11 @@ def main():
         say(f"up: {(up := life.cluster.up_seconds):.0f} s")
         plain = baseline(before_upgrade(life))
         whole, etcd, repeated = ours(before_upgrade(life))
-    rows = [("whole upgrade", whole, plain, 0.8), ("etcd step", etcd, up, 0.25), ("repeated work", repeated, up, 0.15)]
+    rows = [
+        ("whole upgrade", whole, plain, 0.8),
+        ("etcd step", etcd, up, 0.25),
+        ("repeated work", repeated, up, 0.15),
+    ]
     say("| | seconds | baseline | ratio | target |\n|---|---|---|---|---|")
     for name, seconds, base, target in rows:
         say(f"| {name} | {seconds:.0f} | {base:.0f} | {seconds / base:.2f} | {target} |")

@@ -106,7 +106,9 @@ def _parse(data: dict[str, Any]) -> Record:
     attempts = {name: _typed(Attempt, each) for name, each in data["attempts"].items()}
     upgrade = _typed(Upgrade, data["upgrade"]) if data["upgrade"] else None
     if upgrade and not all(
-        isinstance(host, str) for hosts in (upgrade.done, upgrade.prepared, upgrade.outdated, *upgrade.waves) for host in hosts
+        isinstance(host, str)
+        for hosts in (upgrade.done, upgrade.prepared, upgrade.outdated, *upgrade.waves)
+        for host in hosts
     ):
         raise ValueError("its structure is invalid")
     return Record(started, attempts, upgrade)

@@ -37,7 +37,10 @@ class Upgrading(Step):
     def first_run(self) -> tuple[str, ...]:
         """The requirements of the target release, on every host. Prepared hosts have met them with these settings."""
         nodes = self.nodes
-        if nodes.prepared and {*nodes.pending(nodes.control_plane), *nodes.pending(nodes.workers)} <= {*nodes.prepared}:
+        if nodes.prepared and {
+            *nodes.pending(nodes.control_plane),
+            *nodes.pending(nodes.workers),
+        } <= {*nodes.prepared}:
             return ()
         return (PREFLIGHT, *IN_UPGRADE, *self._alive)
 

@@ -50,7 +50,9 @@ class UpgradeEtcd(Upgrading):
 
     @property
     def first_run(self) -> tuple[str, ...]:
-        return (PREFLIGHT_WITH_FACTS, *IN_UPGRADE) if self._preflight_has_facts else super().first_run
+        return (
+            (PREFLIGHT_WITH_FACTS, *IN_UPGRADE) if self._preflight_has_facts else super().first_run
+        )
 
     @property
     def _preflight_has_facts(self) -> bool:

@@ -11,6 +11,7 @@ import subprocess
 from pathlib import Path
 
 import pytest
+import yaml
 from ansible_collections.k8n.cluster.tests.unit import apart
 
 KUBESPRAY = {
@@ -191,3 +192,53 @@ def test_a_silent_host_is_not_blamed_on_its_key(tmp_path, monkeypatch):
     monkeypatch.setenv("PATH", str(tmp_path / "bin"), prepend=":")
     done = up(tmp_path, "-e", "k8n_nodes=192.0.2.31 k8n_trust_host_keys=true")
     assert "No SSH server responds at 192.0.2.31 port 22." in done.stdout
+
+
+def with_mock_ssh(folder, monkeypatch, script, *options):
+    """The Kubespray repository is empty, so the run ends at the installation."""
+    (folder / "bin").mkdir(exist_ok=True)
+    (folder / "bin/ssh").write_text(f"#!/bin/sh\n{script}\n")
+    (folder / "bin/ssh").chmod(0o755)
+    (folder / "keys").write_text(f"192.0.2.31,192.0.2.32 ssh-ed25519 {KEY}\n")
+    monkeypatch.setenv("PATH", str(folder / "bin"), prepend=":")
+    given = "k8n_nodes=192.0.2.31-32 k8n_user=admin k8n_known_hosts=keys kubespray_version=v2.31.0"
+    return up(folder, "-e", f"{given} k8n_kubespray_source={folder}/bin", *options).stdout
+
+
+@pytest.mark.slow
+def test_a_password_only_login_is_on_the_last_screen_before_the_installation(tmp_path, monkeypatch):
+    output = with_mock_ssh(
+        tmp_path, monkeypatch, "echo 'Permission denied (password).' >&2; exit 255"
+    )
+    last = "".join(re.findall(r".{1,80}|^$", output, re.M)[-23:])
+    for expected in (
+        "Permission denied (password)",
+        "192.0.2.32",
+        " -k ",
+        "ssh-copy-id admin@",
+        "k8n.cluster.up -e",
+    ):
+        assert expected in last, output
+    assert "k8n.cluster.controller :" not in output
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("extra", "options", "is_written"),
+    [
+        ("", (), True),
+        ("k8n-has-kubelet", (), False),
+        ("", ("-e", "{upstream_dns_servers: []}"), False),
+    ],
+)
+def test_only_a_new_cluster_without_settings_gets_upstream_servers(
+    tmp_path, monkeypatch, extra, options, is_written
+):
+    output = with_mock_ssh(
+        tmp_path, monkeypatch, f"echo {extra}; echo nameserver 192.0.2.53", *options
+    )
+    assert "k8n.cluster.controller :" in output.partition("login works on 2 hosts")[2], output
+    written = [
+        yaml.safe_load(path.read_text()) for path in tmp_path.glob("cluster/group_vars/all/*")
+    ]
+    assert written == [{"upstream_dns_servers": ["192.0.2.53"]}] * is_written

@@ -1,0 +1,54 @@
+---
+# SPDX-FileCopyrightText: 2026 k8n contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# The child run of the module first_login.
+- name: Configure SSH access to the hosts
+  ansible.builtin.import_playbook: k8n.cluster.reach
+
+- name: Log in to the hosts
+  hosts: k8s_cluster:kube_control_plane:kube_node:etcd:calico_rr
+  gather_facts: false
+  become: false
+  ignore_errors: true
+  ignore_unreachable: true
+  strategy: linear
+  tags: [always]
+  tasks:
+    - name: Read the DNS servers
+      ansible.builtin.raw: >-
+        test -e /etc/systemd/system/kubelet.service && echo k8n-has-kubelet;
+        grep -s ^nameserver /etc/resolv.conf;
+        grep -qs '^nameserver.*127.0.0.53' /etc/resolv.conf && grep -s ^nameserver /run/systemd/resolve/resolv.conf;
+        true
+      changed_when: false
+      timeout: 90
+      register: __k8n_login
+
+    - name: Note the result
+      ansible.builtin.set_fact:
+        __k8n_answer:
+          address: "{{ ansible_host | default(inventory_hostname) }}"
+          user: "{{ ansible_user | default('', true) }}"
+          key_file: "{{ ansible_ssh_private_key_file | default('', true) }}"
+          error: "{{ _k8n_error if __k8n_login is unreachable or 'sshpass' in _k8n_error else '' }}"
+          output: "{{ __k8n_login.stdout | default('') }}"
+          ran: "{{ __k8n_login.rc | default(1) == 0 }}"
+          has_dns_settings: >-
+            {{ upstream_dns_servers is defined or nameservers is defined or kube_resolv_conf is defined
+               or disable_host_nameservers | default(false) | bool
+               or dns_mode | default('coredns') is not match('coredns')
+               or resolvconf_mode | default('host_resolvconf') != 'host_resolvconf' }}
+          cluster_dns: ["{{ nodelocaldns_ip | default('') }}", "{{ kube_service_addresses | default('') }}"]
+      vars:
+        _k8n_error: "{{ __k8n_login.msg | default('') }}"
+
+    - name: Pass the results to the parent run
+      ansible.builtin.copy:
+        content: "{{ ansible_play_hosts_all | map('extract', hostvars, '__k8n_answer') | list | to_json }}"
+        dest: "{{ _k8n_answers }}"
+        mode: "0600"
+      delegate_to: localhost
+      run_once: true
+      vars:
+        ansible_connection: local
+        ansible_python_interpreter: "{{ ansible_playbook_python }}"

@@ -1,0 +1,96 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Test the SSH login of a new cluster directory, and record the hosts' DNS servers."""
+
+from __future__ import annotations
+
+import json
+import sys
+import tempfile
+from collections.abc import Sequence
+from pathlib import Path
+from typing import Any, ClassVar
+
+from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.refused import RefusedError
+from ansible_collections.k8n.cluster.plugins.plugin_utils._cluster_dir import (
+    login,
+    up,
+    upstream_dns,
+)
+from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import (
+    ControllerAction,
+    say,
+)
+from ansible_collections.k8n.cluster.plugins.plugin_utils._execution.child import StoppedError
+from ansible_collections.k8n.cluster.plugins.plugin_utils._execution.parent import Parent
+from ansible_collections.k8n.cluster.plugins.plugin_utils._progress.command import masked
+from ansible_collections.k8n.cluster.plugins.plugin_utils._text.lines import counted
+
+_SILENT = ("sh", "-c", 'exec "$@" > /dev/null 2>&1', "sh")
+
+
+class ActionModule(ControllerAction):
+    """Glue: a child run to plugin_utils/_cluster_dir/login."""
+
+    spec: ClassVar = {"path": {"type": "path", "required": True}}
+
+    def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+        directory = Path(arguments["path"]).absolute()
+        answers = (
+            self._answers(directory)
+            if not self._task.check_mode and login.is_due(directory)
+            else []
+        )
+        if refusal := login.refusal(answers):
+            again = masked(["ansible-playbook", *sys.argv[1:]])[0]
+            raise RefusedError(
+                f"{refusal}\nThen run again:\n  {again}",
+                "The SSH login failed. No host was changed.",
+            )
+        if not answers or not all(each.ran for each in answers):
+            return {"checked": False}
+        say(f"The SSH login works on {counted(len(answers))}.")
+        return {"checked": True, "changed": self._record_dns(directory, answers)}
+
+    def _answers(self, directory: Path) -> list[login.Answer]:
+        parent = Parent(self._loader, self._task)
+        options = parent.argv(up.PLAYBOOK, without=("inventory", "step"))
+        command = up.command(options, (), directory, become=True, extra={})
+        argv = [
+            login.PLAYBOOK if word == str(directory / up.SITE) else word for word in command.argv
+        ]
+        with tempfile.TemporaryDirectory() as scratch:
+            result = Path(scratch) / "answers.json"
+            try:
+                parent.run(
+                    [
+                        *_SILENT,
+                        *argv,
+                        "-e",
+                        json.dumps({"_k8n_answers": str(result), "ansible_become": False}),
+                    ],
+                    login.PLAYBOOK,
+                    {**command.environment, "ANSIBLE_STDOUT_CALLBACK": "minimal"},
+                )
+            except StoppedError as exc:
+                raise RefusedError("", "Interrupted. No host was changed.") from exc
+            return login.read(result)
+
+    def _record_dns(self, directory: Path, answers: Sequence[login.Answer]) -> bool:
+        path = directory / upstream_dns.FILE
+        # Other clusters may share linked group_vars.
+        is_linked = path.resolve() != directory.resolve() / upstream_dns.FILE
+        if path.exists() or is_linked or any(each.keeps_dns for each in answers):
+            return False
+        servers = upstream_dns.shared([each.output for each in answers], answers[0].cluster_dns)
+        if not servers:
+            say(
+                "WARNING: The hosts have no DNS server in common. Set upstream_dns_servers in group_vars to servers "
+                "that all hosts reach; otherwise a restarted DNS pod may forward to itself."
+            )
+            return False
+        self.update(path, upstream_dns.text(servers))
+        say(f"The cluster's DNS will forward to {', '.join(servers)}; see {path}.")
+        return True
