@@ -5,8 +5,10 @@
 argument_specs:
   controller:
     short_description: Install Kubespray and its ansible-core into the cluster directory
-    description: Playbook C(k8n.cluster.controller); see C(docs/install.md).
-      The variables of the role C(k8n.cluster.controller) apply too.
+    description:
+      - "Example: C(ansible-playbook k8n.cluster.controller -e k8n_dir=prod)"
+      - "Common options: C(kubespray_version)."
+      - See C(docs/install.md). The variables of the role C(k8n.cluster.controller) apply too.
     options: &controller
       <<:
         - &dir
@@ -30,8 +32,10 @@ argument_specs:
 
   init:
     short_description: Create or update the cluster directory
-    description: Playbook C(k8n.cluster.init); see C(docs/install.md).
-      The variables of the role C(k8n.cluster.init) apply too.
+    description:
+      - "Example: C(ansible-playbook k8n.cluster.init -e k8n_dir=prod -e k8n_nodes=10.10.1.2-4)"
+      - "Common options: C(k8n_user), C(k8n_control_plane), C(k8n_trust_host_keys)."
+      - See C(docs/install.md). The variables of the role C(k8n.cluster.init) apply too.
     options: &init
       <<: [*controller]
       k8n_nodes:
@@ -71,8 +75,10 @@ argument_specs:
 
   prepare:
     short_description: Fix sudo, hostnames, Python and time synchronisation
-    description: Playbook C(k8n.cluster.prepare); see C(docs/install.md).
-      The variables of the role C(k8n.cluster.prepare) apply too.
+    description:
+      - "Example: C(ansible-playbook k8n.cluster.prepare)"
+      - "Common options: C(k8n_hosts)."
+      - See C(docs/install.md). The variables of the role C(k8n.cluster.prepare) apply too.
     options:
       <<:
         - &hosts
@@ -82,7 +88,10 @@ argument_specs:
 
   preflight:
     short_description: Find what would make Kubespray fail
-    description: Playbook C(k8n.cluster.preflight); see C(docs/checks.md).
+    description:
+      - "Example: C(ansible-playbook k8n.cluster.preflight)"
+      - "Common options: C(k8n_report_dir), C(k8n_checks)."
+      - See C(docs/checks.md).
     options: &preflight
       <<:
         - *hosts
@@ -122,7 +131,10 @@ argument_specs:
 
   audit:
     short_description: Evaluate Kubespray's assertions before it runs
-    description: Playbook C(k8n.cluster.audit); see C(docs/checks.md).
+    description:
+      - "Example: C(ansible-playbook k8n.cluster.audit -b)"
+      - "Common options: C(k8n_waivers)."
+      - See C(docs/checks.md).
     options: &audit
       <<: [*levels]
       k8n_playbook:
@@ -132,7 +144,10 @@ argument_specs:
 
   verify:
     short_description: Compare a running cluster with the inventory
-    description: Playbook C(k8n.cluster.verify); see C(docs/checks.md).
+    description:
+      - "Example: C(ansible-playbook k8n.cluster.verify -b)"
+      - "Common options: C(k8n_fetch_kubeconfig), C(k8n_report_dir)."
+      - See C(docs/checks.md).
     options: &verify
       <<:
         - *levels
@@ -168,7 +183,9 @@ argument_specs:
 
   adopt:
     short_description: Verify a cluster and record it in the state files
-    description: Playbook C(k8n.cluster.adopt); see C(docs/inventory.md).
+    description:
+      - "Example: C(ansible-playbook k8n.cluster.adopt -b -i inventory.ini)"
+      - See C(docs/inventory.md).
     options: &adopt
       <<:
         - *verify
@@ -180,7 +197,10 @@ argument_specs:
 
   kubespray:
     short_description: Audit, then run any Kubespray playbook
-    description: Playbook C(k8n.cluster.kubespray); see C(docs/nodes.md).
+    description:
+      - "Example: C(ansible-playbook k8n.cluster.kubespray -b -e k8n_playbook=scale)"
+      - "Common options: C(k8n_waivers)."
+      - See C(docs/nodes.md).
     options: &kubespray
       <<:
         - *audit
@@ -210,7 +230,10 @@ argument_specs:
 
   snapshot:
     short_description: Back up etcd, the keys and the cluster directory
-    description: Playbook C(k8n.cluster.snapshot); see C(docs/backup.md).
+    description:
+      - "Example: C(ansible-playbook k8n.cluster.snapshot -b)"
+      - "Common options: C(k8n_snapshot_hosts), C(k8n_snapshot_recipients)."
+      - See C(docs/backup.md).
     options: &snapshot
       <<: [*store]
       k8n_snapshot_recipients:
@@ -224,7 +247,10 @@ argument_specs:
 
   deploy:
     short_description: Check and prepare the hosts, run Kubespray, verify
-    description: Playbook C(k8n.cluster.deploy); see C(docs/install.md).
+    description:
+      - "Example: C(ansible-playbook k8n.cluster.deploy -b)"
+      - "Common options: C(k8n_fetch_kubeconfig)."
+      - See C(docs/install.md).
     options: &deploy
       <<:
         - *adopt
@@ -248,13 +274,20 @@ argument_specs:
 
   up:
     short_description: Create the cluster directory, deploy, then take a snapshot
-    description: Playbook C(k8n.cluster.up); see C(docs/install.md).
+    description:
+      - "Example: C(ansible-playbook k8n.cluster.up -e k8n_dir=prod -e k8n_nodes=10.10.1.2-4 -e k8n_user=admin)"
+      - "Common options: C(kubespray_version), C(k8n_control_plane), C(k8n_trust_host_keys)."
+      - Add C(-K) for a sudo password, and C(-k) for an SSH password.
+      - See C(docs/install.md).
     options:
       <<: [*init, *deploy]
 
   plan:
     short_description: Show the steps that make the cluster match the inventory
-    description: Playbook C(k8n.cluster.plan); see C(docs/nodes.md).
+    description:
+      - "Example: C(ansible-playbook k8n.cluster.plan -b)"
+      - "Common options: C(k8n_confirm), C(k8n_repair)."
+      - See C(docs/nodes.md).
     options: &plan
       <<:
         - *levels
@@ -279,7 +312,10 @@ argument_specs:
 
   restore:
     short_description: Restore a snapshot on installed or blank control plane hosts
-    description: Playbook C(k8n.cluster.restore); see C(docs/backup.md).
+    description:
+      - "Example: C(ansible-playbook k8n.cluster.restore -b -e k8n_snapshot=latest)"
+      - "Common options: C(k8n_restore_cluster), C(k8n_snapshot_identity)."
+      - See C(docs/backup.md).
     options:
       <<:
         - *adopt
@@ -306,7 +342,10 @@ argument_specs:
 
   apply:
     short_description: Run the steps of the plan
-    description: Playbook C(k8n.cluster.apply); see C(docs/nodes.md).
+    description:
+      - "Example: C(ansible-playbook k8n.cluster.apply -b)"
+      - "Common options: C(k8n_confirm), C(k8n_reset)."
+      - See C(docs/nodes.md).
     options:
       <<:
         - *plan
@@ -332,7 +371,10 @@ argument_specs:
 
   maintain:
     short_description: Drain, update, reboot and verify hosts in turn
-    description: Playbook C(k8n.cluster.maintain); see C(docs/nodes.md).
+    description:
+      - "Example: C(ansible-playbook k8n.cluster.maintain -b)"
+      - "Common options: C(k8n_maintain_update), C(k8n_maintain_reboot)."
+      - See C(docs/nodes.md).
     options:
       <<: [*levels, *probes, *health, *budgets, *lock, *workloads]
       k8n_maintain_reboot:
@@ -362,25 +404,36 @@ argument_specs:
 
   reset:
     short_description: Remove the cluster from all hosts
-    description: Playbook C(k8n.cluster.reset); see C(docs/nodes.md).
+    description:
+      - "Example: C(ansible-playbook k8n.cluster.reset -b)"
+      - "Common options: C(k8n_reset)."
+      - See C(docs/nodes.md).
     options:
       <<: [*levels, *snapshot, *lock, *wipe]
 
   renew:
     short_description: Renew certificates that expire soon
-    description: Playbook C(k8n.cluster.renew); see C(docs/backup.md).
+    description:
+      - "Example: C(ansible-playbook k8n.cluster.renew -b)"
+      - See C(docs/backup.md).
     options:
       <<: [*probes, *lock]
 
   unpack:
     short_description: Create the cluster directory from a snapshot
-    description: Playbook C(k8n.cluster.unpack); see C(docs/backup.md).
+    description:
+      - "Example: C(ansible-playbook k8n.cluster.unpack -e k8n_snapshot=backup.tar.gz -e k8n_dir=prod)"
+      - "Common options: C(k8n_snapshot_identity)."
+      - See C(docs/backup.md).
     options:
       <<: [*dir, *opened, *identity]
 
   upgrade_path:
     short_description: List the Kubespray releases and commands of an upgrade
-    description: Playbook C(k8n.cluster.upgrade_path); see C(docs/upgrade.md).
+    description:
+      - "Example: C(ansible-playbook k8n.cluster.upgrade_path)"
+      - "Common options: C(kubespray_version)."
+      - See C(docs/upgrade.md).
     options:
       <<: [*source, *version]
       k8n_upgrade_from:
@@ -389,7 +442,9 @@ argument_specs:
 
   bundle:
     short_description: Collect files and images for air-gapped hosts
-    description: Playbook C(k8n.cluster.bundle); see C(docs/air-gapped.md).
+    description:
+      - "Example: C(ansible-playbook k8n.cluster.bundle -e k8n_bundle=/media/bundle)"
+      - See C(docs/air-gapped.md).
     options:
       <<:
         - *source
@@ -405,14 +460,18 @@ argument_specs:
 
   bundle_serve:
     short_description: Serve a bundle to air-gapped hosts
-    description: Playbook C(k8n.cluster.bundle_serve); see C(docs/air-gapped.md).
-      The variables of the role C(k8n.cluster.bundle_serve) apply too.
+    description:
+      - "Example: C(ansible-playbook k8n.cluster.bundle_serve -e k8n_bundle=/srv/bundle)"
+      - See C(docs/air-gapped.md). The variables of the role C(k8n.cluster.bundle_serve) apply too.
     options:
       <<: [*bundled]
 
   batches:
     short_description: Split a large inventory into batches
-    description: Playbook C(k8n.cluster.batches); see C(docs/automation.md).
+    description:
+      - "Example: C(ansible-playbook k8n.cluster.batches -e k8n_batches_dir=batches)"
+      - "Common options: C(k8n_batch_size), C(k8n_batch_playbook)."
+      - See C(docs/automation.md).
     options:
       <<:
         - *hosts
@@ -429,12 +488,16 @@ argument_specs:
 
   merge:
     short_description: Combine the results of batches into one report
-    description: Playbook C(k8n.cluster.merge); see C(docs/automation.md).
+    description:
+      - "Example: C(ansible-playbook k8n.cluster.merge -e k8n_batches_dir=batches)"
+      - See C(docs/automation.md).
     options: &merge
       <<: [*preflight, *verify, *audit, *parts]
 
   run_batches:
     short_description: Run the batches on other machines, then merge
-    description: Playbook C(k8n.cluster.run_batches); see C(docs/automation.md).
+    description:
+      - "Example: C(ansible-playbook k8n.cluster.run_batches -e k8n_batch_runners=admin@10.9.0.1)"
+      - See C(docs/automation.md).
     options:
       <<: [*merge, *runners]

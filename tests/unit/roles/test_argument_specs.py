@@ -91,3 +91,12 @@ def test_readme_lists_each_variable_with_its_default(role: Path) -> None:
         for name, option in documented(role).items()
     }
     assert dict(rows) == wanted
+
+
+def test_the_help_of_a_playbook_starts_with_an_example_and_names_only_its_options():
+    file = Path(__file__).parents[3] / "roles/playbooks/meta/argument_specs.yml"
+    for name, entry in yaml.safe_load(file.read_text())["argument_specs"].items():
+        assert entry["description"][0].startswith(f"Example: C(ansible-playbook k8n.cluster.{name}")
+        assert {*re.findall(r"(?:k8n|kubespray)_\w+", str(entry["description"]))} <= {
+            *entry["options"]
+        }
