@@ -350,3 +350,11 @@
         __k8n_downloads_skipped: false
       when: __k8n_downloads_skipped
       run_once: true
+
+- name: Restore the name resolution of hosts that were reset
+  ansible.builtin.import_playbook: k8n.cluster.reset_dns
+  vars:
+    _k8n_reset_hosts: >-
+      {{ {'reset': 'k8s_cluster:kube_control_plane:kube_node:etcd:calico_rr',
+          'remove_node': node | default('') if reset_nodes | default(true) | bool else ''
+         }.get(k8n_playbook | default('cluster'), '') }}

@@ -50,6 +50,13 @@
     __k8n_ignore_assert_errors: false
     reset_confirmation: true
 
+- name: Restore the hosts' name resolution
+  ansible.builtin.import_playbook: k8n.cluster.reset_dns
+  when: __k8n_reset.confirmed | default(false)
+  vars:
+    __k8n_reset: {}
+    _k8n_reset_hosts: k8s_cluster:kube_control_plane:kube_node:etcd:calico_rr
+
 - name: Clear the recorded cluster state
   hosts: k8s_cluster:kube_control_plane:kube_node:etcd:calico_rr
   gather_facts: false
