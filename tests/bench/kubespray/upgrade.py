@@ -25,7 +25,7 @@ FIRST = Stage(upgrades.up_with_previous_kubernetes, checkpoint=True)
 INTERRUPTED = "Check api is up"
 BASELINE = (
     "ANSIBLE_CONFIG=~/kubespray/ansible.cfg ansible-playbook -i cluster.k8n.yml -b -K "
-    "kubernetes_sigs.kubespray.upgrade_cluster -e '{kubeadm_ignore_preflight_errors: [CreateJob]}'"
+    "kubernetes_sigs.kubespray.upgrade_cluster -e '{kubeadm_ignore_preflight_errors: [CreateJob, SystemVerification]}'"
 )
 # Plain Kubespray would start the new version with the removed feature gate.
 REPLACE_GATE = (

@@ -67,6 +67,10 @@ def closed_terminal(cluster):
     cluster.said(
         FIRST, f"cat > /run/late.sh << 'END'\n{LATE_LEADER}\nEND\nsystemd-run sh /run/late.sh"
     )
+    # It then shares no workload with the others, and can join any wave.
+    kubectl(cluster, f"taint node {SPARE} reserved:NoSchedule")
+    kubectl(cluster, f"drain {SPARE} --ignore-daemonsets")
+    kubectl(cluster, f"uncordon {SPARE}")
     with stateful_set(cluster), always_served(cluster):
         assert steps(cluster, "-e", "serial=2")[-1] == ("upgrade",)
         _hang_up_during_kubeadm(cluster, " ".join([*APPLY, "-K -e serial=2"]))
@@ -90,6 +94,8 @@ def closed_terminal(cluster):
     ]
     assert set().union(*waves) >= {SECOND, THIRD, SPARE}
     assert not any(wave >= {SECOND, THIRD} for wave in waves)
+    assert {SECOND, SPARE} in waves
+    kubectl(cluster, f"taint node {SPARE} reserved-")
 
 
 def _hang_up_during_kubeadm(cluster, command):
