@@ -13,12 +13,15 @@ import subprocess
 import sys
 import uuid
 from contextlib import contextmanager, suppress
+from dataclasses import replace
 from functools import partial
 from pathlib import Path
 from types import SimpleNamespace
 
+import _internet
 import _lab
 import _place
+import _resolved
 import _supplied
 import yaml
 from _cluster import LAB, RECORDER, ROOT, LabCluster, well
@@ -65,8 +68,16 @@ class DefaultCluster(LabCluster):
             capture_output=True, text=True, check=False, timeout=120,
         )  # fmt: skip
 
-    def require_password(self, host):
-        """The default hash would cost each task more of the CPU that all hosts share."""
+    def set_up_host(self, host):
+        if self.place.is_public:
+            certificate = shlex.quote(_internet.authority(_place.cache() / "tls").read_text())
+            self.said(
+                host,
+                f"echo {certificate} > /usr/local/share/ca-certificates/lab.crt && update-ca-certificates",
+            )
+            if host == SECOND:
+                _resolved.enable(self, host)
+        # The default hash would cost each task more of the CPU that all hosts share.
         self.said(
             host, f"echo server:{PASSWORD} | chpasswd -c SHA512 && rm /etc/sudoers.d/90-server"
         )
@@ -172,7 +183,7 @@ class DefaultCluster(LabCluster):
         """Boot new hosts, and install the collection on the first."""
         self.lab("up")
         for host in (FIRST, SECOND, THIRD, SPARE):
-            self.require_password(host)
+            self.set_up_host(host)
         self.set_up_control_node()
         self.hosts = dict(zip((FIRST, SECOND, THIRD), ADDRESSES))
 
@@ -192,14 +203,18 @@ class DefaultCluster(LabCluster):
         super().reinstall(host)
         # As after the minute in which ssh gives up on a silent host.
         self.on_host(FIRST, "pkill -x ssh")
-        self.require_password(host)
+        self.set_up_host(host)
 
 
 def described(say, kubernetes=""):
     """The cluster before its hosts are booted. kubernetes is an older version to start with."""
     supplied = _supplied.read()
     available = [variable for variable, name in NEEDS.items() if supplied.has(name)]
-    place = _place.make(say, defaults=[*NOT_FORCED, *available])
+    # Each Kubernetes version has its own directory of files, which only a mirror's URL can select.
+    mirror = [] if kubernetes else ["containerd_registries_mirrors"]
+    place = replace(
+        _place.make(say, defaults=[*NOT_FORCED, *available, *mirror]), is_public=not kubernetes
+    )
     overrides = yaml.safe_load(place.settings["z-hosts.yml"])
     for variable in sorted(NEEDS.keys() & overrides.keys()):
         say(

@@ -21,6 +21,7 @@ from typing import Any
 
 import _files
 import _images
+import _internet
 import _lab
 import _machine
 import _programs
@@ -52,9 +53,16 @@ class Place:
     variables: Mapping[str, Any]
     settings: Mapping[str, str]
     kubernetes: str
+    # Whether it is served under the names of the public servers, and needs no mirror variables.
+    is_public: bool = False
 
     def group_vars(self, gateway: str) -> dict[str, str]:
         """The texts by name for group_vars/k8s_cluster of a cluster that is served from that address."""
+        if self.is_public:
+            return {
+                "z-hosts.yml": self.settings["z-hosts.yml"],
+                "z-place.yml": yaml.safe_dump(dict(self.variables)),
+            }
         here = {
             "files_repo": f"http://{gateway}:{FILES_PORT}/{self.files.name}",
             "registry_host": f"{gateway}:{REGISTRY_PORT}",
@@ -69,7 +77,8 @@ class Place:
     def tools(self, gateway: str) -> str:
         """The image of the tests' own pods in a cluster that is served from that address."""
         name, tag = TOOLS
-        return f"{gateway}:{REGISTRY_PORT}/{name.split('/', 1)[1]}:{tag}"
+        registry = "quay.io" if self.is_public else f"{gateway}:{REGISTRY_PORT}"
+        return f"{registry}/{name.split('/', 1)[1]}:{tag}"
 
     @contextmanager
     def serve(self, gateway: str) -> Iterator[None]:
@@ -78,7 +87,12 @@ class Place:
         with ExitStack() as stack:
             stack.enter_context(_servers.files(self.files.parent, gateway, FILES_PORT))
             stack.enter_context(_servers.registry(program, self.storage, gateway, REGISTRY_PORT))
-            stack.enter_context(_servers.dns(name_server(gateway)))
+            address = name_server(gateway)
+            stack.enter_context(_servers.dns(address, _internet.NAMES if self.is_public else ()))
+            if self.is_public:
+                stack.enter_context(
+                    _internet.serve(address, self.files, self.storage, cache() / "tls")
+                )
             yield
 
 

@@ -71,8 +71,8 @@ def registry(program: Path, storage: Path, address: str, port: int) -> Iterator[
 
 
 @contextmanager
-def dns(address):
-    """Answer every query on that address with NXDOMAIN. Nothing is forwarded."""
+def dns(address, names=()):
+    """Resolve these names to that address, and answer all others with NXDOMAIN. Nothing is forwarded."""
     with tempfile.TemporaryDirectory() as scratch:
         pid_file = Path(scratch) / "pid"
         # dnsmasq returns once its daemon listens.
@@ -80,6 +80,7 @@ def dns(address):
             [
                 "dnsmasq", "--conf-file=/dev/null", "--no-resolv", "--no-hosts", "--address=/#/",
                 "--bind-interfaces", f"--listen-address={address}", f"--pid-file={pid_file}",
+                *(f"--host-record={name},{address}" for name in names),
             ],
             check=True,
         )  # fmt: skip

@@ -80,7 +80,7 @@ def test_a_full_run_puts_the_samples_into_effect(cluster):
     cluster.on_host(FIRST, "kubectl create secret generic older --from-literal=word=abc")
     mirror = [
         {
-            "host": "http://{{ registry_host }}",
+            "host": "http://10.107.70.1:5000",
             "capabilities": ["pull", "resolve"],
             "skip_verify": True,
         }
@@ -92,7 +92,7 @@ def test_a_full_run_puts_the_samples_into_effect(cluster):
             {"registry": "images.example.org", "username": "a", "password": "b"}
         ],
         containerd_registries_mirrors=[
-            {"prefix": each, "mirrors": mirror} for each in ("{{ registry_host }}", "quay.io")
+            {"prefix": each, "mirrors": mirror} for each in ("10.107.70.1:5000", "quay.io")
         ],
         auto_renew_certificates=True,
         additional_sysctl=[{"name": "net.ipv4.tcp_fin_timeout", "value": 45}],

@@ -11,7 +11,8 @@ import _invariants
 from _cluster import DEPLOY, assert_etcd_healthy, well
 from _default import FIRST, SECOND, THIRD
 from _fixes import printed
-from _kubernetes import assert_ready, items, ready
+from _kubernetes import assert_ready, items, kubectl, ready
+from _place import name_server
 
 RESET = ("ansible-playbook", "k8n.cluster.reset", "-b", "-e")
 
@@ -25,6 +26,9 @@ def up(cluster):
     assert any(
         cluster.network_plugin in each["metadata"]["name"]
         for each in items(cluster, "daemonsets -A")
+    )
+    assert f"forward . {name_server(cluster.gateway)}" in kubectl(
+        cluster, "-n kube-system get cm coredns -o yaml"
     )
     assert "password is required" in cluster.shell("sudo -n true").output
     assert len([*(cluster.directory / ".k8n/snapshots").glob("*.auto.tar.gz")]) == 1
@@ -54,6 +58,12 @@ def reset_and_deploy(cluster):
     for path in ("/etc/kubernetes", "/var/lib/etcd/member", "/usr/local/bin/kubelet"):
         cluster.said(FIRST, f"test ! -e {path}")
     assert not cluster.is_deployed
+    for host in cluster.hosts:
+        assert (
+            "nameserver 10.233."
+            not in cluster.on_host(host, "cat /etc/resolv.conf /run/systemd/resolve/*.conf").stdout
+        )
+        cluster.said(host, "getent hosts quay.io")
 
     # Unlike up, deploy replaces the old cluster's kubeconfig only on request.
     well(cluster.run(*DEPLOY, "-e", "k8n_fetch_kubeconfig=true"))

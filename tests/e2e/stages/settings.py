@@ -15,10 +15,9 @@ from _drill import change, refusals, steps
 from _kubernetes import items, kubectl, settles
 
 GATE = "MaxUnavailableStatefulSet=true"
-HERE = [
-    {"host": "http://{{ registry_host }}", "capabilities": ["pull", "resolve"], "skip_verify": True}
-]
-MIRRORS = [{"prefix": each, "mirrors": HERE} for each in ("{{ registry_host }}", "images.example")]
+REGISTRY = "10.107.70.1:5000"
+HERE = [{"host": f"http://{REGISTRY}", "capabilities": ["pull", "resolve"], "skip_verify": True}]
+MIRRORS = [{"prefix": each, "mirrors": HERE} for each in (REGISTRY, "images.example")]
 HOSTS_TOML = "/etc/containerd/certs.d/images.example/hosts.toml"
 TAINT = "narrow=yes:PreferNoSchedule"
 MANAGED = (
