@@ -20,7 +20,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action imp
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import batches, quorum, roles
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import groups as _groups
-from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.commands import before_batches
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.playbooks import before_batches
 from ansible_collections.k8n.cluster.plugins.plugin_utils._report import batches as _files
 from ansible_collections.k8n.cluster.plugins.plugin_utils._text.lines import counted
 

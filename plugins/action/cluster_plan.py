@@ -15,6 +15,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action imp
     ControllerAction,
     say,
 )
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import view
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.proposal import propose
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.review import Review
 
@@ -45,6 +46,6 @@ class ActionModule(ControllerAction):
 
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         limited = bool(context.CLIARGS.get("subset"))
-        proposal = propose(self._task, self._loader, arguments, task_vars, limited)
+        proposal = propose(view.read(self._task, self._loader, arguments, task_vars, limited))
         extra = load_extra_vars(self._loader)
         return Review(arguments, extra, self._task.check_mode, display, say).decide(proposal)

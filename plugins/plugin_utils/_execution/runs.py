@@ -24,7 +24,7 @@ from .._files.state import operation
 from .._files.state.store import DIRECTORY, StateError
 from .._inventory import deployed
 from .._lifecycle import model, run
-from .._lifecycle.distributed import Runners
+from .._lifecycle.context import Runners
 from .._lifecycle.playbooks import SNAPSHOT
 from .._progress import journal
 from .._progress.command import INHERITED, STEP, TYPED

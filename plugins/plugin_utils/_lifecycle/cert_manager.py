@@ -13,7 +13,6 @@ skips the whole role, and a second run has only the role, without that task.
 
 from __future__ import annotations
 
-from collections.abc import Sequence
 from dataclasses import replace
 from typing import Any
 
@@ -22,26 +21,16 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix
 from .._checks.commands import playbook
 from .._kubespray import collection
 from .._kubespray.settings.variables import KubesprayVariables
-from .distributed import OnRunners
 from .messages import Refusal
 from .options import CONFIRM
 from .playbooks import (
-    AFTER_DEPLOY,
-    CHECKS,
-    DEPLOY,
-    KUBESPRAY,
-    RECONFIGURE,
-    VERIFY,
-    Command,
-    extra_vars,
+    SKIP_CERT_MANAGER,
+    UPDATE_CERT_MANAGER,
 )
 from .step import Step
 
 VARIABLE = "cert_manager_namespace"
 TASKS = "roles/kubernetes-apps/ingress_controller/cert_manager/tasks/main.yml"
-TAGS = frozenset({"apps", "cert-manager", "ingress-controller", "upgrade"})
-SKIP = ("--skip-tags", "cert-manager")
-_UPDATE = ("--tags", "cert-manager", "--skip-tags", "upgrade")
 
 
 def namespace(task: Any, loader: Any, first: str) -> str:
@@ -62,11 +51,13 @@ def refusal(name: str) -> Refusal:
     return (
         f"Kubespray would delete the namespace {name} and its Secrets, such as the keys of CA and ACME issuers.",
         Fix(
-            f"To keep them, add {' '.join(SKIP)} to the command; k8n.cluster.apply does so automatically. To delete "
-            f"them, add: -e {CONFIRM}={VARIABLE}",
+            f"To keep them, add {' '.join(SKIP_CERT_MANAGER)} to the command; k8n.cluster.apply does so "
+            f"automatically. To delete them, add: -e {CONFIRM}={VARIABLE}",
             [
                 playbook(
-                    "kubespray", *_UPDATE, purpose="To update cert-manager and keep the namespace"
+                    "kubespray",
+                    *UPDATE_CERT_MANAGER,
+                    purpose="To update cert-manager and keep the namespace",
                 )
             ],
         ),
@@ -74,31 +65,12 @@ def refusal(name: str) -> Refusal:
 
 
 def protected(step: Step, name: str) -> Step:
-    """The step, marked so that commands() keeps this namespace."""
+    """The step, marked so that its commands keep this namespace."""
     if not (name and step.configures_cluster):
         return step
     effect = f"The namespace {name} and its Secrets are kept: Kubespray's task that deletes them is skipped."
     return replace(
-        step, kept_namespace=name, effects=(*step.effects, *([effect] if _runs_role(step) else []))
+        step,
+        kept_namespace=name,
+        effects=(*step.effects, *([effect] if step.runs_cert_manager else [])),
     )
-
-
-def commands(step: Step, runs: Sequence[Command]) -> list[Command]:
-    """The runs of a step without the deleting task."""
-    if not (step.kept_namespace and _runs_role(step)):
-        return [*runs]
-    found = [
-        [*run, *SKIP]
-        if not isinstance(run, OnRunners) and run[0] in (DEPLOY, KUBESPRAY, RECONFIGURE)
-        else run
-        for run in runs
-    ]
-    # A deploy that skips tags records no settings.
-    if found[-1][0] == DEPLOY:
-        found.append([VERIFY, *AFTER_DEPLOY, *extra_vars(**step.variables)])
-    found.insert(-1 if found[-1][0] in CHECKS else len(found), [KUBESPRAY, *_UPDATE])
-    return found
-
-
-def _runs_role(step: Step) -> bool:
-    return not step.tags or not TAGS.isdisjoint(step.tags.split(","))

@@ -11,7 +11,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
-from typing import Any, NamedTuple
+from typing import Any, NamedTuple, Protocol
 
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import Problem
 
@@ -21,6 +21,7 @@ from .changes import Changes
 from .members import Change
 from .node_roll import NodeRoll
 from .obstacles import Release
+from .playbooks import OnRunners
 
 
 class PlanContext(NamedTuple):
@@ -69,7 +70,19 @@ class RunContext(NamedTuple):
 
     inventories: Sequence[str]
     folder: Path
-    checked: bool
+    checked: bool = False
+    # The part of the step that runners have accepted, and the inventory's groups.
+    remote: OnRunners | None = None
+    groups: Mapping[str, Sequence[str]] = {}
+
+
+class Runners(Protocol):
+    """Other machines that add and upgrade workers. groups are those of the inventory."""
+
+    groups: Mapping[str, Sequence[str]]
+
+    def prepare(self, work: OnRunners) -> Callable[[], int] | None:
+        """A function that does the work and returns its status, or None if the step has to run locally."""
 
 
 class Execution(NamedTuple):

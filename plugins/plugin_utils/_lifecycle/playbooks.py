@@ -10,6 +10,9 @@
 from __future__ import annotations
 
 import json
+from collections.abc import Mapping, Sequence
+
+from .._kubespray.collection import COLLECTION
 
 Command = list[str]
 KUBESPRAY, SNAPSHOT = "k8n.cluster.kubespray", "k8n.cluster.snapshot"
@@ -46,3 +49,21 @@ AFTER_FULL_RUN = {"k8n_verify_after_deploy": True, "k8n_verify_after_step": True
 # Kubespray asks the facts of all hosts, whatever the limit: for a new worker, and for no_proxy behind a proxy. Not by
 # itself: it knows of no waivers. Without what it would install on the others.
 FACTS = [KUBESPRAY, *extra_vars(k8n_playbook="facts"), "--skip-tags", "bootstrap_os"]
+
+# See cert_manager.py.
+CERT_MANAGER_TAGS = frozenset({"apps", "cert-manager", "ingress-controller", "upgrade"})
+SKIP_CERT_MANAGER = ("--skip-tags", "cert-manager")
+UPDATE_CERT_MANAGER = ("--tags", "cert-manager", "--skip-tags", "upgrade")
+
+
+class OnRunners(list[str]):
+    """A run of Kubespray on workers that runners do in batches. drains: it makes its nodes unavailable."""
+
+    def __init__(self, hosts: Sequence[str], variables: Mapping[str, object], drains: bool) -> None:
+        super().__init__([KUBESPRAY, *limit(*hosts), *extra_vars(**variables)])
+        self.hosts, self.variables, self.drains = hosts, variables, drains
+
+
+def before_batches(playbook: str) -> list[Command]:
+    """The runs that must precede this playbook if it runs with --limit."""
+    return [FACTS] if playbook == KUBESPRAY or playbook.startswith(f"{COLLECTION}.") else []

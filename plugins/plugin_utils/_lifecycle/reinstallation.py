@@ -21,7 +21,6 @@ from .._inventory.deployed import Deployed
 from .._inventory.quorum import majority
 from .._live.installed import Hosts
 from .._text.words import some
-from . import cert_manager
 from .messages import Refusal
 from .mid_upgrade import Remaining
 from .playbooks import (
@@ -30,6 +29,7 @@ from .playbooks import (
     KUBESPRAY,
     PREFLIGHT,
     PREPARE,
+    SKIP_CERT_MANAGER,
     Command,
     extra_vars,
     limit,
@@ -47,7 +47,7 @@ _IMAGES = "{{ download_run_once | bool or download_force_cache | bool }}"
 _NARROW = [
     *NO_WAIT,
     *extra_vars(force_etcd_cert_refresh=False, etcd_retries=20, download_container=_IMAGES),
-    *cert_manager.SKIP,
+    *SKIP_CERT_MANAGER,
 ]
 
 

@@ -42,8 +42,8 @@ class Review:
 
     def decide(self, proposal: Proposal) -> dict[str, Any]:
         """The result of the task. Raises RefusedError and StateError."""
-        made, stored, folder = proposal.plan, proposal.stored, proposal.folder
-        settings, findings = proposal.settings, proposal.findings
+        made, stored, folder = proposal.plan, proposal.view.stored, proposal.view.folder
+        settings, findings = proposal.view.settings, proposal.findings
         path = folder / run.SAVED
         go = self.arguments["apply"] and bool(made.steps)
         # A saved plan without steps approves nothing.
@@ -71,15 +71,15 @@ class Review:
             raise RefusedError(
                 "", "Nothing was changed. See REFUSED above for the reasons.", **summary
             )
-        if go and proposal.record:
-            self.say(reset.identity(folder, [host.name for host in proposal.record.hosts]))
+        if go and proposal.view.record:
+            self.say(reset.identity(folder, [host.name for host in proposal.view.record.hosts]))
         if go and saved is None:
             _ask(self.display)
         if not self.check_mode:
             wiped = [host for step in made.steps if step.resets_hosts for host in step.hosts]
             if go and wiped:
                 self._ask_before_reset(
-                    wiped, reset.name_of(proposal.record, self.arguments["settings"])
+                    wiped, reset.name_of(proposal.view.record, self.arguments["settings"])
                 )
             model.STATE.write(folder, made.text())
             if not made.steps and not findings.blocking:
@@ -90,7 +90,7 @@ class Review:
                         f"The plan is in {path}.",
                         [
                             on_control_node(
-                                APPLY + proposal.given.arguments(), purpose="To apply it"
+                                APPLY + proposal.view.given.arguments(), purpose="To apply it"
                             )
                         ],
                     )
@@ -115,17 +115,17 @@ class Review:
         self.say(f"RESULT: {summary['outcome']}\n")
 
     def _show(self, made: model.Plan, proposal: Proposal) -> None:
-        settings = proposal.settings
+        settings = proposal.view.settings
         review = [
             *text.settings(settings.lines, settings.uncompared),
             *proposal.overwritten,
-            *guard.confirmations(settings.risks, proposal.given.confirmed),
+            *guard.confirmations(settings.risks, proposal.view.given.confirmed),
         ]
-        if (now := proposal.situation).fix:
+        if (now := proposal.view.situation).fix:
             # If the action is a plan or blocks one, the plan shows it.
             planned = now.diagnosis.blocks or made.steps
             self.say(f"\nDIAGNOSIS: {now.message}" if planned else f"\n{now.text}")
-        times = run.times(proposal.folder)
+        times = run.times(proposal.view.folder)
         lines = text.lines(
             made, times, settings.changed.compared, proposal.findings, review, settings.open
         )

@@ -23,11 +23,8 @@ from .._files.state import operation
 from .._files.state.store import DIRECTORY, StateError, StateFile, deleting
 from .._text.fixes import extended
 from .._text.words import some
-from . import cert_manager
-from .commands import commands, with_checks
-from .context import Execution
-from .distributed import OnRunners, Runners, divide
-from .effects import outcome, planning
+from .context import Execution, RunContext, Runners
+from .effects import outcome
 from .effects.verdicts import Status
 from .model import STATE, Plan
 from .playbooks import CHECKS
@@ -103,11 +100,12 @@ def execute(
         for path, content in step.files().items():
             private_file.write(folder / path, content)
         checked = any(before.members for before in steps[: number - 1])
-        local = commands(step, inventories, folder, checked)
-        divided = with_checks(step, divide(step, local, runners.groups), folder) if runners else []
-        work = next((each for each in divided if isinstance(each, OnRunners)), None)
+        context = RunContext(inventories, folder, checked)
+        work = step.for_runners(runners.groups) if runners else None
         send = runners.prepare(work) if runners and work else None
-        runs = planning.commands(step, cert_manager.commands(step, divided if send else local))
+        if runners and send:
+            context = context._replace(remote=work, groups=runners.groups)
+        runs = [*step.commands(context)]
         for arguments in [[*step.first_run], *runs] if step.first_run and number == 1 else runs:
             if arguments is runs[0]:
                 step.start(folder)

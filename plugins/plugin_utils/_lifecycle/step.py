@@ -18,8 +18,18 @@ from typing import Any, ClassVar
 from .._live.cluster import Cluster
 from . import playbooks
 from .context import Execution, PlanContext, RecoveryContext, RunContext, UpgradeContext
+from .effects.model import STEP
 from .messages import Refusal
-from .playbooks import AFTER_STEP, KUBESPRAY, SNAPSHOT, Command, extra_vars, limit
+from .playbooks import (
+    ACTIVATE,
+    AFTER_STEP,
+    KUBESPRAY,
+    SNAPSHOT,
+    Command,
+    OnRunners,
+    extra_vars,
+    limit,
+)
 
 # Metadata of a field that released plans lack. It is saved only if set, and its default runs what they ran.
 OPTIONAL = {"optional": True}
@@ -116,6 +126,10 @@ class Step(ABC):
     def advice(self) -> str:
         """The state of the cluster after a failed run, and what to do."""
 
+    def for_runners(self, groups: Mapping[str, Sequence[str]]) -> OnRunners | None:
+        """The part that runners can do. If they accept it, commands() gets it as context.remote."""
+        return None
+
     def files(self) -> Mapping[Path, str]:
         """Files that the commands need, relative to the inventory directory."""
         return {}
@@ -173,6 +187,10 @@ class Step(ABC):
         """Whether a fetched admin.conf may have an old certificate or address afterwards."""
         return self.control_plane or bool(self.members)
 
+    @property
+    def runs_cert_manager(self) -> bool:
+        return not self.tags or not playbooks.CERT_MANAGER_TAGS.isdisjoint(self.tags.split(","))
+
     def left_of(self, saved: Step) -> Step | None:
         """What remains of a saved step, or None if that step does not approve this one."""
         if self.resumes_by_host and {*self.hosts} <= {*saved.hosts}:
@@ -196,16 +214,55 @@ class Step(ABC):
             KUBESPRAY,
             *limit(*hosts),
             *extra_vars(k8n_playbook=self.playbook, **self.variables),
+            *self._skipped,
         ]
 
-    def _deploy(self) -> list[Command]:
-        return [self._snapshot(), [playbooks.DEPLOY, *extra_vars(**self.variables)]]
+    @property
+    def _skipped(self) -> tuple[str, ...]:
+        """For each run that may reach Kubespray's add-ons."""
+        return playbooks.SKIP_CERT_MANAGER if self.kept_namespace and self.runs_cert_manager else ()
 
-    def _own_playbook(self, *arguments: str) -> Iterator[Command]:
+    def _settings(self, before_run: bool = False) -> list[str]:
+        follow_ups = [each for each in self.follow_ups if each["before_run"] == before_run]
+        given = {"names": self.activates, "follow_ups": follow_ups, "restart": not before_run}
+        return extra_vars(**{STEP: given}) if self.activates else []
+
+    def _before_kubespray(self) -> Iterator[Command]:
+        if any(each["before_run"] for each in self.follow_ups):
+            yield [ACTIVATE, *self._settings(before_run=True)]
+
+    def _after_kubespray(self) -> Iterator[Command]:
+        if self._skipped:
+            yield [KUBESPRAY, *playbooks.UPDATE_CERT_MANAGER]
+        # A new encryption key is backed up before all Secrets depend on it.
+        if any(each["action"] == "rewrite" for each in self.follow_ups):
+            yield [SNAPSHOT]
+        if self.activates:
+            yield [ACTIVATE, *self._settings()]
+
+    def _check(self, context: RunContext, *check: str) -> Iterator[Command]:
+        fetch = self.outdates_kubeconfig and (context.folder / "artifacts/admin.conf").exists()
+        if self.verifies:
+            yield [
+                *check,
+                *(extra_vars(k8n_fetch_kubeconfig=True) if fetch else []),
+                *self._settings(),
+            ]
+
+    def _deploy(self) -> Iterator[Command]:
+        given = extra_vars(**self.variables)
+        yield from (self._snapshot(), *self._before_kubespray())
+        # It activates and verifies. If it skips tags, it records no settings.
+        yield [playbooks.DEPLOY, *given, *self._skipped, *self._settings()]
+        if self._skipped:
+            yield from self._after_kubespray()
+            yield [playbooks.VERIFY, *playbooks.AFTER_DEPLOY, *given, *self._settings()]
+
+    def _own_playbook(self, context: RunContext, *arguments: str) -> Iterator[Command]:
         if self.through:
             yield self._snapshot()
         yield [f"k8n.cluster.{self.playbook}", *arguments]
-        yield [playbooks.VERIFY, *AFTER_STEP]
+        yield from self._check(context, playbooks.VERIFY, *AFTER_STEP)
 
 
 Planned = Step | Refusal

@@ -29,7 +29,7 @@ from .._kubespray import collection
 from .._kubespray.settings.values import Values
 from .._kubespray.settings.variables import KubesprayVariables
 from .._lifecycle import waves
-from .._lifecycle.distributed import OnRunners
+from .._lifecycle.playbooks import OnRunners
 from .._report import inherited
 from .._text.outside import printable_lines
 from . import options, package, rollout, variables
@@ -55,7 +55,7 @@ def of_task(
 
 
 class Remote:
-    """The Runners of _lifecycle.distributed."""
+    """The Runners of _lifecycle.context."""
 
     def __init__(
         self, parent: Parent, manager: Any, loader: Any, given: options.Options, directory: Path

@@ -23,8 +23,7 @@ from .._execution.lock.lease import HostError
 from .._files import private_file
 from .._files.state import operation
 from .._files.state.store import DIRECTORY
-from .._lifecycle.distributed import OnRunners
-from .._lifecycle.playbooks import KUBESPRAY, limit
+from .._lifecycle.playbooks import KUBESPRAY, OnRunners, limit
 from .._progress import journal
 from .._report import runners
 from .._text.lines import counted

@@ -23,10 +23,9 @@ from ..._kubespray.settings.chosen import Digests
 from ..._text.fixes import extended
 from ..._text.words import some
 from ..messages import Refusal
-from ..playbooks import ACTIVATE, CHECKS, DEPLOY, SNAPSHOT, Command, extra_vars
 from ..step import Step
 from . import remedies, verdicts
-from .model import STEP, Expectations, Expected
+from .model import Expectations, Expected
 from .verdicts import Status
 
 _KEPT = {FOREIGN: "of another tool or a manual edit", UNSEEN: "it could not be read"}
@@ -150,28 +149,3 @@ def _only_own(name: str, expected: Expected, observed: Mapping[str, Any]) -> Exp
         "notes": [*expected["notes"], *notes],
         "commands": commands,
     }
-
-
-def commands(step: Step, runs: Sequence[Command]) -> list[Command]:
-    """The runs of a step with its follow-ups and restarts."""
-    if not step.activates:
-        return [*runs]
-
-    def given(before_run: bool) -> list[str]:
-        follow_ups = [each for each in step.follow_ups if each["before_run"] == before_run]
-        return extra_vars(
-            **{STEP: {"names": step.activates, "follow_ups": follow_ups, "restart": not before_run}}
-        )
-
-    found = [[*run, *given(False)] if run[0] in (*CHECKS, DEPLOY) else run for run in runs]
-    # deploy imports it.
-    if runs[-1][0] != DEPLOY:
-        # A new encryption key is backed up before all Secrets depend on it.
-        backup = (
-            [[SNAPSHOT]] if any(each["action"] == "rewrite" for each in step.follow_ups) else []
-        )
-        end = len(found) - (found[-1][0] in CHECKS)
-        found[end:end] = [*backup, [ACTIVATE, *given(False)]]
-    if any(each["before_run"] for each in step.follow_ups):
-        found.insert(int(found[0][0] == SNAPSHOT), [ACTIVATE, *given(True)])
-    return found

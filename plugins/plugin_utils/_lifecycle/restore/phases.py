@@ -18,7 +18,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from ..._text.words import some
-from .. import cert_manager, identity
+from .. import identity
 from ..context import RunContext
 from ..playbooks import (
     AFTER_STEP,
@@ -26,6 +26,7 @@ from ..playbooks import (
     FACTS,
     KUBESPRAY,
     PREPARE,
+    SKIP_CERT_MANAGER,
     SNAPSHOT,
     VERIFY,
     Command,
@@ -246,7 +247,7 @@ def rebuild(request: Request) -> list[Phase]:
         _phase(
             "deploy",
             "Deploy the rest and verify the cluster",
-            [[DEPLOY, *NO_WAIT, *IN_RECOVERY, *cert_manager.SKIP, *_FETCH], on_hosts(finish=hosts)],
+            [[DEPLOY, *NO_WAIT, *IN_RECOVERY, *SKIP_CERT_MANAGER, *_FETCH], on_hosts(finish=hosts)],
         ),
     ]
 

@@ -9,7 +9,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from pathlib import Path
 
@@ -20,10 +20,18 @@ from .. import waves
 from ..context import Execution
 from ..maintenance import child
 from ..node_roll import NodeRoll
-from ..playbooks import Command, extra_vars, limit
+from ..playbooks import Command, extra_vars
 
 _UNCORDON = "k8n.cluster.uncordon"
 _RETRIES = 2
+
+
+class Draining(list[str]):
+    """The run on these hosts, or on all. command_for builds it for any hosts."""
+
+    def __init__(self, command_for: Callable[..., Command], hosts: Sequence[str]) -> None:
+        super().__init__(command_for(*hosts))
+        self.command_for, self.hosts = command_for, hosts
 
 
 def uncordon(hosts: Sequence[str]) -> Command:
@@ -48,16 +56,14 @@ def call(command: Command, execution: Execution) -> int:
     return code
 
 
-def run(command: Command, nodes: NodeRoll, execution: Execution) -> int:
-    """A --limit must follow the playbook."""
+def run(draining: Draining, nodes: NodeRoll, execution: Execution) -> int:
     hosts = [*nodes.control_plane, *nodes.workers]
-    if command[1] == "--limit":
-        named = {*command[2].split(",")}
+    if named := {*draining.hosts}:
         hosts = [host for host in hosts if host in named]
         if nodes.has_waves and named <= {*nodes.workers}:
-            return _in_waves(command, hosts, nodes, execution)
+            return _in_waves(draining, hosts, nodes, execution)
     _note(execution.folder, [[host] for host in hosts])
-    command = [*command, *(extra_vars(serial=1) if nodes.has_waves else [])]
+    command = [*draining, *(extra_vars(serial=1) if nodes.has_waves else [])]
     rest = [*command, *nodes.after_preparation]
     command = rest if hosts and {*hosts} <= {*nodes.prepared} else command
     for retry in range(1, _RETRIES + 1):
@@ -83,7 +89,7 @@ def _was_late(first: str, execution: Execution) -> bool:
     return results is not None and results["health_check"].get("late") is True
 
 
-def _in_waves(command: Command, pending: list[str], nodes: NodeRoll, execution: Execution) -> int:
+def _in_waves(draining: Draining, pending: list[str], nodes: NodeRoll, execution: Execution) -> int:
     limits = [*nodes.limits]
     while pending:
         known = _spreads(pending, nodes, execution) if limits[0] > 1 and pending[1:] else {}
@@ -92,7 +98,7 @@ def _in_waves(command: Command, pending: list[str], nodes: NodeRoll, execution: 
         _note(execution.folder, [wave])
         tags = nodes.after_preparation if {*wave} <= {*nodes.prepared} else []
         if code := execution.call(
-            [command[0], *limit(*wave), *command[3:], *extra_vars(serial="100%"), *tags]
+            [*draining.command_for(*wave), *extra_vars(serial="100%"), *tags]
         ):
             return code
         pending, limits = [host for host in pending if host not in wave], limits[1:] or limits

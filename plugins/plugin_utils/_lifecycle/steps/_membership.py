@@ -57,12 +57,14 @@ class MembershipStep(Step):
             yield [PREFLIGHT, *extra_vars(k8n_planned=groups)]
         yield self._snapshot()
 
-    def _reconfigure(self) -> Iterator[Command]:
+    def _reconfigure(self, context: RunContext) -> Iterator[Command]:
+        yield from self._before_kubespray()
         # Not by deploy: its verify wants the API servers to know the members.
-        yield [KUBESPRAY, *extra_vars(**self.variables)]
+        yield [KUBESPRAY, *extra_vars(**self.variables), *self._skipped]
         yield ["k8n.cluster.etcd_servers"]
+        yield from self._after_kubespray()
         # The record still has the previous members.
-        yield [playbooks.ADOPT, *extra_vars(**AFTER_FULL_RUN)]
+        yield from self._check(context, playbooks.ADOPT, *extra_vars(**AFTER_FULL_RUN))
 
     def advice(self) -> str:
         return ETCD_RUNS

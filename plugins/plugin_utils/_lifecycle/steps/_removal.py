@@ -79,7 +79,9 @@ class Removal(NodeStep):
         if self.control_plane and self.verifies:
             yield [KUBESPRAY, "--tags", BALANCERS]
         # The record still has a control plane host.
-        yield [playbooks.ADOPT if self.control_plane else playbooks.VERIFY, *AFTER_STEP]
+        yield from self._check(
+            context, playbooks.ADOPT if self.control_plane else playbooks.VERIFY, *AFTER_STEP
+        )
 
     def advice(self) -> str:
         hosts = ", ".join(self.hosts)

@@ -9,7 +9,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, fix_of
 
@@ -19,7 +19,7 @@ from ..._text.words import some
 from .. import playbooks
 from ..context import PlanContext, RunContext
 from ..messages import CONTROL_PLANE_RUNS, FIX_TASK, NODES_GUIDE, WHOLE_RUN, Refusal
-from ..playbooks import AFTER_STEP, PREFLIGHT_WITH_FACTS, PREPARE, Command, limit
+from ..playbooks import AFTER_STEP, PREFLIGHT_WITH_FACTS, PREPARE, Command, OnRunners, limit
 from ..step import Planned, Step
 from ._nodes import NodeStep
 
@@ -114,7 +114,12 @@ class Add(NodeStep):
             yield from self._deploy()
         else:
             yield from ([PREPARE, *limit(*self.hosts)], [PREFLIGHT_WITH_FACTS])
-            yield from (self._kubespray(*self.hosts), [playbooks.VERIFY, *AFTER_STEP])
+            yield context.remote or self._kubespray(*self.hosts)
+            yield from self._check(context, playbooks.VERIFY, *AFTER_STEP)
+
+    def for_runners(self, groups: Mapping[str, Sequence[str]]) -> OnRunners | None:
+        variables = {"k8n_playbook": self.playbook, **self.variables}
+        return None if self.is_whole_run else OnRunners(self.hosts, variables, drains=False)
 
     def advice(self) -> str:
         if self.control_plane:

@@ -37,7 +37,7 @@ class First(Step):
         return (each for each in found if isinstance(each, Step))
 
     def commands(self, context: RunContext) -> Iterator[Command]:
-        return self._own_playbook(*limit(*self.heads))
+        return self._own_playbook(context, *limit(*self.heads))
 
     def advice(self) -> str:
         return CONTROL_PLANE_RUNS

@@ -34,4 +34,4 @@ class Join(MembershipStep):
 
     def commands(self, context: RunContext) -> Iterator[Command]:
         yield from self._prepare(context)
-        yield from self._reconfigure()
+        yield from self._reconfigure(context)

@@ -68,7 +68,7 @@ class Reinstall(Step):
         if self.control_plane:
             yield [SNAPSHOT]
         yield from (*work.prepare(), *work.keys_and_members(), *work.install())
-        yield from (on_hosts(finish=self.hosts), [VERIFY, *AFTER_STEP])
+        yield from (on_hosts(finish=self.hosts), *self._check(context, VERIFY, *AFTER_STEP))
 
     def advice(self) -> str:
         return f"No data was deleted. {FIX_TASK}"

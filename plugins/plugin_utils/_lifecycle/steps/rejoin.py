@@ -60,7 +60,7 @@ class Rejoin(Step):
         return cls(tuple(empty), "etcd_rejoin", {}, {}, effects, through=through)
 
     def commands(self, context: RunContext) -> Iterator[Command]:
-        return self._own_playbook(*extra_vars(k8n_rejoin={"members": self.hosts}))
+        return self._own_playbook(context, *extra_vars(k8n_rejoin={"members": self.hosts}))
 
     def advice(self) -> str:
         return ETCD_RUNS

@@ -90,7 +90,7 @@ class Renew(Step):
         return True
 
     def commands(self, context: RunContext) -> Iterator[Command]:
-        yield from self._own_playbook() if self.is_ours else self._deploy()
+        yield from self._own_playbook(context) if self.is_ours else self._deploy()
 
     def advice(self) -> str:
         return f"Renewed certificates stay in place. The others remain valid until they expire. {FIX_TASK}"

@@ -42,7 +42,7 @@ class Restart(Step):
 
     def commands(self, context: RunContext) -> Iterator[Command]:
         yield from self._own_playbook(
-            *extra_vars(**{STEP: {"names": [], "follow_ups": [], "restart": True}})
+            context, *extra_vars(**{STEP: {"names": [], "follow_ups": [], "restart": True}})
         )
 
     def advice(self) -> str:

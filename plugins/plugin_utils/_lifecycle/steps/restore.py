@@ -70,7 +70,7 @@ class Restore(Step):
 
     def commands(self, context: RunContext) -> Iterator[Command]:
         given = {**self.variables, "members": self.hosts, "heads": self.heads}
-        return self._own_playbook(*extra_vars(k8n_restore=given))
+        return self._own_playbook(context, *extra_vars(k8n_restore=given))
 
     def advice(self) -> str:
         return (

@@ -115,31 +115,37 @@ class Settings(Step):
         return super().left_of(saved) or (saved if interrupted else None)
 
     def commands(self, context: RunContext) -> Iterator[Command]:
+        if self.is_whole_run and not self.rolling:
+            yield from self._deploy()
+            return
         tags = ["--tags", self.tags] if self.tags else []
-        # Tags are planned only without drift, so everything on the hosts is then Kubespray's.
-        verify = [playbooks.VERIFY, *AFTER_DEPLOY]
+        given = extra_vars(**self.variables)
         if self.rolling:
             # First, because the handlers of cluster.yml would restart all API servers for a changed file.
             part = _ONLY_CONTROL_PLANE if tags else _WITHOUT_DRAINS
-            yield self._snapshot()
-            yield [RECONFIGURE, *part, *extra_vars(k8n_playbook="upgrade_cluster", **VARIABLES)]
-            yield [KUBESPRAY, *tags, *extra_vars(**self.variables)]
-            yield [*verify, *extra_vars(**{UPGRADE_SETUP: True})]
-        elif self.is_whole_run:
-            yield from self._deploy()
+            yield from (self._snapshot(), *self._before_kubespray())
+            yield [
+                RECONFIGURE,
+                *part,
+                *extra_vars(k8n_playbook="upgrade_cluster", **VARIABLES),
+                *self._skipped,
+            ]
+            yield [KUBESPRAY, *tags, *given, *self._skipped]
+            given = extra_vars(**{UPGRADE_SETUP: True})
         elif self.limited:
-            yield from ([PREFLIGHT_WITH_FACTS], [KUBESPRAY, *tags, *limit(*self.hosts)], verify)
+            yield from (*self._before_kubespray(), [PREFLIGHT_WITH_FACTS])
+            yield [KUBESPRAY, *tags, *limit(*self.hosts), *self._skipped]
+            given = []
         else:
-            given = extra_vars(**self.variables)
             if self.variables.get(UPGRADE_SETUP):
                 yield self._snapshot()
                 # Its slow facts are only for the container engine's own tasks.
-                tags += (
-                    []
-                    if "container-engine" in self.tags
-                    else ["--skip-tags", "validate-container-engine"]
-                )
-            yield from ([RECONFIGURE, *tags, *given], [*verify, *given])
+                if "container-engine" not in self.tags:
+                    tags += ["--skip-tags", "validate-container-engine"]
+            yield from (*self._before_kubespray(), [RECONFIGURE, *tags, *given, *self._skipped])
+        yield from self._after_kubespray()
+        # Tags are planned only without drift, so everything on the hosts is then Kubespray's.
+        yield from self._check(context, playbooks.VERIFY, *AFTER_DEPLOY, *given)
 
     def advice(self) -> str:
         return SETTINGS_KEPT

@@ -31,4 +31,4 @@ class Settle(MembershipStep):
 
     def commands(self, context: RunContext) -> Iterator[Command]:
         yield from self._prepare(context)
-        yield from self._reconfigure()
+        yield from self._reconfigure(context)

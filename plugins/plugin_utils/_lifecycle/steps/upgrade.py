@@ -9,14 +9,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 
 from ..._inventory.quorum import losses
 from ..._kubespray import versions
 from .. import changes, interrupts, obstacles, playbooks
 from ..context import Execution, RunContext, UpgradeContext
-from ..playbooks import AFTER_FULL_RUN, KUBESPRAY, Command, extra_vars
+from ..playbooks import AFTER_FULL_RUN, KUBESPRAY, Command, OnRunners, extra_vars
 from ..step import Step
 from . import _draining
 from ._upgrading import VARIABLES, Upgrading
@@ -85,45 +85,52 @@ class Upgrade(Upgrading):
     def outdates_kubeconfig(self) -> bool:
         return True
 
+    def for_runners(self, groups: Mapping[str, Sequence[str]]) -> OnRunners | None:
+        local = _local(groups)
+        workers = self.nodes.pending(
+            host for host in groups.get("kube_node", ()) if host not in local
+        )
+        variables = {"k8n_playbook": self.playbook, **self.variables}
+        return OnRunners(workers, variables, drains=True) if workers else None
+
     def commands(self, context: RunContext) -> Iterator[Command]:
         nodes = self.nodes
-        yield from self._begin()
-        if nodes.done or nodes.dead or nodes.has_waves:
+        if nodes.cordons:
+            yield _draining.uncordon(nodes.cordons)
+        yield from (self._snapshot(), *self._before_kubespray())
+        if context.remote:
+            yield from self._before_workers(nodes.pending(_local(context.groups)))
+            # Otherwise the first batches would race to replace the ConfigMap that kubeadm has just reset.
+            yield [*_KUBE_PROXY, *playbooks.limit(*context.groups["kube_control_plane"])]
+            yield context.remote
+        elif nodes.done or nodes.dead or nodes.has_waves:
             yield from self._before_workers(nodes.pending([*nodes.control_plane, *nodes.others]))
             if workers := nodes.pending(nodes.workers):
-                yield self._kubespray(*workers)
+                yield _draining.Draining(self._kubespray, workers)
         else:
-            yield self._kubespray()
+            yield _draining.Draining(self._kubespray, ())
         if self.control_plane:
             yield _KUBE_PROXY
-        yield _ADOPT
-
-    def around_workers(
-        self, workers: Command, others: Sequence[str], control_plane: Sequence[str]
-    ) -> Iterator[Command]:
-        """The same upgrade, with a separate command for the workers."""
-        yield from (*self._begin(), *self._before_workers(self.nodes.pending(others)))
-        # Otherwise the first batches would race to replace the ConfigMap that kubeadm has just reset.
-        yield [*_KUBE_PROXY, *playbooks.limit(*control_plane)]
-        yield from (workers, _ADOPT)
-
-    def _begin(self) -> Iterator[Command]:
-        if self.nodes.cordons:
-            yield _draining.uncordon(self.nodes.cordons)
-        yield self._snapshot()
+        yield from (*self._after_kubespray(), *self._check(context, *_ADOPT))
 
     def _before_workers(self, hosts: Sequence[str]) -> Iterator[Command]:
         yield from self._facts()
         if hosts:
-            yield self._kubespray(*hosts)
+            yield _draining.Draining(self._kubespray, hosts)
         if done := [host for host in self.nodes.done if host not in self.nodes.dead]:
             tags = ",".join(["download", "facts", *self.nodes.cluster_tags])
             yield [*self._kubespray(*done), "--tags", tags]
 
     def run(self, command: Command, execution: Execution) -> int:
-        if self.roll and self._kubespray()[-1] in command and "--tags" not in command:
+        if self.roll and isinstance(command, _draining.Draining):
             return _draining.run(command, self.nodes, execution)
         return _draining.call(command, execution)
 
     def cleanup(self, failed: Command, folder: Path) -> Iterator[Command]:
         return _draining.cleanup(folder) if failed[0] == KUBESPRAY else iter(())
+
+
+def _local(groups: Mapping[str, Sequence[str]]) -> list[str]:
+    """The hosts that runners do not upgrade."""
+    names = ("kube_control_plane", "etcd", "calico_rr")
+    return [*dict.fromkeys(host for name in names for host in groups.get(name, ()))]

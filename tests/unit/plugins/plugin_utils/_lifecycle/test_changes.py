@@ -23,8 +23,10 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import (
     model,
     text,
 )
-from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.commands import commands
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.steps.settings import _step
+from ansible_collections.k8n.cluster.tests.unit.plugins.plugin_utils._lifecycle.step_commands import (
+    commands,
+)
 from recorded_cluster import HOSTS, NEW, cluster, planned
 
 FILES = {

@@ -13,7 +13,9 @@ from typing import Any
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import deployed
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory.mistakes import Mistakes
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import run
-from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.commands import commands
+from ansible_collections.k8n.cluster.tests.unit.plugins.plugin_utils._lifecycle.step_commands import (
+    commands,
+)
 from recorded_cluster import HEAD, HOSTS, NEW, RECORDED, cluster, ip, planned, record, with_worker
 
 KNOWN = record(NEW)._replace(control_plane=(deployed.Member(NEW, ip(NEW)), *record().control_plane))

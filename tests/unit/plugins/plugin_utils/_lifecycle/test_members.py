@@ -24,7 +24,9 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import (
     text,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import plan as planning
-from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.commands import commands
+from ansible_collections.k8n.cluster.tests.unit.plugins.plugin_utils._lifecycle.step_commands import (
+    commands,
+)
 from recorded_cluster import DRAIN, GROUPS, HEAD, HOSTS, NEW, RECORDED, cluster, ip, planned, record
 
 ONE, TWO, _HEAD = GROUPS["etcd"]

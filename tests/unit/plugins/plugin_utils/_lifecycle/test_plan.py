@@ -28,7 +28,9 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import (
     run,
     text,
 )
-from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.commands import commands
+from ansible_collections.k8n.cluster.tests.unit.plugins.plugin_utils._lifecycle.step_commands import (
+    commands,
+)
 from recorded_cluster import (
     DRAIN,
     GROUPS,

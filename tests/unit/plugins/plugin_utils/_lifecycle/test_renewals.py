@@ -14,7 +14,9 @@ from typing import Any
 import pytest
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed.model import Cluster
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import model, text
-from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.commands import commands
+from ansible_collections.k8n.cluster.tests.unit.plugins.plugin_utils._lifecycle.step_commands import (
+    commands,
+)
 from recorded_cluster import (
     DRAIN,
     HEAD,

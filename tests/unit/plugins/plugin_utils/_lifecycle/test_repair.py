@@ -19,8 +19,10 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import (
     result,
     text,
 )
-from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.commands import commands
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.steps import repair
+from ansible_collections.k8n.cluster.tests.unit.plugins.plugin_utils._lifecycle.step_commands import (
+    commands,
+)
 from recorded_cluster import HEAD, HOSTS, NEW, cluster, planned, record, with_worker
 
 KUBELET = Difference("/etc/kubernetes/kubelet-config.yaml", "maxPods", "is 9 instead of 110")

@@ -14,8 +14,10 @@ from pathlib import Path
 import pytest
 from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state.store import StateError
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import kinds, model, run, text
-from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.commands import commands
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.step import Step
+from ansible_collections.k8n.cluster.tests.unit.plugins.plugin_utils._lifecycle.step_commands import (
+    commands,
+)
 from recorded_cluster import HEAD, HOSTS, NEW, cluster, planned
 
 # Written by commit 80658399: each plan.json, with the title, steps.json key and commands of its steps.

@@ -34,8 +34,10 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import (
     text,
     upgrade,
 )
-from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.commands import commands
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.node_roll import NodeRoll
+from ansible_collections.k8n.cluster.tests.unit.plugins.plugin_utils._lifecycle.step_commands import (
+    commands,
+)
 from recorded_cluster import (
     DRAIN,
     HEAD,
@@ -82,6 +84,7 @@ def planned(
         limits=limits,
         dead=dead,
         cluster_tags=["apps"],
+        resume_tags=["pre-upgrade"],
         names={host: host for host in inventory.hosts},
     )
     return upgrade.make(
@@ -126,7 +129,7 @@ def test_an_upgrade_says_what_it_interrupts(tmp_path: Path) -> None:
         "   Kubespray's upgrade_cluster.yml --tags download,etcd,facts -e "
         """'{"force_etcd_cert_refresh": false, "download_container": false}'""",
         "   etcd 3.6.10 to 3.7.1. That cannot be undone: a snapshot, taken first, restores only the data.",
-        "   Each member restarts with the v2 API disabled. The members are then upgraded one at a time with --limit: "
+        "   Members that serve the v2 API restart without it. All are then upgraded one at a time with --limit: "
         "etcd keeps quorum, and the API stays available.",
         "\n2. Upgrade the cluster",
         """   Kubespray's upgrade_cluster.yml -e '{"force_etcd_cert_refresh": false}'""",
@@ -164,13 +167,19 @@ def test_members_that_are_still_old_get_a_run_each(tmp_path: Path) -> None:
     said["etcd"]["status"]["version"] = RELEASE.etcd
     now = planned(cluster(found={done: said}))
     assert now.left_of(model.read(planned().text())) == now
-    snapshot, _facts, *runs = commands(now.steps[0], [], tmp_path)
+    assert now.steps[0].first_run[0] == "k8n.cluster.preflight_with_facts"
+    snapshot, *runs = commands(now.steps[0], [], tmp_path)
     assert snapshot == SNAPSHOT
     assert [each[:3] for each in runs] == [
         ["k8n.cluster.etcd_v2_off", "--limit", ",".join(old)],
         *(["k8n.cluster.kubespray", "--limit", host] for host in old),
     ]
-    assert runs[-1][-2:] == ["--tags", "download,etcd,facts"]
+    assert runs[-1][-4:] == [
+        "--tags",
+        "download,etcd,facts",
+        "--skip-tags",
+        "container-engine,etcd-secrets",
+    ]
 
 
 def test_without_workers_kube_proxy_is_taken_off_the_first_host(tmp_path: Path) -> None:

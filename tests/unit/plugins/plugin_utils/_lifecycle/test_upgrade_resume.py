@@ -13,6 +13,7 @@ import pytest
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import block
 from ansible_collections.k8n.cluster.plugins.plugin_utils._execution import attempt
 from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state import operation
+from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import upgrade_tags
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import model, run
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.mid_upgrade import Remaining
 from recorded_cluster import HEAD, HOSTS, NEW, RECORDED, cluster, with_worker
@@ -23,12 +24,12 @@ SAME_ETCD = RELEASE._replace(etcd="3.6.10")
 ORDER = [[HEAD], [ONE], [TWO]]
 
 
-def resumed(earlier, upgraded=(), cordoned=(), not_ready=()):
+def resumed(earlier, upgraded=(), cordoned=(), not_ready=(), release=SAME_ETCD):
     found = json.loads(json.dumps(RECORDED["whole"][HEAD]))
     for node in found["kubernetes"]["nodes"]:
         node.update(cordoned=node["name"] in cordoned, ready=str(node["name"] not in not_ready))
         node.update({"version": "v1.36.0"} if node["name"] in upgraded else {})
-    return planned(cluster(found={HEAD: found}), SAME_ETCD, earlier=earlier)
+    return planned(cluster(found={HEAD: found}), release, earlier=earlier)
 
 
 def executed(plan, folder, failures=0, **report):
@@ -41,7 +42,7 @@ def executed(plan, folder, failures=0, **report):
             Path(step["report_to"]).write_text(json.dumps(report))
         elif words[0].endswith("uncordon"):
             uncordoned.extend(json.loads(words[2])["_k8n_uncordon"])
-        elif '"upgrade_cluster"' in str(words) and "--tags" not in words:
+        elif '"upgrade_cluster"' in str(words) and "download,facts,apps" not in words:
             drains.append(words[2] if words[1] == "--limit" else "all")
             return 2 * (len(drains) <= failures)
         return 0
@@ -60,6 +61,45 @@ def test_the_record_alone_skips_nothing(tmp_path, targets, upgraded):
     assert executed(resumed(operation.Upgrade(targets, [HEAD], ORDER), upgraded), tmp_path)[1] == [
         "all"
     ]
+
+
+@pytest.mark.parametrize(
+    ("earlier", "etcd", "skips"),
+    [
+        (operation.Upgrade(waves=ORDER, outdated=HOSTS), "3.6.10", True),
+        (operation.Upgrade(waves=ORDER, done=[HEAD]), "3.6.10", True),
+        (operation.Upgrade(prepared=HOSTS), "3.6.10", True),
+        (operation.Upgrade(prepared=HOSTS), "3.6.11", False),
+        (operation.Upgrade({TWO: "other settings"}, prepared=HOSTS), "3.6.10", False),
+        # The kubelet was already new when that attempt began.
+        (operation.Upgrade(waves=ORDER), "3.6.10", False),
+        (operation.Upgrade(waves=[[HEAD]], done=[HEAD]), "3.6.10", False),
+    ],
+)
+def test_the_preparation_is_skipped_only_with_evidence(tmp_path, earlier, etcd, skips):
+    plan, words = resumed(earlier, [HEAD], release=RELEASE._replace(etcd=etcd)), []
+    run.execute(plan.steps, [], tmp_path, lambda command: words.extend(command) or 0, print)
+    assert "k8n.cluster.adopt" in words
+    assert ("facts,pre-upgrade" in words, "k8n.cluster.preflight" not in words) == (skips, skips)
+
+
+@pytest.mark.parametrize(
+    ("last", "tags"),
+    [
+        (
+            {"roles": [{"role": "kubespray_defaults"}, {"role": "a", "tags": ["apps"]}]},
+            ["apps", "pre-upgrade"],
+        ),
+        ({"roles": [{"role": "untagged"}]}, []),
+        ({"roles": [], "tasks": []}, []),
+        ({"import_playbook": "other.yml"}, []),
+    ],
+)
+def test_tags_are_used_only_if_they_select_all_remaining_work(tmp_path, last, tags):
+    plays = [{"roles": [{"role": each, "tags": each}]} for each in ("preinstall", "pre-upgrade")]
+    (tmp_path / "playbooks").mkdir()
+    (tmp_path / "playbooks/upgrade_cluster.yml").write_text(json.dumps([*plays, last]))
+    assert upgrade_tags.from_first_drain(tmp_path) == tags
 
 
 def test_another_node_that_is_not_ready_still_blocks():

@@ -14,7 +14,9 @@ import pytest
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, on_host
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed.model import Cluster
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import model, run, way_back
-from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.commands import commands
+from ansible_collections.k8n.cluster.tests.unit.plugins.plugin_utils._lifecycle.step_commands import (
+    commands,
+)
 from recorded_cluster import GROUPS, HEAD, cluster, record, without
 
 ONE, TWO, _HEAD = ETCD = GROUPS["etcd"]

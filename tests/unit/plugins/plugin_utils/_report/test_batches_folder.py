@@ -17,7 +17,7 @@ from pathlib import Path
 import pytest
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import Problem, block, warn
 from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state.store import StateError
-from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.commands import before_batches
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.playbooks import before_batches
 from ansible_collections.k8n.cluster.plugins.plugin_utils._report import (
     answers,
     batches,

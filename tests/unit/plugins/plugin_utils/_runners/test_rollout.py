@@ -13,9 +13,9 @@ import pytest
 from ansible_collections.k8n.cluster.plugins.plugin_utils._execution.lock.lease import HostError
 from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state import operation
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import model, run
-from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.distributed import (
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.context import RunContext
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.playbooks import (
     OnRunners,
-    divide,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.steps.add import Add
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.steps.upgrade import Upgrade
@@ -166,13 +166,14 @@ def test_states_are_read_by_node_name():
 def test_control_plane_and_etcd_hosts_stay_with_the_control_node(tmp_path):
     groups = {"kube_control_plane": ["a"], "etcd": ["a", "b"], "kube_node": ["a", "b", "c"]}
     step = Upgrade((), "upgrade_cluster")
-    _snapshot, _facts, local, proxy, work, _adopt = divide(step, [], groups)
+    context = RunContext([], tmp_path, remote=step.for_runners(groups), groups=groups)
+    _snapshot, _facts, local, proxy, work, _adopt = step.commands(context)
     assert local[1:3] == ["--limit", "a,b"]
     assert proxy[1:] == ["--tags", "facts,kube-proxy", "--limit", "a"]
     assert (work.hosts, work.drains) == (["c"], True)
     assert [*step.cleanup(work, tmp_path)] == [["k8n.cluster.uncordon"]]
-    assert not divide(step, [], {**groups, "kube_node": ["b"]})
-    assert not divide(Add(("a",), "cluster"), [], groups)
+    assert not step.for_runners({**groups, "kube_node": ["b"]})
+    assert not Add(("a",), "cluster").for_runners(groups)
 
 
 @pytest.mark.parametrize(("send", "code"), [(lambda: 2, 2), (None, 7)])
