@@ -1,7 +1,12 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
+minor_changes:
+  - up - tests the SSH login before it installs Kubespray.
+  - The help of each playbook starts with an example and its common options.
 bugfixes:
+  - up - sets ``upstream_dns_servers`` for a new cluster, which prevents a DNS loop after a restart.
+  - reset, apply - remove the cluster's DNS address from a host that was reset.
   - preflight - test one image of each registry through its redirects, and allow for slow name lookups.
   - preflight - warn if the cluster's DNS pods would forward to themselves after a restart.
   - preflight - detect drop-ins that replace the kubelet's command, a CPU too old for Calico, and dnf on Python 3.6.
