@@ -14,3 +14,4 @@ bugfixes:
   - verify - test pod egress on hosts with a local resolver.
   - ip_list - read NetBox exports, concatenated tables and non-ASCII column names. Limit a list to 1,048,576 addresses.
   - up - say that a host does not respond, instead of asking to trust its key.
+  - preflight - a silent IPv6 address, a slow response or a single HTTP 500 does not make a download server unreachable.

@@ -18,7 +18,9 @@ from typing import Any, Callable, Iterator, Mapping, Sequence
 _SECONDS_EACH = 6.0
 _SECONDS_ALL = 9.0
 # A download resolves up to three names. The real clients' timeouts start afterwards.
-_LOOKUPS, _SECONDS_LOOKUPS = 3, 18.0
+_LOOKUPS = 3
+# For slow lookups and slow responses together.
+_SECONDS_EXTRA = 18.0
 _MAX_ASKED = 64
 _MAX_ERROR = 200
 
@@ -106,7 +108,7 @@ def _at_once(tasks: Sequence[Callable[[], dict[str, Any]]]) -> list[dict[str, An
     for thread in threads:
         thread.start()
     for thread in threads:
-        while thread.is_alive() and (left := deadline + _lookup_allowance() - time.monotonic()) > 0:
+        while thread.is_alive() and (left := _extended(deadline) - time.monotonic()) > 0:
             thread.join(left)
     if errors:
         raise errors[0]
@@ -114,10 +116,11 @@ def _at_once(tasks: Sequence[Callable[[], dict[str, Any]]]) -> list[dict[str, An
     return list(answers)
 
 
-def _lookup_allowance() -> float:
+def _extended(deadline: float) -> float:
     from . import web
 
-    return min(_LOOKUPS * max(web.lookup_seconds), _SECONDS_LOOKUPS)
+    needed = max(deadline + _LOOKUPS * max(web.lookup_seconds), *web.response_deadlines)
+    return min(needed, deadline + _SECONDS_EXTRA)
 
 
 def without_login(url: str) -> str:

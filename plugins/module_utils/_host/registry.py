@@ -12,12 +12,9 @@ plugin_utils/_kubespray/settings/endpoints.py derives a registry's endpoints fro
 
 from __future__ import annotations
 
-import contextlib
 import glob
 import json
-import queue
 import re
-import threading
 import urllib.error
 from typing import Any, Callable, Mapping, Sequence
 from urllib.parse import urlencode, urlsplit
@@ -25,6 +22,7 @@ from urllib.parse import urlencode, urlsplit
 from . import reference, web
 from .asked import UNTRUSTED, Answer
 from .files import text
+from .staggered import staggered
 
 _REACHED = (200, 206, 401)
 _UNAUTHORIZED = 401
@@ -86,6 +84,7 @@ def opener(endpoint: Mapping[str, Any], proxies: Mapping[str, str], seconds: flo
         ca=tuple(endpoint.get("ca", ())),
         client=tuple(endpoint.get("client", ())),
         retries=3,
+        response_seconds=web.RUNTIME_SECONDS,
     )
     verify = endpoint["verify"] and endpoint["url"].startswith("https:")
     plain = web.opener(proxies, seconds, verify, behavior)
@@ -177,24 +176,9 @@ def _until_one_works(
     ping: Callable[[Mapping[str, Any]], Answer | None], listed: Sequence[Mapping[str, Any]]
 ) -> list[Answer]:
     """All failures, or none if an endpoint works. A mirror that hangs must not use up the time of the others."""
-    results: queue.Queue[tuple[int, Answer | Exception | None]] = queue.Queue()
-
-    def run(number: int) -> None:
-        try:
-            results.put((number, ping(listed[number])))
-        except Exception as exc:  # raised below, in the calling thread
-            results.put((number, exc))
-
-    failures: dict[int, Answer] = {}
-    waiting = list(range(len(listed)))
-    while len(failures) < len(listed):
-        if waiting:
-            threading.Thread(target=run, args=(waiting.pop(0),), daemon=True).start()
-        with contextlib.suppress(queue.Empty):
-            number, result = results.get(timeout=_HEAD_START_SECONDS)
-            if result is None:
-                return []
-            if isinstance(result, Exception):
-                raise result
-            failures[number] = result
+    failures = {}
+    for number, result in staggered(ping, listed, _HEAD_START_SECONDS):
+        if result is None:
+            return []
+        failures[number] = result
     return [failures[number] for number in sorted(failures)]

@@ -23,13 +23,18 @@ from urllib.parse import urlsplit
 
 from . import no_proxy
 from .asked import RATE_LIMITED, Answer, Ask
+from .staggered import staggered
 
 # What opening an address or reading from it can raise; said() puts it into words.
 ERRORS = (OSError, http.client.HTTPException, ValueError)
 Open = Callable[[str, str, Mapping[str, str]], Any]
 
-_TRANSIENT = (RATE_LIMITED, 502, 503, 504)
+_TRANSIENT = (408, RATE_LIMITED, 500, 502, 503, 504)
 _WAIT_SECONDS, _MAX_WAIT_SECONDS = 0.25, 2.0
+# containerd has no limit, and a pull-through cache may fetch a manifest first.
+GET_URL_SECONDS, RUNTIME_SECONDS = 10.0, 20.0
+# As in Go. get_url also reaches the next address, but only after its timeout.
+_FALLBACK_SECONDS = 0.3
 _CONTEXT_LOCK = threading.Lock()
 
 
@@ -37,13 +42,15 @@ class Behavior(NamedTuple):
     """How the real client behaves.
 
     go: it follows Go's rules for no_proxy and certificates. ca: files that it trusts besides the system's CAs.
-    client: its certificate and key files. retries: how often it repeats a request after HTTP 429, 502, 503 or 504.
+    client: its certificate and key files. retries: how often it repeats a request after a transient HTTP error.
+    response_seconds: how long it waits for a server that has accepted the connection.
     """
 
     go: bool = False
     ca: tuple[str, ...] = ()
     client: tuple[str, ...] = ()
     retries: int = 0
+    response_seconds: float = 0.0
 
 
 _PLAIN = Behavior()
@@ -51,7 +58,11 @@ _PLAIN = Behavior()
 
 def get_url(proxies: Mapping[str, str]) -> Behavior:
     """Ansible's get_url with Kubespray's proxy_env."""
-    return Behavior(ca=tuple(filter(None, [proxies.get("ssl_cert_file")])), retries=3)
+    return Behavior(
+        ca=tuple(filter(None, [proxies.get("ssl_cert_file")])),
+        retries=3,
+        response_seconds=GET_URL_SECONDS,
+    )
 
 
 class RedirectError(OSError):
@@ -60,6 +71,8 @@ class RedirectError(OSError):
 
 # How long each name took that was resolved.
 lookup_seconds = [0.0]
+# Until when the real client would wait on each connection.
+response_deadlines = [0.0]
 
 
 @functools.lru_cache(maxsize=None)
@@ -70,21 +83,36 @@ def _addresses(host: str) -> list[str]:
     return [str(each[4][0]) for each in found]
 
 
-def _connect(server: tuple[str, int], *options: Any) -> socket.socket:
-    *others, last = _addresses(server[0])
-    for address in others:
-        with contextlib.suppress(OSError):
-            return socket.create_connection((address, server[1]), *options)
-    return socket.create_connection((last, server[1]), *options)
+def _connect(
+    response_seconds: float, server: tuple[str, int], seconds: float, *_source: Any
+) -> socket.socket:
+    def attempt(address: str) -> socket.socket | OSError:
+        try:
+            return socket.create_connection((address, server[1]), seconds)
+        except OSError as exc:
+            return exc
+
+    errors = []
+    for _number, result in staggered(attempt, _addresses(server[0]), _FALLBACK_SECONDS):
+        if not isinstance(result, OSError):
+            result.settimeout(max(seconds, response_seconds))
+            response_deadlines.append(time.monotonic() + response_seconds)
+            return result
+        errors.append(result)
+    raise errors[-1]
 
 
 class _ResolvedOnce(urllib.request.HTTPSHandler, urllib.request.HTTPHandler):
     """A runtime reuses its connections. With a dead first name server, each new lookup would take seconds."""
 
+    def __init__(self, context: ssl.SSLContext, response_seconds: float) -> None:
+        super().__init__(context=context)
+        self._connect = functools.partial(_connect, response_seconds)
+
     def do_open(self, http_class: Any, req: Any, **options: Any) -> Any:
         def connection(*given: Any, **named: Any) -> Any:
             made = http_class(*given, **named)
-            made._create_connection = _connect
+            made._create_connection = self._connect
             return made
 
         return super().do_open(connection, req, **options)
@@ -171,7 +199,9 @@ def opener(
     with _CONTEXT_LOCK:
         context = _context(verify, behavior)
     director = urllib.request.build_opener(
-        _Proxied(proxies, behavior.go), _ResolvedOnce(context=context), _Redirected
+        _Proxied(proxies, behavior.go),
+        _ResolvedOnce(context, behavior.response_seconds),
+        _Redirected,
     )
 
     def once(method: str, url: str, headers: Mapping[str, str]) -> Any:

@@ -203,6 +203,7 @@ def test_no_password_of_a_proxy_comes_back(closed):
 
 def test_all_together_have_an_end(server, monkeypatch):
     monkeypatch.setattr(downloads, "_SECONDS_ALL", 2.0)
+    monkeypatch.setattr(downloads, "_SECONDS_EXTRA", 0.0)
     monkeypatch.setattr(downloads, "_SECONDS_EACH", 60.0)
     with socket.socket() as silent:
         silent.bind(("127.0.0.1", 0))
@@ -217,9 +218,36 @@ def test_all_together_have_an_end(server, monkeypatch):
 
 def test_one_that_is_silent_is_given_up(monkeypatch):
     monkeypatch.setattr(downloads, "_SECONDS_EACH", 0.3)
+    monkeypatch.setattr(web, "GET_URL_SECONDS", 0.3)
     with socket.socket() as silent:
         silent.bind(("127.0.0.1", 0))
         silent.listen()
         url = f"http://127.0.0.1:{silent.getsockname()[1]}/x"
 
         assert collect(urls=[url])["failed"] == [{"url": url, "status": None, "error": "timed out"}]
+
+
+def test_a_server_that_has_accepted_gets_the_time_of_the_real_client(server, monkeypatch):
+    answer = _Handler._answer
+    monkeypatch.setattr(_Handler, "_answer", lambda self: time.sleep(1) or answer(self))
+    monkeypatch.setattr(downloads, "_SECONDS_EACH", 0.3)
+    assert collect(urls=[f"{server.address}/x"])["failed"] == []
+
+
+def test_a_silent_address_does_not_hide_one_that_works(server, monkeypatch):
+    """A mock of an IPv6 route that drops packets."""
+    connect, done = socket.create_connection, threading.Event()
+
+    def connection(where, seconds):
+        if where[0] != "127.0.0.1":
+            done.wait()
+            raise OSError
+        return connect(where, seconds)
+
+    monkeypatch.setattr(socket, "create_connection", connection)
+    monkeypatch.setattr(
+        web, "_addresses", lambda _host: ["2001:db8::1", "2001:db8::2", "127.0.0.1"]
+    )
+    found = collect(urls=[f"{server.address}/x"])
+    done.set()
+    assert found["failed"] == []
