@@ -9,9 +9,14 @@ from __future__ import annotations
 from pathlib import Path
 from typing import Any, ClassVar
 
-from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import ControllerAction
+from ansible_collections.k8n.cluster.plugins.plugin_utils._cluster_dir import up
+from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import (
+    ControllerAction,
+    say,
+)
 from ansible_collections.k8n.cluster.plugins.plugin_utils._execution import runs
 from ansible_collections.k8n.cluster.plugins.plugin_utils._execution.parent import Parent
+from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import deployed
 
 
 class ActionModule(ControllerAction):
@@ -21,4 +26,7 @@ class ActionModule(ControllerAction):
 
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         path = Path(arguments["path"]).absolute()
-        return runs.site(Parent(self._loader, self._task), path, self._task.check_mode)
+        result = runs.site(Parent(self._loader, self._task), path, self._task.check_mode)
+        if result["changed"] and (path / deployed.FILE).exists():
+            say(up.closing(path))
+        return result

@@ -15,6 +15,7 @@ from __future__ import annotations
 
 import json
 import os
+import shlex
 import sys
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
@@ -107,6 +108,12 @@ def command(
         return Command(run, environment, typed)
     environment["ANSIBLE_CONFIG"] = str(path / "ansible.cfg")
     return Command((*program(argv[0]), *first, *words), environment, typed)
+
+
+def closing(path: Path) -> str:
+    """For the last screen, after the output of the snapshot."""
+    activate = " && . ./activate" if (path / "activate").is_file() else ""
+    return f"\nDONE. To work on this cluster:\n  cd {shlex.quote(str(path))}{activate}"
 
 
 def program(called: str) -> list[str]:
