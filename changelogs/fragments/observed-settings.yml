@@ -9,3 +9,4 @@ bugfixes:
   - preflight - detect old peer addresses in the etcd data of a failed first deployment.
   - plan, preflight - refuse a variable that is not the list or mapping that Kubespray needs.
   - verify - a pod that restarted after a power loss is not reported as crashing.
+  - verify, adopt, plan - detect manual edits of ``etcd.env``.

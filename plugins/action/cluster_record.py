@@ -190,14 +190,20 @@ class ActionModule(ControllerAction):
                 )
                 text = history.text(digests, installed)
                 recorded.STATE.write(folder, text, self._task.check_mode, arguments["adopt"])
-                if arguments["adopt"] and (
-                    edits := manual_edits.find(history, drift.STATE.read(folder) or {}).lines
-                ):
-                    say("\n".join([*edits, ""]))
+                if arguments["adopt"]:
+                    _show_edits(history, folder)
         except Exception as exc:  # whatever it is: the cluster is well, and only plan wants to know
             display.warning(
                 f"{changes.FILE} was not written, so k8n.cluster.plan may wrongly report changed settings: {exc}"
             )
+
+
+def _show_edits(history: History, folder: Path) -> None:
+    try:
+        if lines := manual_edits.find(history, drift.STATE.read(folder) or {}).lines:
+            say("\n".join([*lines, ""]))
+    except Exception as exc:  # the cluster is adopted, and plan repeats the comparison
+        display.warning(f"The hosts were not checked for manual edits: {exc}")
 
 
 def _address(variables: Any, name: str) -> str:

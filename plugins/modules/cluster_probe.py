@@ -439,7 +439,7 @@ sysctl:
 settings:
   description:
     - The configuration that Kubespray applied to the host, for M(k8n.cluster.host_drift). It covers the kubelet,
-      containerd, kernel and static pod settings, the versions of binaries, and the names in certificates.
+      containerd, etcd, kernel and static pod settings, the versions of binaries, and the names in certificates.
     - Each entry has a C(place) (a file or V(programs)), a C(name) and a C(value). Secret values are not returned.
   returned: always
   type: list

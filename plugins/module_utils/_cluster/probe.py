@@ -16,6 +16,7 @@ from dataclasses import dataclass
 from typing import Any, Callable, TypeVar
 
 from .._host import failures
+from .._host.control_plane import ETCD_ENV
 from . import (
     certificates,
     components,
@@ -184,6 +185,7 @@ def _settings(wanted: Wanted) -> list[dict[str, str]]:
         f"{wanted.kube_config_dir}/kubelet-config.yaml",
         f"{wanted.kube_config_dir}/kubelet.env",
         f"{wanted.containerd_cfg_dir}/config.toml",
+        ETCD_ENV,
         wanted.sysctl_file,
         *settings.static_pods(wanted.kube_config_dir),
     ]

@@ -36,6 +36,8 @@ _SECRET = re.compile(
 _LOGIN = re.compile(r"://[^/\s]*@|(?:passw\w*|secret|token)=", re.IGNORECASE)
 # Of a file that the balancer on the node reads, which is another one with each host of the control plane.
 _CHECKSUM = "-cfg-checksum"
+# The identity of an etcd member. Other checks compare it, and a recovery changes it.
+_MEMBER = re.compile(r"ETCDCTL_|ETCD_(INITIAL_|NAME$|DATA_DIR$|\w+_(CLIENT|PEER)_URLS$)")
 
 
 def collect(
@@ -46,7 +48,10 @@ def collect(
     timeout is in seconds, for each program. The value is empty where a program does not tell its version in time.
     """
     rows = [
-        (path, name, value) for path in files for name, value in settings(text(path) or "").items()
+        (path, name, value)
+        for path in files
+        for name, value in settings(text(path) or "").items()
+        if not _MEMBER.match(name)
     ]
     rows += [(path, name, "yes") for path in certs for name in _names(path)]
     rows += [("programs", name, version) for name, version in _versions(bin_dir, timeout)]

@@ -13,6 +13,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import NamedTuple
 
+from ansible_collections.k8n.cluster.plugins.module_utils._host.control_plane import ETCD_ENV
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import Problem, on_host, warn
 
 from ..._files.state.store import RESTORE_OR_ADOPT, StateFile, tables
@@ -150,7 +151,9 @@ def _differences(before: Settings, now: Settings) -> Iterator[Difference]:
     for place in sorted({*before, *now}):
         was, has = before.get(place), now.get(place)
         if was is None or has is None:
-            yield Difference(place, "", _change(was, has))
+            # Records of 0.3.0 lack it, and it comes and goes with the member.
+            if place != ETCD_ENV:
+                yield Difference(place, "", _change(was, has))
             continue
         for name in sorted({*was, *has}):
             old, new = was.get(name), has.get(name)

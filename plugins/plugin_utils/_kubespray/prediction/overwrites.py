@@ -28,6 +28,7 @@ Files = Mapping[str, Mapping[str, str]]
 # Other programs rewrite the rest of the files that the drift check reads.
 _WRITTEN = (
     "/config.toml",
+    "/etcd.env",
     "/kubelet.env",
     "/kubelet-config.yaml",
     "/kubeadm-config.yaml",

@@ -11,6 +11,7 @@ import re
 import pytest
 import yaml
 from ansible_collections.k8n.cluster.plugins.module_utils._host import storage_settings
+from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed import drift
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.requirements import shapes
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.settings import kept
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.settings.wanted import Wanted
@@ -49,6 +50,8 @@ def without_address_filters(monkeypatch):
     [
         (KUBELET, "maxPods", "250", "kubelet_max_pods"),
         (KUBELET, "logging.verbosity", "4", "kubelet_config_extra_args"),
+        ("/etc/etcd.env", "ETCD_QUOTA_BACKEND_BYTES", "8589934592", "etcd_quota_backend_bytes"),
+        ("/etc/etcd.env", "ETCD_ENABLE_PPROF", "true", "etcd_extra_vars"),
         (API, "--event-ttl", "2h", "event_ttl_duration"),
         (API, "--goaway-chance", "0.001", "kube_kubeadm_apiserver_extra_args"),
         (
@@ -168,3 +171,10 @@ def test_the_peers_of_a_failed_first_deployment(tmp_path, last, keys, blocks):
         "unused_etcd_peers": storage_settings.unused_etcd_peers({}, tmp_path),
     }
     assert findings(state) == ["cluster_member_moved"] * blocks
+
+
+@pytest.mark.parametrize(
+    ("recorded", "drifts"), [({}, False), ({"/etc/etcd.env": {"ETCD_MAX_WALS": "5"}}, True)]
+)
+def test_etcd_settings_drift_only_once_they_are_recorded(recorded, drifts):
+    assert bool([*drift.judge(recorded, {"/etc/etcd.env": {"ETCD_MAX_WALS": "9"}})]) is drifts
