@@ -1,0 +1,38 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The cluster's DNS address is removed from a real host's resolv.conf."""
+
+from __future__ import annotations
+
+import pytest
+from conftest import run
+
+LAB = """\
+name: reset-dns
+hosts:
+  - {name: n1, address: 10.94.2.2}
+"""
+BLOCK = "# Ansible entries BEGIN\n{}nameserver 10.94.2.1\n# Ansible entries END\nnameserver 10.233.0.3\n"
+
+
+@pytest.mark.usefixtures("kubespray")
+def test_only_the_entry_of_kubespray_on_a_host_without_a_kubelet(boot, tmp_path):
+    state = boot(LAB)
+    (tmp_path / "hosts").write_text("[kube_control_plane]\nn1 ansible_host=10.94.2.2\n[etcd]\nn1\n")
+    before = BLOCK.format("nameserver 169.254.25.10\n")
+
+    def on_host(command):
+        return run("ssh", "-F", str(state / "ssh_config"), "root@n1", command).output
+
+    def cleaned():
+        options = ("-i", "hosts", "-e", f"@{state}/vars.yml", "-e", "_k8n_reset_hosts=n1")
+        ran = run("ansible-playbook", "k8n.cluster.reset_dns", *options, cwd=tmp_path)
+        assert "ignored=0" in ran.output, ran.output
+        return on_host("cat /etc/resolv.conf")
+
+    on_host(f"printf '{before}' > /etc/resolv.conf; touch /etc/systemd/system/kubelet.service")
+    assert cleaned() == before
+    on_host("rm /etc/systemd/system/kubelet.service")
+    assert cleaned() == BLOCK.format("")
