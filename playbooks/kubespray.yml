@@ -351,10 +351,18 @@
       when: __k8n_downloads_skipped
       run_once: true
 
-- name: Restore the name resolution of hosts that were reset
-  ansible.builtin.import_playbook: k8n.cluster.reset_dns
-  vars:
-    _k8n_reset_hosts: >-
-      {{ {'reset': 'k8s_cluster:kube_control_plane:kube_node:etcd:calico_rr',
-          'remove_node': node | default('') if reset_nodes | default(true) | bool else ''
-         }.get(k8n_playbook | default('cluster'), '') }}
+- name: Remove the cluster's DNS address from the hosts that were reset
+  hosts: >-
+    {{ {'reset': 'k8s_cluster:kube_control_plane:kube_node:etcd:calico_rr',
+        'remove_node': node | default('') if reset_nodes | default(true) | bool else ''
+       }.get(k8n_playbook | default('cluster')) or 'all:!all' }}
+  gather_facts: false
+  become: true
+  # The reset itself has succeeded.
+  ignore_errors: true
+  ignore_unreachable: true
+  strategy: linear
+  tags: [reset, dns]
+  tasks:
+    - name: Clean up the resolver
+      ansible.builtin.import_tasks: tasks/reset_dns.yml

@@ -13,6 +13,9 @@
   ignore_unreachable: true
   strategy: linear
   tags: [always]
+  vars:
+    # Given with -e. Not with default(), because a fact of a host would override that.
+    _k8n_answers: ""
   tasks:
     - name: Read the DNS servers
       ansible.builtin.raw: >-

@@ -50,12 +50,21 @@
     __k8n_ignore_assert_errors: false
     reset_confirmation: true
 
-- name: Restore the hosts' name resolution
-  ansible.builtin.import_playbook: k8n.cluster.reset_dns
-  when: __k8n_reset.confirmed | default(false)
+- name: Remove the cluster's DNS address from the hosts that were reset
+  hosts: k8s_cluster:kube_control_plane:kube_node:etcd:calico_rr
+  gather_facts: false
+  become: true
+  # The reset itself has succeeded.
+  ignore_errors: true
+  ignore_unreachable: true
+  strategy: linear
+  tags: [reset, dns]
   vars:
     __k8n_reset: {}
-    _k8n_reset_hosts: k8s_cluster:kube_control_plane:kube_node:etcd:calico_rr
+  tasks:
+    - name: Clean up the resolver
+      ansible.builtin.import_tasks: tasks/reset_dns.yml
+      when: __k8n_reset.confirmed | default(false)
 
 - name: Clear the recorded cluster state
   hosts: k8s_cluster:kube_control_plane:kube_node:etcd:calico_rr

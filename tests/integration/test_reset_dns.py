@@ -7,7 +7,8 @@
 from __future__ import annotations
 
 import pytest
-from conftest import run
+import yaml
+from conftest import ROOT, run
 
 LAB = """\
 name: reset-dns
@@ -21,14 +22,24 @@ BLOCK = "# Ansible entries BEGIN\n{}nameserver 10.94.2.1\n# Ansible entries END\
 def test_only_the_entry_of_kubespray_on_a_host_without_a_kubelet(boot, tmp_path):
     state = boot(LAB)
     (tmp_path / "hosts").write_text("[kube_control_plane]\nn1 ansible_host=10.94.2.2\n[etcd]\nn1\n")
+    (tmp_path / "tasks").symlink_to(ROOT / "playbooks/tasks")
+    plays = yaml.safe_load((ROOT / "playbooks/kubespray.yml").read_text())
+    (tmp_path / "last.yml").write_text(yaml.safe_dump(plays[-1:]))
     before = BLOCK.format("nameserver 169.254.25.10\n")
 
     def on_host(command):
         return run("ssh", "-F", str(state / "ssh_config"), "root@n1", command).output
 
     def cleaned():
-        options = ("-i", "hosts", "-e", f"@{state}/vars.yml", "-e", "_k8n_reset_hosts=n1")
-        ran = run("ansible-playbook", "k8n.cluster.reset_dns", *options, cwd=tmp_path)
+        options = (
+            "-i",
+            "hosts",
+            "-e",
+            f"@{state}/vars.yml",
+            "-e",
+            "k8n_playbook=remove_node node=n1",
+        )
+        ran = run("ansible-playbook", "last.yml", *options, cwd=tmp_path)
         assert "ignored=0" in ran.output, ran.output
         return on_host("cat /etc/resolv.conf")
 

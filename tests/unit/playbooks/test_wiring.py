@@ -85,10 +85,10 @@ def test_playbooks_that_change_the_cluster_require_the_lock_and_release_it(name:
 
 
 def test_kubespray_runs_after_its_audit_and_with_what_that_has_decided() -> None:
-    first, *_between, last, _reset = imports("kubespray")
+    first, *_between, last, _reset, _dns = imports("kubespray")
     assert first == "k8n.cluster.audit"
     assert "lookup('k8n.cluster.kubespray_playbook', k8n_playbook | default('cluster'))" in last
-    assert entries("kubespray")[-2]["vars"] == {
+    assert entries("kubespray")[-3]["vars"] == {
         "ignore_assert_errors": "{{ __k8n_ignore_assert_errors }}",
         "__k8n_ignore_assert_errors": False,
     }
@@ -316,13 +316,13 @@ def test_a_member_leaves_by_another_one(
 
 def test_nothing_is_reset_unless_somebody_has_named_the_cluster() -> None:
     confirmed = "__k8n_reset.confirmed | default(false)"
-    _kubespray, ask, _lock, snapshot, audit, reset, forget, _unlock = entries("reset")
+    _kubespray, ask, _lock, snapshot, audit, reset, dns, forget, _unlock = entries("reset")
     # With --tags reset it would be passed over.
     assert ask["tags"] == ["always"]
     assert ask["tasks"][-1]["any_errors_fatal"] is True
     assert snapshot["when"] == confirmed.replace("confirmed", "snapshot")
     assert audit["vars"] == {"_k8n_audited": "reset"}
-    assert reset["when"] == confirmed
+    assert reset["when"] == dns["tasks"][0]["when"] == confirmed
     assert reset["vars"]["reset_confirmation"] is True
     # While a host was not reached the inventory keeps to what was deployed.
     assert forget["tasks"][0]["when"] == [
