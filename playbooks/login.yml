@@ -54,4 +54,5 @@
       run_once: true
       vars:
         ansible_connection: local
+        ansible_become: false
         ansible_python_interpreter: "{{ ansible_playbook_python }}"

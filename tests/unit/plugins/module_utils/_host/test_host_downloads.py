@@ -154,7 +154,7 @@ def test_how_certificates_are_verified(monkeypatch, verify, mode):
     contexts = []
 
     class Handler(web._ResolvedOnce):
-        def __init__(self, context):
+        def __init__(self, context, _response_seconds):
             contexts.append(context)
             super().__init__(context=context)
 
