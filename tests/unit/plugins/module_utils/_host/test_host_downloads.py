@@ -154,9 +154,9 @@ def test_how_certificates_are_verified(monkeypatch, verify, mode):
     contexts = []
 
     class Handler(web._ResolvedOnce):
-        def __init__(self, context, _response_seconds):
+        def __init__(self, context, response_seconds):
             contexts.append(context)
-            super().__init__(context=context)
+            super().__init__(context, response_seconds)
 
     monkeypatch.setattr(web, "_ResolvedOnce", Handler)
     web.client({}, 1.0, verify)
