@@ -38,11 +38,9 @@ class ActionModule(ControllerAction):
 
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         directory = Path(arguments["path"]).absolute()
-        answers = (
-            self._answers(directory)
-            if not self._task.check_mode and login.is_due(directory)
-            else []
-        )
+        if self._task.check_mode or not login.is_due(directory):
+            return {"checked": False}
+        answers = self._answers(directory)
         if refusal := login.refusal(answers):
             again = masked(["ansible-playbook", *sys.argv[1:]])[0]
             raise RefusedError(
@@ -50,6 +48,9 @@ class ActionModule(ControllerAction):
                 "The SSH login failed. No host was changed.",
             )
         if not answers or not all(each.ran for each in answers):
+            say(
+                "WARNING: The SSH login and the DNS servers were not checked. Set upstream_dns_servers in group_vars."
+            )
             return {"checked": False}
         say(f"The SSH login works on {counted(len(answers))}.")
         return {"checked": True, "changed": self._record_dns(directory, answers)}

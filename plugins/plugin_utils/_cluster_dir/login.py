@@ -67,7 +67,7 @@ def refusal(answers: Sequence[Answer]) -> str:
     first, *others = failed
     is_missing = first.key_file and not Path(first.key_file).expanduser().exists()
     problem = unreachable(
-        first.error,
+        first.error.removeprefix("Task failed: "),
         first.address,
         first.user,
         first.key_file if is_missing else None,

@@ -216,7 +216,7 @@ def test_a_password_only_login_is_on_the_last_screen_before_the_installation(tmp
         "192.0.2.32",
         " -k ",
         "ssh-copy-id admin@",
-        "k8n.cluster.up -e",
+        "rerun up",
     ):
         assert expected in last, output
     assert "k8n.cluster.controller :" not in output
