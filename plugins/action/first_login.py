@@ -7,7 +7,6 @@
 from __future__ import annotations
 
 import json
-import sys
 import tempfile
 from collections.abc import Sequence
 from pathlib import Path
@@ -25,7 +24,6 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action imp
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._execution.child import StoppedError
 from ansible_collections.k8n.cluster.plugins.plugin_utils._execution.parent import Parent
-from ansible_collections.k8n.cluster.plugins.plugin_utils._progress.command import masked
 from ansible_collections.k8n.cluster.plugins.plugin_utils._text.lines import counted
 
 _SILENT = ("sh", "-c", 'exec "$@" > /dev/null 2>&1', "sh")
@@ -42,11 +40,7 @@ class ActionModule(ControllerAction):
             return {"checked": False}
         answers = self._answers(directory)
         if refusal := login.refusal(answers):
-            again = masked(["ansible-playbook", *sys.argv[1:]])[0]
-            raise RefusedError(
-                f"{refusal}\nThen run again:\n  {again}",
-                "The SSH login failed. No host was changed.",
-            )
+            raise RefusedError(refusal, "Fix SSH, then rerun up.")
         if not answers or not all(each.ran for each in answers):
             say(
                 "WARNING: The SSH login and the DNS servers were not checked. Set upstream_dns_servers in group_vars."
