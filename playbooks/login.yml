@@ -9,6 +9,7 @@
   hosts: k8s_cluster:kube_control_plane:kube_node:etcd:calico_rr
   gather_facts: false
   become: false
+  # first_login reports the failures of all hosts together.
   ignore_errors: true
   ignore_unreachable: true
   strategy: linear

@@ -31,6 +31,7 @@
       ansible.builtin.command:
         argv: [grep, -qsE, "{{ _k8n_line }}", /run/systemd/resolve/resolv.conf]
       changed_when: false
+      # grep also fails if there is no match, or no systemd-resolved.
       failed_when: false
       check_mode: false
       register: __k8n_resolved

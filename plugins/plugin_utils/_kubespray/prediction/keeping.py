@@ -75,11 +75,7 @@ def _candidates(
     # An entry that the template has would appear twice.
     for name in () if edit.written else sorted(words_of(text)):
         if "_extra_" in name and isinstance(templates.values.raw(name), Mapping):
-            yield {
-                name: {edit.key: edit.value}
-                if edit.is_flag or edit.path.endswith(".env")
-                else nested
-            }
+            yield {name: {edit.key: edit.value} if edit.is_flag else nested}
 
 
 def _typed(text: str) -> Any:

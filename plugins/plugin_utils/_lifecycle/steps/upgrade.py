@@ -12,6 +12,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 
+from ..._inventory.groups import hosts as hosts_of
 from ..._inventory.quorum import losses
 from ..._kubespray import versions
 from .. import changes, interrupts, obstacles, playbooks
@@ -132,5 +133,4 @@ class Upgrade(Upgrading):
 
 def _local(groups: Mapping[str, Sequence[str]]) -> list[str]:
     """The hosts that runners do not upgrade."""
-    names = ("kube_control_plane", "etcd", "calico_rr")
-    return [*dict.fromkeys(host for name in names for host in groups.get(name, ()))]
+    return hosts_of(groups, ("kube_control_plane", "etcd", "calico_rr"))
