@@ -6,7 +6,6 @@
 
 from __future__ import annotations
 
-import gc
 from typing import Any, ClassVar
 
 from ansible.errors import AnsibleError
@@ -54,8 +53,6 @@ class ActionModule(ControllerAction):
             found_plugins.enable()
         if _is_on("cleaned_facts"):
             cleaned_facts.enable(variables)
-        # What is loaded of Kubespray stays to the end: Python would look through it for garbage again and again.
-        gc.set_threshold(100_000)
         # This process is a copy of the control node's, so that what the evaluation sets in them ends with the task.
         reader = Reader(variables, self._loader, variables._inventory)
         try:

@@ -9,6 +9,7 @@
 
 from __future__ import annotations
 
+import gc
 import os
 from abc import abstractmethod
 from collections.abc import Iterable, Sequence
@@ -91,6 +92,8 @@ class ControllerAction(ActionBase):
     ) -> dict[str, Any]:
         result: dict[str, Any] = super().run(tmp, task_vars)
         arguments = self.validate_argument_spec(argument_spec=self.spec)[1]
+        # What a task loads stays until its process ends, so frequent garbage collection finds nothing.
+        gc.set_threshold(100_000)
         variables = task_vars or {}
         if not self.sees_facts:
             variables = without_facts.of_task(variables)

@@ -52,6 +52,9 @@ class _UnpredictableError(Exception):
 def has_output(task: Task) -> bool:
     """Whether Renderer understands it."""
     entry = task.entry
+    # These facts only locate downloads, and evaluating `downloads` for them would take most of a prediction.
+    if task.source[0].startswith("roles/download/") and "set_fact" in entry:
+        return False
     return bool(
         {"template", "sysctl", "set_fact", *_SERVICES} & entry.keys()
         or "content" in entry.get("copy", ())

@@ -57,6 +57,8 @@ _STAND_IN = {
     "ansible_system": "Linux",
 }
 _OF_ROLES = ("defaults", "vars")
+# The variables of a role's directory, by its files and their contents. One task builds KubesprayVariables several times.
+_loaded: dict[tuple[tuple[Path, bytes], ...], Any] = {}
 
 
 def given(manager: Any, groups: Mapping[str, Sequence[str]]) -> dict[str, Any]:
@@ -74,9 +76,13 @@ class _VariablesOnly(Role):
     """A role with its variables alone: its tasks may use modules that are not installed here."""
 
     def _load_role_yaml(self, subdir: str, *arguments: Any, **options: Any) -> Any:
-        return (
-            super()._load_role_yaml(subdir, *arguments, **options) if subdir in _OF_ROLES else None
-        )
+        if subdir not in _OF_ROLES:
+            return None
+        files = sorted(Path(self._role_path, subdir).rglob("*"))
+        key = tuple((file, file.read_bytes()) for file in files if file.is_file())
+        if key not in _loaded:
+            _loaded[key] = super()._load_role_yaml(subdir, *arguments, **options)
+        return _loaded[key]
 
 
 class KubesprayVariables:
