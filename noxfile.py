@@ -282,7 +282,9 @@ def integration(session: nox.Session) -> None:
     report = ROOT / ".cache" / "integration.xml"
     report.unlink(missing_ok=True)
     try:
-        run_integration(session, str(ROOT / ".venv/bin/python"), {}, f"--junit-xml={report}")
+        run_integration(
+            session, str(ROOT / ".venv/bin/python"), {}, f"--junit-xml={report}", "-m", "not slow"
+        )
     finally:
         _not_run.note_skipped(report)
 

@@ -289,6 +289,9 @@ def main() -> int:
         "--first-download", action="store_true",
         help="end at Kubespray's first download, as where there is no Go toolchain",
     )  # fmt: skip
+    parser.add_argument(
+        "--prepare-only", action="store_true", help="only start the hosts and run prepare"
+    )
     arguments = parser.parse_args()
     if arguments.down:
         stop_servers()
@@ -298,6 +301,9 @@ def main() -> int:
         print("The demo's hosts, network, files and image are gone.")
         return 0
     try:
+        if arguments.prepare_only:
+            up(stage(first_download=True))
+            return playbook("prepare").code
         text = demo(stage(arguments.first_download))
     except (
         DemoError, _programs.BuildError, _wanted.EvaluationError, subprocess.CalledProcessError

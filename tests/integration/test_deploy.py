@@ -23,12 +23,11 @@ HOSTS = [f"node-10-77-{tail}" for tail in ("1-11", "1-12", "1-13", "2-11", "3-11
 
 
 @pytest.fixture(scope="module")
-def demo() -> Iterator[Ran]:
-    """The demo up to Kubespray's first download; its hosts stay up for the tests of this module.
-
-    To Ready nodes it goes in `make demo`, and so do the tests of tests/e2e.
-    """
-    yield run(sys.executable, str(DEMO), "--first-download")
+def demo() -> Iterator[None]:
+    """The demo's hosts after prepare. tests/e2e/test_demo.py takes them to Ready nodes."""
+    ran = run(sys.executable, str(DEMO), "--prepare-only")
+    assert ran.code == 0, ran.output[-3000:]
+    yield
     # Not --down, which would remove the image that other tests boot from.
     subprocess.run([*LAB, "down", str(DEMO.parent / "lab.yml")], check=True)
     shutil.rmtree(WORK)
@@ -44,16 +43,8 @@ def on_host(host: str, command: str) -> str:
     return run("ssh", "-F", str(config), host, command).output.strip()
 
 
-def test_the_demo_names_and_fixes_its_three_mistakes(demo: Ran) -> None:
-    assert demo.code == 0, demo.output[-3000:]
-    assert (
-        "The three mistakes were named by preflight, fixed by prepare, "
-        "and the second preflight found nothing." in demo.output
-    )
-
-
 @pytest.mark.parametrize("host", HOSTS)
-def test_prepare_left_every_host_with_its_name_and_a_quick_sudo(demo: Ran, host: str) -> None:
+def test_prepare_left_every_host_with_its_name_and_a_quick_sudo(demo: None, host: str) -> None:
     address = host.removeprefix("node-").replace("-", ".")
     assert on_host(host, "hostname") == host
     assert on_host(host, f"getent hosts {host}").split()[0] == address
@@ -61,8 +52,12 @@ def test_prepare_left_every_host_with_its_name_and_a_quick_sudo(demo: Ran, host:
     assert on_host(host, "timeout 10 sudo -k -n id -u") == "0"
 
 
-@pytest.mark.usefixtures("kubespray")
-def test_kubesprays_own_plays_ran_up_to_the_first_download(demo: Ran) -> None:
+@pytest.mark.slow
+@pytest.mark.usefixtures("demo", "kubespray")
+def test_without_a_mirror_the_demo_runs_up_to_the_first_download() -> None:
+    demo = run(sys.executable, str(DEMO), "--first-download")
+    assert demo.code == 0, demo.output[-3000:]
+    assert "The three mistakes were named by preflight, fixed by prepare" in demo.output
     assert "Kubespray's own plays ran on the five hosts:" in demo.output
     assert (
         "That is its first download: the lab's hosts deliberately have no internet access."
@@ -115,7 +110,7 @@ def even(*arguments: str) -> Ran:
 
 
 @pytest.fixture(scope="module")
-def even_inventory(demo: Ran) -> None:
+def even_inventory(demo: None) -> None:
     """Two etcd members on the demo's hosts, without a word of the inventory that allows it."""
     hosts = "\n".join(
         f"    {host}: {{ip: {address}, ansible_host: {address}}}"

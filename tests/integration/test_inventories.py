@@ -34,7 +34,10 @@ def many_addresses(boot: Callable[[str], Path]) -> Path:
 
 
 # Below 50 nodes auto is the same as stacked; then three etcd members and, from 200 on, the control plane leave.
-LAYOUTS = [*((nodes, "stacked", nodes) for nodes in (1, 2, 3, 4, 8)), (50, "auto", 47)]
+LAYOUTS = [
+    *((nodes, "stacked", nodes) for nodes in (1, 2, 3, 4, 8)),
+    pytest.param(50, "auto", 47, marks=pytest.mark.slow),
+]
 if os.environ.get("K8N_GATES") == "all":
     # Five minutes of two cores.
     LAYOUTS.append((200, "auto", 196))

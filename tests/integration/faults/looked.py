@@ -43,6 +43,10 @@ inventory = hosts.yml
 forks = 8
 {timeout}
 interpreter_python = auto_silent
+# As in a cluster directory.
+callbacks_enabled = k8n.cluster.compiled_templates, k8n.cluster.loaded_filters, k8n.cluster.cleaned_facts,
+  k8n.cluster.grouped_forks, k8n.cluster.compiled_modules
+internal_poll_interval = 0.005
 [ssh_connection]
 pipelining = true
 # Alive: else the ssh to the host that dies would outlive this test for ever.
