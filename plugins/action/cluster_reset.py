@@ -23,7 +23,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import depl
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings import recorded
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import reset
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.maintenance import progress
-from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.restore import model
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.recovery.restore import model
 
 display = Display()
 

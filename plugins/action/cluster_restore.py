@@ -32,7 +32,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._execution.parent impo
 from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state import operation
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import groups, roles
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import options, reset, text
-from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.restore import (
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.recovery.restore import (
     model,
     refusals,
     run,
@@ -44,7 +44,7 @@ _DATA = "k8n_restore_data"
 
 
 class ActionModule(ControllerAction):
-    """Glue: the inventory and registered results to plugin_utils/_lifecycle/restore."""
+    """Glue: the inventory and registered results to plugin_utils/_lifecycle/recovery/restore."""
 
     spec: ClassVar = {
         "snapshot": {"type": "raw", "required": True},

@@ -8,17 +8,16 @@ from __future__ import annotations
 
 from typing import Any, ClassVar
 
-from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.utils.vars import load_extra_vars
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.refused import RefusedError
-from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.settled import Settled
 from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import ControllerAction
-from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import identity, text
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import text
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.recovery import identity
 from ansible_collections.k8n.cluster.plugins.plugin_utils._live.installed import Hosts
 
 
 class ActionModule(ControllerAction):
-    """Glue: registered results to plugin_utils/_lifecycle/identity."""
+    """Glue: registered results to plugin_utils/_lifecycle/recovery/identity."""
 
     spec: ClassVar = {
         "probes": {"type": "raw", "required": True},
@@ -32,13 +31,7 @@ class ActionModule(ControllerAction):
             task_vars["groups"], hostvars, {**arguments["others"], **arguments["probes"]}
         )
         allowed = {*load_extra_vars(self._loader).get("_k8n_replaces", ())}
-        if Settled(hostvars[hosts.members[0]]).get("cert_management", "script") != "script":
-            allowed.add(identity.ETCD_CA)
-        if boolean(
-            Settled(hostvars[hosts.control_plane[0]]).get("kube_external_ca_mode", False),
-            strict=False,
-        ):
-            allowed.add(identity.KUBERNETES_CA)
+        allowed |= identity.external(hosts, hostvars)
         if refused := identity.refusal(hosts, arguments["probes"], allowed):
             raise RefusedError(
                 "\n".join(text.refusals([refused])), "Kubespray was not started. See REFUSED above."

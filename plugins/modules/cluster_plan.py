@@ -27,8 +27,8 @@ description:
   - All other changes are refused, with a suggested alternative.
   - If the installed Kubespray version differs from the version that deployed the cluster, only the upgrade is
     planned.
-  - If etcd members or control plane hosts do not respond, the plan explains how Kubespray's
-    C(recover_control_plane.yml) would affect the remaining hosts. If etcd data is lost, it plans the recovery.
+  - If etcd members or control plane hosts do not respond, the plan is refused with the advice that
+    C(k8n.cluster.verify) gives. If etcd data is lost, it plans the recovery.
   - Runs on the control node and contacts no host. Run it once, with C(run_once).
 extends_documentation_fragment:
   - k8n.cluster.attributes

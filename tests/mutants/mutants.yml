@@ -45,13 +45,13 @@
   find: "len(sources) >= majority"
   put: "len(sources) > majority"
   tests: [plugins/plugin_utils/_lifecycle/test_way_back.py]
-- file: plugins/plugin_utils/_lifecycle/recovery.py
-  find: "return healthy < unhealthy"
-  put: "return healthy <= unhealthy"
+- file: plugins/plugin_utils/_lifecycle/recovery/planning.py
+  find: "if found or diagnosis.blocks:"
+  put: "if found:"
   tests: [plugins/plugin_utils/_lifecycle/test_recovery.py]
-- file: plugins/plugin_utils/_lifecycle/recovery.py
-  find: "if host in known - alive]"
-  put: "if host not in alive]"
+- file: plugins/plugin_utils/_lifecycle/recovery/planning.py
+  find: "& {*now.hosts.core}:"
+  put: "- {*now.hosts.core}:"
   tests: [plugins/plugin_utils/_lifecycle/test_recovery.py]
 - file: plugins/plugin_utils/_lifecycle/members.py
   find: "len(change.leave) > 1 and change.join"

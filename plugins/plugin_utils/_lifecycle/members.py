@@ -140,6 +140,13 @@ def refused(cluster: Cluster, record: Deployed | None, change: Change) -> Iterat
                 ],
             ),
         )
+    for host in (each.name for each in record.etcd if each.name in change.join):
+        part = cluster.etcd_reports.get(host)
+        if host not in cluster.etcd_state.member_of and part and part.configured:
+            yield (
+                f"{host} was removed from etcd, and cannot join again with its old data.",
+                "Stop etcd there and move member/ out of its data directory. Then plan again.",
+            )
     yield from _too_much(change, [member.name for member in record.etcd])
     yield from _called_otherwise(cluster, change)
     for host in change.wanted:

@@ -9,24 +9,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
-from typing import Any, NamedTuple
-
-from ansible_collections.k8n.cluster.plugins.module_utils._problems import fix_of
+from typing import NamedTuple
 
 from .._ansible.refused import RefusedError
 from .._ansible.settled import Settled
 from .._checks.deployed.model import CLUSTER
-from .._checks.deployed.situation import Situation
-from .._checks.settings import ahead, live
-from .._checks.settings.kept import BY_UPGRADE, LEFT
-from .._files.snapshots import store
-from .._files.snapshots.options import Options as SnapshotOptions
-from .._files.snapshots.options import StoreError
 from .._inventory import roles
 from .._kubespray import upgrade_tags
-from .._live.diagnosis import Action, State
 from . import (
     cert_manager,
     disruption,
@@ -36,17 +27,16 @@ from . import (
     model,
     obstacles,
     plan,
-    recovery,
     removed_apis,
     upgrade,
     waves,
-    way_back,
 )
-from .mid_upgrade import Remaining
+from .messages import Refusal
 from .node_roll import NodeRoll
+from .recovery import identity
+from .recovery import planning as recovery
 from .step import Step
 from .steps import repair
-from .steps.reinstall import Reinstall
 from .view import View
 
 
@@ -57,18 +47,13 @@ class Proposal(NamedTuple):
     view: View
     findings: health.Health
     optional_step: Step | None
-    recovery_advice: Sequence[str]
     overwritten: Sequence[str]
 
 
 def propose(view: View) -> Proposal:
     """Raises RefusedError."""
-    made, advice = _with_settings(_changes(view), view), list[str]()
+    made = recovery.first(_with_settings(_changes(view), view), view)
     diagnosis, findings = view.situation.diagnosis, view.findings
-    if diagnosis.blocks and diagnosis.action is not Action.RECOVER_MEMBERS:
-        made = _diagnosed(made, view)
-    else:
-        made, advice = _with_recovery(made, view)
     if diagnosis.blocks:
         # Their fixes assume installed hosts.
         findings = health.Health([(CLUSTER, problem) for problem in view.situation.problems])
@@ -78,7 +63,7 @@ def propose(view: View) -> Proposal:
     optional = (
         repair.step(view.drifted) if findings.drift and not (view.release or view.begun) else None
     )
-    return Proposal(made, view, findings, optional, advice, overwritten)
+    return Proposal(made, view, findings, optional, overwritten)
 
 
 def _changes(view: View) -> model.Plan:
@@ -137,7 +122,7 @@ def _with_settings(made: model.Plan, view: View) -> model.Plan:
 
 
 def _guarded(made: model.Plan, view: View) -> tuple[model.Plan, Sequence[str]]:
-    """Refused if new hosts would not match the cluster, or manual edits would be lost. Also lists those edits."""
+    """Refused if a guard of apply would stop it, or manual edits would be lost. Also lists those edits."""
     history, nodes, diagnosis = (
         view.settings.history,
         view.cluster.node_of,
@@ -147,6 +132,7 @@ def _guarded(made: model.Plan, view: View) -> tuple[model.Plan, Sequence[str]]:
         return made, ()
     blank = [host for host in view.cluster.kubelets if host not in nodes or host in diagnosis.lost]
     refused = [*guard.of_new_hosts(history, view.states, blank)] if nodes else []
+    refused += _at_start(made.steps[0], view)
     edits, versions = manual_edits.Overwritten(), view.record.versions if view.record else {}
     if not (view.begun or view.given.repair or diagnosis.blocks) and any(
         step.configures_cluster for step in made.steps
@@ -162,55 +148,12 @@ def _guarded(made: model.Plan, view: View) -> tuple[model.Plan, Sequence[str]]:
     ) if refused else made, edits.lines
 
 
-def _remaining(states: Mapping[str, Any], now: Situation) -> Remaining:
-    """By their files, because the API and etcd may be down."""
-    servers = (
-        live.control_plane(states.get(host, {}))
-        for host in now.hosts.control_plane
-        if host not in now.diagnosis.lost
-    )
-    return Remaining(
-        [each["version"] for each in servers if each],
-        [ahead.programs(states.get(host, {})).get("etcd") for host in now.hosts.survivors],
-    )
-
-
-def _diagnosed(made: model.Plan, view: View) -> model.Plan:
-    """Only the action of the diagnosis. A lost host gets the versions and settings that the others have."""
-    now = view.situation
-    if now.diagnosis.action is not Action.REINSTALL:
-        return made._replace(steps=(), refused=((now.message, now.fix),))
-    upgrading = _remaining(view.states, now) if view.is_upgrading else None
-    step = Reinstall.of(now, view.record, upgrading)
-    refused = [
-        (each["message"], fix_of(each).text)
-        for each in view.conflicts
-        if each["id"] not in (LEFT, "cluster_member_moved", *(BY_UPGRADE if upgrading else ()))
-    ]
-    if not isinstance(step, Step):
-        refused.append(step)
-    elif not refused:
-        return made._replace(steps=(step,), refused=())
-    return made._replace(steps=(), refused=tuple(refused))
-
-
-def _with_recovery(made: model.Plan, view: View) -> tuple[model.Plan, list[str]]:
-    """Lost hosts or data override any other plan. Also returns the advice to print."""
-    try:
-        snapshots = store.snapshots(SnapshotOptions(view.groups, view.hostvars).directory)
-    except (StoreError, OSError) as exc:
-        raise RefusedError("", f"Cannot list the snapshots: {exc}") from exc
-    newest = snapshots[-1] if snapshots else None
-    gone = recovery.judge(view.cluster, view.record, newest)
-    back = way_back.planned(
-        view.cluster, view.record, newest, view.situation.diagnosis.hosts(State.DAMAGED)
-    )
-    if isinstance(back, Step):
-        made = made._replace(steps=(back,), refused=())
-    elif back:
-        made = made._replace(steps=(), refused=(back,))
-    elif gone:
-        made = made._replace(steps=(), refused=((gone.lost, gone.first), *made.refused))
-    if not gone:
-        return made, []
-    return made, [gone.verdict] if back else [gone.title, gone.verdict, gone.way]
+def _at_start(step: Step, view: View) -> Iterator[Refusal]:
+    """Membership changes and recoveries distribute keys before that guard inspects the hosts again."""
+    hosts = view.situation.hosts
+    if step.configures_cluster and not (
+        step.members or step.control_plane or view.situation.diagnosis.blocks
+    ):
+        external = identity.external(hosts, view.hostvars)
+        if refused := identity.refusal(hosts, hosts.found if step.is_whole_run else (), external):
+            yield refused

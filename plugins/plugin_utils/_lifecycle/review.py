@@ -130,8 +130,6 @@ class Review:
             made, times, settings.changed.compared, proposal.findings, review, settings.open
         )
         self.say("\n".join(["", *lines, *text.offer(made, proposal.optional_step), ""]))
-        if proposal.recovery_advice:
-            self.say("\n".join(["", *proposal.recovery_advice, ""]))
 
 
 def _settle(folder: Path, findings: Health) -> None:

@@ -24,6 +24,9 @@ from .._checks import levels
 from .._checks.deployed import drift, gather, situation
 from .._checks.deployed.situation import Situation
 from .._checks.settings.wanted import Wanted, is_upgrade, wanted_by
+from .._files.snapshots import store
+from .._files.snapshots.options import Options as SnapshotOptions
+from .._files.snapshots.options import StoreError
 from .._files.state import operation
 from .._inventory import deployed, roles
 from .._kubespray import collection
@@ -79,6 +82,7 @@ class View:
     record: deployed.Deployed | None
     stored: model.Plan | None
     begun: operation.Upgrade | None
+    snapshot: Path | None
 
     # What the hosts show. The last three are the results of kubeadm_state, deprecated_apis and drain_forecast.
     cluster: Cluster
@@ -163,6 +167,7 @@ def read(
         record=record,
         stored=stored,
         begun=begun,
+        snapshot=_newest_snapshot(groups, hostvars),
         cluster=cluster,
         lost=lost,
         situation=situation.of_run(
@@ -178,6 +183,15 @@ def read(
         settings=settings,
         effects=effects,
     )
+
+
+def _newest_snapshot(
+    groups: Mapping[str, Sequence[str]], hostvars: Mapping[str, Any]
+) -> Path | None:
+    try:
+        return max(store.snapshots(SnapshotOptions(groups, hostvars).directory), default=None)
+    except (StoreError, OSError) as exc:
+        raise RefusedError("", f"Cannot list the snapshots: {exc}") from exc
 
 
 def _check_levels(

@@ -211,7 +211,8 @@ def advice(diagnosis: Diagnosis, snapshot: Path | None) -> str:
         Action.NONE: ("",),
         Action.START_HOSTS: (
             "Start each host that is down, or fix access to it. If a host is lost, reinstall it with the same name "
-            "and address, or remove it from the inventory.",
+            "and address, or remove it from the inventory. Do not run Kubespray's recover_control_plane.yml, which "
+            "can delete the remaining etcd data.",
             "verify",
         ),
         Action.SEPARATE_CLUSTERS: (

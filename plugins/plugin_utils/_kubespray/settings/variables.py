@@ -57,7 +57,7 @@ _STAND_IN = {
     "ansible_system": "Linux",
 }
 _OF_ROLES = ("defaults", "vars")
-# The variables of a role's directory, by its files and their contents. One task builds KubesprayVariables several times.
+# The variables of a role's directory, by its files' contents. One task builds KubesprayVariables several times.
 _loaded: dict[tuple[tuple[Path, bytes], ...], Any] = {}
 
 

@@ -17,9 +17,9 @@ from ..._checks.deployed.situation import Situation
 from ..._inventory.deployed import Deployed
 from ..context import RunContext
 from ..messages import FIX_TASK
-from ..mid_upgrade import Remaining
 from ..playbooks import AFTER_STEP, SNAPSHOT, VERIFY, Command, on_hosts
-from ..reinstallation import Reinstallation, deployed_members, new_hosts
+from ..recovery.mid_upgrade import Remaining
+from ..recovery.reinstallation import Reinstallation, deployed_members, new_hosts
 from ..step import Planned, Step
 
 

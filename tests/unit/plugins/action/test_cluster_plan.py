@@ -265,22 +265,20 @@ def test_a_lost_control_plane_is_no_plan_and_what_is_left_is_said(directory: Pat
     lost = said["recorded"]["roles"]["control_plane"]
     del said["recorded"]["whole"][lost]
     for probe in said["recorded"]["whole"].values():
+        parts = dict.fromkeys(("etcd", "etcd_data", "initialized", "joined"), True)
+        probe["installed"] = {**parts, "control_plane": False, "fingerprints": {}}
         for each in (probe["etcd"] or {"health": ()})["health"]:
             each["error"] = (
                 "context deadline exceeded" if lost[5:].replace("-", ".") in each["url"] else None
             )
+    said["recorded"]["whole"][lost] = {"unreachable": True, "msg": "No route to host"}
     (directory / "recorded.json").write_text(json.dumps(said))
-    for name in ("2026-01-01T00-00-00Z.tar.gz", "2026-01-02T00-00-00Z.tar.gz", "2026-01-03.part"):
-        (directory / ".k8n" / "snapshots").mkdir(parents=True, exist_ok=True)
-        (directory / ".k8n" / "snapshots" / name).touch()
 
     for playbook in ("plan.yml", "apply.yml"):
         found = run(directory, playbook)
         assert found.returncode == 2, found.stdout
-        assert f"REFUSED: Lost or down: {lost}. etcd: 2 of 3 members respond" in found.stdout
-        assert f"RECOVERY, only if a host or its data is permanently lost: {lost}" in found.stdout
-        newest = f"{directory}/.k8n/snapshots/2026-01-02T00-00-00Z.tar.gz"
-        assert f" and {newest}.\n" in found.stdout
+        assert f"REFUSED: {lost} is down or cannot be inspected." in found.stdout
+        assert "Do not run Kubespray's recover_control_plane.yml" in " ".join(found.stdout.split())
 
 
 def drifted(folder: Path) -> None:

@@ -19,7 +19,6 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.reach impor
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import (
     changes,
     model,
-    recovery,
     run,
     text,
 )
@@ -27,7 +26,19 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import plan
 from ansible_collections.k8n.cluster.tests.unit.plugins.plugin_utils._lifecycle.step_commands import (
     commands,
 )
-from recorded_cluster import DRAIN, GROUPS, HEAD, HOSTS, NEW, RECORDED, cluster, ip, planned, record
+from recorded_cluster import (
+    DRAIN,
+    GROUPS,
+    HEAD,
+    HOSTS,
+    NEW,
+    RECORDED,
+    cluster,
+    ip,
+    planned,
+    record,
+    without,
+)
 
 ONE, TWO, _HEAD = GROUPS["etcd"]
 OTHER = "node-10-107-32-98"
@@ -165,14 +176,20 @@ def test_what_was_interrupted_goes_on_where_it_was() -> None:
         now = plan(inventory, ONE, HEAD, NEW)
         assert titles(now) == [f"Add {NEW} to etcd"]
         assert now.left_of(model.read(saved.text())) == now
-        assert recovery.judge(inventory, record(), None) is None
 
 
 def test_somebody_who_has_left_and_is_wanted_back_joins_again() -> None:
     found = {**said(without=["etcd2"]), TWO: {**RECORDED["whole"][TWO], **FRESH}}
     inventory = wanting(ONE, TWO, HEAD, hosts=HOSTS, found=found)
     assert titles(plan(inventory, ONE, TWO, HEAD)) == [f"Add {TWO} to etcd"]
-    assert recovery.judge(inventory, record(), None) is None
+
+
+def test_a_removed_member_does_not_join_with_its_old_data() -> None:
+    found = {**said(without=["etcd2"]), TWO: without(TWO, up=True).found[TWO]}
+    found[TWO]["etcd"]["empty"] = False
+    made = plan(wanting(ONE, TWO, HEAD, hosts=HOSTS, found=found), ONE, TWO, HEAD)
+    assert not made.steps
+    assert "cannot join again with its old data" in made.refused[0][0]
 
 
 def test_several_api_servers_may_be_away_too_while_a_member_is_replaced() -> None:

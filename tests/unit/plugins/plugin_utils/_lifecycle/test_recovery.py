@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What is said by what is left.
+"""plan and verify advise alike on lost hosts.
 
 No cluster was broken for it: hosts, or etcd's answers, are taken out of what those of a real one said when it was whole
 (recorded), and those that are left say what a real member says then.
@@ -13,21 +13,32 @@ What recover_control_plane.yml would do is asked of the tasks of the installed K
 from __future__ import annotations
 
 from dataclasses import replace
+from itertools import product
 from pathlib import Path
+from types import SimpleNamespace
 from typing import Any
 
 import jinja2
 import pytest
 import yaml
 from ansible.plugins.test.core import TestModule as CoreTests
-from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed.model import Cluster
-from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import recovery
+from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed import situation
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import proposal
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.model import Plan
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.recovery import planning
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.steps.settings import Settings
+from ansible_collections.k8n.cluster.plugins.plugin_utils._live.diagnosis import (
+    Backup,
+    State,
+    diagnose,
+)
+from ansible_collections.k8n.cluster.plugins.plugin_utils._live.installed import Hosts
+from ansible_collections.k8n.cluster.tests.unit.plugins.plugin_utils._live import test_diagnosis
 from ansible_collections.k8n.cluster.tests.unit.real_kubespray import ROOT, needs_kubespray
 from recorded_cluster import (
     GROUPS,
     HEAD,
     HOSTS,
-    NEW,
     RECORDED,
     cluster,
     planned,
@@ -36,86 +47,70 @@ from recorded_cluster import (
 )
 
 ETCD = GROUPS["etcd"]
-OTHERS = [host for host in ETCD if host != HEAD]
 ARCHIVE = Path("/home/me/prod/.k8n/snapshots/2026-12-19T01-00-00Z.tar.gz")
-PLAYBOOK = "Kubespray's recover_control_plane.yml"
-SAVE = (
-    "plan can recover a cluster only if an etcd host and a control plane host remain. "
-    "Otherwise use k8n.cluster.restore. First, save "
-)
-SAFE = (
-    "Recommended: reinstall each lost host with the same name and address, or replace it in the inventory with "
-    "a new one. If only a member's data is damaged, stop "
-    "etcd there and move member/ out of its data directory. Then plan again."
-)
-RISKY = (
-    f"DO NOT RUN {PLAYBOOK}. If more members fail its health check, it deletes the data of the first etcd host, and "
-    "cannot restore it."
-)
-DESTROYS = (
-    f"DO NOT RUN {PLAYBOOK}. Without etcd quorum it deletes the data of the first host in the group etcd, then fails "
-    "to restore it: etcd 3.6 has no 'etcdctl snapshot restore'."
-)
+LAYOUT = Hosts({}, [HEAD], ETCD, HOSTS)
+OTHER = Plan((Settings((), "cluster"),), (), "", "")
 
 
-def told(inventory: Cluster, snapshot: Path | None = ARCHIVE) -> list[str]:
-    found = recovery.judge(inventory, record(), snapshot)
-    assert found is not None
-    return [found.title, found.verdict, found.way]
-
-
-def test_nothing_is_lost() -> None:
-    assert recovery.judge(cluster(), record(), ARCHIVE) is None
-    assert recovery.judge(cluster(), None, ARCHIVE) is None
-    # A host that is to come, and hosts of which nobody knows whether they ever were a cluster.
-    new = cluster([*HOSTS, NEW], {NEW: None})
-    assert recovery.judge(new, record(), ARCHIVE) is None
-    assert recovery.judge(without(*HOSTS), None, ARCHIVE) is None
-
-
-def test_the_first_control_plane_host_is_lost() -> None:
-    assert told(without(HEAD)) == [
-        f"RECOVERY, only if a host or its data is permanently lost: {HEAD}",
-        RISKY,
-        f"{SAVE}etcd's data on {', '.join(host for host in ETCD if host != HEAD)} and {ARCHIVE}.",
-    ]
-
-
-@pytest.mark.parametrize("up", [False, True], ids=["gone", "disk"])
-def test_one_of_three_members_is_lost(up: bool) -> None:
-    lost = ETCD[1]
-    assert told(without(lost, up=up))[:2] == [
-        f"RECOVERY, only if a host or its data is permanently lost: {lost}",
-        RISKY,
-    ]
-
-
-def test_a_member_that_was_removed_and_has_not_joined_again_is_still_lost() -> None:
-    inventory = without(ETCD[1])
-    for host in inventory.found.values():
-        host["etcd"]["members"] = [
-            each for each in host["etcd"]["members"] if each["name"] != "etcd2"
-        ]
-    assert told(inventory)[0].endswith(f": {ETCD[1]}")
-
-
-@pytest.mark.parametrize("up", [False, True], ids=["gone", "disk"])
-def test_two_of_three_members_are_lost(up: bool) -> None:
-    inventory = without(*OTHERS, up=up)
-    found = recovery.judge(inventory, record(), None)
-    assert found is not None
-    assert found.lost == (
-        f"Lost or down: {', '.join(OTHERS)}. etcd: 1 of 3 members respond, quorum is 2: etcd has lost quorum."
+def view(states, backup=Backup.COMPLETE, stopped=(), recorded=True):
+    """A stub with what a recovery reads."""
+    hosts = test_diagnosis.cluster(LAYOUT, **states)
+    live = without(
+        *stopped, *(host for host in states if states[host] is not State.HEALTHY), up=True
     )
-    assert (found.verdict, found.way) == (DESTROYS, SAFE)
+    for host in HOSTS:
+        live.found[host]["etcd"]["configured"] = host in hosts.having("etcd")
+    for host in stopped:
+        live.found[host]["etcd"]["empty"] = False
+    live = replace(
+        live, found={host: each for host, each in live.found.items() if hosts.found[host]}
+    )
+    found = diagnose(hosts, test_diagnosis.known(LAYOUT, backup))
+    snapshot, kept = None if backup is Backup.NONE else ARCHIVE, record() if recorded else None
+    now = situation.Situation(hosts, found, situation.advice(found, snapshot), kept)
+    return SimpleNamespace(
+        situation=now,
+        cluster=live,
+        record=kept,
+        snapshot=snapshot,
+        conflicts=(),
+        is_upgrading=False,
+        hostvars={host: {} for host in HOSTS},
+    )
 
 
-def test_the_data_of_all_members_is_lost_and_there_is_no_snapshot() -> None:
-    assert told(without(*ETCD, up=True), None)[1:] == [
-        DESTROYS,
-        "No member has data, and the snapshot directory is empty. Put a snapshot there, or a copy of member/ into "
-        "the data directory of one member, and plan again.",
-    ]
+@pytest.mark.parametrize("backup", Backup)
+def test_plan_has_a_step_if_verify_advises_it_and_else_repeats_the_advice(backup):
+    for states in product(State, repeat=len(HOSTS)):
+        seen = view(dict(zip(HOSTS, states)), backup)
+        now, made = seen.situation, planning.first(OTHER, seen)
+        if "k8n.cluster.plan" in now.fix:
+            assert [step.what for step in made.steps] in (["reinstall"], ["rejoin"], ["restore"]), (
+                states
+            )
+        elif now.fix:
+            assert (made.steps, made.refused) == ((), ((now.message, now.fix),)), states
+        else:
+            assert made == OTHER, states
+
+
+@pytest.mark.parametrize(
+    ("given", "command"),
+    [({"stopped": ETCD[1:]}, "systemctl start"), ({"recorded": False}, "k8n.cluster.snapshot")],
+)
+def test_a_member_that_cannot_rejoin_has_another_way_forward(given, command):
+    ((_what, fix),) = planning.first(OTHER, view({ETCD[0]: State.DATA_LOST}, **given)).refused
+    assert command in fix.commands[0]["line"]
+
+
+def test_plan_shows_that_kubespray_would_replace_the_etcd_ca():
+    seen, (step,) = view({}), OTHER.steps
+    assert not [*proposal._at_start(step, seen)]
+    found = seen.situation.hosts.found
+    found[ETCD[0]] = found[ETCD[0]]._replace(key_files=())
+    assert "would create a new etcd CA" in next(proposal._at_start(step, seen))[0]
+    seen.hostvars[ETCD[0]]["cert_management"] = "none"
+    assert not [*proposal._at_start(step, seen)]
 
 
 def test_the_certificates_have_ended_while_it_was_off() -> None:
@@ -123,38 +118,11 @@ def test_the_certificates_have_ended_while_it_was_off() -> None:
     said = {**RECORDED["whole"][HEAD], **RECORDED["faults"]["certificate_past"][HEAD]}
     silent = RECORDED["faults"]["api_server_in_a_loop"][HEAD]["kubernetes"]
     inventory = cluster(found={HEAD: {**said, "kubernetes": silent}})
-    assert recovery.judge(inventory, record(), ARCHIVE) is None
     made = planned(inventory)
     assert [step.title for step in made.steps] == [
         f"Renew the certificates of Kubernetes on {HEAD}"
     ]
     assert made.refused == ()
-
-
-def test_new_hosts_in_the_group_make_the_playbook_delete_the_data_of_a_healthy_etcd() -> None:
-    new = [NEW, "node-10-107-32-98"]
-    inventory = cluster([*HOSTS, *new], {new[1]: {"etcd": None, "kubernetes": None}})
-    member = frozenset({"etcd", "k8s_cluster"})
-    hosts = {
-        name: replace(host, groups=member) if name in new else host
-        for name, host in inventory.hosts.items()
-    }
-    said = told(without(ETCD[1], inventory=replace(inventory, hosts=hosts)))
-    assert said[1] == (
-        f"DO NOT RUN {PLAYBOOK}. Only 2 of 5 hosts in the etcd group respond, including new hosts. The playbook "
-        "mistakes that for lost quorum, and deletes the data of the first etcd host."
-    )
-
-
-def test_that_playbook_does_nothing_for_the_etcd_of_kubeadm() -> None:
-    inventory = without(ETCD[1])
-    inventory.found[ETCD[0]]["etcd"]["urls"].clear()
-    said = told(inventory)
-    assert said[1] == f"{PLAYBOOK} does not support kubeadm-managed etcd."
-
-
-def test_half_of_the_hosts_are_enough_for_the_playbook() -> None:
-    assert [recovery.deletes_data(2, unhealthy) for unhealthy in (1, 2, 3)] == [False, False, True]
 
 
 def of_role(name: str) -> Any:
@@ -191,12 +159,12 @@ def test_when_the_real_playbook_deletes_the_data_that_is_left(healthy: int, unhe
         environment().compile_expression(condition)(**known)
         for condition in tasks["Recover lost etcd quorum"]["when"]
     )
-    assert deletes == recovery.deletes_data(healthy, unhealthy)
+    assert deletes == (healthy < unhealthy)
 
 
 @needs_kubespray
 def test_the_real_playbook_deletes_before_it_restores_by_a_command_that_is_no_more() -> None:
-    """Where this fails, Kubespray has fixed it: then say so in the verdict, and in etcd_no_leader."""
+    """Where this fails, Kubespray has fixed it: then say so in situation.advice, and in etcd_no_leader."""
     tasks = of_role("recover_control_plane/etcd/tasks/recover_lost_quorum.yml")
     (deleted,) = [
         at

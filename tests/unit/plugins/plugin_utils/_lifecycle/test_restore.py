@@ -11,7 +11,7 @@ from types import MappingProxyType
 
 import pytest
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.refused import RefusedError
-from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.restore import (
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.recovery.restore import (
     model,
     phases,
     refusals,

@@ -12,7 +12,10 @@ import pytest
 from ansible_collections.k8n.cluster.plugins.module_utils._cluster import stored_data
 from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state import operation
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import deployed
-from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.restore import model, run
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.recovery.restore import (
+    model,
+    run,
+)
 from ansible_collections.k8n.cluster.tests.unit.plugins.plugin_utils._lifecycle.test_restore import (
     INSTALLED,
     SURVIVOR,

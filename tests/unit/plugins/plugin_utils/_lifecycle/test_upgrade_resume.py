@@ -15,7 +15,9 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._execution import atte
 from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state import operation
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import upgrade_tags
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import model, run
-from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.mid_upgrade import Remaining
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.recovery.mid_upgrade import (
+    Remaining,
+)
 from recorded_cluster import HEAD, HOSTS, NEW, RECORDED, cluster, with_worker
 from test_upgrade import QUIET, RELEASE, made_with, planned
 

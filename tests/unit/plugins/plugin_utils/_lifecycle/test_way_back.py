@@ -13,7 +13,8 @@ from pathlib import Path
 import pytest
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, on_host
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed.model import Cluster
-from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import model, run, way_back
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import model, run
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.recovery import planning
 from ansible_collections.k8n.cluster.tests.unit.plugins.plugin_utils._lifecycle.step_commands import (
     commands,
 )
@@ -25,7 +26,7 @@ VERIFY = ["k8n.cluster.verify", "-e", '{"k8n_verify_after_step": true}']
 
 
 def step_for(inventory: Cluster, snapshot: Path = ARCHIVE) -> model.Step:
-    step = way_back.planned(inventory, record(), snapshot)
+    step = planning.of_etcd(inventory, record(), snapshot)
     assert isinstance(step, model.Step)
     return step
 
@@ -44,13 +45,13 @@ def stopped(*hosts: str, empty: tuple[str, ...] = ()) -> Cluster:
     ids=["whole", "one stopped", "all stopped", "a majority has data", "out of reach"],
 )
 def test_what_may_only_be_down_is_not_restored(inventory: Cluster) -> None:
-    assert way_back.planned(inventory, record(), ARCHIVE) is None
+    assert planning.of_etcd(inventory, record(), ARCHIVE) is None
 
 
 def test_no_snapshot_is_restored_while_a_host_that_may_have_data_is_out_of_reach() -> None:
     inventory = without(*ETCD, up=True)
     found = {host: said for host, said in inventory.found.items() if host != ONE}
-    assert way_back.planned(replace(inventory, found=found), record(), ARCHIVE) is None
+    assert planning.of_etcd(replace(inventory, found=found), record(), ARCHIVE) is None
 
 
 def test_the_members_of_kubeadm_are_the_recorded_control_plane_hosts() -> None:
@@ -83,7 +84,7 @@ def test_nobody_joins_while_another_member_is_silent() -> None:
     inventory = without(ONE, up=True)
     more = {"id": "abc", "name": "etcd4", "urls": [], "started": True, "learner": False}
     inventory.found[TWO]["etcd"]["members"].append(more)
-    assert way_back.planned(inventory, record(), ARCHIVE) == (
+    assert planning.of_etcd(inventory, record(), ARCHIVE) == (
         f"{ONE} cannot rejoin etcd: etcd accepts no new member while etcd4 is not responding.",
         Fix(
             "Bring that member back online.",
@@ -118,7 +119,7 @@ def test_only_the_snapshot_that_was_planned_is_restored() -> None:
     assert step.left_of(saved) == step
     assert step_for(inventory, Path("/older.tar.gz")).left_of(saved) is None
     assert step.left_of(step_for(without(ONE, TWO, up=True))) is None
-    assert way_back.planned(inventory, record(), None) is None
+    assert planning.of_etcd(inventory, record(), None) is None
 
 
 def test_hosts_that_have_left_the_inventory_are_lost_for_good(tmp_path: Path) -> None:
@@ -143,7 +144,7 @@ def test_an_etcd_that_works_is_not_restored_whatever_its_files_look_like() -> No
     inventory = without()
     for said in inventory.found.values():
         said["etcd"]["empty"] = True
-    assert way_back.planned(inventory, record(), ARCHIVE) is None
+    assert planning.of_etcd(inventory, record(), ARCHIVE) is None
 
 
 def test_no_second_etcd_starts_beside_hosts_that_could_go_on_with_the_first() -> None:
@@ -154,7 +155,7 @@ def test_no_second_etcd_starts_beside_hosts_that_could_go_on_with_the_first() ->
     }
     grown = record()._replace(etcd=record().etcd[2:])
     for inventory, known in ((replace(down, hosts=workers), record()), (down, grown)):
-        refused = way_back.planned(inventory, known, ARCHIVE)
+        refused = planning.of_etcd(inventory, known, ARCHIVE)
         assert refused is not None
         assert refused[0] == (
             f"etcd is not restored: {ONE}, {TWO} may also have etcd data, and would keep running the old etcd cluster."

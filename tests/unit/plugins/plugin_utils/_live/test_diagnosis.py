@@ -13,8 +13,8 @@ from pathlib import Path
 import pytest
 from ansible_collections.k8n.cluster.plugins.module_utils._host.installed import ENCRYPTION, KEYS
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed import situation
-from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import identity
-from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.restore import model
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.recovery import identity
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.recovery.restore import model
 from ansible_collections.k8n.cluster.plugins.plugin_utils._live.diagnosis import (
     Action,
     Backup,

@@ -13,7 +13,7 @@ import re
 from collections.abc import Collection, Iterable
 from typing import NamedTuple
 
-from .._kubespray import versions
+from ..._kubespray import versions
 
 _VERSION = re.compile(r"\d{1,3}\.\d{1,3}\.\d{1,3}")
 

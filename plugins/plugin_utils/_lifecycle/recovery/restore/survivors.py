@@ -22,17 +22,17 @@ from ansible_collections.k8n.cluster.plugins.module_utils._host.installed import
 )
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix
 
-from ..._checks.commands import playbook
-from ..._files.snapshots.options import plain_str
-from ..._files.state import operation
-from ..._inventory import deployed
-from ..._kubespray import versions
-from ..._text.outside import word
-from ..._text.words import some
+from ...._checks.commands import playbook
+from ...._files.snapshots.options import plain_str
+from ...._files.state import operation
+from ...._inventory import deployed
+from ...._kubespray import versions
+from ...._text.outside import word
+from ...._text.words import some
+from ...messages import Refusal
+from ...options import CONFIRM
 from .. import identity
-from ..messages import Refusal
 from ..mid_upgrade import Remaining
-from ..options import CONFIRM
 from . import ciphers
 from .model import Request
 

@@ -17,10 +17,9 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-from ..._text.words import some
-from .. import identity
-from ..context import RunContext
-from ..playbooks import (
+from ...._text.words import some
+from ...context import RunContext
+from ...playbooks import (
     AFTER_STEP,
     DEPLOY,
     FACTS,
@@ -34,8 +33,9 @@ from ..playbooks import (
     limit,
     on_hosts,
 )
+from ...step import Step
+from .. import identity
 from ..reinstallation import BASE, IN_RECOVERY, NO_WAIT, Reinstallation, deployed_members
-from ..step import Step
 from .model import STATE, Mode, Request
 from .survivors import upgrading
 

@@ -13,9 +13,9 @@ from collections.abc import Mapping, Sequence
 from enum import Enum, auto
 from typing import Any, NamedTuple
 
-from ..._files.state.store import DIRECTORY, StateFile
-from ..._inventory.deployed import Deployed
-from ..._live.installed import Hosts, Installed, parse
+from ...._files.state.store import DIRECTORY, StateFile
+from ...._inventory.deployed import Deployed
+from ...._live.installed import Hosts, Installed, parse
 from ..identity import ETCD_DATA
 
 

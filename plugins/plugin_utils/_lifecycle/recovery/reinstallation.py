@@ -16,14 +16,13 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from typing import NamedTuple
 
-from .._checks.deployed.situation import RECOVERING
-from .._inventory.deployed import Deployed
-from .._inventory.quorum import majority
-from .._live.installed import Hosts
-from .._text.words import some
-from .messages import Refusal
-from .mid_upgrade import Remaining
-from .playbooks import (
+from ..._checks.deployed.situation import RECOVERING
+from ..._inventory.deployed import Deployed
+from ..._inventory.quorum import majority
+from ..._live.installed import Hosts
+from ..._text.words import some
+from ..messages import Refusal
+from ..playbooks import (
     FACTS,
     IN_UPGRADE,
     KUBESPRAY,
@@ -35,6 +34,7 @@ from .playbooks import (
     limit,
     on_hosts,
 )
+from .mid_upgrade import Remaining
 
 # The tags of the roles that precede etcd in cluster.yml.
 BASE = "bootstrap_os,preinstall,container-engine,download"

@@ -20,14 +20,14 @@ from ansible_collections.k8n.cluster.plugins.module_utils._cluster.archive impor
 from ansible_collections.k8n.cluster.plugins.module_utils._cluster.recovery import WAL_BYTES
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, on_control_node
 
-from ..._checks.commands import playbook
-from ..._files.snapshots.options import plain_str
-from ..._kubespray import versions
-from ..._text.outside import show
-from ..._text.words import some
+from ...._checks.commands import playbook
+from ...._files.snapshots.options import plain_str
+from ...._kubespray import versions
+from ...._text.outside import show
+from ...._text.words import some
+from ...messages import Refusal
+from ...options import CONFIRM
 from .. import identity, reinstallation
-from ..messages import Refusal
-from ..options import CONFIRM
 from . import survivors
 from .model import Mode, Progress, Request, mode
 

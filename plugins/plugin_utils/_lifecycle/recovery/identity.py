@@ -13,21 +13,34 @@ encrypt-at-rest.yml by secrets_encryption.yaml on the hosts of the run. Tokens a
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterator, Mapping
+from typing import Any
 
+from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.k8n.cluster.plugins.module_utils._host.installed import ENCRYPTION, KEYS
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix
 
-from .._checks.commands import playbook
-from .._live.installed import Hosts
-from .._text.words import some
-from .messages import Refusal
+from ..._ansible.settled import Settled
+from ..._checks.commands import playbook
+from ..._live.installed import Hosts
+from ..._text.words import some
+from ..messages import Refusal
 
 # What a recovery may name in _k8n_replaces, after the user has confirmed it.
 ETCD_CA, ETCD_CLUSTER, KUBERNETES_CA = "etcd_ca", "etcd_cluster", "kubernetes_ca"
 ENCRYPTION_KEY = "encryption_key"
 # For k8n_confirm of a restore: replace the data of the surviving members, or keep it without its encryption key.
 ETCD_DATA, UNREADABLE_DATA = "etcd_data", "unreadable_data"
+
+
+def external(hosts: Hosts, hostvars: Mapping[str, Any]) -> set[str]:
+    """The CAs that are managed outside Kubespray."""
+    member, server = (Settled(hostvars[group[0]]) for group in (hosts.members, hosts.control_plane))
+    found = {
+        ETCD_CA: member.get("cert_management", "script") != "script",
+        KUBERNETES_CA: boolean(server.get("kube_external_ca_mode", False), strict=False),
+    }
+    return {name for name, is_external in found.items() if is_external}
 
 
 def refusal(hosts: Hosts, in_run: Collection[str], allowed: Collection[str] = ()) -> Refusal | None:

@@ -13,12 +13,12 @@ from collections.abc import Callable, Iterator, Sequence
 from pathlib import Path
 from typing import Any
 
-from ..._ansible import terminal
-from ..._ansible.refused import RefusedError
-from ..._files.state import git
-from ..._text.outside import printable, show
-from ..._text.words import some
-from .. import run
+from ...._ansible import terminal
+from ...._ansible.refused import RefusedError
+from ...._files.state import git
+from ...._text.outside import printable, show
+from ...._text.words import some
+from ... import run
 from . import phases, survivors
 from .model import STATE, Mode, Progress, Request, mode
 

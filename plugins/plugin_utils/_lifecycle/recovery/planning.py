@@ -1,0 +1,138 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""The step or the refusal that follows from the diagnosis in _live/diagnosis.py.
+
+What is only down is never restored: a member counts as lost where its host says that it has no data, or where somebody
+has taken its host out of the inventory.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping
+from dataclasses import replace
+from pathlib import Path
+from typing import Any
+
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, fix_of, on_host
+
+from ..._checks.commands import playbook
+from ..._checks.deployed.situation import Situation
+from ..._checks.settings import ahead, live
+from ..._checks.settings.kept import BY_UPGRADE, LEFT
+from ..._inventory.deployed import FILE, Deployed
+from ..._live.cluster import Cluster
+from ..._live.diagnosis import Action, State
+from .. import kinds
+from ..context import RecoveryContext
+from ..messages import Refusal
+from ..model import Plan
+from ..step import Planned, Step
+from ..steps.reinstall import Reinstall
+from ..view import View
+from .mid_upgrade import Remaining
+
+
+def first(made: Plan, view: View) -> Plan:
+    """Lost hosts or data override any other plan."""
+    now, diagnosis = view.situation, view.situation.diagnosis
+    if diagnosis.blocks and diagnosis.action is not Action.RECOVER_MEMBERS:
+        return _of_lost_hosts(made, view)
+    found = of_etcd(view.cluster, view.record, view.snapshot, diagnosis.hosts(State.DAMAGED))
+    if isinstance(found, Step):
+        return made._replace(steps=(found,), refused=())
+    if found or diagnosis.blocks:
+        return made._replace(steps=(), refused=(found or _without_step(now),))
+    # If all hosts are blank, the diagnosis also allows a new deployment.
+    if diagnosis.lost or {*diagnosis.hosts(State.DOWN)} & {*now.hosts.core}:
+        return made._replace(steps=(), refused=((now.message, now.fix), *made.refused))
+    return made
+
+
+def _without_step(now: Situation) -> Refusal:
+    """The diagnosis advises a plan, so its own fix would lead back here."""
+    survivors = now.diagnosis.survivors
+    if now.record and survivors:
+        units = "kubelet" if now.hosts.by_kubeadm else "etcd"
+        return f"{now.message} No etcd member reports a leader.", Fix(
+            "Start the members that have the data.",
+            [
+                *(on_host(f"systemctl start --no-block {units}", host) for host in survivors),
+                playbook("plan", purpose="Then"),
+            ],
+        )
+    return f"{now.message} No step of a plan can recover that.", Fix(
+        f"If {FILE} is missing, put it back and plan again. Otherwise restore all members from a snapshot.",
+        [
+            *([playbook("snapshot")] if survivors else []),
+            playbook("restore", "-e", "k8n_snapshot=latest"),
+        ],
+    )
+
+
+def _remaining(states: Mapping[str, Any], now: Situation) -> Remaining:
+    """By their files, because the API and etcd may be down."""
+    servers = (
+        live.control_plane(states.get(host, {}))
+        for host in now.hosts.control_plane
+        if host not in now.diagnosis.lost
+    )
+    return Remaining(
+        [each["version"] for each in servers if each],
+        [ahead.programs(states.get(host, {})).get("etcd") for host in now.hosts.survivors],
+    )
+
+
+def _of_lost_hosts(made: Plan, view: View) -> Plan:
+    """Only the action of the diagnosis. A lost host gets the versions and settings that the others have."""
+    now = view.situation
+    if now.diagnosis.action is not Action.REINSTALL:
+        return made._replace(steps=(), refused=((now.message, now.fix),))
+    upgrading = _remaining(view.states, now) if view.is_upgrading else None
+    step = Reinstall.of(now, view.record, upgrading)
+    refused = [
+        (each["message"], fix_of(each).text)
+        for each in view.conflicts
+        if each["id"] not in (LEFT, "cluster_member_moved", *(BY_UPGRADE if upgrading else ()))
+    ]
+    if not isinstance(step, Step):
+        refused.append(step)
+    elif not refused:
+        return made._replace(steps=(step,), refused=())
+    return made._replace(steps=(), refused=tuple(refused))
+
+
+def of_etcd(
+    cluster: Cluster, record: Deployed | None, snapshot: Path | None, damaged: Collection[str] = ()
+) -> Planned | None:
+    """None where no data is lost, or where that is not known of each member. snapshot is the newest archive."""
+    if record is None:
+        return None
+    if cluster.etcd_state.in_pods:
+        # kubeadm ignores the group etcd, whose hosts are recorded.
+        record = record._replace(etcd=record.control_plane)
+    hosts = [member.name for member in record.etcd if member.name in cluster.etcd]
+    parts = {host: cluster.etcd_reports.get(host) for host in hosts}
+    if not hosts or not all(part and part.configured for part in parts.values()):
+        return None
+    etcd = cluster.etcd_state
+    # A learner was cut off while it joined.
+    empty = [
+        host
+        for host in hosts
+        if cluster.etcd_reports[host].empty
+        or host in damaged
+        or ((found := etcd.of(host)) and found.learner)
+    ]
+    led = [host for host in etcd.status if host not in etcd.without_leader]
+    context = RecoveryContext(cluster, record, hosts, empty, led, snapshot)
+    offers = (kind.plan_recovery(context) for kind in kinds.KINDS)
+    made = next((each for each in offers if each), None)
+    if not isinstance(made, Step):
+        return made
+    same = {member.name for member in record.hosts} == {*cluster.hosts}
+    return replace(made, verifies=same and {each.name for each in record.etcd} == {*cluster.etcd})
