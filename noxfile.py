@@ -480,6 +480,7 @@ def bench(session: nox.Session) -> None:
             "preflight.py",
             "batches.py",
             "verify.py",
+            "plan.py",
         ],
         "many": [
             "control_node/bench.py",

@@ -2,9 +2,12 @@
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 minor_changes:
-  - adopt, plan - list manual edits that Kubespray would overwrite, and the variables that keep them. To lose them,
-    pass ``-e k8n_confirm=manual_edits``.
+  - adopt, plan - list manual edits of configuration files and add-ons that Kubespray would overwrite, and the variables
+    that keep them. To lose them, pass ``-e k8n_confirm=manual_edits``.
 bugfixes:
+  - plan - give the advice of ``verify`` for a host that is down. A stopped etcd member makes the cluster unhealthy
+    instead of counting as lost.
+  - plan - show the refusal to replace the etcd CA that ``apply`` would meet.
   - adopt, plan, preflight - read etcd's type, data directories and Calico's datastore from the hosts.
   - preflight - detect old peer addresses in the etcd data of a failed first deployment.
   - plan, preflight - refuse a variable that is not the list or mapping that Kubespray needs.

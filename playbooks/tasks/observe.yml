@@ -14,6 +14,7 @@
 - name: Observe the settings in the running components
   k8n.cluster.settings_probe:
     expected: __k8n_expected
+    addons: "{{ _k8n_reads_addons }}"
     bin_dir: "{{ bin_dir | default(omit) }}"
     kube_config_dir: "{{ kube_config_dir | default(omit) }}"
     containerd_cfg_dir: "{{ containerd_cfg_dir | default(omit) }}"
@@ -21,8 +22,9 @@
   vars:
     # merge contacts no host.
     __k8n_cluster_probe: {}
+    _k8n_reads_addons: "{{ _k8n_stage != 'record' and 'kube_control_plane' in group_names }}"
   when:
-    - inventory_hostname in __k8n_expected.hosts
+    - inventory_hostname in __k8n_expected.hosts or _k8n_reads_addons | bool
     - __k8n_cluster_probe.clock is defined
   # What cannot be read is reported as not observable.
   ignore_errors: true

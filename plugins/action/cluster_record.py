@@ -191,16 +191,18 @@ class ActionModule(ControllerAction):
                 text = history.text(digests, installed)
                 recorded.STATE.write(folder, text, self._task.check_mode, arguments["adopt"])
                 if arguments["adopt"]:
-                    _show_edits(history, folder)
+                    _show_edits(history, folder, arguments["observed"])
         except Exception as exc:  # whatever it is: the cluster is well, and only plan wants to know
             display.warning(
                 f"{changes.FILE} was not written, so k8n.cluster.plan may wrongly report changed settings: {exc}"
             )
 
 
-def _show_edits(history: History, folder: Path) -> None:
+def _show_edits(history: History, folder: Path, observed: Mapping[str, Any]) -> None:
     try:
-        if lines := manual_edits.find(history, drift.STATE.read(folder) or {}).lines:
+        if lines := manual_edits.find(
+            history, drift.STATE.read(folder) or {}, observed=observed
+        ).lines:
             say("\n".join([*lines, ""]))
     except Exception as exc:  # the cluster is adopted, and plan repeats the comparison
         display.warning(f"The hosts were not checked for manual edits: {exc}")

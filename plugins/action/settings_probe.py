@@ -17,7 +17,11 @@ class ActionModule(ControllerAction):
     """Glue: the result of settings_expected to the module of the same name."""
 
     _requires_connection = True
-    spec: ClassVar = {"expected": {"type": "raw", "required": True}, **CONFIGURED}
+    spec: ClassVar = {
+        "expected": {"type": "raw", "required": True},
+        "addons": {"type": "bool", "default": False},
+        **CONFIGURED,
+    }
     results = ("expected",)
 
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
@@ -27,4 +31,5 @@ class ActionModule(ControllerAction):
             "expected": {name: {**each, "hosts": []} for name, each in checks.items()},
         }
         result = self._execute_module("k8n.cluster.settings_probe", options, task_vars=task_vars)
-        return {"states": result.get("states", {})}
+        addons = {"addons": result.get("addons")} if arguments["addons"] else {}
+        return {"states": result.get("states", {}), **addons}

@@ -12,7 +12,7 @@ version_added: 0.3.0
 author:
   - The k8n maintainers (@k8n)
 description:
-  - Reads files, process arguments and API objects, and returns only whether they match. It needs C(become).
+  - Reads files, process arguments and API objects, and returns whether they match. It needs C(become).
 extends_documentation_fragment:
   - k8n.cluster.attributes.host
   - k8n.cluster.places.login
@@ -22,6 +22,11 @@ options:
     description: The name of the variable in which M(k8n.cluster.settings_expected) is registered.
     type: raw
     required: true
+  addons:
+    description: Also return RV(addons). It needs a control plane host.
+    type: bool
+    default: false
+    version_added: 0.4.0
   containerd_cfg_dir:
     description: Kubespray's variable C(containerd_cfg_dir).
     type: path
@@ -42,6 +47,14 @@ states:
   returned: success
   type: dict
   sample: {kubelet_max_pods/0: active}
+addons:
+  description:
+    - The entries of the add-ons' ConfigMaps, Deployments and DaemonSets in C(kube-system), or V(null) if they cannot be
+      read. Their form is private. Use C(no_log).
+  returned: if O(addons=true)
+  type: list
+  elements: dict
+  version_added: 0.4.0
 """
 
 from ansible.module_utils.basic import AnsibleModule
@@ -52,13 +65,19 @@ from ansible_collections.k8n.cluster.plugins.module_utils._cluster.observation i
 def main() -> None:
     """The action plugin has replaced the variable's name with this host's checks."""
     module = AnsibleModule(
-        argument_spec={"expected": {"type": "raw", "required": True}, **CONFIGURED},
+        argument_spec={
+            "expected": {"type": "raw", "required": True},
+            "addons": {"type": "bool", "default": False},
+            **CONFIGURED,
+        },
         supports_check_mode=True,
     )
-    observer = Observer(Host(module.params))
+    host = Host(module.params)
+    observer = Observer(host)
     module.exit_json(
         changed=False,
         states={name: observer.state(each) for name, each in module.params["expected"].items()},
+        **({"addons": host.addons()} if module.params["addons"] else {}),
     )
 
 

@@ -26,10 +26,10 @@ from stages import (
 
 STAGES = [
     Stage(installation.up, checkpoint=True),
+    Stage(settings.manual_edits, branch=True),
     Stage(encryption.encrypt, checkpoint=True),
     Stage(encryption.old_snapshot_and_saved_key, branch=True),
     Stage(encryption.old_snapshot_without_the_key, branch=True),
-    Stage(settings.manual_edits, branch=True),
     Stage(recovery.lost_control_plane),
     Stage(workers.add_used_worker),
     Stage(workers.remove_worker),
@@ -74,5 +74,5 @@ def test_each_invariant_can_fail(life):
 
 @pytest.mark.parametrize("seed", os.environ.get("K8N_E2E_SEEDS", "1 2").split())
 def test_sequence(life, say, seed):
-    life.go_to(STAGES[1])
+    life.go_to(STAGES[2])
     play(life, say, seed)

@@ -31,12 +31,16 @@ _DURATION = re.compile(r"(\d+(?:\.\d+)?)(ms|h|m|s)")
 _QUANTITY = re.compile(rf"(\d+(?:\.\d+)?)({'|'.join(_QUANTITIES)})")
 
 
-def of_text(content: str, prefix: str = "") -> Iterator[Entry]:
-    return ((prefix + name, normal(name, value)) for name, value in pairs(content))
+def of_text(content: str) -> Iterator[Entry]:
+    return ((name, normal(name, value)) for name, value in pairs(content))
 
 
-def of_object(value: Any, path: str = "") -> Iterator[Entry]:
-    """List items are identified by their names, not their positions."""
+def of_object(value: Any) -> Iterator[Entry]:
+    return ((name, normal(name, each)) for name, each in fields(value))
+
+
+def fields(value: Any, path: str = "") -> Iterator[Entry]:
+    """With the values as they are written. List items are identified by their names, not their positions."""
     if isinstance(value, Mapping):
         for key, each in value.items():
             if key == "taints":
@@ -44,20 +48,34 @@ def of_object(value: Any, path: str = "") -> Iterator[Entry]:
                     f"{taint['key']}={taint.get('value', '')}:{taint['effect']}"
                     for taint in each or ()
                 ]
-            yield from of_object(each, f"{path}.{key}")
+            yield from fields(each, f"{path}.{key}")
     elif isinstance(value, list):
         for each in value:
-            yield from of_object(
+            yield from fields(
                 each, f"{path}.{each.get('name', '')}" if isinstance(each, Mapping) else path
             )
+    elif isinstance(value, str) and path.startswith(".data.Corefile"):
+        yield from _directives(value, f"{path}:")
     elif isinstance(value, str) and path.startswith(".data."):
         # One line of JSON becomes one line for each member.
         text = (
             re.sub(r"[{},]", "\n", value).replace('":', '": ') if value.startswith('{"') else value
         )
-        yield from of_text(text, f"{path}:")
+        yield from ((f"{path}:{name}", each) for name, each in pairs(text))
     elif value is not None:
-        yield path, normal(path, str(value))
+        yield path, str(value)
+
+
+def _directives(corefile: str, prefix: str) -> Iterator[Entry]:
+    """Each line, named by its first word and those of the blocks around it."""
+    blocks: list[str] = []
+    for words in filter(None, (line.partition("#")[0].split() for line in corefile.splitlines())):
+        if words == ["}"]:
+            del blocks[-1:]
+            continue
+        yield prefix + "/".join([*blocks, words[0]]), " ".join(words).rstrip(" {")
+        if words[-1] == "{":
+            blocks.append(words[0])
 
 
 def digests(entries: Iterable[Entry]) -> set[str]:

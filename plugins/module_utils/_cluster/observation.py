@@ -18,8 +18,8 @@ from typing import Any, Iterable, Mapping
 
 from .._commands import CommandTimeoutError, run
 from .._host.files import text
-from . import config_maps, entries, loaded, ownership
-from .ask import BARE, AskError, ask_pages, read
+from . import addon_objects, config_maps, entries, loaded, ownership
+from .ask import BARE, AskError, ask, ask_pages, read
 from .kubernetes import Places
 
 # WRITTEN: the file has it, and no known component reads that file. STALE: the component has not loaded it.
@@ -57,6 +57,19 @@ class Host:
 
     def kubectl(self, *arguments: str) -> list[str]:
         return [*self.api.command, "--cache-dir=/dev/null", *arguments]
+
+    def addons(self) -> list[dict[str, str]] | None:
+        """None if they cannot be read."""
+        argv = self.kubectl(
+            "get", addon_objects.KINDS, "-n", "kube-system", "--show-managed-fields", "-o", "json"
+        )
+        try:
+            # After an error, kubectl prints an empty list.
+            return [
+                *addon_objects.rows(ask([*argv, "--request-timeout=8s"], _TIMEOUT_SECONDS))
+            ] or None
+        except (AskError, KeyError, TypeError):
+            return None
 
     def get(self, target: str) -> Any:
         """The object KIND/NAMESPACE/NAME, or None if it does not exist. Raises AskError."""

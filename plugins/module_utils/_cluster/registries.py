@@ -19,7 +19,7 @@ from concurrent.futures import ThreadPoolExecutor
 from typing import Any, Iterable, Mapping
 
 from .._host.files import text
-from .._host.web import Behavior, client
+from .._host.web import RUNTIME_SECONDS, Behavior, client
 from . import ask, images
 
 _MAX_TEXT = 200
@@ -48,10 +48,14 @@ def collect(folder: str, crictl: str, timeout: float) -> list[dict[str, Any]] | 
     if not wanted:
         return None
     proxies = _proxies(timeout)
+    servers = {
+        name: found for name in wanted if (found := read(text(f"{folder}/{name}/hosts.toml") or ""))
+    }
+    with ThreadPoolExecutor(len(wanted)) as pool:
+        answers = pool.map(lambda each: _ask(each, proxies), servers.values())
     return [
-        {"registry": _PORT.sub(r":\1", name)[:_MAX_TEXT], "servers": _ask(servers, proxies)}
-        for name in wanted
-        if (servers := read(text(f"{folder}/{name}/hosts.toml") or ""))
+        {"registry": _PORT.sub(r":\1", name)[:_MAX_TEXT], "servers": each}
+        for name, each in zip(servers, answers)
     ]
 
 
@@ -94,7 +98,9 @@ def read(hosts: str) -> list[tuple[str, bool]]:
 def _ask(servers: Iterable[tuple[str, bool]], proxies: Mapping[str, str]) -> list[dict[str, Any]]:
     def one(server: tuple[str, bool]) -> dict[str, Any]:
         url, verify = server
-        answer = client(proxies, _SECONDS, verify, Behavior(go=True))("GET", url)
+        answer = client(
+            proxies, _SECONDS, verify, Behavior(go=True, response_seconds=RUNTIME_SECONDS)
+        )("GET", url)
         error = answer.error
         # Who is not logged in is refused, and that is an answer.
         if error is None and answer.status not in (200, 206, 401, 403, 429):

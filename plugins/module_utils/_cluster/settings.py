@@ -71,8 +71,13 @@ def settings(content: str) -> dict[str, str]:
 
     Hosts have no parser of YAML or TOML for certain. Values of the same name are one, in any order.
     """
+    return grouped(pairs(content))
+
+
+def grouped(entries: Iterable[tuple[str, str]]) -> dict[str, str]:
+    """One value for each name, with secrets hidden."""
     found: dict[str, list[str]] = {}
-    for name, value in pairs(content):
+    for name, value in entries:
         found.setdefault(name, []).append(value)
     return {
         name: _value(name, values) for name, values in found.items() if not name.endswith(_CHECKSUM)

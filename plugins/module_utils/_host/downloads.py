@@ -92,7 +92,7 @@ def _requests(
 
 def _at_once(tasks: Sequence[Callable[[], dict[str, Any]]]) -> list[dict[str, Any]]:
     """What the tasks return, each in a thread of its own; the system's resolver alone may take longer than all."""
-    answers = [{"status": None, "error": f"no answer after {_SECONDS_ALL:g} s"}] * len(tasks)
+    answers: dict[int, dict[str, Any]] = {}
     errors: list[Exception] = []
 
     def run(number: int) -> None:
@@ -112,8 +112,9 @@ def _at_once(tasks: Sequence[Callable[[], dict[str, Any]]]) -> list[dict[str, An
             thread.join(left)
     if errors:
         raise errors[0]
-    # A copy: what comes in later is late.
-    return list(answers)
+    waited = _SECONDS_ALL + int(_extended(deadline) - deadline)
+    late = {"status": None, "error": f"no answer after {waited:g} s"}
+    return [answers.get(number, late) for number in range(len(tasks))]
 
 
 def _extended(deadline: float) -> float:

@@ -11,17 +11,23 @@ from __future__ import annotations
 
 import json
 from collections.abc import Collection, Iterator, Mapping, Sequence
+from functools import partial
+from types import MappingProxyType
 from typing import Any, NamedTuple
 
 import yaml
+from ansible_collections.k8n.cluster.plugins.module_utils._cluster.addon_objects import EDITED
 
+from .._checks.deployed import drift
 from .._kubespray.index.tasks import Task
 from .._kubespray.prediction import keeping
 from .._kubespray.prediction.conditions import UNKNOWN
 from .._kubespray.prediction.difference import Predictor
+from .._kubespray.prediction.objects import Objects
 from .._kubespray.prediction.overwrites import Edit, Files, Templates
 from .._kubespray.reach import Roles
 from .._kubespray.settings.history import History
+from .._live.shape import SETTINGS, fits
 from .._text.outside import printable
 from .._text.words import some
 from .changes import UPGRADE_SETUP
@@ -33,6 +39,14 @@ NAME = "manual_edits"
 # Hosts with the same variables, or with the same edits, count once.
 _MAX_GROUPS = 8
 _MAX_LISTED = 30
+_ADDONS = "the add-ons"
+
+
+class _Dumper(yaml.SafeDumper):
+    """A text of several lines is written as a block."""
+
+    def represent_scalar(self, tag: str, value: Any, style: str | None = None) -> yaml.ScalarNode:
+        return super().represent_scalar(tag, value, "|" if "\n" in value else style)
 
 
 class Overwritten(NamedTuple):
@@ -71,8 +85,12 @@ def find(
     files: Mapping[str, Files],
     steps: Sequence[Step] | None = None,
     kubernetes: str = "",
+    observed: Mapping[str, Any] = MappingProxyType({}),
 ) -> Overwritten:
-    """By these steps, or by any run. kubernetes is the deployed version. Raises KubesprayError."""
+    """By these steps, or by any run. Raises KubesprayError.
+
+    kubernetes is the deployed version, and observed has the results of settings_probe.
+    """
     changed = history.changed(history.recorded.hosts)
     groups: dict[tuple[int, str], tuple[dict[str, Any], list[str]]] = {}
     for host in (each for each in history.digests if files.get(each)):
@@ -82,6 +100,11 @@ def find(
     if not groups:
         return Overwritten()
     roles, certain, unpredicted = Roles(history.root), [], set[str]()
+    addons = {host: each["addons"] for host, each in observed.items() if "addons" in (each or ())}
+    reader = next((host for host in addons if fits(addons[host], SETTINGS)), None)
+    if addons and not reader:
+        unpredicted.add("the API objects")
+    upgrades = any(step.playbook == "upgrade_cluster" for step in steps or ())
     alike: dict[tuple[Edit, ...], tuple[Templates, list[str]]] = {}
     for old, hosts in [*groups.values()][:_MAX_GROUPS]:
         predictor = Predictor(roles, history.values(hosts[0]))
@@ -95,13 +118,27 @@ def find(
             edits = tuple(
                 each
                 for each in templates.edits(files[host])
-                if steps is None
-                or any(_writes(step, host, each, templates.tasks[each.path]) for step in steps)
+                if _is_run(steps, host, templates.tasks[each.path], each.is_flag)
             )
             if edits:
                 alike.setdefault(edits, (templates, []))[1].append(host)
             if any(not templates.tasks[each.path].reads(hidden) for each in edits):
                 certain.append(host)
+            if host != reader:
+                continue
+            live = drift.by_place(addons[host])
+            objects = Objects(roles.index, predictor.values, partial(_is_run, steps, host))
+            if old:
+                objects.accept(predictor.with_old(old))
+            if edits := tuple(
+                each for each in objects.edits(live) if not (upgrades and each.key == "image")
+            ):
+                alike[edits] = (objects, [_ADDONS])
+            if any(
+                EDITED in live[each.path] and not objects.tasks[each.path].reads(hidden)
+                for each in edits
+            ):
+                certain.append(_ADDONS)
     lines = [
         line for edits, each in [*alike.items()][:_MAX_GROUPS] for line in _lines(edits, *each)
     ]
@@ -119,10 +156,14 @@ def find(
     return Overwritten(lines, certain)
 
 
-def _writes(step: Step, host: str, edit: Edit, task: Task) -> bool:
+def _is_run(steps: Sequence[Step] | None, host: str, task: Task, by_kubeadm: bool) -> bool:
+    return steps is None or any(_writes(step, host, task, by_kubeadm) for step in steps)
+
+
+def _writes(step: Step, host: str, task: Task, by_kubeadm: bool) -> bool:
     if not step.configures_cluster or (step.limited_to and host not in step.limited_to):
         return False
-    if edit.is_flag:
+    if by_kubeadm:
         return UPGRADE_SETUP in step.variables or (
             step.playbook == "upgrade_cluster" and not step.tags
         )
@@ -134,10 +175,16 @@ def _lines(edits: Sequence[Edit], templates: Templates, hosts: Sequence[str]) ->
     yield f"\nOVERWRITTEN by Kubespray on {some(hosts)}:"
     for each in edits[:_MAX_LISTED]:
         # Not the new value, which may be a secret.
-        outcome = f"{'replaced' if each.written else 'removed'}{'' if each in kept else '; no variable was found'}"
-        yield f"   {printable(f'{each.path}: {each.name} is {each.value} ({outcome})')}"
+        outcome = "restored" if not each.value else "replaced" if each.written else "removed"
+        outcome += "" if each in kept else "; no variable was found"
+        yield "   " + printable(
+            f"{each.path}: {each.name} is {each.value or 'missing'} ({outcome})"
+        )
     if edits[_MAX_LISTED:]:
         yield f"   and {len(edits) - _MAX_LISTED} more"
     if variables:
-        yield "   To keep these values, merge this into the variables of those hosts:"
-        yield from yaml.safe_dump(json.loads(json.dumps(variables)), sort_keys=False).splitlines()
+        where = "group_vars/k8s_cluster" if edits[0].is_object else "the variables of those hosts"
+        yield f"   To keep these values, merge this into {where}:"
+        yield from yaml.dump(
+            json.loads(json.dumps(variables)), Dumper=_Dumper, sort_keys=False
+        ).splitlines()

@@ -137,7 +137,9 @@ def _guarded(made: model.Plan, view: View) -> tuple[model.Plan, Sequence[str]]:
     if not (view.begun or view.given.repair or diagnosis.blocks) and any(
         step.configures_cluster for step in made.steps
     ):
-        edits = manual_edits.find(history, view.files, made.steps, versions.get("kubernetes", ""))
+        edits = manual_edits.find(
+            history, view.files, made.steps, versions.get("kubernetes", ""), view.observed
+        )
     # The templates of another release explain some, and so does a change of the members.
     if versions.get("kubespray") == view.wanted.kubespray and not any(
         step.members for step in made.steps

@@ -84,12 +84,13 @@ class View:
     begun: operation.Upgrade | None
     snapshot: Path | None
 
-    # What the hosts show. The last three are the results of kubeadm_state, deprecated_apis and drain_forecast.
+    # What the hosts show. The last four come from settings_probe, kubeadm_state, deprecated_apis and drain_forecast.
     cluster: Cluster
     lost: Mapping[str, Problem]
     situation: Situation
     findings: health.Health
     files: Mapping[str, drift.Settings]
+    observed: Mapping[str, Any]
     states: Mapping[str, Any]
     apis: Mapping[str, Any]
     forecast: Mapping[str, Any]
@@ -175,6 +176,7 @@ def read(
         ),
         findings=findings,
         files=drift.said(arguments["probes"]),
+        observed=arguments["observed"],
         states=arguments["states"],
         apis=arguments["apis"],
         forecast=_drains(cluster, arguments["forecast"], hostvars, given.budgets, upgrades),

@@ -104,7 +104,11 @@ def _parse(data: dict[str, Any]) -> Record:
     if "attempts" not in data:
         return Record(started, {APPLY: Attempt(began=started)})
     attempts = {name: _typed(Attempt, each) for name, each in data["attempts"].items()}
-    upgrade = _typed(Upgrade, data["upgrade"]) if data["upgrade"] else None
+    upgrade = (
+        _typed(Upgrade, {"prepared": [], "outdated": [], **data["upgrade"]})
+        if data["upgrade"]
+        else None
+    )
     if upgrade and not all(
         isinstance(host, str)
         for hosts in (upgrade.done, upgrade.prepared, upgrade.outdated, *upgrade.waves)

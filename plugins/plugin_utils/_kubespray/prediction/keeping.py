@@ -22,18 +22,17 @@ from .overwrites import Edit, Templates, has
 # A host's text must not become a template.
 _PLAIN = re.compile(r"""[\w"'./:,=%*@+ \[\]-]*""")
 _RUNTIME = re.compile(r".*\.runtimes\.([\w-]+)\.(runtime_type|options\.\w+)")
+_COREFILE = ".data.Corefile:"
 _MAX_EDITS = 20
 
 
 def variables(templates: Templates, edits: Sequence[Edit]) -> tuple[dict[str, Any], list[Edit]]:
     """The variables, whose lists and mappings add to the user's own, and the edits that they keep."""
-    plain = [
-        each for each in edits if is_exact(each.value) and _PLAIN.fullmatch(each.name + each.value)
-    ][:_MAX_EDITS]
+    plain = [*filter(_is_plain, edits)][:_MAX_EDITS]
     found: dict[str, Any] = {}
     kept: list[Edit] = []
     for edit in plain:
-        for candidate in () if edit in kept else _candidates(templates, edit, plain):
+        for candidate in () if edit in kept else _candidates(templates, edit, edits):
             trial = _merged(found, candidate)
             given = _merged({name: templates.values.raw(name) for name in trial}, trial)
             entries = templates.render(templates.values.beside(given), edit.path).get(edit.path, ())
@@ -44,6 +43,10 @@ def variables(templates: Templates, edits: Sequence[Edit]) -> tuple[dict[str, An
     return found, kept
 
 
+def _is_plain(edit: Edit) -> bool:
+    return bool(edit.value and is_exact(edit.value) and _PLAIN.fullmatch(edit.name + edit.value))
+
+
 def _candidates(
     templates: Templates, edit: Edit, edits: Sequence[Edit]
 ) -> Iterator[dict[str, Any]]:
@@ -51,7 +54,7 @@ def _candidates(
         options = {
             each.key: each.value.strip("\"'")
             for each in edits
-            if (one := _RUNTIME.fullmatch(each.name)) and one[1] == runtime[1]
+            if _is_plain(each) and (one := _RUNTIME.fullmatch(each.name)) and one[1] == runtime[1]
         }
         kind = options.pop("runtime_type", "io.containerd.runc.v2")
         yield {
@@ -60,6 +63,9 @@ def _candidates(
             ]
         }
     text = "".join(map(templates.index.text, templates.tasks[edit.path].templates))
+    if edit.name.startswith(_COREFILE):
+        yield from _of_corefile(templates, edit, edits)
+        return
     value = _typed(edit.value)
     # KEY: {{ variable }}, or kubeadm's name and value on two lines.
     for name in dict.fromkeys(
@@ -73,9 +79,44 @@ def _candidates(
     for parent in reversed(edit.name.split(".")[:-1]) if edit.path.endswith(".yaml") else ():
         nested = {parent: nested}
     # An entry that the template has would appear twice.
-    for name in () if edit.written else sorted(words_of(text)):
+    for name in () if edit.written or edit.is_object else sorted(words_of(text)):
         if "_extra_" in name and isinstance(templates.values.raw(name), Mapping):
             yield {name: {edit.key: edit.value} if edit.is_flag else nested}
+
+
+def _of_corefile(
+    templates: Templates, edit: Edit, edits: Sequence[Edit]
+) -> Iterator[dict[str, Any]]:
+    """The forwarders and the new directives of the default zone."""
+    if edit.name == f"{_COREFILE}.:53/forward":
+        # A printed list adds to the user's own.
+        if not templates.values.raw("upstream_dns_servers"):
+            yield {"upstream_dns_servers": edit.value.split()[2:]}
+        return
+    own = [each for each in edits if each.path == edit.path]
+    lines = [
+        line
+        for each in own
+        if each.name.rpartition("/")[0] == f"{_COREFILE}.:53" and not each.written
+        for line in _directive(
+            each, [other for other in own if other.name.startswith(f"{each.name}/")]
+        )
+    ]
+    name = f"{edit.path.rpartition('/')[2]}_additional_configs"
+    if not templates.values.raw(name):
+        yield {name: "\n".join(lines)}
+
+
+def _directive(head: Edit, body: Sequence[Edit]) -> list[str]:
+    """Its lines; none if blocks are nested, or a repeated line has lost its order."""
+    if not all(
+        _is_plain(each) and ", " not in each.value and each.name.count("/") < 3
+        for each in (head, *body)
+    ):
+        return []
+    return (
+        [f"{head.value} {{", *(f"  {each.value}" for each in body), "}"] if body else [head.value]
+    )
 
 
 def _typed(text: str) -> Any:

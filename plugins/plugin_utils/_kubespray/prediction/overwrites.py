@@ -21,6 +21,7 @@ from ..index.source import Index
 from ..index.tasks import Task, playbook
 from ..settings.values import Values
 from .conditions import UNKNOWN, defaults, set_at_run_time
+from .outputs import Output
 from .rendering import Renderer
 
 # By path and name, as the drift check reads them.
@@ -45,7 +46,7 @@ _OF_KUBEADM = re.compile(
 
 
 class Edit(NamedTuple):
-    """written is what Kubespray puts in its place; empty if it removes the entry."""
+    """written is what Kubespray puts in its place; empty if it removes the entry. A deleted entry has no value."""
 
     path: str
     name: str
@@ -54,7 +55,11 @@ class Edit(NamedTuple):
 
     @property
     def key(self) -> str:
-        return self.name.lstrip("-").rpartition(".")[2]
+        return re.split("[.:]", self.name.lstrip("-").removesuffix(".value").rstrip(":"))[-1]
+
+    @property
+    def is_object(self) -> bool:
+        return not self.path.startswith("/")
 
     @property
     def is_flag(self) -> bool:
@@ -67,15 +72,9 @@ class Templates:
     def __init__(self, index: Index, values: Values) -> None:
         self.index, self.values = index, values
         self.tasks: dict[str, Task] = {}
-        writers = {
-            task.source: task
-            for task in playbook(index).tasks
-            if isinstance(options := task.entry.get("template"), Mapping)
-            and str(options.get("dest")).endswith(_WRITTEN)
-            and task.role != "download"
-        }
+        writers = {task.source: task for task in playbook(index).tasks if self._is_writer(task)}
         self._writers = [*writers.values()]
-        names = words_of(str([task.entry["template"].get("src") for task in self._writers]))
+        names = words_of(str([self._selector(task) for task in self._writers]))
         self._facts = [
             task
             for task in playbook(index).tasks
@@ -94,17 +93,24 @@ class Templates:
     def render(self, values: Values, path: str = "") -> dict[str, frozenset[Entry]]:
         """By path. A file whose template cannot be predicted is left out."""
         tasks, found = [*self._facts, *([self.tasks[path]] if path else self._writers)], {}
-        manifests = f"{values.text('kube_config_dir')}/manifests"
         for task, outputs in zip(tasks, Renderer(self.index, values).render(tasks)):
             for each in outputs or ():
-                if each.kind == "file" or (
-                    each.kind == "flags" and not values.raw("kubeadm_patches")
-                ):
-                    target = (
-                        each.target if each.kind == "file" else f"{manifests}/{each.target}.yaml"
-                    )
+                if target := self._target(each, values):
                     found[target], self.tasks[target] = each.entries, task
         return found
+
+    def _is_writer(self, task: Task) -> bool:
+        return destination(task).endswith(_WRITTEN) and task.role != "download"
+
+    def _selector(self, task: Task) -> object:
+        """The part of a task that chooses its templates."""
+        return task.entry["template"].get("src")
+
+    def _target(self, output: Output, values: Values) -> str:
+        """Empty if it is not compared."""
+        if output.kind == "flags" and not values.raw("kubeadm_patches"):
+            return f"{values.text('kube_config_dir')}/manifests/{output.target}.yaml"
+        return output.target if output.kind == "file" else ""
 
     def unknown_among(self, names: Iterable[str]) -> set[str]:
         """The variables that need facts or a lookup. A text becomes a placeholder, but a mapping loses its keys."""
@@ -132,14 +138,17 @@ class Templates:
                     value,
                     ", ".join(sorted(each for key, each in entries if key == name)),
                 )
-                if (
-                    edit.is_flag
-                    and not edit.written
-                    and (name[:2] != "--" or _OF_KUBEADM.fullmatch(f"{name}={value}"))
+                if not self._survives(edit) and not any(
+                    has(each.get(path, ()), edit) for each in self._accepted
                 ):
-                    continue
-                if not any(has(each.get(path, ()), edit) for each in self._accepted):
                     yield edit
+
+    def _survives(self, edit: Edit) -> bool:
+        """Whether the run keeps or adds it, whatever the template has."""
+        is_kubeadms = edit.name[:2] != "--" or bool(
+            _OF_KUBEADM.fullmatch(f"{edit.name}={edit.value}")
+        )
+        return edit.is_flag and not edit.written and is_kubeadms
 
     def _of_run(self) -> dict[str, Any]:
         """The defaults that a run may replace, and the texts that depend on which hosts there are."""
@@ -152,6 +161,12 @@ class Templates:
             and (name in later or "groups[" in raw)
             and name not in str(task.scopes)
         }
+
+
+def destination(task: Task) -> str:
+    """Of the template module, before templating; empty for other tasks."""
+    options = task.entry.get("template")
+    return str(options.get("dest")) if isinstance(options, Mapping) else ""
 
 
 def has(entries: Iterable[Entry], edit: Edit) -> bool:

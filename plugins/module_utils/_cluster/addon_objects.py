@@ -1,0 +1,40 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""The configuration of the add-ons in kube-system, in the form of settings.collect()."""
+
+from __future__ import annotations
+
+from typing import Any, Iterator, Mapping
+
+from . import entries, ownership, settings
+
+KINDS = "configmaps,daemonsets,deployments"
+# The name of an entry that an object has if its field managers show a manual edit.
+EDITED = "edited"
+_APPLIED = "kubectl.kubernetes.io/last-applied-configuration"
+_ALWAYS = ("coredns", "kube-proxy")
+_MAX_ENTRIES, _MAX_NAME = 500, 300
+
+
+def rows(listed: Mapping[str, Any]) -> Iterator[dict[str, str]]:
+    """Of the objects that Kubespray may have applied. They must include managedFields."""
+    for item in listed["items"]:
+        metadata = item["metadata"]
+        if metadata["name"] not in _ALWAYS and _APPLIED not in metadata.get("annotations", ()):
+            continue
+        kind = f"{item['kind']}.{item['apiVersion'].rpartition('/')[0]}".rstrip(".")
+        found = settings.grouped(entries.fields({key: item.get(key) for key in ("data", "spec")}))
+        if ownership.has_other_owner(item):
+            found[EDITED] = "yes"
+        # Anything larger is a user's data, such as a dashboard.
+        for name, value in found.items() if len(found) <= _MAX_ENTRIES else ():
+            yield {
+                "place": f"{kind}/kube-system/{metadata['name']}",
+                "name": name[:_MAX_NAME],
+                "value": value,
+            }

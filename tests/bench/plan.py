@@ -1,0 +1,115 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The CPU time and memory of plan for a kubelet setting, with 30 and 300 simulated hosts.
+
+The playbook and Kubespray are real. The three modules that inspect a host are mocks.
+"""
+
+from __future__ import annotations
+
+import json
+import os
+import shutil
+import subprocess
+import sys
+import tempfile
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+sys.path.insert(0, str(ROOT / "tests/sessions"))
+from _environment import COLLECTIONS_PATH  # noqa: E402
+
+RECORDED = ROOT / "tests/unit/plugins/plugin_utils/_checks/deployed/recorded.json"
+MOCK = """
+import json
+from pathlib import Path
+from ansible.plugins.action import ActionBase
+
+class ActionModule(ActionBase):
+    def run(self, tmp=None, task_vars=None):
+        path = Path(str(task_vars["inventory_dir"]), self._task.action, str(task_vars["inventory_hostname"]))
+        return json.loads(path.read_text()) if path.exists() else {}
+"""
+RECORD = """
+- hosts: kube_control_plane
+  gather_facts: false
+  tasks:
+    - {k8n.cluster.kubespray_settings: {}, register: settings}
+    - k8n.cluster.cluster_record: {settings: settings, adopt: true}
+"""
+
+
+def address(host):
+    return host.removeprefix("node-").replace("-", ".")
+
+
+def simulate(directory, count):
+    """The recorded cluster, with copies of one of its nodes as workers."""
+    recorded = json.loads(RECORDED.read_text())
+    groups, probes = recorded["groups"], recorded["whole"]
+    nodes = probes[groups["kube_control_plane"][0]]["kubernetes"]["nodes"]
+    model = next(each for each in nodes if not each["roles"])
+    for number in range(count - len(probes)):
+        host = f"node-10-108-{number // 200}-{number % 200 + 1}"
+        nodes.append({**model, "name": host, "addresses": [address(host)]})
+        probes[host] = {**probes[model["name"]], "etcd": None}
+        groups["kube_node"].append(host)
+    (directory / "k8n.cluster.cluster_probe").mkdir(parents=True)
+    for host, probe in probes.items():
+        (directory / "k8n.cluster.cluster_probe" / host).write_text(json.dumps(probe))
+    inventory = {
+        name: {
+            "hosts": {
+                host: {"ip": address(host), "ansible_connection": "local"} for host in groups[name]
+            }
+        }
+        for name in ("kube_control_plane", "etcd", "kube_node")
+    }
+    (directory / "hosts.json").write_text(json.dumps(inventory))
+    (directory / "record.yml").write_text(RECORD)
+    shutil.copy(ROOT / "tests/demo/ansible.cfg", directory)
+
+
+def measured(directory, expected, *arguments):
+    """The CPU seconds of all processes, and the MiB of the largest."""
+    paths = f"{directory.parent}{os.pathsep}{COLLECTIONS_PATH}"
+    with subprocess.Popen(
+        [sys.executable, "-m", "ansible", "playbook", "-i", "hosts.json", "-b", *arguments],
+        cwd=directory, env={**os.environ, "ANSIBLE_COLLECTIONS_PATH": paths}, stdout=subprocess.PIPE, text=True,
+    ) as process:  # fmt: skip
+        output = process.stdout.read()
+        _pid, status, usage = os.wait4(process.pid, 0)
+    if status or expected not in output:
+        sys.exit(output.partition("PLAY RECAP")[0][-3000:])
+    return usage.ru_utime + usage.ru_stime, usage.ru_maxrss / 1024
+
+
+def main():
+    rows = []
+    with tempfile.TemporaryDirectory() as scratch:
+        collection = Path(scratch, "ansible_collections/k8n/cluster")
+        for part in ("meta", "playbooks", "plugins", "roles"):
+            shutil.copytree(ROOT / part, collection / part)
+        shutil.copy(ROOT / "galaxy.yml", collection)
+        for name in ("cluster_probe", "kubeadm_state", "settings_probe"):
+            (collection / f"plugins/action/{name}.py").write_text(MOCK)
+        for count in map(int, sys.argv[1:] or (30, 300)):
+            directory = Path(scratch, str(count))
+            simulate(directory, count)
+            measured(directory, "are recorded", "record.yml")
+            seconds, memory = measured(
+                directory, "PLAN: 1 step.", "k8n.cluster.plan", "-e", "kubelet_max_pods=99"
+            )
+            rows.append((count, seconds, memory))
+            print(f"{count:4} hosts: {seconds:6.1f} s of CPU time, {memory:5.0f} MiB", flush=True)
+    hosts, seconds, memory = (last / first for first, last in zip(rows[0], rows[-1]))
+    print(
+        f"{hosts:g} times the hosts: {seconds:.1f} times the CPU time, {memory:.1f} times the memory"
+    )
+    return int(max(seconds, memory) > hosts)
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -1,0 +1,95 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Edits of API objects, against the real Kubespray's templates. addons.json is cut from a lab cluster's."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+
+import pytest
+import yaml
+from ansible_collections.k8n.cluster.plugins.module_utils._cluster import addon_objects
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import manual_edits
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.steps.settings import Settings
+from ansible_collections.k8n.cluster.tests.unit.real_kubespray import needs_kubespray
+from test_effects import history
+from test_manual_edits import without_address_filters  # noqa: F401  # pylint: disable=unused-import
+
+pytestmark = [needs_kubespray, pytest.mark.kubespray_core]
+LIVE = Path(__file__).with_name("addons.json").read_text()
+COREDNS = [Settings((), "cluster", tags="coredns")]
+
+
+@pytest.fixture(autouse=True)
+def without_files(monkeypatch):
+    """Rendering them takes seconds."""
+    monkeypatch.setattr(manual_edits.Templates, "_is_writer", lambda *_given: False)
+
+
+def edits(old="", new="", manager="kubectl-edit", steps=COREDNS, **variables):
+    assert old in LIVE
+    listed = json.loads(LIVE.replace(old, new))
+    for item in listed["items"]:
+        item["metadata"]["managedFields"] = [{"manager": manager}]
+    given = {"kube_proxy_mode": "iptables", **variables}
+    observed = {"one": {"addons": [*addon_objects.rows(listed)]}}
+    return manual_edits.find(
+        history(given, given), {"one": {"programs": {}}}, steps, observed=observed
+    )
+
+
+def test_the_defaults_of_the_api_and_a_field_that_kubespray_lacks_are_no_edits():
+    assert not edits('"replicas": 2', '"replicas": 5', steps=None).lines
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "variable"),
+    [
+        ('"300Mi"', '"1Gi"', "dns_memory_limit"),
+        ("/etc/resolv.conf", "192.0.2.1 192.0.2.2", "upstream_dns_servers"),
+        (
+            r"loop\n",
+            r"loop\nlog\nhosts {\n192.0.2.1 git\nfallthrough\n}\n",
+            "coredns_additional_configs",
+        ),
+        ("strictARP: false", "strictARP: true", "kube_proxy_strict_arp"),
+    ],
+)
+def test_the_printed_variable_keeps_the_edit(old, new, variable):
+    steps = None if variable.startswith("kube_proxy") else COREDNS
+    found = edits(old, new, steps=steps)
+    assert [*found.refusals(())]
+    pasted = yaml.safe_load("\n".join(found.lines).partition("k8s_cluster:\n")[2])
+    assert [*pasted] == [variable]
+    assert not edits(old, new, steps=steps, **pasted).lines
+
+
+@pytest.mark.parametrize(
+    ("old", "new"),
+    [
+        (r"loop\n", r"\n"),
+        ("prefer_udp", r"prefer_udp\npolicy sequential"),
+        (r"loop\n", r"loop\nlog {{ 6 * 7 }} x\n"),
+    ],
+)
+def test_an_edit_without_a_safe_variable_is_named(old, new):
+    _heading, line = edits(old, new).lines
+    assert line.endswith("no variable was found)")
+
+
+def test_only_a_step_that_applies_the_object_and_a_foreign_field_manager_need_confirmation():
+    edit = ('"300Mi"', '"1Gi"')
+    assert not edits(*edit, steps=[Settings((), "cluster", tags="kubelet")]).lines
+    assert edits(*edit).hosts
+    applied = edits(*edit, manager="kubectl-client-side-apply")
+    assert applied.lines and not applied.hosts
+
+
+def test_objects_that_cannot_be_read_are_not_passed():
+    found = manual_edits.find(
+        history({}, {}), {"one": {"programs": {}}}, observed={"one": {"addons": None}}
+    )
+    assert found.lines == ["\nNot checked for manual edits: the API objects."]
