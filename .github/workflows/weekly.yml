@@ -82,6 +82,9 @@ jobs:
           apt-get update -q
           apt-get install -qy --no-install-recommends ca-certificates git golang-go make
       - uses: actions/checkout@v6
+        with:
+          # One stage runs an earlier release.
+          fetch-depth: 0
       - name: The checkout is another user's
         run: git config --global --add safe.directory "$PWD"
       - name: End to end

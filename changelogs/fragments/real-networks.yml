@@ -5,6 +5,7 @@ minor_changes:
   - up - tests the SSH login before it installs Kubespray.
   - The help of each playbook starts with an example and its common options.
 bugfixes:
+  - preflight, verify - wait up to 20 seconds for a slow package repository, chart repository or registry.
   - up - sets ``upstream_dns_servers`` for a new cluster, which prevents a DNS loop after a restart.
   - reset, apply - remove the cluster's DNS address from a host that was reset.
   - preflight - test one image of each registry through its redirects, and allow for slow name lookups.

@@ -42,7 +42,7 @@ def chart(entry: Mapping[str, Any], proxies: Mapping[str, str], seconds: float) 
     if entry["client"] == "helm":
         # Kubespray gives Helm neither no_proxy nor SSL_CERT_FILE.
         proxies = {key: proxies.get(key, "") for key in ("http_proxy", "https_proxy")}
-    behavior = web.get_url(proxies)._replace(go=True)
+    behavior = _patient(proxies)._replace(go=True)
     ask = web.client(proxies, seconds, verify=True, behavior=behavior)
     answer = _head(ask, f"{entry['url'].rstrip('/')}/index.yaml")
     return {} if answer.status in (*_FOUND, *_DENIED) else answer._asdict()
@@ -50,7 +50,7 @@ def chart(entry: Mapping[str, Any], proxies: Mapping[str, str], seconds: float) 
 
 def packages(repository: Repository, seconds: float) -> dict[str, Any]:
     proxies = dict.fromkeys(("http_proxy", "https_proxy"), repository.proxy)
-    ask = web.client(proxies, seconds, repository.verify, web.get_url(proxies))
+    ask = web.client(proxies, seconds, repository.verify, _patient(proxies))
     for path in repository.paths or ("/",):
         answer = _head(ask, repository.origin + path)
         if answer.status in _NO_SERVER:
@@ -58,6 +58,11 @@ def packages(repository: Repository, seconds: float) -> dict[str, Any]:
         if not repository.paths or answer.status in (*_FOUND, 401):
             return {}
     return answer._asdict()
+
+
+def _patient(proxies: Mapping[str, str]) -> web.Behavior:
+    """apt and dnf wait 30 s for a response, and Helm 120 s. This is the longest wait of a check."""
+    return web.get_url(proxies)._replace(response_seconds=web.RUNTIME_SECONDS)
 
 
 def _head(ask: Ask, url: str) -> Answer:

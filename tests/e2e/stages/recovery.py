@@ -126,10 +126,17 @@ def damaged_database(cluster):
 
 
 def restore_in_place(cluster):
-    """Pods that have restarted since the snapshot get addresses that it records."""
+    """Release 0.3.0 takes the snapshot. Pods that have restarted since then get addresses that it records."""
     apply(cluster, web(cluster.image))
     assert_rolled_out(cluster, "daemonset/web")
-    well(cluster.run(*SNAPSHOT))
+    cluster.unpack(
+        ["git", "archive", "9cedc249", ":!tests"], "0.3.0/ansible_collections/k8n/cluster"
+    )
+    kubectl(cluster, "create secret generic before-the-snapshot")
+    ran = cluster.paste(f"ANSIBLE_COLLECTIONS_PATH=~/0.3.0 {' '.join(SNAPSHOT)} -K")
+    well(ran)
+    assert any("/0.3.0/" in each.place for each in ran.results)
+    kubectl(cluster, "delete secret before-the-snapshot")
     kubectl(cluster, "create configmap after-the-snapshot")
     power_loss(cluster, [THIRD])
     output = carry_out(
@@ -137,6 +144,7 @@ def restore_in_place(cluster):
     ).output
     assert output.index("ARE LOST") < output.index("STEP 1 of")
     assert "after-the-snapshot" not in kubectl(cluster, "get configmaps")
+    kubectl(cluster, "delete secret before-the-snapshot")
     if cluster.network_plugin == "calico":
         handles = {each["spec"]["handleID"] for each in items(cluster, "ipamhandles")}
         for host in cluster.hosts:

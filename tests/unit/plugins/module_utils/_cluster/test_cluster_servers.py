@@ -13,8 +13,10 @@ import ssl
 import stat
 import subprocess
 import threading
+import time
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 from ansible_collections.k8n.cluster.plugins.module_utils._cluster import (
@@ -24,19 +26,21 @@ from ansible_collections.k8n.cluster.plugins.module_utils._cluster import (
     static_pod,
     webhooks,
 )
+from ansible_collections.k8n.cluster.plugins.module_utils._host import clients, web
 
 
 class Server:
     """Answers every GET with one status and text, and keeps what it was asked."""
 
     def __init__(self, certificate=None):
-        self.status, self.text = 200, "{}"
+        self.status, self.text, self.delay = 200, "{}", 0
         self.asked: list[tuple[str, str | None]] = []
         outer = self
 
         class Handler(BaseHTTPRequestHandler):
             def do_GET(self):
                 outer.asked.append((self.path, self.headers.get("Authorization")))
+                time.sleep(outer.delay)
                 self.send_response(outer.status)
                 self.end_headers()
                 self.wfile.write(outer.text.encode())
@@ -437,6 +441,17 @@ def test_only_registries_that_are_configured_and_used_are_asked(tmp_path, plain,
     program(tmp_path, "crictl", "exit 1")
     assert collect() is None
     assert registries.collect(str(tmp_path / "none"), crictl, 5.0) is None
+
+
+def test_a_slow_server_has_more_time_than_get_url_gives(plain, monkeypatch):
+    monkeypatch.setattr(registries, "_SECONDS", 0.2)
+    monkeypatch.setattr(web, "GET_URL_SECONDS", 0.2)
+    monkeypatch.setattr(web, "response_deadlines", [0.0])
+    plain.delay, url = 0.5, f"http://127.0.0.1:{plain.port}"
+    repository = SimpleNamespace(origin=url, paths=["/InRelease"], proxy="", verify=True)
+    assert registries._ask([(url, True)], {}) == [{"url": url, "error": None}]
+    assert clients.packages(repository, 0.2) == {}
+    assert clients.chart({"client": "helm", "url": url}, {}, 0.2) == {}
 
 
 def test_a_proxy_of_containerd(tmp_path, monkeypatch):
