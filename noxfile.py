@@ -200,7 +200,7 @@ def units(session: nox.Session, core: str) -> None:
 
 @nox.session(name="units-newest", python=CORES[NEWEST_CORE][-1], default=False)
 def units_newest(session: nox.Session) -> None:
-    """Unit tests on the newest ansible-core, except for playbooks that run on Kubespray's ansible-core."""
+    """Unit tests on the newest ansible-core, except for slow ones of code that runs on Kubespray's ansible-core."""
     run_units(session, NEWEST_CORE, "-m", "not kubespray_core")
 
 
