@@ -219,9 +219,8 @@ def manual_edits(cluster):
         cluster.said(FIRST, f"sed -i '{script.format(line)}' {path}")
     cluster.said(FIRST, "systemctl restart etcd containerd kubelet")
     assert settles(lambda: "range=20000" in kubectl(cluster, "-n kube-system get pods -o yaml"))
-    of_host, of_all = re.findall(
-        r"merge this into .+?:\n(.+?\n)\n", well(cluster.run(*ADOPT)), re.DOTALL
-    )
+    output = well(cluster.run(*ADOPT, "-e", "k8n_verify_wait_seconds=300"))
+    of_host, of_all = re.findall(r"merge this into .+?:\n(.+?\n)\n", output, re.DOTALL)
     cluster.set_variables(kubelet_logfiles_max_nr=6)
     assert refusals(cluster)
     assert steps(cluster, "-e", "k8n_confirm=manual_edits")
