@@ -5,7 +5,7 @@
 """A picture for docs/images from what a real run left: its HTML report, or what it wrote on the terminal.
 
 .venv/bin/python docs/docsite/site/screens.py prod/reports/preflight.html docs/images/preflight.png --height 2380
-.venv/bin/python docs/docsite/site/screens.py run.txt docs/images/verify-terminal.png --lines 18
+.venv/bin/python docs/docsite/site/screens.py run.txt docs/images/verify-terminal.png --lines 36
 
 where run.txt is what script -qc 'ansible-playbook k8n.cluster.verify -b' run.txt wrote.
 """

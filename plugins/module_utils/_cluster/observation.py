@@ -132,6 +132,10 @@ class Observer:
     def _components(self) -> list[loaded.Component]:
         return self._host.components()
 
+    @cached_property
+    def _stale_daemon_sets(self) -> dict[str, str]:
+        return self._host.stale_daemon_sets()
+
     def _file(self, path: str) -> tuple[Iterable[entries.Entry] | None, str]:
         content = text(path)
         readers = [each for each in self._components if path in each.files]
@@ -150,9 +154,7 @@ class Observer:
             return None, MISSING
         name = found["metadata"]["name"]
         is_read_once = found["kind"] == "ConfigMap" and name in config_maps.READ_AT_START
-        is_stale = (
-            name in self._host.stale_daemon_sets().values() if is_read_once else is_rolling(found)
-        )
+        is_stale = name in self._stale_daemon_sets.values() if is_read_once else is_rolling(found)
         return entries.of_object(found), STALE if is_stale else ACTIVE
 
     @cached_property
