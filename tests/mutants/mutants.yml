@@ -41,7 +41,7 @@
   find: "if any(step.needs_valid_certificates for step in steps):"
   put: "if not steps:"
   tests: [plugins/plugin_utils/_lifecycle/test_renewals.py]
-- file: plugins/plugin_utils/_lifecycle/steps/restore.py
+- file: plugins/plugin_utils/_lifecycle/recovery/steps/restore.py
   find: "len(sources) >= majority"
   put: "len(sources) > majority"
   tests: [plugins/plugin_utils/_lifecycle/test_way_back.py]

@@ -33,7 +33,7 @@ ROOMS = {
     "_kubespray": "Kubespray's `index`, `settings`, `assertions`, `installation`, `bundle`, and `prediction` of a run",
     "_cluster_dir": "the files of a cluster directory",
     "_checks": "the check registry, severity levels and all evaluators; `audit` applies waivers to assertions",
-    "_lifecycle": "planning and applying changes, upgrades, maintenance and restore; `steps` one file per step kind",
+    "_lifecycle": "changes, upgrades and maintenance; `steps` one file per step kind; `recovery` lost hosts, restore",
     "_execution": "child runs of Ansible: what they inherit, their terminal and signals; `lock` the cluster lock",
     "_report": "the reports of preflight and verify in each format, and their batches",
     "_runners": "worker batches of `apply` on other machines: waves, fencing, what a runner receives",

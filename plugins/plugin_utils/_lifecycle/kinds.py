@@ -12,6 +12,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from .._text.outside import show
+from .recovery.steps import reinstall, rejoin, restore
 from .step import Step
 from .steps import (
     add,
@@ -19,13 +20,10 @@ from .steps import (
     forget,
     join,
     leave,
-    reinstall,
-    rejoin,
     remove,
     renew,
     repair,
     restart,
-    restore,
     settings,
     settle,
     upgrade,

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The interface of a step kind. The kinds are in steps/, and kinds.py has their order."""
+"""The interface of a step kind. The kinds are in steps/ and recovery/steps/, and kinds.py has their order."""
 
 from __future__ import annotations
 

@@ -32,9 +32,9 @@ from ..context import RecoveryContext
 from ..messages import Refusal
 from ..model import Plan
 from ..step import Planned, Step
-from ..steps.reinstall import Reinstall
 from ..view import View
 from .mid_upgrade import Remaining
+from .steps.reinstall import Reinstall
 
 
 def first(made: Plan, view: View) -> Plan:

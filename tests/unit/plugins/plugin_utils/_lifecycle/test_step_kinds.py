@@ -88,7 +88,7 @@ def test_a_new_kind_needs_only_its_class_and_a_line(monkeypatch, tmp_path):
 
 
 def test_each_file_is_one_listed_kind():
-    files = Path(kinds.__file__).with_name("steps").glob("[a-z]*.py")
+    files = Path(kinds.__file__).parent.rglob("steps/[a-z]*.py")
     assert sorted(path.stem for path in files) == sorted(kind.what for kind in kinds.KINDS)
 
 

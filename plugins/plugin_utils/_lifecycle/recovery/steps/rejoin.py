@@ -13,12 +13,12 @@ from collections.abc import Iterator
 
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, on_host
 
-from ..._text.outside import word
-from ..._text.words import some
-from ..context import RecoveryContext, RunContext
-from ..messages import DATA_KEPT, ETCD_RUNS, MOUNT
-from ..playbooks import Command, extra_vars
-from ..step import Planned, Step
+from ...._text.outside import word
+from ...._text.words import some
+from ...context import RecoveryContext, RunContext
+from ...messages import DATA_KEPT, ETCD_RUNS, MOUNT
+from ...playbooks import Command, extra_vars
+from ...step import Planned, Step
 
 
 class Rejoin(Step):

@@ -13,14 +13,14 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 from typing import Any
 
-from ..._checks.deployed.situation import Situation
-from ..._inventory.deployed import Deployed
-from ..context import RunContext
-from ..messages import FIX_TASK
-from ..playbooks import AFTER_STEP, SNAPSHOT, VERIFY, Command, on_hosts
-from ..recovery.mid_upgrade import Remaining
-from ..recovery.reinstallation import Reinstallation, deployed_members, new_hosts
-from ..step import Planned, Step
+from ...._checks.deployed.situation import Situation
+from ...._inventory.deployed import Deployed
+from ...context import RunContext
+from ...messages import FIX_TASK
+from ...playbooks import AFTER_STEP, SNAPSHOT, VERIFY, Command, on_hosts
+from ...step import Planned, Step
+from ..mid_upgrade import Remaining
+from ..reinstallation import Reinstallation, deployed_members, new_hosts
 
 
 @dataclass(frozen=True)

@@ -11,14 +11,14 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ..._inventory.deployed import Deployed
-from ..._inventory.quorum import majority
-from ..._live.cluster import Cluster
-from ..._text.words import some
-from ..context import RecoveryContext, RunContext
-from ..messages import DATA_KEPT, MOUNT
-from ..playbooks import Command, extra_vars
-from ..step import Planned, Step
+from ...._inventory.deployed import Deployed
+from ...._inventory.quorum import majority
+from ...._live.cluster import Cluster
+from ...._text.words import some
+from ...context import RecoveryContext, RunContext
+from ...messages import DATA_KEPT, MOUNT
+from ...playbooks import Command, extra_vars
+from ...step import Planned, Step
 
 
 class Restore(Step):
