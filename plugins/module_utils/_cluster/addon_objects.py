@@ -29,7 +29,7 @@ def rows(listed: Mapping[str, Any]) -> Iterator[dict[str, str]]:
             continue
         kind = f"{item['kind']}.{item['apiVersion'].rpartition('/')[0]}".rstrip(".")
         found = settings.grouped(entries.fields({key: item.get(key) for key in ("data", "spec")}))
-        if ownership.has_other_owner(item):
+        if _is_edited(item):
             found[EDITED] = "yes"
         # Anything larger is a user's data, such as a dashboard.
         for name, value in found.items() if len(found) <= _MAX_ENTRIES else ():
@@ -38,3 +38,11 @@ def rows(listed: Mapping[str, Any]) -> Iterator[dict[str, str]]:
                 "name": name[:_MAX_NAME],
                 "value": value,
             }
+
+
+def _is_edited(item: Mapping[str, Any]) -> bool:
+    if item["metadata"]["name"] != "kube-proxy":
+        return ownership.has_other_owner(item)
+    # Kubespray replaces the API address in it, and stored_arguments drops old feature gates.
+    managers = {each.get("manager") for each in item["metadata"].get("managedFields") or ()}
+    return bool(managers - {"kubeadm", "kubectl", "kubectl-replace"})

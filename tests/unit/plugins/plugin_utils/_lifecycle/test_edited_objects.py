@@ -93,3 +93,8 @@ def test_objects_that_cannot_be_read_are_not_passed():
         history({}, {}), {"one": {"programs": {}}}, observed={"one": {"addons": None}}
     )
     assert found.lines == ["\nNot checked for manual edits: the API objects."]
+
+
+def test_what_kubeadm_has_written_needs_no_confirmation():
+    found = edits("strictARP: false", "strictARP: true", "kubeadm", None)
+    assert found.lines and not found.hosts
