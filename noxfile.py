@@ -200,8 +200,16 @@ def units(session: nox.Session, core: str) -> None:
 
 @nox.session(name="units-newest", python=CORES[NEWEST_CORE][-1], default=False)
 def units_newest(session: nox.Session) -> None:
-    """Unit tests on the newest ansible-core, except for slow ones of code that runs on Kubespray's ansible-core."""
-    run_units(session, NEWEST_CORE, "-m", "not kubespray_core")
+    """Unit tests on the newest ansible-core, without most of what runs on Kubespray's ansible-core."""
+    packages = ("_checks", "_kubespray/assertions", "_kubespray/settings", "_lifecycle", "_live")
+    ignored = ("playbooks", *(f"plugins/plugin_utils/{each}" for each in packages))
+    run_units(
+        session,
+        NEWEST_CORE,
+        "-m",
+        "not kubespray_core",
+        *(f"--ignore=tests/unit/{each}" for each in ignored),
+    )
 
 
 def run_units(session: nox.Session, core: str, *options: str) -> None:

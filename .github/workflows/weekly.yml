@@ -91,3 +91,6 @@ jobs:
         env:
           FILES: ${{ matrix.files }}
         run: make e2e-all TESTS="$(printf 'tests/e2e/test_%s.py ' $FILES)"
+      - name: Slow integration tests
+        if: ${{ !cancelled() && startsWith(matrix.files, 'demo') }}
+        run: .venv/bin/nox -s integration -- -m slow

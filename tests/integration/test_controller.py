@@ -277,6 +277,7 @@ def current(directory: Path) -> str:
     return os.readlink(directory / ".k8n" / "controller" / "current")
 
 
+@pytest.mark.slow
 def test_an_upgrade_in_place_and_the_way_back(
     small: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

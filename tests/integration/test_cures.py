@@ -65,6 +65,7 @@ def play(scene: Scene, folder: Path) -> None:
 
 @pytest.mark.usefixtures("kubespray")
 @pytest.mark.parametrize("name", SCENES)
+@pytest.mark.slow
 def test_the_cure_is_one(name: str, tmp_path: Path) -> None:
     play(SCENES[name], tmp_path / "my cluster")
 

@@ -213,13 +213,14 @@ def test_checks_that_each_host_has_for_itself(
     note(version, dict.fromkeys(expected, "stops there, as said"))
 
 
-# A run takes 20 seconds: `nox -s gates` makes all of them, the test of every change makes those of the inventory.
+# A run takes 20 seconds: `nox -s gates` makes all of them, the slow integration tests make those of the inventory.
 RUNS = list(TRIPS["runs"])
 if os.environ.get("K8N_GATES") != "all":
     RUNS = RUNS[:6]
 
 
 @pytest.mark.parametrize("gate", RUNS)
+@pytest.mark.slow
 def test_checks_that_are_made_once(
     gate: str, lab: Lab, kubespray: Path, version: str, tmp_path: Path
 ) -> None:

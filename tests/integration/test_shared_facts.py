@@ -113,6 +113,7 @@ def started(*argv: str, ready: list[str]) -> Iterator[None]:
             process.kill()
 
 
+@pytest.mark.slow
 def test_by_redis(prod: Path, whole: str, tmp_path: Path) -> None:
     port = str(free_port())
     client = ["redis-cli", "-p", port, "--no-auth-warning", "-a", SECRET]
@@ -134,6 +135,7 @@ def test_by_a_folder(prod: Path, whole: str, tmp_path: Path) -> None:
     assert decided(in_batches(prod, worker(prod), "jsonfile", str(tmp_path / "share"))) == whole
 
 
+@pytest.mark.slow
 def test_kubespray_in_batches_has_the_facts_of_the_others(prod: Path) -> None:
     # As ip_list makes it: Kubespray looks for the hosts that are left out in this group.
     group = "[k8s_cluster:children]\nkube_control_plane\nkube_node\n"

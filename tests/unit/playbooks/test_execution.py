@@ -25,7 +25,7 @@ from ansible.parsing.vault import VaultLib, VaultSecret
 from ansible_collections.k8n.cluster.plugins.plugin_utils._execution.processes import is_alive
 from ansible_collections.k8n.cluster.tests.unit import apart
 
-pytestmark = [pytest.mark.slow, pytest.mark.kubespray_core]
+pytestmark = pytest.mark.slow
 
 SECONDS = 300
 COMMAND = (sys.executable, "-m", "ansible", "playbook", "-i", "hosts")

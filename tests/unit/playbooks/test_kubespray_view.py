@@ -58,7 +58,6 @@ DUMP = """
   tasks:
     - copy: {content: "{{ hostvars | to_json }}", dest: "{{ playbook_dir }}/seen.json"}
 """
-pytestmark = pytest.mark.kubespray_core
 
 
 def seen(folder, first, *options):

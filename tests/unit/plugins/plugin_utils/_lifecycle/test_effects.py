@@ -24,7 +24,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.steps.setti
 from ansible_collections.k8n.cluster.tests.unit.predicted import chosen
 from ansible_collections.k8n.cluster.tests.unit.real_kubespray import needs_kubespray
 
-pytestmark = [needs_kubespray, pytest.mark.kubespray_core]
+pytestmark = needs_kubespray
 PROXY = "http://proxy.example.org:3128"
 
 

@@ -21,7 +21,7 @@ from ansible_collections.k8n.cluster.tests.unit.plugins.plugin_utils._lifecycle.
 )
 from ansible_collections.k8n.cluster.tests.unit.real_kubespray import needs_kubespray
 
-pytestmark = [needs_kubespray, pytest.mark.kubespray_core]
+pytestmark = needs_kubespray
 LABELS = {
     "addonmanager.kubernetes.io/mode": "Reconcile",
     "app.kubernetes.io/name": "metrics-server",
