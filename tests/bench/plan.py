@@ -19,7 +19,7 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT / "tests/sessions"))
-from _environment import COLLECTIONS_PATH  # noqa: E402
+from _environment import COLLECTIONS_PATH  # noqa: E402 - needs the path above
 
 RECORDED = ROOT / "tests/unit/plugins/plugin_utils/_checks/deployed/recorded.json"
 MOCK = """

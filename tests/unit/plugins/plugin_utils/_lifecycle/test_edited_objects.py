@@ -16,6 +16,8 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import manu
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.steps.settings import Settings
 from ansible_collections.k8n.cluster.tests.unit.real_kubespray import needs_kubespray
 from test_effects import history
+
+# An autouse fixture: importing it applies it to these tests.
 from test_manual_edits import without_address_filters  # noqa: F401  # pylint: disable=unused-import
 
 pytestmark = [needs_kubespray, pytest.mark.kubespray_core]
