@@ -27,7 +27,7 @@ description:
   - All other changes are refused, with a suggested alternative.
   - If the installed Kubespray version differs from the version that deployed the cluster, only the upgrade is
     planned.
-  - If etcd members or control plane hosts do not respond, the plan is refused with the advice that
+  - If an etcd or control plane host is down, the plan is refused with the advice that
     C(k8n.cluster.verify) gives. If etcd data is lost, it plans the recovery.
   - Runs on the control node and contacts no host. Run it once, with C(run_once).
 extends_documentation_fragment:
