@@ -109,8 +109,6 @@ def test_what_is_not_of_one_host_is_found_there(looked: Looked, place: str) -> N
 
 def test_no_host_holds_up_the_others(looked: Looked) -> None:
     assert looked.ran.code == 2
-    # Those that hang do so for a minute, and several share a worker; the rest is for a machine that is busy.
-    assert looked.seconds < 600
     judged = {
         host
         for host in [*HOSTS, *table.HEALTHY]

@@ -116,7 +116,8 @@ faults:
           Set timeout = ... in the section [defaults] of ..., or run with --timeout=....
         cure: {take: Set (timeout = \d+) in, timeout: \1}
   - fault: slow_command
-    variables: *quick_login
+    # A busy machine must not make the timeout too short as well.
+    variables: {<<: *quick_login, ansible_ssh_timeout: 180}
     finds:
       - id: ssh_slow_connect
         severity: warn

@@ -7,7 +7,6 @@
 from __future__ import annotations
 
 import json
-import time
 from collections.abc import Mapping
 from dataclasses import dataclass
 from pathlib import Path
@@ -61,7 +60,6 @@ class Looked:
 
     folder: Path
     ran: Ran
-    seconds: float
     report: Mapping[str, Any]
 
     def checks(self, place: str) -> dict[str, Any]:
@@ -98,16 +96,14 @@ def write_settings(
 
 def look(lab: Path, reports: str, *options: str) -> Looked:
     """Run preflight with its report in this folder of the lab's."""
-    began = time.monotonic()
     ran = run(
         "ansible-playbook", "k8n.cluster.preflight", "-e", f"k8n_report_dir={reports}", *options,
         cwd=lab,
     )  # fmt: skip
-    seconds = time.monotonic() - began
     (lab / f"{reports}.output").write_text(ran.output)
     path = lab / reports / "preflight.json"
     assert path.is_file(), ran.output[-3000:]
-    return Looked(lab, ran, seconds, json.loads(path.read_text()))
+    return Looked(lab, ran, json.loads(path.read_text()))
 
 
 def on(lab: Path, host: str, script: str) -> str:
