@@ -16,6 +16,8 @@ from . import entries, ownership, settings
 KINDS = "configmaps,daemonsets,deployments"
 # The name of an entry that an object has if its field managers show a manual edit.
 EDITED = "edited"
+# The only entry of an object that is too large to compare, such as a user's dashboard.
+TOO_LARGE = "too large"
 _APPLIED = "kubectl.kubernetes.io/last-applied-configuration"
 _ALWAYS = ("coredns", "kube-proxy")
 _MAX_ENTRIES, _MAX_NAME = 500, 300
@@ -31,8 +33,7 @@ def rows(listed: Mapping[str, Any]) -> Iterator[dict[str, str]]:
         found = settings.grouped(entries.fields({key: item.get(key) for key in ("data", "spec")}))
         if _is_edited(item):
             found[EDITED] = "yes"
-        # Anything larger is a user's data, such as a dashboard.
-        for name, value in found.items() if len(found) <= _MAX_ENTRIES else ():
+        for name, value in found.items() if len(found) <= _MAX_ENTRIES else [(TOO_LARGE, "yes")]:
             yield {
                 "place": f"{kind}/kube-system/{metadata['name']}",
                 "name": name[:_MAX_NAME],

@@ -27,6 +27,8 @@ _QUANTITIES = {
     "Mi": 2**20,
     "Gi": 2**30,
 }
+# A quoted text, a comment or a bare word.
+_COREFILE_WORD = re.compile(r'"(?:\\.|[^"\\])*"?|#.*|[^\s#]+')
 _DURATION = re.compile(r"(\d+(?:\.\d+)?)(ms|h|m|s)")
 _QUANTITY = re.compile(rf"(\d+(?:\.\d+)?)({'|'.join(_QUANTITIES)})")
 
@@ -69,7 +71,10 @@ def fields(value: Any, path: str = "") -> Iterator[Entry]:
 def _directives(corefile: str, prefix: str) -> Iterator[Entry]:
     """Each line, named by its first word and those of the blocks around it."""
     blocks: list[str] = []
-    for words in filter(None, (line.partition("#")[0].split() for line in corefile.splitlines())):
+    for line in corefile.splitlines():
+        words = [word for word in _COREFILE_WORD.findall(line) if word[0] != "#"]
+        if not words:
+            continue
         if words == ["}"]:
             del blocks[-1:]
             continue

@@ -51,7 +51,7 @@ def collect(
         (path, name, value)
         for path in files
         for name, value in settings(text(path) or "").items()
-        if not _MEMBER.match(name)
+        if is_collected(name)
     ]
     rows += [(path, name, "yes") for path in certs for name in _names(path)]
     rows += [("programs", name, version) for name, version in _versions(bin_dir, timeout)]
@@ -59,6 +59,10 @@ def collect(
         {"place": place[:_MAX_TEXT], "name": name[:_MAX_TEXT], "value": value}
         for place, name, value in rows
     ]
+
+
+def is_collected(name: str) -> bool:
+    return not _MEMBER.match(name)
 
 
 def static_pods(kube_config_dir: str) -> list[str]:

@@ -10,7 +10,7 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence, Set
 from functools import partial
 from types import MappingProxyType
 from typing import Any, NamedTuple
@@ -99,13 +99,12 @@ def find(
         groups.setdefault((id(history.values(host)), str(old)), (old, []))[1].append(host)
     if not groups:
         return Overwritten()
-    roles, certain, unpredicted = Roles(history.root), [], set[str]()
+    roles, found = Roles(history.root), _Found()
     addons = {host: each["addons"] for host, each in observed.items() if "addons" in (each or ())}
-    reader = next((host for host in addons if fits(addons[host], SETTINGS)), None)
+    reader = next((host for host in addons if fits(addons[host], SETTINGS)), "")
     if addons and not reader:
-        unpredicted.add("the API objects")
+        found.unpredicted.add("the API objects")
     upgrades = any(step.playbook == "upgrade_cluster" for step in steps or ())
-    alike: dict[tuple[Edit, ...], tuple[Templates, list[str]]] = {}
     for old, hosts in [*groups.values()][:_MAX_GROUPS]:
         predictor = Predictor(roles, history.values(hosts[0]))
         templates = Templates(roles.index, predictor.values)
@@ -114,46 +113,66 @@ def find(
         unknown = {name for name, value in old.items() if value is UNKNOWN}
         hidden = roles.derived(unknown | templates.unknown_among(history.own(hosts[0])))
         for host in hosts:
-            unpredicted.update(map(printable, templates.unpredicted(files[host])))
-            edits = tuple(
-                each
-                for each in templates.edits(files[host])
-                if _is_run(steps, host, templates.tasks[each.path], each.is_flag)
-            )
-            if edits:
-                alike.setdefault(edits, (templates, []))[1].append(host)
-            if any(not templates.tasks[each.path].reads(hidden) for each in edits):
-                certain.append(host)
-            if host != reader:
-                continue
-            live = drift.by_place(addons[host])
-            objects = Objects(roles.index, predictor.values, partial(_is_run, steps, host))
+            found.add_files(templates, files[host], hidden, host, steps)
+        if reader in hosts:
+            objects = Objects(roles.index, predictor.values, partial(_is_run, steps, reader))
             if old:
                 objects.accept(predictor.with_old(old))
-            if edits := tuple(
-                each for each in objects.edits(live) if not (upgrades and each.key == "image")
-            ):
-                alike[edits] = (objects, [_ADDONS])
-            if any(
-                EDITED in live[each.path] and not objects.tasks[each.path].reads(hidden)
-                for each in edits
-            ):
-                certain.append(_ADDONS)
-    lines = [
-        line for edits, each in [*alike.items()][:_MAX_GROUPS] for line in _lines(edits, *each)
-    ]
-    if rest := [
-        host
-        for table in (groups, alike)
-        for _each, hosts in [*table.values()][_MAX_GROUPS:]
-        for host in hosts
-    ]:
-        lines.append(
-            f"\nManual edits are not listed for {some(rest)}: the limit is {_MAX_GROUPS} kinds of host."
-        )
-    if unpredicted:
-        lines.append(f"\nNot checked for manual edits: {some(sorted(unpredicted))}.")
-    return Overwritten(lines, certain)
+            found.add_objects(objects, drift.by_place(addons[reader]), hidden, upgrades)
+    return Overwritten([*found.lines(_beyond_limit(groups.values()))], found.certain)
+
+
+class _Found:
+    """hidden are the variables whose deployed values are not known, and which may thus explain a difference."""
+
+    def __init__(self) -> None:
+        self.certain: list[str] = []
+        self.unpredicted: set[str] = set()
+        self._alike: dict[tuple[Edit, ...], tuple[Templates, list[str]]] = {}
+
+    def add_files(
+        self,
+        templates: Templates,
+        live: Files,
+        hidden: Set[str],
+        host: str,
+        steps: Sequence[Step] | None,
+    ) -> None:
+        self.unpredicted.update(templates.unpredicted(live))
+        tasks = templates.tasks
+        if edits := tuple(
+            each
+            for each in templates.edits(live)
+            if _is_run(steps, host, tasks[each.path], each.is_flag)
+        ):
+            self._alike.setdefault(edits, (templates, []))[1].append(host)
+        # A missing entry may be a setting that was never applied.
+        if any(each.value and not tasks[each.path].reads(hidden) for each in edits):
+            self.certain.append(host)
+
+    def add_objects(self, objects: Objects, live: Files, hidden: Set[str], upgrades: bool) -> None:
+        self.unpredicted.update(objects.unpredicted(live))
+        if edits := tuple(
+            each for each in objects.edits(live) if not (upgrades and each.key == "image")
+        ):
+            self._alike[edits] = (objects, [_ADDONS])
+        if any(
+            EDITED in live[each.path] and not objects.tasks[each.path].reads(hidden)
+            for each in edits
+        ):
+            self.certain.append(_ADDONS)
+
+    def lines(self, uncompared: Sequence[str]) -> Iterator[str]:
+        for edits, each in [*self._alike.items()][:_MAX_GROUPS]:
+            yield from _lines(edits, *each)
+        if rest := [*uncompared, *_beyond_limit(self._alike.values())]:
+            yield f"\nManual edits are not listed for {some(rest)}: the limit is {_MAX_GROUPS} kinds of host."
+        if self.unpredicted:
+            yield f"\nNot checked for manual edits: {some(sorted(map(printable, self.unpredicted)))}."
+
+
+def _beyond_limit(groups: Iterable[tuple[object, Sequence[str]]]) -> list[str]:
+    return [host for _each, hosts in [*groups][_MAX_GROUPS:] for host in hosts]
 
 
 def _is_run(steps: Sequence[Step] | None, host: str, task: Task, by_kubeadm: bool) -> bool:

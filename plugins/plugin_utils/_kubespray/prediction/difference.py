@@ -105,8 +105,7 @@ class Predictor:
     def _tasks(self, name: str) -> list[Task]:
         """The readers, and the tasks that set their loops and file names."""
         found = {id(task): task for task in readers(self._roles, {name}) if has_output(task)}
-        keys = ("loop", "with_items", "template")
-        loops = words_of(str([task.entry.get(key) for task in found.values() for key in keys]))
+        loops = words_of(str([*map(selector, found.values())]))
         return [
             task
             for task in self._roles.playbook.tasks
@@ -147,3 +146,8 @@ def _known(entries: Iterable[Entry]) -> frozenset[Entry]:
     return frozenset(
         each for each in entries if not any(word in "".join(each) for word in _PLACEHOLDERS)
     )
+
+
+def selector(task: Task) -> object:
+    """The part of a task that chooses its templates and file names."""
+    return [task.entry.get(key) for key in ("loop", "with_items", "template")]

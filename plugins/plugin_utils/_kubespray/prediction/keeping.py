@@ -20,7 +20,7 @@ from ..index.parsing import words_of
 from .overwrites import Edit, Templates, has
 
 # A host's text must not become a template.
-_PLAIN = re.compile(r"""[\w"'./:,=%*@+ \[\]-]*""")
+_PLAIN = re.compile(r"""[\w"'./:,=%*@#+ \[\]-]*""")
 _RUNTIME = re.compile(r".*\.runtimes\.([\w-]+)\.(runtime_type|options\.\w+)")
 _COREFILE = ".data.Corefile:"
 _MAX_EDITS = 20

@@ -12,12 +12,18 @@ kubectl apply resets the fields that a manifest has, and keeps the others. It re
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Collection, Sequence
+
+from ansible_collections.k8n.cluster.plugins.module_utils._cluster.addon_objects import (
+    EDITED,
+    TOO_LARGE,
+)
 
 from ..index.source import Index
 from ..index.tasks import Task
 from ..settings.values import Values
 from .conditions import UNKNOWN
+from .difference import selector
 from .outputs import Output
 from .overwrites import Edit, Files, Templates, destination
 
@@ -34,19 +40,23 @@ class Objects(Templates):
         self._runs = runs
         super().__init__(index, values)
 
-    def edits(self, files: Files) -> Iterator[Edit]:
-        yield from super().edits(files)
-        for path in (each for each in self._now if each in files and each != _KUBE_PROXY):
-            always = frozenset.intersection(
-                *(each.get(path, frozenset()) for each in self._accepted)
+    def unpredicted(self, files: Files) -> list[str]:
+        """A template that cannot be rendered is matched to an edited object by its file name."""
+        return [
+            path
+            for path, live in files.items()
+            if (
+                TOO_LARGE in live
+                if path in self._now
+                else EDITED in live
+                and any(f"/{path.rpartition('/')[2]}" in each for each in self._unrendered)
             )
-            for name, value in sorted(always):
-                if (
-                    name.startswith(".data.")
-                    and name not in files[path]
-                    and UNKNOWN not in name + value
-                ):
-                    yield Edit(path, name, "", value)
+        ]
+
+    def _deleted(self, path: str, expected: Sequence[str], live: Collection[str]) -> list[str]:
+        if path == _KUBE_PROXY or TOO_LARGE in live:
+            return []
+        return [name for name in expected if name.startswith(".data.") and name not in live]
 
     def _is_writer(self, task: Task) -> bool:
         if destination(task).endswith("/kubeadm-config.yaml"):
@@ -54,7 +64,7 @@ class Objects(Templates):
         return bool(task.templates) and task.role.startswith(_ROLES) and self._runs(task, False)
 
     def _selector(self, task: Task) -> object:
-        return [task.entry.get(key) for key in ("loop", "with_items", "template")]
+        return selector(task)
 
     def _target(self, output: Output, values: Values) -> str:
         # The DNS autoscaler's ConfigMap is predicted too, but has no manifest.

@@ -10,11 +10,14 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
 
 from ansible_collections.k8n.cluster.plugins.module_utils._cluster.entries import Entry, normal
-from ansible_collections.k8n.cluster.plugins.module_utils._cluster.settings import is_exact
+from ansible_collections.k8n.cluster.plugins.module_utils._cluster.settings import (
+    is_collected,
+    is_exact,
+)
 
 from ..index.parsing import words_of
 from ..index.source import Index
@@ -72,6 +75,7 @@ class Templates:
     def __init__(self, index: Index, values: Values) -> None:
         self.index, self.values = index, values
         self.tasks: dict[str, Task] = {}
+        self._unrendered: set[str] = set()
         writers = {task.source: task for task in playbook(index).tasks if self._is_writer(task)}
         self._writers = [*writers.values()]
         names = words_of(str([self._selector(task) for task in self._writers]))
@@ -94,6 +98,8 @@ class Templates:
         """By path. A file whose template cannot be predicted is left out."""
         tasks, found = [*self._facts, *([self.tasks[path]] if path else self._writers)], {}
         for task, outputs in zip(tasks, Renderer(self.index, values).render(tasks)):
+            if outputs is None and values is self.values:
+                self._unrendered.update(task.templates)
             for each in outputs or ():
                 if target := self._target(each, values):
                     found[target], self.tasks[target] = each.entries, task
@@ -142,6 +148,20 @@ class Templates:
                     has(each.get(path, ()), edit) for each in self._accepted
                 ):
                     yield edit
+        for path in (each for each in self._now if each in files):
+            always = frozenset.intersection(
+                *(each.get(path, frozenset()) for each in self._accepted)
+            )
+            expected = {
+                name: value for name, value in sorted(always) if UNKNOWN not in name + value
+            }
+            for name in self._deleted(path, [*filter(is_collected, expected)], files[path]):
+                yield Edit(path, name, "", expected[name])
+
+    def _deleted(self, path: str, expected: Sequence[str], live: Collection[str]) -> list[str]:
+        """None if the file lacks most entries: then it does not come from this template."""
+        missing = [name for name in expected if name not in live]
+        return missing if 2 * len(missing) < len(expected) else []
 
     def _survives(self, edit: Edit) -> bool:
         """Whether the run keeps or adds it, whatever the template has."""

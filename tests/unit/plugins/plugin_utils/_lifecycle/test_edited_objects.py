@@ -100,3 +100,19 @@ def test_objects_that_cannot_be_read_are_not_passed():
 def test_what_kubeadm_has_written_needs_no_confirmation():
     found = edits("strictARP: false", "strictARP: true", "kubeadm", None)
     assert found.lines and not found.hosts
+
+
+def test_a_quoted_text_of_the_corefile_is_kept_whole():
+    found = edits(r"loop\n", r"loop\nlog . \"query  #1\" # why\n")
+    assert yaml.safe_load(found.lines[-1]) == {"coredns_additional_configs": 'log . "query  #1"'}
+
+
+def test_an_object_that_is_too_large_is_not_passed():
+    names = "".join(rf"2001:db8::{number} a\n" for number in range(501))
+    found = edits(r"loop\n", rf"loop\nhosts {{\n{names}}}\n")
+    assert found.lines == ["\nNot checked for manual edits: ConfigMap/kube-system/coredns."]
+
+
+def test_an_edited_object_whose_template_fails_is_not_passed():
+    (line,) = edits(coredns_external_zones=7).lines
+    assert "Not checked" in line and "ConfigMap/kube-system/coredns" in line

@@ -10,6 +10,7 @@ import re
 
 import pytest
 import yaml
+from ansible_collections.k8n.cluster.plugins.module_utils._cluster.settings import grouped
 from ansible_collections.k8n.cluster.plugins.module_utils._host import storage_settings
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed import drift
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.requirements import shapes
@@ -178,3 +179,14 @@ def test_the_peers_of_a_failed_first_deployment(tmp_path, last, keys, blocks):
 )
 def test_etcd_settings_drift_only_once_they_are_recorded(recorded, drifts):
     assert bool([*drift.judge(recorded, {"/etc/etcd.env": {"ETCD_MAX_WALS": "9"}})]) is drifts
+
+
+def test_a_deleted_line_is_listed_without_a_confirmation():
+    given = history({}, {})
+    roles = manual_edits.Roles(given.root)
+    values = manual_edits.Predictor(roles, given.values("one")).values
+    live = grouped(manual_edits.Templates(roles.index, values).render(values)[KUBELET])
+    del live["protectKernelDefaults"]
+    found = manual_edits.find(given, {"one": {KUBELET: live}})
+    _heading, line = found.lines
+    assert "protectKernelDefaults is missing" in line and not found.hosts
