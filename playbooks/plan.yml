@@ -19,9 +19,25 @@
   strategy: linear
   vars:
     _k8n_wait: 0
+    k8n_apply: false
   tasks:
     - name: Query each host
       ansible.builtin.import_tasks: tasks/ask.yml
+
+    - name: Look for a second container runtime
+      k8n.cluster.runtime_guard:
+        inspect_only: true
+        container_manager: "{{ container_manager | default(omit) }}"
+        runc_package_name: "{{ runc_package_name | default(omit) }}"
+        kube_config_dir: "{{ kube_config_dir | default(omit) }}"
+      when:
+        - not k8n_apply | bool
+        - __k8n_cluster_probe.clock is defined
+        - >-
+          deploy_container_engine
+          | default('kube_node' in group_names or 'kube_control_plane' in group_names) is truthy
+      timeout: 300
+      register: __k8n_runtimes
 
 - name: Plan the changes
   hosts: all:localhost
@@ -110,6 +126,7 @@
         expected: __k8n_expected
         observed: __k8n_observed
         apis: __k8n_apis
+        runtimes: __k8n_runtimes
         probes: "{{ _k8n_probes }}"
         left_out: "{{ _k8n_left_out }}"
         settings: __k8n_settings

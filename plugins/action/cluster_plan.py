@@ -33,6 +33,7 @@ class ActionModule(ControllerAction):
         "expected": {"type": "raw", "default": {}},
         "observed": {"type": "raw", "default": {}},
         "apis": {"type": "raw", "default": {}},
+        "runtimes": {"type": "raw", "default": {}},
         "forecast": {"type": "dict", "default": {}},
         "left_out": {"type": "list", "elements": "str", "default": []},
         "checks": {"type": "dict", "default": {}},
@@ -42,7 +43,7 @@ class ActionModule(ControllerAction):
         "apply": {"type": "bool", "default": False},
     }
     results = ("settings", "differences", "expected")
-    results_of_hosts = ("states", "observed", "apis")
+    results_of_hosts = ("states", "observed", "apis", "runtimes")
 
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         limited = bool(context.CLIARGS.get("subset"))

@@ -24,6 +24,7 @@ class ActionModule(ControllerAction):
         runtimes.RUNC: {"type": "str", "default": "runc"},
         "kube_config_dir": {"type": "path", "default": "/etc/kubernetes"},
         "only_if": {"type": "path", "default": "/"},
+        "inspect_only": {"type": "bool", "default": False},
     }
 
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
@@ -35,6 +36,11 @@ class ActionModule(ControllerAction):
         found = runtimes.Runtimes(
             host, manager, [line.strip() for line in done["stdout"].splitlines()]
         )
+        if arguments["inspect_only"]:
+            return {
+                "others": found.others,
+                "inspection": {"manager": manager, "lines": found.lines},
+            }
         if "inspected" not in found.lines:
             why = show(done["stderr"] or done["stdout"])
             raise RefusedError(

@@ -66,6 +66,11 @@ options:
     type: raw
     default: {}
     version_added: 0.3.0
+  runtimes:
+    description: The result of M(k8n.cluster.runtime_guard) for each host, or the name of the registered variable.
+    type: raw
+    default: {}
+    version_added: 0.4.0
   apis:
     description: The result of M(k8n.cluster.deprecated_apis) for each host, or the name of the registered variable.
     type: raw

@@ -39,6 +39,11 @@ options:
     description: Check only if this path exists.
     type: path
     default: /
+  inspect_only:
+    description: Return RV(inspection) instead of failing.
+    type: bool
+    default: false
+    version_added: 0.4.0
 """
 
 EXAMPLES = r"""
@@ -54,4 +59,9 @@ others:
   type: list
   elements: str
   sample: [docker]
+inspection:
+  description: What the host has reported, for M(k8n.cluster.cluster_plan).
+  returned: with O(inspect_only=true)
+  type: dict
+  version_added: 0.4.0
 """

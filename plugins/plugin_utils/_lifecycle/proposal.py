@@ -28,6 +28,7 @@ from . import (
     obstacles,
     plan,
     removed_apis,
+    runtimes,
     upgrade,
     waves,
 )
@@ -48,6 +49,8 @@ class Proposal(NamedTuple):
     findings: health.Health
     optional_step: Step | None
     overwritten: Sequence[str]
+    # The plan is valid, because apply can still be given the confirmation.
+    foreseen: Sequence[Refusal]
 
 
 def propose(view: View) -> Proposal:
@@ -63,7 +66,8 @@ def propose(view: View) -> Proposal:
     optional = (
         repair.step(view.drifted) if findings.drift and not (view.release or view.begun) else None
     )
-    return Proposal(made, view, findings, optional, overwritten)
+    foreseen = [*runtimes.foreseen(made.steps, view.runtimes, view.given.confirmed)]
+    return Proposal(made, view, findings, optional, overwritten, foreseen)
 
 
 def _changes(view: View) -> model.Plan:

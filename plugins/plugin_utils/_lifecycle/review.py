@@ -119,6 +119,7 @@ class Review:
         review = [
             *text.settings(settings.lines, settings.uncompared),
             *proposal.overwritten,
+            *text.refusals(proposal.foreseen, "APPLY WILL STOP"),
             *guard.confirmations(settings.risks, proposal.view.given.confirmed),
         ]
         if (now := proposal.view.situation).fix:

@@ -13,8 +13,8 @@ This follows validate-container-engine and the runc role. It uses a shell, becau
 from __future__ import annotations
 
 import shlex
-from collections.abc import Collection, Iterator, Sequence
-from typing import NamedTuple
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from typing import Any, NamedTuple
 
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, on_host
 
@@ -22,6 +22,7 @@ from .._text.outside import is_word
 from .._text.words import some
 from .messages import Refusal
 from .options import CONFIRM
+from .step import Step
 
 MANAGER, RUNC = "container_manager", "runc_package_name"
 _LOSES = {
@@ -118,3 +119,27 @@ class Runtimes(NamedTuple):
                 f"Kubespray would remove the runc package from {self.host}, and with it {some(lost)}.",
                 f"If they can use crun instead, install that package first. To remove them, {confirmation(RUNC)}",
             )
+
+
+def inspected(results: Mapping[str, Any]) -> list[Runtimes]:
+    """From the results of runtime_guard with inspect_only, by host."""
+    return [
+        Runtimes(host, **each["inspection"])
+        for host, each in results.items()
+        if "inspection" in (each or ())
+    ]
+
+
+def foreseen(
+    steps: Sequence[Step], found: Sequence[Runtimes], confirmed: Collection[str]
+) -> Iterator[Refusal]:
+    """What the guard would refuse in these steps."""
+    limits = [
+        {*step.limited_to}
+        for step in steps
+        if (step.configures_cluster or step.playbook == "scale")
+        and (not step.tags or "container-engine" in step.tags.split(","))
+    ]
+    for each in found:
+        if any(not limit or each.host in limit for limit in limits):
+            yield from each.refusals(confirmed)

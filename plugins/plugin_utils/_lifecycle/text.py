@@ -113,7 +113,7 @@ def offer(plan: Plan, repair: Step | None) -> Iterator[str]:
         yield from command_lines([on_control_node(f"{PLAN} -e {REPAIR}=true", purpose=when)], "   ")
 
 
-def refusals(refused: Iterable[Refusal]) -> Iterator[str]:
+def refusals(refused: Iterable[Refusal], label: str = "REFUSED") -> Iterator[str]:
     """Each with its fix."""
     for what, fix in refused:
-        yield "\n".join([f"\nREFUSED: {printable(what)}", *fix_lines(fix, "   ")])
+        yield "\n".join([f"\n{label}: {printable(what)}", *fix_lines(fix, "   ")])

@@ -50,6 +50,7 @@ from . import (
 from .api_risks import Risk
 from .effects.planning import Effects
 from .effects.verdicts import Verdict
+from .runtimes import Runtimes, inspected
 
 
 class SettingsDiff(NamedTuple):
@@ -90,6 +91,7 @@ class View:
     situation: Situation
     findings: health.Health
     files: Mapping[str, drift.Settings]
+    runtimes: Sequence[Runtimes]
     observed: Mapping[str, Any]
     states: Mapping[str, Any]
     apis: Mapping[str, Any]
@@ -176,6 +178,7 @@ def read(
         ),
         findings=findings,
         files=drift.said(arguments["probes"]),
+        runtimes=inspected(arguments["runtimes"]),
         observed=arguments["observed"],
         states=arguments["states"],
         apis=arguments["apis"],

@@ -37,10 +37,12 @@ def add_used_worker(cluster):
     )
     before = [cluster.said(host, PROCESSES) for host in (FIRST, SECOND, THIRD)]
     list_spare(cluster)
+    planned = printed(cluster.outputs[-1])
     refused = cluster.run(*APPLY)
     assert refused.code
     assert cluster.said(SPARE, "systemctl is-active docker") == "active"
     (fix,) = (each for each in printed(refused.output) if each.purpose == "To stop it")
+    assert fix in planned
     cluster.said(fix.where, fix.line)
 
     apply_until(cluster, "/roles/kubernetes/node-label/")

@@ -10,6 +10,8 @@ import subprocess
 
 import pytest
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import runtimes
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.steps.add import Add
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.steps.settings import Settings
 
 DOCKER = "case $* in *docker.service|*containerd*) echo SubState=running LoadState=loaded;; esac"
 CONTAINERD = "case $* in *containerd*) echo SubState=running;; esac"
@@ -71,3 +73,24 @@ def test_what_is_in_use_needs_confirmation(tmp_path, manager, mocks, confirmatio
         fix.partition("k8n_confirm=")[2].split()[0] for _why, fix in found.refusals(())
     ] == confirmation.split()
     assert not [*found.refusals([confirmation])]
+
+
+@pytest.mark.parametrize(
+    ("step", "stops"),
+    [
+        (Add(("a",), "scale"), True),
+        (Add(("b",), "scale"), False),
+        (Settings(("b",), "cluster"), True),
+        (Settings(("a",), "cluster", tags="container-engine"), True),
+        (Settings(("a",), "cluster", tags="kubelet"), False),
+    ],
+)
+def test_a_plan_shows_the_refusal_if_a_step_reaches_the_host(step, stops):
+    found = runtimes.inspected(
+        {
+            "a": {"inspection": {"manager": "containerd", "lines": ["running docker"]}},
+            "b": {"skipped": True},
+        }
+    )
+    assert bool([*runtimes.foreseen([step], found, [])]) is stops
+    assert not [*runtimes.foreseen([step], found, ["container_manager"])]
