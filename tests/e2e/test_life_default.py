@@ -74,5 +74,6 @@ def test_each_invariant_can_fail(life):
 
 @pytest.mark.parametrize("seed", os.environ.get("K8N_E2E_SEEDS", "1 2").split())
 def test_sequence(life, say, seed):
-    life.go_to(STAGES[2])
+    """Even seeds run with encrypted Secrets."""
+    life.go_to(STAGES[0 if int(seed) % 2 else 2])
     play(life, say, seed)

@@ -97,12 +97,12 @@ faults:
             ansible-playbook k8n.cluster.prepare -e prepare_sshd_max_sessions=8
         cure: {take: (prepare_sshd_max_sessions=\d+), prepare: \1}
   - fault: login_sleeps
-    variables: &quick_login {k8n_thresholds: {name_server_ms: 2000, sudo_seconds: 8}}
+    variables: &quick_login {k8n_thresholds: {name_server_ms: 2000, sudo_seconds: 8, ssh_connect_seconds: 8}}
     finds:
       - id: ssh_slow_connect
         severity: warn
         message: >-
-          A new SSH connection takes ... s to run its first command (expected: at most 5 s).
+          A new SSH connection takes ... s to run its first command (expected: at most 8 s).
         fix: >-
           Check the host's sshd_config for UseDNS yes, GSSAPIAuthentication yes and a ForceCommand, then its PAM
           modules and DNS servers. The ssh option -vvv shows where the connection waits.
@@ -122,7 +122,7 @@ faults:
       - id: ssh_slow_connect
         severity: warn
         message: >-
-          A new SSH connection takes ... s to run its first command (expected: at most 5 s).
+          A new SSH connection takes ... s to run its first command (expected: at most 8 s).
         fix: >-
           Check the host's sshd_config for UseDNS yes, GSSAPIAuthentication yes and a ForceCommand, then its PAM
           modules and DNS servers. The ssh option -vvv shows where the connection waits.
@@ -136,7 +136,7 @@ faults:
       - id: ssh_slow_connect
         severity: warn
         message: >-
-          A new SSH connection takes ... s to run its first command (expected: at most 5 s).
+          A new SSH connection takes ... s to run its first command (expected: at most 8 s).
         fix: >-
           Check the host's sshd_config for UseDNS yes, GSSAPIAuthentication yes and a ForceCommand, then its PAM
           modules and DNS servers. The ssh option -vvv shows where the connection waits.

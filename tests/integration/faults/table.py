@@ -34,7 +34,7 @@ THRESHOLDS = (ROOT / "tests" / "lab" / "busy.yml").read_text(encoding="utf-8").s
 # Settings of the lab's run without which healthy hosts of it would be reported; part of the page.
 RELAXED = f"""\
 # How long the one disk, a name server, a sudo and a login take depends on what else the machine does.
-# The hosts whose fault is a slow login keep the default for that, 5 s.
+# The hosts whose fault is a slow login have a limit of 8 s.
 {THRESHOLDS}
 # The hosts are more than a machine with few cores has workers for. Their mirror answers everything with an empty file.
 # One of them has an API server, which makes it the whole control plane.
