@@ -19,7 +19,7 @@
   strategy: linear
   vars:
     _k8n_wait: 0
-    k8n_apply: false
+    k8n_apply: false  # As in the next play.
   tasks:
     - name: Query each host
       ansible.builtin.import_tasks: tasks/ask.yml
@@ -126,7 +126,7 @@
         expected: __k8n_expected
         observed: __k8n_observed
         apis: __k8n_apis
-        runtimes: __k8n_runtimes
+        runtimes: "{{ '__k8n_runtimes' if _k8n_asked else {} }}"
         probes: "{{ _k8n_probes }}"
         left_out: "{{ _k8n_left_out }}"
         settings: __k8n_settings
