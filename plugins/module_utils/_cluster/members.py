@@ -27,7 +27,7 @@ from .waiting import api_server_ill, until_well
 
 _ASK_SECONDS = 10.0
 _COMMAND_SECONDS = 120.0
-_FLAG = re.compile(r"(--etcd-servers=)\S+")
+_FLAG = re.compile(r"(--etcd-servers=)[^\s\"']+")
 # Below it kubeadm-config.yaml has each member on a line of its own.
 _ENDPOINTS = re.compile(r"^ *endpoints:\n((?: *- \S+\n)+)", re.MULTILINE)
 

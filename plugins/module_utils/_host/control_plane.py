@@ -19,7 +19,8 @@ API_SERVER = "manifests/kube-apiserver.yaml"
 # Only where Kubespray runs etcd as a service.
 ETCD_ENV = "/etc/etcd.env"
 _IMAGE = re.compile(r"^\s*(?:- )?image: \S*:v?([0-9]+\.[0-9]+\.[0-9]+)\b", re.MULTILINE)
-_OPTION = re.compile(r"^\s*- --([a-z-]+)=(\S+)\s*$", re.MULTILINE)
+# kubeadm quotes a flag that ends with a colon.
+_OPTION = re.compile(r"""^\s*- (["']?)--([a-z-]+)=(\S+)\1\s*$""", re.MULTILINE)
 _ENDPOINT = re.compile(r"^containerRuntimeEndpoint *: *[\"']?(\S+?)[\"']?\s*$", re.MULTILINE)
 
 
@@ -65,4 +66,4 @@ def api_server(manifest: str) -> str:
 
 def flags(manifest: str) -> dict[str, str]:
     """The flags of a program, by the file that tells kubelet to run it."""
-    return dict(_OPTION.findall(manifest))
+    return {name: value for _quote, name, value in _OPTION.findall(manifest)}

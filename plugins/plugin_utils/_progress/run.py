@@ -304,7 +304,7 @@ class Run:
             recent=recent,
             columns=self._columns,
         )
-        after = filter(None, (self._summary, news.text)) if self._well else ()
+        after = filter(None, (with_options(self._summary), news.text)) if self._well else ()
         return [*lines, *((f"\n{text}", "plain") for text in after)]
 
     def _with_notice(self, advice: list[str], news: notice.Notice) -> list[str]:

@@ -136,6 +136,7 @@ class Templates:
         ]
 
     def edits(self, files: Files) -> Iterator[Edit]:
+        files = {path: dict(map(_unquoted, live.items())) for path, live in files.items()}
         for path, entries in self._now.items():
             for name, value in files.get(path, {}).items():
                 edit = Edit(
@@ -181,6 +182,12 @@ class Templates:
             and (name in later or "groups[" in raw)
             and name not in str(task.scopes)
         }
+
+
+def _unquoted(entry: Entry) -> Entry:
+    """kubeadm quotes a flag such as --bind-address=::, and hosts.json keeps those quotes in the name and the value."""
+    flag = re.fullmatch(r"spec\.containers\.command\.([\"'])(--.+)", entry[0])
+    return (flag[2], entry[1].removesuffix(flag[1])) if flag else entry
 
 
 def destination(task: Task) -> str:
