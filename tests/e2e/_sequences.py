@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import json
 import random
 import time
 from collections.abc import Callable
@@ -14,7 +15,7 @@ from typing import NamedTuple
 from _cluster import APPLY, KILLED, NAMED, VERIFY, Watch, kill, well
 from _default import ADDRESSES, FIRST, SECOND, SPARE, THIRD
 from _drill import follow_advice, resume_command, steps
-from _kubernetes import has_restarted, items, kubectl, ready, settles
+from _kubernetes import KUBECTL, has_restarted, items, kubectl, ready, settles
 from stages import maintenance, recovery, upgrades, workers
 
 _BOOT_SECONDS = 90
@@ -59,8 +60,13 @@ def renew(cluster):
 
 
 def maintain(cluster):
-    cluster.said(THIRD, "rm -f /root/maintained")
-    (cluster.directory / "work.yml").write_text("- ansible.builtin.raw: touch /root/maintained")
+    """The task leaves its mark in the API, because the host may be reinstalled."""
+    task = {
+        "ansible.builtin.raw": f"{KUBECTL} label namespace default maintained=yes",
+        "delegate_to": FIRST,
+    }
+    (cluster.directory / "work.yml").write_text(json.dumps([task]))
+    kubectl(cluster, "label namespace default maintained-")
     command = (
         *maintenance.MAINTAIN[:3],
         "--limit",
@@ -69,9 +75,7 @@ def maintain(cluster):
         "k8n_maintain_tasks=work.yml k8n_maintain_reboot=never",
     )
     points = ("Cordon and drain the node", "/work.yml")
-    return Operation(
-        command, points, lambda: not cluster.on_host(THIRD, "test -e /root/maintained").returncode
-    )
+    return Operation(command, points, lambda: items(cluster, "namespaces -l maintained"))
 
 
 def restore(cluster):
