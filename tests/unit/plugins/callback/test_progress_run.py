@@ -78,7 +78,8 @@ def test_what_says_nothing_is_in_the_log_alone(tmp_path: Path) -> None:
 
 
 def test_a_run_that_ended_well_ends_with_the_nodes(tmp_path: Path) -> None:
-    screen, log = run(tmp_path)
+    screen, log = run(tmp_path, "-u", "admin")
+    assert "  ansible-playbook -u admin k8n.cluster.verify -b" in screen
     end = "\n" + SUMMARY + "\nTo use the cluster, run on n1 as root:\n  kubectl get pods -A\n"
     assert screen.count(end) == 1
     assert screen.index("DONE in ") < screen.index("Full log: ") < screen.index(end)

@@ -108,6 +108,14 @@ def host(programs, tmp_path):
     return make
 
 
+def test_a_quoted_flag_keeps_its_quotes(host):
+    places, manifest = host()
+    manifest.write_text('- "--etcd-servers=https://10.0.1.11:2379"\n')
+    assert members.tell(places, True, 5)
+    assert manifest.read_text() == f'- "--etcd-servers={NEW}"\n'
+    assert not members.tell(places, True, 5)
+
+
 def test_an_api_server_gets_the_members_and_nothing_else(host, tmp_path):
     places, manifest = host()
     assert members.tell(places, True, 5)
