@@ -20,6 +20,7 @@ from typing import Any
 
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import on_control_node, on_host
 
+from .._inventory import deployed
 from .._kubespray.variable_names import Use
 from .._text.fixes import command_lines
 from .._text.lines import counted, table
@@ -236,9 +237,12 @@ def closing(
         *(["  . ./activate        # in each new shell"] if activate else []),
         *([f"  {export_config(directory)}"] if other and not activate else []),
         *([f"  export ARA_BASE_DIR={database}"] if ara and "ARA_BASE_DIR" not in activate else []),
-        "  ansible-playbook k8n.cluster.preflight",
-        "  ansible-playbook site.yml -b        # with -K if sudo asks for a password",
     ]
+    if (directory / deployed.STATE.path).exists():
+        lines += ["  ansible-playbook k8n.cluster.plan -b"]
+    else:
+        lines += ["  ansible-playbook k8n.cluster.preflight", "  ansible-playbook site.yml -b"]
+    lines[-1] += "        # with -K if sudo asks for a password"
     return "\n".join(lines)
 
 

@@ -207,3 +207,10 @@ def test_the_last_lines_with_an_installation_and_ara(tmp_path):
 def test_the_machine_has_a_size():
     assert machine.cores() >= 1
     assert machine.memory_mb() > 100
+
+
+def test_a_deployed_cluster_continues_with_plan(tmp_path):
+    (tmp_path / ".k8n").mkdir()
+    (tmp_path / ".k8n/deployed.json").touch()
+    text = report.closing(tmp_path, 1, [], {}, False)
+    assert "k8n.cluster.plan -b" in text and "site.yml" not in text
