@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import _application
 import _invariants
-from _cluster import DEPLOY, assert_etcd_healthy, well
+from _cluster import assert_etcd_healthy, well
 from _default import FIRST, SECOND, THIRD
 from _fixes import printed
 from _kubernetes import assert_ready, items, kubectl, ready
@@ -50,7 +50,7 @@ def copy_snapshots(cluster):
 
 
 def reset_and_deploy(cluster):
-    """Only the volume outlives the cluster. deploy, like up, ends with a snapshot of the new keys."""
+    """Only the volume outlives the cluster. up ends with the new kubeconfig, and a snapshot of the new keys."""
     volume = _application.state(cluster)["volume"]
     assert cluster.run(*RESET, "k8n_reset=another").code == 2
     assert ready(cluster) == {*cluster.hosts}
@@ -65,8 +65,7 @@ def reset_and_deploy(cluster):
         )
         cluster.said(host, "getent hosts quay.io")
 
-    # Unlike up, deploy replaces the old cluster's kubeconfig only on request.
-    well(cluster.run(*DEPLOY, "-e", "k8n_fetch_kubeconfig=true"))
+    well(cluster.deploy())
     _application.install(cluster)
     assert _application.state(cluster)["volume"] == volume
     _invariants.remember(cluster)
