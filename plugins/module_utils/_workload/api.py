@@ -16,6 +16,7 @@ from __future__ import annotations
 import http.client
 import json
 import socket
+import time
 from contextlib import closing
 from typing import Any, Iterator
 from urllib.parse import quote, urlsplit
@@ -29,6 +30,15 @@ _TIMEOUT = 35.0
 _PAGE = 500
 _MAX_TEXT = 500
 _POLICY_WORDS = ("is forbidden", "denied the request", "denied request")
+# The API server has connections to etcd for each resource. After a member's restart, the first write on each fails.
+_TRANSIENT = (
+    "rpc error: code = Unavailable",
+    "etcdserver: leader changed",
+    "etcdserver: request timed out,",
+    "etcdserver: no leader",
+    "etcdserver: server stopped",
+)
+_RETRIES = 3
 
 
 class ApiError(Exception):
@@ -71,6 +81,20 @@ class Api:
 
     def request(self, method: str, path: str, body: Any = None, timeout: float = _TIMEOUT) -> Any:
         """The decoded response; an empty dictionary if it is not JSON."""
+        retries = 0
+        while True:
+            try:
+                return self._send(method, path, body, timeout)
+            except ApiError as exc:
+                # The failed attempt has reached etcd after all.
+                if retries and (method, exc.status) == ("POST", 409):
+                    return self.request("GET", f"{path}/{body['metadata']['name']}", None, timeout)
+                if retries == _RETRIES or not any(each in str(exc) for each in _TRANSIENT):
+                    raise
+            retries += 1
+            time.sleep(1)
+
+    def _send(self, method: str, path: str, body: Any, timeout: float) -> Any:
         headers = {**self._headers, "Content-Type": "application/json", "User-Agent": "k8n-verify"}
         connection = http.client.HTTPSConnection(
             self._server, timeout=timeout, context=self._context
