@@ -13,3 +13,7 @@ bugfixes:
   - plan, preflight - refuse a variable that is not the list or mapping that Kubespray needs.
   - verify - a pod that restarted after a power loss is not reported as crashing.
   - verify, adopt, plan - detect manual edits of ``etcd.env``.
+  - verify - repeat a request that fails because an etcd member has just restarted.
+  - verify, plan - do not advise reverting or adopting the changes of an unfinished ``apply``.
+  - verify - the command that fetches the kubeconfig repeats ``-K`` and the inventory options.
+  - init - advise ``plan`` instead of a new deployment if the cluster exists.

@@ -7,12 +7,14 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
+from contextlib import suppress
 from pathlib import Path
 from typing import Any, ClassVar
 
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed import drift
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.model import Judged, Unknown
 from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import ControllerAction
+from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state import operation
 from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state.store import StateError
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import deployed, groups
 
@@ -55,7 +57,13 @@ class ActionModule(ControllerAction):
             )
             changed = stored != text
         compared = now if new else before
-        found = {host: list(drift.judge(compared.get(host), now[host])) for host in now}
+        is_applying = False
+        # plan reports an unreadable record.
+        with suppress(StateError):
+            is_applying = bool(folder and operation.read(Path(folder)).started)
+        found = {
+            host: list(drift.judge(compared.get(host), now[host], is_applying)) for host in now
+        }
         return {"changed": changed, **_result(found)}
 
 

@@ -47,6 +47,7 @@ def evaluate(
     checks: Mapping[str, str],
     host_checks: Mapping[str, Mapping[str, str]],
     workload: Mapping[str, Judged] | None = None,
+    is_applying: bool = False,
 ) -> Health:
     """Run every check of a deployed cluster. host_checks replaces checks for the hosts that it names."""
 
@@ -63,7 +64,9 @@ def evaluate(
     found = located({**hosts, CLUSTER: whole})
     return Health(
         [each for each in found if each[1]["severity"] == levels.BLOCK],
-        located({host: Judged([drift.problem(each)]) for host, each in drifted.items()}),
+        located(
+            {host: Judged([drift.problem(each, is_applying)]) for host, each in drifted.items()}
+        ),
         [each for each in found if each[1]["severity"] != levels.BLOCK],
     )
 

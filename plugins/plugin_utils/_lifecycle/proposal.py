@@ -63,9 +63,8 @@ def propose(view: View) -> Proposal:
         if view.is_upgrading:
             made = made._replace(steps=tuple(replace(step, verifies=False) for step in made.steps))
     made, overwritten = _guarded(made, view)
-    optional = (
-        repair.step(view.drifted) if findings.drift and not (view.release or view.begun) else None
-    )
+    is_busy = view.release or view.begun or (view.is_applying and made.steps)
+    optional = repair.step(view.drifted) if findings.drift and not is_busy else None
     foreseen = [*runtimes.foreseen(made.steps, view.runtimes, view.given.confirmed)]
     return Proposal(made, view, findings, optional, overwritten, foreseen)
 

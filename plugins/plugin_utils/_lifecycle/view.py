@@ -83,6 +83,7 @@ class View:
     record: deployed.Deployed | None
     stored: model.Plan | None
     begun: operation.Upgrade | None
+    is_applying: bool
     snapshot: Path | None
 
     # What the hosts show. The last four come from settings_probe, kubeadm_state, deprecated_apis and drain_forecast.
@@ -137,10 +138,13 @@ def read(
     wanted = wanted_by(groups, {}, arguments["settings"])
     baseline = drift.finished(drift.STATE.read(folder) or {}, record)
     upgrades = is_upgrade(record, wanted)
-    begun = operation.read(folder).upgrade
+    operations = operation.read(folder)
+    begun, is_applying = operations.upgrade, bool(operations.started)
     # What an unfinished upgrade has changed is not drift.
     drifted = {} if begun and upgrades else drift.changed(baseline, arguments["probes"])
-    findings = health.evaluate(cluster, lost, drifted, wishes.levels, host_checks)
+    findings = health.evaluate(
+        cluster, lost, drifted, wishes.levels, host_checks, is_applying=is_applying
+    )
     given = options.read(load_extra_vars(loader), Settled(hostvars[next(iter(cluster.hosts))]))
     # A play keyword does not see the inventory's variables.
     if upgrades and "serial" in {*task.get_play().vars, *load_extra_vars(loader)}:
@@ -170,6 +174,7 @@ def read(
         record=record,
         stored=stored,
         begun=begun,
+        is_applying=is_applying,
         snapshot=_newest_snapshot(groups, hostvars),
         cluster=cluster,
         lost=lost,

@@ -94,16 +94,16 @@ def said(probes: Mapping[str, object]) -> dict[str, Settings]:
     }
 
 
-def judge(before: Settings | None, now: Settings) -> Iterator[Finding]:
+def judge(before: Settings | None, now: Settings, is_applying: bool = False) -> Iterator[Finding]:
     """What is to be said of one host; before is None where nothing was written down of it."""
     if before is None:
         yield Skipped(_ID, "no deployed state is recorded for this host yet.")
     elif differ := list(_differences(before, now)):
-        yield problem(differ)
+        yield problem(differ, is_applying)
 
 
-def problem(differences: Sequence[Difference]) -> Problem:
-    """The finding for a drifted host."""
+def problem(differences: Sequence[Difference], is_applying: bool = False) -> Problem:
+    """The finding for a drifted host. is_applying: an apply has begun and is unfinished."""
     pods = any("/manifests/" in each.place for each in differences)
     message = f"This host has drifted from its deployed state: {listed(map(str, differences))}."
     if lost := [each for each in differences if each.is_lost_component]:
@@ -116,6 +116,12 @@ def problem(differences: Sequence[Difference]) -> Problem:
             message,
             "Recreate the missing manifest with kubeadm: Kubespray does not restore it.",
             map(on_host, commands),
+        )
+    if is_applying:
+        return warn(
+            _ID,
+            f"An unfinished apply may have made these changes: {listed(map(str, differences))}.",
+            "Let that apply finish before you revert or keep them.",
         )
     return warn(
         _ID,

@@ -12,6 +12,7 @@ from typing import Any
 
 from ansible_collections.k8n.cluster.plugins.action.host_drift import ActionModule
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed import drift
+from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state import operation
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import deployed
 
 DEPLOY = "ansible-playbook k8n.cluster.deploy -b"
@@ -95,3 +96,12 @@ def test_the_pods_of_a_control_plane_need_more_than_a_deploy() -> None:
     assert problem_of({place: {"--v": "2"}}, {place: {"--v": "9"}})["commands"][0]["line"] == (
         f"""{DEPLOY} -e '{{"upgrade_cluster_setup": true}}'"""
     )
+
+
+def test_the_change_of_an_unfinished_apply_is_neither_reverted_nor_adopted(tmp_path):
+    (tmp_path / ".k8n").mkdir()
+    said(tmp_path, 110, installed=True)
+    operation.begin(tmp_path)
+    assert not said(tmp_path, 111)["problems"][0].get("commands")
+    operation.end(tmp_path)
+    assert said(tmp_path, 111)["problems"][0]["commands"][0]["line"] == DEPLOY
