@@ -39,6 +39,8 @@ NOT_READY = "Running, not ready"
 _LOOP_RESTARTS = 3
 _LOOP_LIVED_SECONDS = 600
 _LOOP_YOUNG_SECONDS = 30
+# After a reboot, containers fail until the API is reachable, and their restart count includes all earlier reboots.
+_BOOT_SECONDS = 60
 
 
 def keep(pod: Any) -> dict[str, Any]:
@@ -125,7 +127,7 @@ def _failing_container(status: Any, now: float) -> dict[str, Any]:
             done = (
                 key == "initContainerStatuses" and state.get("terminated", {}).get("exitCode") == 0
             )
-            loops = _is_in_a_loop(each, now)
+            loops = _is_in_a_loop(each, status, now)
             if each.get("name") and not done and (loops or not each.get("ready")):
                 previous = bool(_how_it_ended(each)) and (loops or "waiting" in state)
                 return {"container": str(each["name"])[:_MAX_TEXT], "previous": previous}
@@ -196,7 +198,7 @@ def _state(pod: Any, now: float) -> dict[str, str]:
     if phase != "Running":
         return _said(str(status.get("reason") or phase), _not_scheduled(status))
     for container in containers:
-        if _is_in_a_loop(container, now):
+        if _is_in_a_loop(container, status, now):
             return _said(
                 f"keeps crashing, restarted {container['restartCount']} times",
                 _how_it_ended(container),
@@ -224,7 +226,7 @@ def _not_scheduled(status: Any) -> str:
     )  # fmt: skip
 
 
-def _is_in_a_loop(container: Any, now: float) -> bool:
+def _is_in_a_loop(container: Any, status: Any, now: float) -> bool:
     """Whether it runs only for a moment: its last life was short, like those before, and this one is young."""
     ended = (container.get("lastState") or {}).get("terminated") or {}
     running = (container.get("state") or {}).get("running") or {}
@@ -234,12 +236,23 @@ def _is_in_a_loop(container: Any, now: float) -> bool:
     if ended.get("reason") == "Unknown":
         return False
     try:
+        if 0 < _seconds(ended.get("finishedAt")) - _sandbox_started(status) < _BOOT_SECONDS:
+            return False
         lived = _seconds(ended.get("finishedAt")) - _seconds(ended.get("startedAt"))
         lives = now - _seconds(running.get("startedAt"))
     except ValueError:
         # A container that was lost in a reboot (ContainerStatusUnknown) has no timestamps.
         return False
     return lived < _LOOP_LIVED_SECONDS and lives < _LOOP_YOUNG_SECONDS
+
+
+def _sandbox_started(status: Any) -> int:
+    """0 if the pod does not report it. Raises ValueError."""
+    times = {
+        each["type"]: each.get("lastTransitionTime") for each in status.get("conditions") or ()
+    }
+    started = times.get("PodReadyToStartContainers")
+    return _seconds(started) if started else 0
 
 
 def _seconds(text: Any) -> int:

@@ -399,6 +399,16 @@ def test_a_container_that_is_well_only_between_two_ends(changes, now, state):
     )
 
 
+@pytest.mark.parametrize(("sandbox", "loops"), [("58:55", False), ("50:00", True), ("59:50", True)])
+def test_a_failure_right_after_a_reboot_is_no_loop_but_a_replaced_sandbox_is(sandbox, loops):
+    started = {
+        "type": "PodReadyToStartContainers",
+        "lastTransitionTime": f"2026-11-30T00:{sandbox}Z",
+    }
+    found = pods_of({"items": [pod("a", containers=[LOOP], conditions=[started])]}, SOON)
+    assert bool(found["not_well"]) is loops
+
+
 def test_pods_of_the_dns():
     def dns(name, ready):
         made = pod(name, containers=[READY], conditions=[{"type": "Ready", "status": ready}])
