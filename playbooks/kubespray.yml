@@ -328,7 +328,9 @@
 # Resolved before anything runs: where Kubespray is not usable this names check_kubespray, which has then stopped the
 # run above.
 - name: Run Kubespray
-  ansible.builtin.import_playbook: "{{ lookup('k8n.cluster.kubespray_playbook', k8n_playbook | default('cluster')) }}"
+  ansible.builtin.import_playbook: >-
+    {{ 'k8n.cluster.kubespray_reset' if k8n_playbook | default('cluster') in ['remove_node', 'reset']
+       else lookup('k8n.cluster.kubespray_playbook', k8n_playbook | default('cluster')) }}
   vars:
     ignore_assert_errors: "{{ __k8n_ignore_assert_errors }}"
     __k8n_ignore_assert_errors: false

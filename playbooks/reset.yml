@@ -43,7 +43,10 @@
 
 - name: Reset the hosts with Kubespray
   ansible.builtin.import_playbook: "{{ lookup('k8n.cluster.kubespray_playbook', 'reset') }}"
-  when: __k8n_reset.confirmed | default(false)
+  when:
+    - __k8n_reset.confirmed | default(false)
+    # The reset of Flannel and kube-router would reinstall the CNI plugins, from a download that a reboot deletes.
+    - ansible_role_name | default('') is not search('network_plugin/cni$')
   vars:
     __k8n_reset: {}
     ignore_assert_errors: "{{ __k8n_ignore_assert_errors }}"

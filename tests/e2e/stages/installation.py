@@ -54,6 +54,8 @@ def reset_and_deploy(cluster):
     volume = _application.state(cluster)["volume"]
     assert cluster.run(*RESET, "k8n_reset=another").code == 2
     assert ready(cluster) == {*cluster.hosts}
+    # As a reboot does.
+    cluster.said(THIRD, "rm -rf /tmp/releases")
     well(cluster.run(*RESET, "k8n_reset=cluster.local"))
     for path in ("/etc/kubernetes", "/var/lib/etcd/member", "/usr/local/bin/kubelet"):
         cluster.said(FIRST, f"test ! -e {path}")

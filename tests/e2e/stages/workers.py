@@ -57,6 +57,8 @@ def remove_worker(cluster):
     """apply needs the cluster's name, and is killed after the drain."""
     join(cluster)
     orders = cluster.on_host(SPARE, f"cat {ORDERS}").stdout
+    # As a reboot does.
+    cluster.said(SPARE, "rm -rf /tmp/releases")
     cluster.listed(ADDRESSES[:3])
     assert steps(cluster) == [("remove", SPARE)]
     unnamed = cluster.run(*APPLY)
