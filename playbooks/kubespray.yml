@@ -329,7 +329,7 @@
 # run above.
 - name: Run Kubespray
   ansible.builtin.import_playbook: >-
-    {{ 'k8n.cluster.kubespray_reset' if k8n_playbook | default('cluster') in ['remove_node', 'reset']
+    {{ 'parts/kubespray_reset.yml' if k8n_playbook | default('cluster') in ['remove_node', 'reset']
        else lookup('k8n.cluster.kubespray_playbook', k8n_playbook | default('cluster')) }}
   vars:
     ignore_assert_errors: "{{ __k8n_ignore_assert_errors }}"

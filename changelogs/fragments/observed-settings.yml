@@ -17,3 +17,4 @@ bugfixes:
   - verify, plan - do not advise reverting or adopting the changes of an unfinished ``apply``.
   - verify - the command that fetches the kubeconfig repeats ``-K`` and the inventory options.
   - init - advise ``plan`` instead of a new deployment if the cluster exists.
+  - reset, apply - reset or remove a host with Flannel or kube-router after a reboot has deleted its downloads.
