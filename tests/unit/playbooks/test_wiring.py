@@ -322,7 +322,8 @@ def test_nothing_is_reset_unless_somebody_has_named_the_cluster() -> None:
     assert ask["tasks"][-1]["any_errors_fatal"] is True
     assert snapshot["when"] == confirmed.replace("confirmed", "snapshot")
     assert audit["vars"] == {"_k8n_audited": "reset"}
-    assert reset["when"][0] == dns["tasks"][0]["when"] == confirmed
+    assert reset["when"] == [confirmed, entries("parts/kubespray_reset")[0]["when"]]
+    assert dns["tasks"][0]["when"] == confirmed
     assert reset["vars"]["reset_confirmation"] is True
     # While a host was not reached the inventory keeps to what was deployed.
     assert forget["tasks"][0]["when"] == [

@@ -54,6 +54,7 @@ def without_address_filters(monkeypatch):
         ("/etc/etcd.env", "ETCD_QUOTA_BACKEND_BYTES", "8589934592", "etcd_quota_backend_bytes"),
         ("/etc/etcd.env", "ETCD_ENABLE_PPROF", "true", "etcd_extra_vars"),
         (API, "--event-ttl", "2h", "event_ttl_duration"),
+        (API, "--goaway-chance", "0.001", "kube_kubeadm_apiserver_extra_args"),
         (
             API,
             "spec.containers.command.'--oidc-username-prefix",
