@@ -7,7 +7,7 @@ minor_changes:
 bugfixes:
   - plan - give the advice of ``verify`` for a host that is down. A stopped etcd member makes the cluster unhealthy
     instead of counting as lost.
-  - plan - show where ``apply`` would refuse to replace the etcd CA or to uninstall a container runtime.
+  - plan - show where ``apply`` would stop for an invalid setting, a replaced etcd CA or a second container runtime.
   - adopt, plan, preflight - read etcd's type, data directories and Calico's datastore from the hosts.
   - preflight - detect old peer addresses in the etcd data of a failed first deployment.
   - plan, preflight - refuse a variable that is not the list or mapping that Kubespray needs.

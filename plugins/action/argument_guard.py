@@ -15,13 +15,10 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action imp
     ControllerAction,
     say,
 )
-from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import collection
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings import (
     arguments as passed,
 )
-from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings.variables import (
-    KubesprayVariables,
-)
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.run_view import RunView
 from ansible_collections.k8n.cluster.plugins.plugin_utils._text.outside import printable
 
 
@@ -32,13 +29,10 @@ class ActionModule(ControllerAction):
     spec: ClassVar = PROGRAMS
 
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        root, host = collection.find(), task_vars["inventory_hostname"]
-        if root is None or not any(map(task_vars.get, passed.VARIABLES)):
+        view, host = RunView(self, task_vars), task_vars["inventory_hostname"]
+        if view.root is None or not any(map(task_vars.get, passed.VARIABLES)):
             return {"rejected": []}
-        manager = self._task.get_variable_manager()
-        values = KubesprayVariables(
-            root, manager, self._loader, self._task.get_play().vars
-        ).of_host(host)
+        values = view.variables.of_host(host)
         trials = [*passed.to_try(values)]
         result = self._execute_module(
             "k8n.cluster.argument_guard", {**arguments, "trials": trials}, task_vars=task_vars

@@ -25,9 +25,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.bundle impo
     make,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings.values import Values
-from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings.variables import (
-    KubesprayVariables,
-)
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.run_view import RunView
 
 
 class ActionModule(ControllerAction):
@@ -41,7 +39,8 @@ class ActionModule(ControllerAction):
     }
 
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        root = collection.find()
+        view = RunView(self, task_vars)
+        root = view.root
         hosts = _groups.hosts(task_vars["groups"], ("kube_control_plane", "k8s_cluster"))
         if root is None:
             raise RefusedError("", collection.not_installed())
@@ -50,13 +49,7 @@ class ActionModule(ControllerAction):
         path = Path(arguments["path"]) / make.MANIFEST
         try:
             old = path.read_bytes() if path.is_file() else b""
-            variables = KubesprayVariables(
-                root,
-                self._task.get_variable_manager(),
-                self._loader,
-                self._task.get_play().vars,
-            )
-            values = variables.of_host(hosts[0])
+            values = view.variables.of_host(hosts[0])
             _validate(values)
             if arguments["validate_only"]:
                 return {"changed": False}

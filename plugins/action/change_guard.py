@@ -6,23 +6,16 @@
 
 from __future__ import annotations
 
-from pathlib import Path
 from typing import Any, ClassVar
 
-from ansible.utils.vars import load_extra_vars
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.refused import RefusedError
 from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import (
     ControllerAction,
     say,
 )
-from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import groups, roles
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import collection
-from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings import (
-    chosen,
-    recorded,
-)
-from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings.history import History
-from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import guard, options, text
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import guard, text
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.run_view import RunView
 
 
 class ActionModule(ControllerAction):
@@ -32,25 +25,13 @@ class ActionModule(ControllerAction):
     results_of_hosts = ("states",)
 
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        confirmed = options.read(load_extra_vars(self._loader), {}).confirmed
-        in_play = set(task_vars["ansible_play_hosts_all"])
-        hosts = [host for host in groups.hosts(task_vars["groups"]) if host in in_play]
-        directory = task_vars["hostvars"][hosts[0]].get("inventory_dir") if hosts else None
-        before = recorded.STATE.read(Path(directory)) if directory else None
-        control_plane = task_vars["groups"].get(roles.CONTROL_PLANE, ())
+        view = RunView(self, task_vars)
+        confirmed, in_play = view.confirmed, set(task_vars["ansible_play_hosts_all"])
+        hosts = [host for host in view.hosts if host in in_play]
+        before = view.recorded_settings if hosts else None
         try:
-            found = chosen.of_task(self._task, self._loader, hosts, ()) if before else None
-            history = (
-                History(found, before, recorded.KEY.read(Path(str(directory)))) if found else None
-            )
-            risks = guard.of_task(
-                self._task,
-                self._loader,
-                control_plane,
-                arguments["states"],
-                history,
-                deletes_leftovers=False,
-            )
+            history = view.history(before, hosts=hosts) if before else None
+            risks = guard.risks_of(view, arguments["states"], history, deletes_leftovers=False)
         except (collection.KubesprayError, OSError) as exc:
             raise RefusedError("", str(exc)) from exc
         if refused := guard.refusals(risks, confirmed):

@@ -10,9 +10,7 @@ import os
 import time
 from typing import Any, ClassVar
 
-from ansible.utils.vars import load_extra_vars
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.refused import RefusedError
-from ansible_collections.k8n.cluster.plugins.plugin_utils._checks import levels
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.control_node import inventory
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed import (
     backup,
@@ -28,6 +26,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.workload impor
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import ControllerAction
 from ansible_collections.k8n.cluster.plugins.plugin_utils._files.snapshots.options import Options
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.run_view import LiveView
 from ansible_collections.k8n.cluster.plugins.plugin_utils._progress.command import STEP
 
 
@@ -50,37 +49,23 @@ class ActionModule(ControllerAction):
         groups = task_vars["groups"]
         if wrong := inventory.mistakes(groups):
             raise RefusedError("", " ".join(wrong))
-        try:
-            wishes = levels.read(arguments["checks"], arguments["thresholds"])
-            own = {
-                host: levels.read(each, None).levels
-                for host, each in arguments["host_checks"].items()
-            }
-        except levels.LevelsError as exc:
-            raise RefusedError(str(exc), "Invalid check levels or thresholds.") from exc
-        left_out = arguments["left_out"]
-        now = time.time()
-        cluster, lost = gather.gather(
-            groups,
-            task_vars["hostvars"],
-            arguments["probes"],
-            left_out,
-            wishes.thresholds,
-            gather.started(arguments["started"], now),
-            now,
-        )
+        view, left_out = LiveView(self, task_vars, arguments), arguments["left_out"]
+        cluster = view.cluster
         workload = (
             None if arguments["workload"] is None else records.read(cluster, arguments["workload"])
         )
         tested = None if workload is None else evaluation.evaluate(cluster, workload)
         hosts, whole = check.judge(
-            cluster, lost, tested, lambda place: own.get(place, wishes.levels)
+            cluster,
+            view.lost,
+            tested,
+            lambda place: view.host_levels.get(place, view.wishes.levels),
         )
         options = Options(groups, task_vars["hostvars"])
         whole.add(
             backup.CHECKS,
             [
-                *backup.evaluate(options, now),
+                *backup.evaluate(options, time.time()),
                 *backup.availability(
                     options, cluster, arguments["backups"] and STEP not in os.environ
                 ),
@@ -98,10 +83,6 @@ class ActionModule(ControllerAction):
             "nodes": summary.nodes(cluster),
             "workload": workload and verdict.summary(workload, [*hosts.values(), whole]),
         }
-        if situation.RECOVERING in load_extra_vars(self._loader):
+        if situation.RECOVERING in view.extra:
             return result
-        probes = {host: each for host, each in arguments["probes"].items() if host not in left_out}
-        return situation.add_to(
-            result,
-            situation.of_run(groups, task_vars["hostvars"], situation.installed(probes), cluster),
-        )
+        return situation.add_to(result, view.situation)

@@ -10,14 +10,13 @@ from typing import Any, ClassVar
 
 from ansible import context
 from ansible.utils.display import Display
-from ansible.utils.vars import load_extra_vars
 from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import (
     ControllerAction,
     say,
 )
-from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import view
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.proposal import propose
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.review import Review
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.view import View
 
 display = Display()
 
@@ -47,6 +46,5 @@ class ActionModule(ControllerAction):
 
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         limited = bool(context.CLIARGS.get("subset"))
-        proposal = propose(view.read(self._task, self._loader, arguments, task_vars, limited))
-        extra = load_extra_vars(self._loader)
-        return Review(arguments, extra, self._task.check_mode, display, say).decide(proposal)
+        view = View(self, task_vars, arguments, limited)
+        return Review(arguments, self._task.check_mode, display, say).decide(propose(view))

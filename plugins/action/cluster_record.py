@@ -6,7 +6,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Mapping
 from contextlib import suppress
 from pathlib import Path
 from typing import Any, ClassVar
@@ -29,11 +29,9 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state import gi
 from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state.store import StateError
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import (
     deployed,
-    groups,
     roles,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings import (
-    chosen,
     recorded,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings.history import History
@@ -44,6 +42,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.effects.ver
     Status,
     Verdict,
 )
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.run_view import RunView
 from ansible_collections.k8n.cluster.plugins.plugin_utils._text.outside import is_word
 
 display = Display()
@@ -67,25 +66,30 @@ class ActionModule(ControllerAction):
     results_of_hosts = ("observed",)
 
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        inventory, hostvars = task_vars["groups"], task_vars["hostvars"]
-        heads = inventory.get(roles.CONTROL_PLANE) or ()
-        folder = str(hostvars[heads[0]].get("inventory_dir") or "") if heads else ""
+        view = RunView(self, task_vars)
+        inventory, hostvars, heads, folder = (
+            view.groups,
+            view.hostvars,
+            view.control_plane,
+            view.directory,
+        )
+        if not (heads and folder):
+            return {"path": None}
         # Elsewhere nothing is ours to write.
         marks = (record.FILE, deployed.FILE)
-        ours = arguments["adopt"] or any((Path(folder) / mark).is_file() for mark in marks)
-        if not folder or not ours:
+        if not (arguments["adopt"] or any((folder / mark).is_file() for mark in marks)):
             return {"path": None}
         # kubeadm's etcd needs no group: its members are the control plane.
         inventory = {**inventory, roles.ETCD: inventory.get(roles.ETCD) or heads}
-        variables = {name: Settled(hostvars[name]) for name in groups.hosts(inventory)}
+        variables = {name: Settled(hostvars[name]) for name in view.hosts}
         addresses = {name: _address(variables[name], name) for name in variables}
         wanted = wanted_by(inventory, {}, arguments["settings"])
-        before_this = deployed.STATE.read(Path(folder), arguments["adopt"])
+        before_this = deployed.STATE.read(folder, arguments["adopt"])
         # Once the control plane is upgraded, verify passes. With the new versions recorded, no plan would finish it.
         is_checked = not (arguments["installed"] or arguments["adopt"])
-        if is_checked and is_upgrade(before_this, wanted) and operation.read(Path(folder)).upgrade:
+        if is_checked and is_upgrade(before_this, wanted) and operation.read(folder).upgrade:
             return {"path": None}
-        settings = recorded.STATE.read(Path(folder), arguments["adopt"])
+        settings = recorded.STATE.read(folder, arguments["adopt"])
         made = deployed.of_groups(inventory, addresses)
         left = deployed.leaving(before_this, addresses, arguments["nodes"])
         reached = {name: _plain(variables[name], "ansible_host") for name in addresses}
@@ -104,10 +108,10 @@ class ActionModule(ControllerAction):
                 wanted.kubernetes, wanted.kubespray, before_this, arguments["installed"]
             ),
         ).text()
-        path = Path(folder) / deployed.FILE
+        path = folder / deployed.FILE
         if not self._task.check_mode:
-            git.protect(Path(folder))
-        before = deployed.STATE.write(Path(folder), text, self._task.check_mode, arguments["adopt"])
+            git.protect(folder)
+        before = deployed.STATE.write(folder, text, self._task.check_mode, arguments["adopt"])
         if text != before and not self._task.check_mode:
             say(
                 f"\nThe deployed hosts and settings are recorded in {path}. It keeps host roles stable when nodes "
@@ -116,8 +120,8 @@ class ActionModule(ControllerAction):
         # Whoever verifies a cluster for the first time has just made it, or takes it as it is.
         first = before_this is None
         self._remember(
-            Path(folder),
-            list(addresses),
+            folder,
+            view,
             wanted.settings,
             arguments,
             first,
@@ -127,8 +131,8 @@ class ActionModule(ControllerAction):
             by_hand = [operation.APPLY] if arguments["adopt"] else []
             # The playbooks that need the record report a damaged one.
             with suppress(StateError):
-                operation.settle(Path(folder), operation.UP, operation.RESTORE, *by_hand)
-        for warning in git.warnings(Path(folder)):
+                operation.settle(folder, operation.UP, operation.RESTORE, *by_hand)
+        for warning in git.warnings(folder):
             say(f"WARNING: {warning}")
         return {
             "changed": text != before,
@@ -155,7 +159,7 @@ class ActionModule(ControllerAction):
     def _remember(
         self,
         folder: Path,
-        hosts: Sequence[str],
+        view: RunView,
         others: Iterable[str],
         arguments: Mapping[str, Any],
         first: bool,
@@ -170,16 +174,19 @@ class ActionModule(ControllerAction):
         if not installed and before is None:
             return
         # A record of version 1 gains the values of the settings that have not changed.
-        if not installed and before and before.hosts.keys() == {*hosts} and not before.untracked:
+        if (
+            not installed
+            and before
+            and before.hosts.keys() == {*view.hosts}
+            and not before.untracked
+        ):
             return
         key = recorded.KEY.read(folder)
         verdicts = self._outcome(folder, arguments) if installed else {}
         try:
-            found = chosen.of_task(self._task, self._loader, hosts, others)
-            if found:
-                history = History(
-                    found, before, key or recorded.create_key(folder, self._task.check_mode)
-                )
+            if view.root and not key:
+                key = recorded.create_key(folder, self._task.check_mode)
+            if history := view.history(before, others, key=key):
                 digests = changes.to_record(
                     history,
                     before.hosts if before else None,

@@ -7,17 +7,15 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from pathlib import Path
 from typing import Any, ClassVar
 
-from ansible.utils.vars import load_extra_vars
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.settled import Settled
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed import situation
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed.model import ADDRESSES
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.probed import found
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.settings import kept
 from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import ControllerAction
-from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import groups as _groups
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.run_view import RunView
 
 
 class ActionModule(ControllerAction):
@@ -33,24 +31,23 @@ class ActionModule(ControllerAction):
     results_of_hosts = ("probes",)
 
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        groups, hostvars = task_vars["groups"], task_vars["hostvars"]
+        view = RunView(self, task_vars)
+        groups, hostvars = view.groups, view.hostvars
         # node_probe returns it among all else.
         states = {
             host: state
             for host, probe in arguments["probes"].items()
             if isinstance(state := found(probe, "host", "kubeadm") or probe, Mapping)
         }
-        hosts = _groups.hosts(groups)
-        folder = hostvars[hosts[0]].get("inventory_dir") if hosts and arguments["recorded"] else ""
         result = kept.check(
             groups,
-            {host: _addresses(Settled(hostvars[host])) for host in hosts},
+            {host: _addresses(Settled(hostvars[host])) for host in view.hosts},
             arguments["settings"],
             states,
-            Path(str(folder)) if folder else None,
+            view.directory if arguments["recorded"] else None,
             arguments["planned"],
         )
-        if situation.RECOVERING in load_extra_vars(self._loader) or arguments["planned"]:
+        if situation.RECOVERING in view.extra or arguments["planned"]:
             return result
         return situation.add_to(
             result, situation.of_run(groups, hostvars, situation.installed(arguments["probes"]))

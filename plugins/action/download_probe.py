@@ -12,10 +12,8 @@ from typing import Any, ClassVar
 from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import ControllerAction
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import collection
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings import host_downloads
-from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings.variables import (
-    KubesprayVariables,
-)
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import options
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.run_view import RunView
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ssh.module_failure import one_line
 
 
@@ -29,17 +27,12 @@ class ActionModule(ControllerAction):
         full_run = self._templar.template(task_vars.get(options.FULL_RUN, False))
         if options.flag({options.FULL_RUN: full_run}, options.FULL_RUN):
             return {"complete": False, "reason": f"{options.FULL_RUN} is set"}
-        root = collection.find()
-        if root is None:
+        view = RunView(self, task_vars)
+        if view.root is None:
             return {"complete": False, "reason": "Kubespray is not installed"}
         try:
-            variables = KubesprayVariables(
-                root, self._task.get_variable_manager(), self._loader, self._task.get_play().vars
-            )
-            values, urls = (
-                variables.of_host(task_vars["inventory_hostname"]).resolved(),
-                dict[str, str](),
-            )
+            values = view.variables.of_host(task_vars["inventory_hostname"]).resolved()
+            urls: dict[str, str] = {}
             expected = host_downloads.expected(values, urls)
         except (collection.KubesprayError, host_downloads.UnverifiableError) as exc:
             return {"complete": False, "reason": str(exc)}

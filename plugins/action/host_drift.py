@@ -8,7 +8,6 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from contextlib import suppress
-from pathlib import Path
 from typing import Any, ClassVar
 
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed import drift
@@ -16,7 +15,8 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.model import J
 from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import ControllerAction
 from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state import operation
 from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state.store import StateError
-from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import deployed, groups
+from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import deployed
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.run_view import RunView
 
 
 class ActionModule(ControllerAction):
@@ -30,14 +30,13 @@ class ActionModule(ControllerAction):
     results_of_hosts = ("probes",)
 
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        hosts = groups.hosts(task_vars["groups"])
+        view = RunView(self, task_vars)
+        hosts, folder = view.hosts, view.directory
         now = drift.said(arguments["probes"])
-        folder = str(task_vars["hostvars"][hosts[0]].get("inventory_dir") or "") if hosts else ""
-        path = Path(folder) / drift.FILE
         new = arguments["installed"] or arguments["adopt"]
         try:
-            recorded = drift.STATE.read(Path(folder), arguments["adopt"]) if folder else None
-            record = deployed.STATE.read(Path(folder), arguments["adopt"]) if folder else None
+            recorded = drift.STATE.read(folder, arguments["adopt"]) if folder else None
+            record = deployed.STATE.read(folder, arguments["adopt"]) if folder else None
         except StateError as exc:
             if new:
                 raise
@@ -48,19 +47,17 @@ class ActionModule(ControllerAction):
         known = {**before, **now} if new else {**now, **before}
         changed = False
         # Elsewhere nothing is ours to write.
-        if folder and (arguments["adopt"] or path.parent.is_dir()):
+        if folder and (arguments["adopt"] or (folder / drift.FILE).parent.is_dir()):
             text = drift.STATE.dumps(
                 {"hosts": {host: known[host] for host in hosts if host in known}}
             )
-            stored = drift.STATE.write(
-                Path(folder), text, self._task.check_mode, arguments["adopt"]
-            )
+            stored = drift.STATE.write(folder, text, self._task.check_mode, arguments["adopt"])
             changed = stored != text
         compared = now if new else before
         is_applying = False
         # plan reports an unreadable record.
         with suppress(StateError):
-            is_applying = bool(folder and operation.read(Path(folder)).started)
+            is_applying = bool(folder and operation.read(folder).started)
         found = {
             host: list(drift.judge(compared.get(host), now[host], is_applying)) for host in now
         }

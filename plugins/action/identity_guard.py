@@ -8,11 +8,11 @@ from __future__ import annotations
 
 from typing import Any, ClassVar
 
-from ansible.utils.vars import load_extra_vars
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.refused import RefusedError
 from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import ControllerAction
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import text
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.recovery import identity
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.run_view import RunView
 from ansible_collections.k8n.cluster.plugins.plugin_utils._live.installed import Hosts
 
 
@@ -26,12 +26,9 @@ class ActionModule(ControllerAction):
     results_of_hosts = ("probes",)
 
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        hostvars = task_vars["hostvars"]
-        hosts = Hosts.of(
-            task_vars["groups"], hostvars, {**arguments["others"], **arguments["probes"]}
-        )
-        allowed = {*load_extra_vars(self._loader).get("_k8n_replaces", ())}
-        allowed |= identity.external(hosts, hostvars)
+        view = RunView(self, task_vars)
+        hosts = Hosts.of(view.groups, view.hostvars, {**arguments["others"], **arguments["probes"]})
+        allowed = {*view.extra.get("_k8n_replaces", ()), *identity.external(hosts, view.hostvars)}
         if refused := identity.refusal(hosts, arguments["probes"], allowed):
             raise RefusedError(
                 "\n".join(text.refusals([refused])), "Kubespray was not started. See REFUSED above."

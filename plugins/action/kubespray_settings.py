@@ -39,16 +39,17 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings im
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings.values import Values
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings.variables import (
-    KubesprayVariables,
     given,
 )
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.run_view import RunView
 
 
 class ActionModule(ControllerAction):
     """Glue: Ansible's inventory and variables to plugin_utils/_kubespray/settings."""
 
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        root = collection.find()
+        view = RunView(self, task_vars)
+        root = view.root
         if root is None:
             return _nothing()
         try:
@@ -58,13 +59,7 @@ class ActionModule(ControllerAction):
                     f"Kubespray {kubespray.version} has no role kubespray_defaults, where this version of k8n.cluster "
                     f"looks for its variables."
                 )
-            variables = KubesprayVariables(
-                root,
-                self._task.get_variable_manager(),
-                self._loader,
-                # Those of an import_playbook, which are in Kubespray's plays as well.
-                self._task.get_play().vars,
-            )
+            variables = view.variables
             cluster = collect.Cluster(
                 variables.of_host(_first(task_vars, "kube_control_plane", "k8s_cluster")),
                 variables.of_host(_first(task_vars, "etcd", "kube_control_plane", "k8s_cluster")),

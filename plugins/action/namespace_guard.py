@@ -9,16 +9,15 @@ from __future__ import annotations
 import shlex
 from typing import Any, ClassVar
 
-from ansible.utils.vars import load_extra_vars
 from ansible_collections.k8n.cluster.plugins.module_utils._arguments import LOGIN
 from ansible_collections.k8n.cluster.plugins.module_utils._cluster.ask import BARE
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.refused import RefusedError
 from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import ControllerAction
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import (
     cert_manager,
-    options,
     text,
 )
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.run_view import RunView
 
 
 class ActionModule(ControllerAction):
@@ -28,8 +27,9 @@ class ActionModule(ControllerAction):
     spec: ClassVar = LOGIN
 
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        name = cert_manager.namespace(self._task, self._loader, task_vars["inventory_hostname"])
-        confirmed = options.read(load_extra_vars(self._loader), {}).confirmed
+        view = RunView(self, task_vars)
+        name = cert_manager.namespace(view, task_vars["inventory_hostname"])
+        confirmed = view.confirmed
         if name and cert_manager.VARIABLE not in confirmed and self._may_exist(name, arguments):
             raise RefusedError(
                 "\n".join(text.refusals([cert_manager.refusal(name)])),

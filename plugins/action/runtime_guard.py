@@ -8,10 +8,10 @@ from __future__ import annotations
 
 from typing import Any, ClassVar
 
-from ansible.utils.vars import load_extra_vars
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.refused import RefusedError
 from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import ControllerAction
-from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import options, runtimes, text
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import runtimes, text
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.run_view import RunView
 from ansible_collections.k8n.cluster.plugins.plugin_utils._text.outside import show
 
 
@@ -47,7 +47,7 @@ class ActionModule(ControllerAction):
                 "",
                 f"Cannot inspect the container runtimes on {host}: {why}. Run k8n.cluster.preflight.",
             )
-        if refused := [*found.refusals(options.read(load_extra_vars(self._loader), {}).confirmed)]:
+        if refused := [*found.refusals(RunView(self, task_vars).confirmed)]:
             raise RefusedError(
                 "\n".join(text.refusals(refused)), "Kubespray was not started. See REFUSED above."
             )

@@ -6,10 +6,8 @@
 
 from __future__ import annotations
 
-from pathlib import Path
 from typing import Any, ClassVar
 
-from ansible.utils.vars import load_extra_vars
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.refused import RefusedError
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.settled import Settled
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.settings.wanted import wanted_by
@@ -18,13 +16,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action imp
     say,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state.store import StateError
-from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import groups, roles
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import collection
-from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings import (
-    chosen,
-    recorded,
-)
-from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings.history import History
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import options
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.effects.expectations import (
     Builder,
@@ -35,6 +27,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.effects.mod
     Expected,
     nothing,
 )
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.run_view import RunView
 
 
 class ActionModule(ControllerAction):
@@ -63,24 +56,19 @@ class ActionModule(ControllerAction):
     def _expected(
         self, arguments: dict[str, Any], task_vars: dict[str, Any]
     ) -> dict[str, Expected]:
-        inventory, stage = task_vars["groups"], arguments["stage"]
-        first = next(iter(inventory.get(roles.CONTROL_PLANE, ())), None)
-        variables = Settled(task_vars["hostvars"][first]) if first else {}
-        if not first or not variables.get("inventory_dir"):
+        view, stage = RunView(self, task_vars), arguments["stage"]
+        if not (view.control_plane and view.directory):
             return {}
-        ignored = options.name_list(variables, IGNORED, "VARIABLE")
-        directory = Path(variables["inventory_dir"])
-        before = None if stage == "adopt" else recorded.STATE.read(directory)
+        first = view.control_plane[0]
+        ignored = options.name_list(Settled(view.hostvars[first]), IGNORED, "VARIABLE")
+        before = None if stage == "adopt" else view.recorded_settings
         if before is None and stage != "adopt":
             return {}
-        others = wanted_by(inventory, {}, arguments["settings"]).settings
-        if (
-            now := chosen.of_task(self._task, self._loader, groups.hosts(inventory), others)
-        ) is None:
+        history = view.history(before, wanted_by(view.groups, {}, arguments["settings"]).settings)
+        if history is None:
             return {}
-        history = History(now, before, recorded.KEY.read(directory))
         changed, builder = history.changed(history.recorded.hosts), Builder(history, first)
-        applied = {*load_extra_vars(self._loader).get(STEP, {}).get("names", ())} - {*changed}
+        applied = {*view.extra.get(STEP, {}).get("names", ())} - {*changed}
         unchanged = builder.unchanged(applied if stage == "record" else None)
         found = {**unchanged, **builder.changed(changed)}
         return {

@@ -16,13 +16,10 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action imp
     ControllerAction,
     say,
 )
-from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import collection
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings import (
     stored_arguments,
 )
-from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings.variables import (
-    KubesprayVariables,
-)
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.run_view import RunView
 from ansible_collections.k8n.cluster.plugins.plugin_utils._text.outside import printable
 from ansible_collections.k8n.cluster.plugins.plugin_utils._text.words import some
 
@@ -33,13 +30,11 @@ class ActionModule(ControllerAction):
     _requires_connection = True
 
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        root, dropped = collection.find(), []
+        view = RunView(self, task_vars)
+        root, dropped = view.root, []
         if root is None or self._task.check_mode:
             return {"dropped": []}
-        manager, host = self._task.get_variable_manager(), task_vars["inventory_hostname"]
-        values = KubesprayVariables(
-            root, manager, self._loader, self._task.get_play().vars
-        ).of_host(host)
+        values = view.variables.of_host(task_vars["inventory_hostname"])
         if unknown := stored_arguments.unknown(values):
             say(
                 f"WARNING: cannot evaluate {some(unknown)} yet, so the new version first starts with the old feature "

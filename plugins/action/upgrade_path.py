@@ -22,7 +22,6 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action imp
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import collection
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.installation import origin
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings.variables import (
-    KubesprayVariables,
     given,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import (
@@ -31,6 +30,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import (
     route,
     validation,
 )
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.run_view import RunView
 from ansible_collections.k8n.cluster.plugins.plugin_utils._text.lines import counted
 from ansible_collections.k8n.cluster.plugins.plugin_utils._text.words import MistakesError
 
@@ -46,11 +46,10 @@ class ActionModule(ControllerAction):
     }
 
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        groups, hostvars = task_vars["groups"], task_vars["hostvars"]
+        view = RunView(self, task_vars)
+        groups, folder = view.groups, view.directory or Path()
         mistakes = validation.mistakes(self, task_vars)
         mistakes += inventory.mistakes(groups)
-        heads = groups.get("kube_control_plane") or []
-        folder = Path(str(hostvars[heads[0]].get("inventory_dir") or "")) if heads else Path()
         try:
             way = route.find(folder, **arguments)
         except MistakesError as exc:
@@ -67,9 +66,7 @@ class ActionModule(ControllerAction):
         with tempfile.TemporaryDirectory(prefix="k8n-kubespray-") as scratch:
             try:
                 stops = [
-                    self._release(
-                        way.source, tag, Path(scratch) / tag, heads[0], arguments["proxy"]
-                    )
+                    _release(view, way.source, tag, Path(scratch) / tag, arguments["proxy"])
                     for tag in way.tags
                 ]
             except (collection.KubesprayError, origin.OriginError, OSError) as exc:
@@ -85,15 +82,8 @@ class ActionModule(ControllerAction):
         say("\n".join(["", *lines, ""]))
         return {"releases": others}
 
-    def _release(
-        self, source: str, tag: str, folder: Path, host: str, proxy: str
-    ) -> releases.Release:
-        origin.fetch(source, tag, folder, proxy)
-        variables = KubesprayVariables(
-            folder,
-            self._task.get_variable_manager(),
-            self._loader,
-            # Those of an import_playbook, which are in Kubespray's plays as well.
-            self._task.get_play().vars,
-        )
-        return releases.read(tag, folder, variables.of_host(host), os.environ.get("PATH", ""))
+
+def _release(view: RunView, source: str, tag: str, folder: Path, proxy: str) -> releases.Release:
+    origin.fetch(source, tag, folder, proxy)
+    values = view.variables_of(folder).of_host(view.control_plane[0])
+    return releases.read(tag, folder, values, os.environ.get("PATH", ""))

@@ -59,6 +59,9 @@ class Risk(NamedTuple):
     change: str
     consequence: str
 
+    # Otherwise the old value is only known from settings.json.
+    is_observed: bool = True
+
 
 def find(live: Mapping[str, Any], values: Values) -> Iterator[Risk]:
     """live has SHAPE; values are the variables of its host."""

@@ -14,34 +14,31 @@ skips the whole role, and a second run has only the role, without that task.
 from __future__ import annotations
 
 from dataclasses import replace
-from typing import Any
 
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix
 
 from .._checks.commands import playbook
-from .._kubespray import collection
-from .._kubespray.settings.variables import KubesprayVariables
 from .messages import Refusal
 from .options import CONFIRM
 from .playbooks import (
     SKIP_CERT_MANAGER,
     UPDATE_CERT_MANAGER,
 )
+from .run_view import RunView
 from .step import Step
 
 VARIABLE = "cert_manager_namespace"
 TASKS = "roles/kubernetes-apps/ingress_controller/cert_manager/tasks/main.yml"
 
 
-def namespace(task: Any, loader: Any, first: str) -> str:
+def namespace(view: RunView, first: str) -> str:
     """The namespace that the installed Kubespray deletes with the first control plane host's variables, or ""."""
-    root = collection.find()
+    root = view.root
     if not (
         root and (root / TASKS).is_file() and b"delete namespace" in (root / TASKS).read_bytes()
     ):
         return ""
-    variables = KubesprayVariables(root, task.get_variable_manager(), loader, task.get_play().vars)
-    values = variables.of_host(first)
+    values = view.variables.of_host(first)
     if values.holds(["cert_manager_enabled"]) is False:
         return ""
     return values.text(VARIABLE) or "cert-manager"

@@ -15,15 +15,14 @@ from typing import Any
 
 from .._checks.deployed.shape import fits
 from .._checks.settings.live import storage
-from .._kubespray import collection
 from .._kubespray.settings.history import History
-from .._kubespray.settings.variables import KubesprayVariables
 from .._text.outside import address, printable
 from . import api_risks
 from .api_risks import LOCKED_OUT, Risk
 from .messages import Refusal
 from .model import Plan
 from .options import CONFIRM
+from .run_view import RunView
 
 _NOT_MOVED = "Kubespray does not move the existing data."
 _RECREATED = "If the registry's PersistentVolumeClaim cannot be updated, Kubespray deletes it with the stored images."
@@ -56,15 +55,14 @@ _ACCESS = (
 )  # fmt: skip
 
 
-def of_task(
-    task: Any,
-    loader: Any,
-    control_plane: Sequence[str],
+def risks_of(
+    view: RunView,
     states: Mapping[str, Any],
     history: History | None,
     deletes_leftovers: bool = True,
 ) -> list[Risk]:
     """The risks under the installed Kubespray. states are results of kubeadm_state. Raises KubesprayError."""
+    control_plane = view.control_plane
     answers = {
         host: states[host] for host in control_plane if isinstance(states.get(host), Mapping)
     }
@@ -76,12 +74,9 @@ def of_task(
     # A record can outlive its cluster, for example if the hosts were reinstalled.
     fresh = not live and all(answers.get(host, {}).get("ran") is False for host in control_plane)
     risks = [*recorded(history, bool(live), deletes_leftovers)] if history and not fresh else []
-    if live and (root := collection.find()):
-        variables = KubesprayVariables(
-            root, task.get_variable_manager(), loader, task.get_play().vars
-        )
+    if live and view.root:
         for host, server in live.items():
-            risks += api_risks.find(server, variables.of_host(host))
+            risks += api_risks.find(server, view.variables.of_host(host))
     if history:
         risks = _observed(
             risks, history, {host: answers[host] for host in live if host in history.digests}
@@ -104,9 +99,12 @@ def _observed(risks: Sequence[Risk], history: History, states: Mapping[str, Any]
                 if all(
                     history.values(each).raw(name) == values.raw(name) for each in history.digests
                 ):
-                    found = [risk for risk in found if risk.variable != name or risk not in risks]
+                    found = [risk for risk in found if risk.variable != name or risk.is_observed]
             # Kubespray detects that one on existing hosts.
-            elif (name, value) != _DETECTED and not any(risk.variable == name for risk in found):
+            elif (name, value) != _DETECTED and not any(
+                risk.variable == name and risk.is_observed for risk in found
+            ):
+                found = [risk for risk in found if risk.variable != name]
                 found.append(
                     Risk(name, f"{host} uses {value}, and would get {wanted[name]}", _NOT_MOVED)
                 )
@@ -164,9 +162,8 @@ def recorded(
         else:
             continue
         if hosts:
-            yield Risk(
-                name, next(history.describe(name, hosts), "").partition(": ")[2], consequence
-            )
+            change = next(history.describe(name, hosts), "").partition(": ")[2]
+            yield Risk(name, change, consequence, is_observed=False)
 
 
 def _needs_kube_vip(history: History, name: str, host: str) -> str:
@@ -227,7 +224,12 @@ def confirmations(risks: Sequence[Risk], confirmed: Collection[str]) -> list[str
 
 
 def _sentence(risk: Risk) -> str:
-    return f"{risk.variable}: {risk.change}. {risk.consequence}"
+    source = (
+        ""
+        if risk.is_observed
+        else " The old value is the recorded one; it was not observed on a host."
+    )
+    return f"{risk.variable}: {risk.change}. {risk.consequence}{source}"
 
 
 def restrict(plan: Plan, refused: Sequence[Refusal]) -> Plan:

@@ -13,6 +13,8 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import NamedTuple
 
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import fix_of
+
 from .._ansible.refused import RefusedError
 from .._ansible.settled import Settled
 from .._checks.deployed.model import CLUSTER
@@ -66,6 +68,11 @@ def propose(view: View) -> Proposal:
     is_busy = view.release or view.begun or (view.is_applying and made.steps)
     optional = repair.step(view.drifted) if findings.drift and not is_busy else None
     foreseen = [*runtimes.foreseen(made.steps, view.runtimes, view.given.confirmed)]
+    if any(step.configures_cluster or step.playbook == "scale" for step in made.steps):
+        # Their preflight would stop.
+        foreseen += (
+            (each["message"], fix_of(each)) for each in view.invalid if each["severity"] == "block"
+        )
     return Proposal(made, view, findings, optional, overwritten, foreseen)
 
 
@@ -120,7 +127,8 @@ def _with_settings(made: model.Plan, view: View) -> model.Plan:
     # The follow-ups need all hosts, so they wait for the rest of the upgrade.
     if not (view.release and view.given.dead):
         steps = view.effects.attach(steps, names)
-    kept = view.deleted_namespace() if any(step.configures_cluster for step in steps) else ""
+    configures = any(step.configures_cluster for step in steps)
+    kept = cert_manager.namespace(view, view.control_plane[0]) if configures else ""
     return made._replace(steps=tuple(cert_manager.protected(step, kept) for step in steps))
 
 

@@ -28,14 +28,14 @@ from . import guard, model, reset, result, run, text
 from .health import Health
 from .maintenance import progress
 from .proposal import Proposal
+from .view import View
 
 
 @dataclass(frozen=True)
 class Review:
-    """arguments are those of cluster_plan, extra the extra variables. display asks the user, and say prints."""
+    """arguments are those of cluster_plan. display asks the user, and say prints."""
 
     arguments: Mapping[str, Any]
-    extra: Mapping[str, Any]
     check_mode: bool
     display: Any
     say: Callable[[str], None]
@@ -78,9 +78,7 @@ class Review:
         if not self.check_mode:
             wiped = [host for step in made.steps if step.resets_hosts for host in step.hosts]
             if go and wiped:
-                self._ask_before_reset(
-                    wiped, reset.name_of(proposal.view.record, self.arguments["settings"])
-                )
+                self._ask_before_reset(wiped, proposal.view)
             model.STATE.write(folder, made.text())
             if not made.steps and not findings.blocking:
                 _settle(folder, findings)
@@ -102,10 +100,11 @@ class Review:
             "go": go and not self.check_mode,
         }
 
-    def _ask_before_reset(self, hosts: Sequence[str], name: str) -> None:
+    def _ask_before_reset(self, hosts: Sequence[str], view: View) -> None:
         """A line that was lost from the inventory must not wipe a host, also where a script runs plan and apply."""
+        name = reset.name_of(view.record, self.arguments["settings"])
         self.say(f"RESET: {some(hosts)} of the cluster {name}.\n")
-        given = self.extra.get(reset.VARIABLE)
+        given = view.extra.get(reset.VARIABLE)
         reset.named(name, given, self.display, "it" if len(hosts) == 1 else "them")
 
     def _report(self, folder: Path, summary: Mapping[str, Any]) -> None:

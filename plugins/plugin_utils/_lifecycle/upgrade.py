@@ -63,6 +63,9 @@ def make(
     return Plan(steps, tuple(refused), cluster.etcd_state.standing, made_from)
 
 
-def problems(found: Iterable[Problem], wanted: Mapping[str, str]) -> list[Problem]:
-    """Those of the settings, with the user's levels. A variable that nothing reads blocks: its effect may end."""
-    return levels.apply(Judged([*found]), {"variable_unread": levels.BLOCK, **wanted}).problems
+def problems(
+    found: Iterable[Problem], wanted: Mapping[str, str], upgrades: bool = True
+) -> list[Problem]:
+    """Those of the settings, with the user's levels. An unread variable blocks an upgrade: its effect may end."""
+    strict = {"variable_unread": levels.BLOCK} if upgrades else {}
+    return levels.apply(Judged([*found]), {**strict, **wanted}).problems

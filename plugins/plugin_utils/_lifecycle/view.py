@@ -9,48 +9,32 @@
 
 from __future__ import annotations
 
-import time
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from ansible.utils.vars import load_extra_vars
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import Problem, block, fix_of
 
 from .._ansible.refused import RefusedError
 from .._ansible.settled import Settled
-from .._checks import levels
-from .._checks.deployed import drift, gather, situation
-from .._checks.deployed.situation import Situation
-from .._checks.settings.wanted import Wanted, is_upgrade, wanted_by
+from .._checks.deployed import drift
+from .._checks.settings.wanted import is_upgrade, wanted_by
 from .._files.snapshots import store
 from .._files.snapshots.options import Options as SnapshotOptions
 from .._files.snapshots.options import StoreError
 from .._files.state import operation
-from .._inventory import deployed, roles
+from .._inventory import deployed
 from .._kubespray import collection
-from .._kubespray.settings import chosen, recorded
+from .._kubespray.settings import chosen
 from .._kubespray.settings.history import History
 from .._kubespray.settings.values import Values
-from .._live.cluster import Cluster
 from .._text.words import some
-from . import (
-    cert_manager,
-    changes,
-    drains,
-    guard,
-    health,
-    model,
-    obstacles,
-    options,
-    releases,
-    upgrade,
-)
+from . import changes, drains, guard, health, model, obstacles, options, releases, upgrade
 from .api_risks import Risk
 from .effects.planning import Effects
 from .effects.verdicts import Verdict
-from .runtimes import Runtimes, inspected
+from .run_view import LiveView
+from .runtimes import inspected
 
 
 class SettingsDiff(NamedTuple):
@@ -65,44 +49,67 @@ class SettingsDiff(NamedTuple):
     open: Mapping[str, Verdict] = {}
 
 
-@dataclass(frozen=True)
-class View:
-    # What the user asks for.
-    folder: Path
-    groups: Mapping[str, Sequence[str]]
-    hostvars: Mapping[str, Any]
-    given: options.Options
-    wanted: Wanted
-    # The installed Kubespray, if the cluster is to be upgraded to it.
-    release: obstacles.Release | None
-    kubespray_path: Path
-    # The namespace that Kubespray would delete. Evaluated on demand, because that loads its roles.
-    deleted_namespace: Callable[[], str]
+class View(LiveView):
+    """From the arguments of cluster_plan. limited: the run has --limit. Raises RefusedError and StateError."""
 
-    # What is only recorded.
-    record: deployed.Deployed | None
-    stored: model.Plan | None
-    begun: operation.Upgrade | None
-    is_applying: bool
-    snapshot: Path | None
+    def __init__(
+        self, action: Any, task_vars: Mapping[str, Any], arguments: Mapping[str, Any], limited: bool
+    ) -> None:
+        super().__init__(action, task_vars, arguments)
+        left_out = [host for host in self.cluster.hosts if host in arguments["left_out"]]
+        # No group of hosts has localhost, whose play is to have the steps follow.
+        if left_out or (arguments["apply"] and limited):
+            without = f", but --limit excludes {some(left_out)}" if left_out else ""
+            raise RefusedError("", f"A plan covers the whole cluster{without}. Remove --limit.")
 
-    # What the hosts show. The last four come from settings_probe, kubeadm_state, deprecated_apis and drain_forecast.
-    cluster: Cluster
-    lost: Mapping[str, Problem]
-    situation: Situation
-    findings: health.Health
-    files: Mapping[str, drift.Settings]
-    runtimes: Sequence[Runtimes]
-    observed: Mapping[str, Any]
-    states: Mapping[str, Any]
-    apis: Mapping[str, Any]
-    forecast: Mapping[str, Any]
+        # What is only recorded.
+        self.folder = self.directory or Path()
+        self.record = deployed.STATE.read(self.folder)
+        self.stored = model.STATE.read(self.folder)
+        baseline = drift.finished(drift.STATE.read(self.folder) or {}, self.record)
+        operations = operation.read(self.folder)
+        self.begun, self.is_applying = operations.upgrade, bool(operations.started)
+        self.snapshot = _newest_snapshot(self.groups, self.hostvars)
 
-    # How those differ.
-    conflicts: Sequence[Problem]
-    drifted: Mapping[str, Sequence[drift.Difference]]
-    settings: SettingsDiff
-    effects: Effects
+        # What the user asks for.
+        settings = arguments["settings"]
+        self.wanted = wanted_by(self.groups, {}, settings)
+        upgrades = is_upgrade(self.record, self.wanted)
+        self.invalid = upgrade.problems(settings.get("problems", ()), self.wishes.levels, upgrades)
+        self.given = options.read(self.extra, Settled(self.hostvars[self.hosts[0]]))
+        # A play keyword does not see the inventory's variables.
+        if upgrades and "serial" in {*action._task.get_play().vars, *self.extra}:
+            self.given = self.given._replace(serial=Values(task_vars, action._loader).get("serial"))
+        self.kubespray_path = Path(settings["kubespray"]["path"] if upgrades else "")
+
+        # What the hosts show, besides the cluster and its situation.
+        self.files = drift.said(arguments["probes"])
+        self.runtimes = inspected(arguments["runtimes"])
+        self.observed: Mapping[str, Any] = arguments["observed"]
+        self.states: Mapping[str, Any] = arguments["states"]
+        self.apis: Mapping[str, Any] = arguments["apis"]
+        self.forecast = self._drains(arguments["forecast"], upgrades)
+
+        # How those differ. What an unfinished upgrade has changed is not drift.
+        self.conflicts = [*_blocking(arguments["differences"])]
+        self.drifted = (
+            {} if self.begun and upgrades else drift.changed(baseline, arguments["probes"])
+        )
+        self.findings = health.evaluate(
+            self.cluster, self.lost, self.drifted, self.wishes.levels, self.host_levels, is_applying=self.is_applying
+        )  # fmt: skip
+        # Drift is repaired only on request, and an upgrade changes the templates.
+        trusted = {
+            name: each
+            for name, each in arguments["expected"].get("settings", {}).items()
+            if each["is_changed"] or not (self.drifted or upgrades)
+        }
+        self.effects = Effects(trusted, self.observed)
+        try:
+            self.settings = self._settings()
+            self.release = self._release() if upgrades else None
+        except (collection.KubesprayError, OSError, ValueError) as exc:
+            raise RefusedError("", str(exc)) from exc
 
     @property
     def is_upgrading(self) -> bool:
@@ -120,159 +127,20 @@ class View:
             hosts, dict(wanted.settings), wanted.kubernetes, wanted.kubespray, self.settings.digests
         )
 
-
-def read(
-    task: Any,
-    loader: Any,
-    arguments: Mapping[str, Any],
-    task_vars: Mapping[str, Any],
-    limited: bool,
-) -> View:
-    """From the arguments of cluster_plan. limited: the run has --limit. Raises RefusedError and StateError."""
-    groups, hostvars = task_vars["groups"], task_vars["hostvars"]
-    wishes, host_checks = _check_levels(arguments)
-    cluster, lost = _whole_cluster(arguments, groups, hostvars, wishes, limited)
-    folder = Path(str(hostvars[next(iter(cluster.hosts))]["inventory_dir"]))
-    record = deployed.STATE.read(folder)
-    stored = model.STATE.read(folder)
-    wanted = wanted_by(groups, {}, arguments["settings"])
-    baseline = drift.finished(drift.STATE.read(folder) or {}, record)
-    upgrades = is_upgrade(record, wanted)
-    operations = operation.read(folder)
-    begun, is_applying = operations.upgrade, bool(operations.started)
-    # What an unfinished upgrade has changed is not drift.
-    drifted = {} if begun and upgrades else drift.changed(baseline, arguments["probes"])
-    findings = health.evaluate(
-        cluster, lost, drifted, wishes.levels, host_checks, is_applying=is_applying
-    )
-    given = options.read(load_extra_vars(loader), Settled(hostvars[next(iter(cluster.hosts))]))
-    # A play keyword does not see the inventory's variables.
-    if upgrades and "serial" in {*task.get_play().vars, *load_extra_vars(loader)}:
-        given = given._replace(serial=Values(task_vars, loader).get("serial"))
-    expected = arguments["expected"].get("settings", {})
-    # Drift is repaired only on request, and an upgrade changes the templates.
-    trusted = {
-        name: each
-        for name, each in expected.items()
-        if each["is_changed"] or not (drifted or upgrades)
-    }
-    effects = Effects(trusted, arguments["observed"])
-    settings = _settings(
-        task, loader, folder, cluster, [*drifted], wanted.settings, arguments, effects
-    )
-    return View(
-        folder=folder,
-        groups=groups,
-        hostvars=hostvars,
-        given=given,
-        wanted=wanted,
-        release=_release(arguments["settings"], wanted, wishes) if record and upgrades else None,
-        kubespray_path=Path(arguments["settings"]["kubespray"]["path"] if upgrades else ""),
-        deleted_namespace=lambda: cert_manager.namespace(
-            task, loader, groups[roles.CONTROL_PLANE][0]
-        ),
-        record=record,
-        stored=stored,
-        begun=begun,
-        is_applying=is_applying,
-        snapshot=_newest_snapshot(groups, hostvars),
-        cluster=cluster,
-        lost=lost,
-        situation=situation.of_run(
-            groups, hostvars, situation.installed(arguments["probes"]), cluster
-        ),
-        findings=findings,
-        files=drift.said(arguments["probes"]),
-        runtimes=inspected(arguments["runtimes"]),
-        observed=arguments["observed"],
-        states=arguments["states"],
-        apis=arguments["apis"],
-        forecast=_drains(cluster, arguments["forecast"], hostvars, given.budgets, upgrades),
-        conflicts=[*_blocking(arguments["differences"])],
-        drifted=drifted,
-        settings=settings,
-        effects=effects,
-    )
-
-
-def _newest_snapshot(
-    groups: Mapping[str, Sequence[str]], hostvars: Mapping[str, Any]
-) -> Path | None:
-    try:
-        return max(store.snapshots(SnapshotOptions(groups, hostvars).directory), default=None)
-    except (StoreError, OSError) as exc:
-        raise RefusedError("", f"Cannot list the snapshots: {exc}") from exc
-
-
-def _check_levels(
-    arguments: Mapping[str, Any],
-) -> tuple[levels.Wishes, Mapping[str, Mapping[str, str]]]:
-    try:
-        wishes = levels.read(arguments["checks"], arguments["thresholds"])
-        host_checks = {
-            host: levels.read(checks, None).levels
-            for host, checks in arguments["host_checks"].items()
-        }
-    except levels.LevelsError as exc:
-        raise RefusedError(str(exc), "Invalid check levels or thresholds.") from exc
-    return wishes, host_checks
-
-
-def _whole_cluster(
-    arguments: Mapping[str, Any],
-    groups: Mapping[str, Sequence[str]],
-    hostvars: Mapping[str, Any],
-    wishes: levels.Wishes,
-    limited: bool,
-) -> tuple[Cluster, dict[str, Problem]]:
-    now = time.time()
-    cluster, lost = gather.gather(
-        groups,
-        hostvars,
-        arguments["probes"],
-        arguments["left_out"],
-        wishes.thresholds,
-        gather.started(arguments["started"], now),
-        now,
-    )
-    left_out = [host for host in cluster.hosts if host in arguments["left_out"]]
-    # No group of hosts has localhost, whose play is to have the steps follow.
-    if left_out or (arguments["apply"] and limited):
-        without = f", but --limit excludes {some(left_out)}" if left_out else ""
-        raise RefusedError("", f"A plan covers the whole cluster{without}. Remove --limit.")
-    return cluster, lost
-
-
-def _settings(
-    task: Any,
-    loader: Any,
-    folder: Path,
-    cluster: Cluster,
-    drifted: Sequence[str],
-    others: Iterable[str],
-    arguments: Mapping[str, Any],
-    effects: Effects,
-) -> SettingsDiff:
-    before = recorded.STATE.read(folder)
-    try:
-        found = chosen.of_task(task, loader, [*cluster.hosts], others)
-        if found is None:
+    def _settings(self) -> SettingsDiff:
+        before, effects = self.recorded_settings, self.effects
+        history = self.history(before, self.wanted.settings)
+        if history is None:
             return SettingsDiff({}, changes.NOTHING)
-        history = History(found, before, recorded.KEY.read(folder))
-        risks = guard.of_task(task, loader, cluster.control_plane, arguments["states"], history)
+        risks = guard.risks_of(self, self.states, history)
         if before is None:
-            return SettingsDiff(
-                found.digests,
-                changes.NOTHING._replace(compared=False, drifted=drifted),
-                risks,
-                history=history,
-            )
-        unset = changes.unset_facts(drift.said(arguments["probes"]))
+            unknown = changes.NOTHING._replace(compared=False, drifted=[*self.drifted])
+            return SettingsDiff(history.plain, unknown, risks, history=history)
         changed = changes.find(
             history,
             effects.corrected(before.hosts),
-            drifted,
-            unset,
+            [*self.drifted],
+            changes.unset_facts(self.files),
             unused=effects.unused,
             removable=effects.removable,
         )
@@ -285,46 +153,38 @@ def _settings(
             f"{name}: needs no step, because it only affects how later runs work"
             for name in changed.elsewhere
         )
+        pending = dict(effects.open(changed.reached))
         return SettingsDiff(
-            found.digests,
-            changed,
-            risks,
-            lines,
-            history.uncompared(),
-            history,
-            dict(effects.open(changed.reached)),
+            history.plain, changed, risks, lines, history.uncompared(), history, pending
         )
-    except (collection.KubesprayError, OSError, ValueError) as exc:
-        raise RefusedError("", str(exc)) from exc
 
+    def _drains(self, forecast: Mapping[str, Any], upgrades: bool) -> dict[str, Any]:
+        """A node that has left the inventory has the variables of the group all, as localhost does."""
+        hosts, accepted = self.cluster.host_of if upgrades else {}, self.given.budgets
+        return {
+            node: drains.effective(
+                forecast.get(node),
+                Settled(self.hostvars[hosts.get(node, "localhost")]),
+                accepted,
+                upgrades,
+            )
+            for node in {*forecast, *hosts}
+        }
 
-def _drains(
-    cluster: Cluster,
-    forecast: Mapping[str, Any],
-    hostvars: Mapping[str, Any],
-    accepted: Sequence[str],
-    upgrades: bool,
-) -> dict[str, Any]:
-    """A node that has left the inventory has the variables of the group all, as localhost does."""
-    hosts = cluster.host_of if upgrades else {}
-    return {
-        node: drains.effective(
-            forecast.get(node), Settled(hostvars[hosts.get(node, "localhost")]), accepted, upgrades
+    def _release(self) -> obstacles.Release:
+        wanted, etcd_from = self.wanted, releases.etcd_from(self.kubespray_path)
+        return obstacles.Release(
+            wanted.kubespray, wanted.kubernetes, wanted.etcd, etcd_from, self.invalid
         )
-        for node in {*forecast, *hosts}
-    }
 
 
-def _release(
-    settings: Mapping[str, Any], wanted: Wanted, wishes: levels.Wishes
-) -> obstacles.Release:
-    """What the installed Kubespray brings, by what kubespray_settings returned."""
+def _newest_snapshot(
+    groups: Mapping[str, Sequence[str]], hostvars: Mapping[str, Any]
+) -> Path | None:
     try:
-        etcd_from = releases.etcd_from(Path(settings["kubespray"]["path"]))
-    except (collection.KubesprayError, OSError) as exc:
-        raise RefusedError("", str(exc)) from exc
-    problems = upgrade.problems(settings["problems"], wishes.levels)
-    return obstacles.Release(wanted.kubespray, wanted.kubernetes, wanted.etcd, etcd_from, problems)
+        return max(store.snapshots(SnapshotOptions(groups, hostvars).directory), default=None)
+    except (StoreError, OSError) as exc:
+        raise RefusedError("", f"Cannot list the snapshots: {exc}") from exc
 
 
 def _blocking(found: Mapping[str, Any]) -> Iterator[Problem]:

@@ -71,6 +71,8 @@ def of_document(document: Any) -> Iterator[Output]:
     if kind == "ClusterConfiguration":
         for section, component in _COMPONENTS.items():
             yield _output("flags", component, of_text(_flags(document.get(section) or {})))
+        if local := (document.get("etcd") or {}).get("local"):
+            yield _output("flags", "etcd", of_text(_flags(local)))
     elif kind == "KubeProxyConfiguration":
         yield _config_map("kube-proxy", {"config.conf": yaml.safe_dump(document)})
     elif kind and kind != "Pod" and isinstance(metadata, Mapping) and metadata.get("name"):

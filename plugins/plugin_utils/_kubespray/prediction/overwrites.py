@@ -37,7 +37,7 @@ _WRITTEN = (
     "/kubelet-config.yaml",
     "/kubeadm-config.yaml",
 )
-# kubeadm adds these itself: cmd/kubeadm/app/phases/controlplane/manifests.go.
+# kubeadm adds these itself: controlplane/manifests.go and etcd/local.go in cmd/kubeadm/app/phases.
 _OF_KUBEADM = re.compile(
     r"--(advertise-address|allocate-node-cidrs|allow-privileged|authorization-mode|bind-address|client-ca-file"
     r"|cluster-(cidr|name|signing-(cert|key)-file)|enable-bootstrap-token-auth|etcd-(\w+file|servers)|(\w+-)?kubeconfig"
@@ -45,6 +45,9 @@ _OF_KUBEADM = re.compile(
     r"|secure-port|service-account-(issuer|.*key-file)|service-cluster-ip-range|tls-(cert|private-key)-file"
     r"|use-service-account-credentials)=.*"
     r"|--enable-admission-plugins=NodeRestriction|--controllers=\*,bootstrapsigner,tokencleaner"
+    r"|--(name|data-dir|initial-[\w-]+|(listen|advertise)-(client|peer)-urls|(peer-)?(cert|key|trusted-ca)-file)=.*"
+    r"|--((peer-)?client-cert-auth|experimental-initial-corrupt-check|feature-gates=InitialCorruptCheck)=true"
+    r"|--(experimental-)?watch-progress-notify-interval=5s|--listen-metrics-urls=http://(127\.0\.0\.1|\[::1\]):2381"
 )
 
 

@@ -25,7 +25,7 @@ from ansible import constants as C
 from ..._ansible import without_facts
 from ..._text import secrets
 from ..._text.outside import OutsideError, bounded, show
-from .. import collection, variable_names
+from .. import variable_names
 from .sources import Source, Sources
 from .unread import OURS, words_of_templates
 from .values import Values
@@ -219,12 +219,3 @@ def is_secret(name: str, value: object) -> bool:
     is_plain = isinstance(value, str) and "{{" not in text
     names = _NAMED.findall(text) if is_plain else [text]
     return secrets.in_url(text) or any(map(secrets.in_name, [name, *names]))
-
-
-def of_task(task: Any, loader: Any, hosts: Sequence[str], others: Iterable[str]) -> Chosen | None:
-    """The same for the installed Kubespray, with what Ansible gives to an action; None where there is none."""
-    root = collection.find()
-    if root is None:
-        return None
-    manager, play_vars = task.get_variable_manager(), task.get_play().vars
-    return Chosen(root, manager, loader, play_vars, hosts, others)

@@ -34,6 +34,7 @@ class History:
         self.root, self.values, self.own = chosen.root, chosen.values, chosen.own
         self.recorded = recorded or Recorded({}, {}, {}, ())
         self._chosen, self._key = chosen, key
+        self.plain = chosen.digests
         self._prefix = f"{_KEYED}{self._mac('key id')[:8]}:"
         self.digests: Digests = {
             host: {
@@ -43,7 +44,7 @@ class History:
                     for name in chosen.secret_names(host)
                 },
             }
-            for host, plain in chosen.digests.items()
+            for host, plain in self.plain.items()
         }
 
     @property

@@ -330,3 +330,17 @@ def test_no_step_switches_encryption_off_unless_confirmed(directory: Path) -> No
     )
     assert (confirmed.returncode, outcome(directory)) == (0, "changes")
     assert "CONFIRMED: kube_encrypt_secret_data: " in confirmed.stdout
+
+
+def test_a_plan_shows_the_settings_at_which_preflight_would_stop(directory):
+    problems = [
+        {"id": "setting_invalid", "severity": "block", "message": "Not a list.", "fix": "Fix."},
+        {"id": "variable_unread", "severity": "warn", "message": "Unread.", "fix": "Fix."},
+    ]
+    (directory / "plan.yml").write_text(play(False, settings={"problems": problems}))
+    with (directory / "hosts.ini").open("a") as file:
+        file.write(f"[kube_node]\n{NEW} ip=10.107.32.99 ansible_host=192.0.2.1\n")
+    planned = run(directory, "plan.yml")
+    assert planned.returncode == 0, planned.stdout
+    stops = [line for line in planned.stdout.splitlines() if line.startswith("APPLY WILL STOP")]
+    assert stops == ["APPLY WILL STOP: Not a list."]

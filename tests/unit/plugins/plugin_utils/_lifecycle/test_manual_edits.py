@@ -196,3 +196,29 @@ def test_a_deleted_line_is_listed_without_a_confirmation():
     found = manual_edits.find(given, {"one": {KUBELET: live}})
     _heading, line = found.lines
     assert "protectKernelDefaults is missing" in line and not found.hosts
+
+
+@pytest.mark.parametrize(
+    ("flag", "value", "variable"),
+    [
+        ("--quota-backend-bytes", "4294967296", "etcd_quota_backend_bytes"),
+        ("--max-wals", "9", "etcd_extra_vars"),
+    ],
+)
+def test_a_flag_of_the_etcd_pod_is_kept(flag, value, variable):
+    flags = {"--name": "one", "--listen-metrics-urls": "http://127.0.0.1:2381", flag: value}
+    files = {"one": {"/etc/kubernetes/manifests/etcd.yaml": flags}}
+    given = {"etcd_deployment_type": "kubeadm"}
+    pasted = yaml.safe_load("\n".join(manual_edits.find(history(given, given), files).lines[3:]))
+    assert [*pasted] == [variable]
+    assert not manual_edits.find(history(given | pasted, given | pasted), files).lines
+
+
+def test_a_confirmation_says_whether_the_old_value_was_observed():
+    changed = history({"containerd_snapshotter": "native"}, {"containerd_snapshotter": "zfs"})
+    risks = [*guard.recorded(changed, True)]
+    ((recorded, _fix),) = guard.refusals(risks, ())
+    assert "not observed" in recorded
+    states = {"one": {"storage": {"containerd_snapshotter": "btrfs"}}}
+    ((observed, _fix),) = guard.refusals(guard._observed(risks, changed, states), ())
+    assert "one uses btrfs" in observed and "not observed" not in observed

@@ -9,6 +9,7 @@ from __future__ import annotations
 import json
 from collections.abc import Callable
 from pathlib import Path
+from types import SimpleNamespace
 from typing import Any
 
 import pytest
@@ -295,6 +296,7 @@ def test_version_1_is_migrated_without_a_false_or_lost_change(given):
 )
 def test_recorded_changes_that_need_confirmation(given, name, old, new, refused):
     history = since(stored(given(**{name: old})), given(**{name: new}))
-    risks = guard.of_task(None, None, ["n1"], {"n1": {"unreachable": True}}, history)
+    view = SimpleNamespace(control_plane=["n1"])
+    risks = guard.risks_of(view, {"n1": {"unreachable": True}}, history)
     assert [risk.variable for risk in risks] == ([name] if refused else [])
-    assert guard.of_task(None, None, ["n1"], {"n1": {"ran": False}}, history) == []
+    assert guard.risks_of(view, {"n1": {"ran": False}}, history) == []

@@ -1,0 +1,116 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""What the planner, the guards and verify know of a run. Each part is read once, on its first use."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Iterable, Mapping, Sequence
+from functools import cached_property
+from pathlib import Path
+from typing import Any
+
+from ansible.utils.vars import load_extra_vars
+
+from .._ansible.refused import RefusedError
+from .._checks import levels
+from .._checks.deployed import gather, situation
+from .._inventory import groups, roles
+from .._kubespray import collection
+from .._kubespray.settings import recorded
+from .._kubespray.settings.chosen import Chosen
+from .._kubespray.settings.history import History
+from .._kubespray.settings.variables import KubesprayVariables
+from . import options
+
+
+class RunView:
+    """The inventory, the options and the installed Kubespray, as an action's task has them."""
+
+    def __init__(self, action: Any, task_vars: Mapping[str, Any]) -> None:
+        self.groups: Mapping[str, Sequence[str]] = task_vars["groups"]
+        self.hostvars: Mapping[str, Any] = task_vars["hostvars"]
+        self.control_plane = self.groups.get(roles.CONTROL_PLANE, ())
+        self.hosts = groups.hosts(self.groups)
+        self.extra: Mapping[str, Any] = load_extra_vars(action._loader)
+        # The variables of an import_playbook are in Kubespray's plays too.
+        self._scope = (
+            action._task.get_variable_manager(),
+            action._loader,
+            action._task.get_play().vars,
+        )
+
+    @cached_property
+    def directory(self) -> Path | None:
+        """None for an inventory that is not a file."""
+        hosts = self.control_plane or self.hosts
+        found = self.hostvars[hosts[0]].get("inventory_dir") if hosts else None
+        return Path(str(found)) if found else None
+
+    @property
+    def confirmed(self) -> Sequence[str]:
+        return options.read(self.extra, {}).confirmed
+
+    @cached_property
+    def root(self) -> Path | None:
+        """The installed Kubespray."""
+        return collection.find()
+
+    @cached_property
+    def variables(self) -> KubesprayVariables:
+        """Raises KubesprayError."""
+        if self.root is None:
+            raise collection.KubesprayError(collection.not_installed())
+        return self.variables_of(self.root)
+
+    def variables_of(self, root: Path) -> KubesprayVariables:
+        return KubesprayVariables(root, *self._scope)
+
+    @cached_property
+    def recorded_settings(self) -> recorded.Recorded | None:
+        """Raises StateError."""
+        return recorded.STATE.read(self.directory) if self.directory else None
+
+    def history(
+        self,
+        before: recorded.Recorded | None,
+        others: Iterable[str] = (),
+        hosts: Sequence[str] = (),
+        key: bytes | None = None,
+    ) -> History | None:
+        """None without Kubespray. others are compared elsewhere. Raises KubesprayError, OSError and StateError."""
+        if self.root is None:
+            return None
+        chosen = Chosen(self.root, *self._scope, hosts or self.hosts, others)
+        return History(
+            chosen, before, key or (recorded.KEY.read(self.directory) if self.directory else None)
+        )
+
+
+class LiveView(RunView):
+    """Adds what the hosts show, from the arguments that cluster_check and cluster_plan share."""
+
+    def __init__(
+        self, action: Any, task_vars: Mapping[str, Any], arguments: Mapping[str, Any]
+    ) -> None:
+        super().__init__(action, task_vars)
+        try:
+            self.wishes = levels.read(arguments["checks"], arguments["thresholds"])
+            self.host_levels = {
+                host: levels.read(checks, None).levels
+                for host, checks in arguments["host_checks"].items()
+            }
+        except levels.LevelsError as exc:
+            raise RefusedError(str(exc), "Invalid check levels or thresholds.") from exc
+        probes, left_out, now = arguments["probes"], {*arguments["left_out"]}, time.time()
+        started = gather.started(arguments["started"], now)
+        self.cluster, self.lost = gather.gather(
+            self.groups, self.hostvars, probes, left_out, self.wishes.thresholds, started, now
+        )
+        asked = situation.installed({host: probes[host] for host in probes if host not in left_out})
+        self.situation = situation.of_run(self.groups, self.hostvars, asked, self.cluster)
