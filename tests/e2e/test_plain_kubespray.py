@@ -6,8 +6,10 @@
 
 from __future__ import annotations
 
+import shutil
 from contextlib import ExitStack
 
+import _edits
 import _place
 import pytest
 from _cluster import HERE, well
@@ -69,7 +71,8 @@ def test_it_differs_from_the_other_clusters(cluster):
 
 
 def test_it_is_adopted(cluster):
-    ours(cluster, "adopt")
+    output = ours(cluster, "adopt")
+    assert "OVERWRITTEN" not in output and "Not checked for manual edits" not in output, output
     assert [host["name"] for host in cluster.recorded()["hosts"]] == ["node1", "node2"]
     assert "RESULT: no_changes" in ours(cluster, "plan")
 
@@ -87,23 +90,29 @@ def test_verify_passes_until_pod_traffic_is_dropped(cluster):
     assert "pod_network_broken" in broken.output
 
 
+def test_a_full_run_keeps_manual_edits_with_the_printed_variables(cluster):
+    shutil.rmtree(cluster.inventory / ".k8n")
+    _edits.make(cluster, "node1", _edits.WITH_ETCD_POD)
+    of_host, of_all = _edits.variables(ours(cluster, "adopt", *_edits.WAIT))
+    (cluster.inventory / "host_vars").mkdir()
+    (cluster.inventory / "host_vars/node1.yml").write_text(of_host)
+    (cluster.inventory / "group_vars/k8s_cluster/zz-kept.yml").write_text(of_all)
+    ours(cluster, "plan", "-e", "k8n_full_run=true")
+    ran = cluster.playbook("k8n.cluster.apply", "-e", "k8n_full_run=true")
+    well(ran)
+    assert any("Rewrite kubeadm managed etcd" in each.task for each in ran.results if each.changed)
+    _edits.assert_kept(cluster, "node1", _edits.WITH_ETCD_POD)
+    assert kubectl(cluster, "get node node1 -o jsonpath={.status.capacity.pods}") == "150"
+    assert kubectl(cluster, "get secret kept -o jsonpath={.data.key} | base64 -d") == "value"
+    assert "RESULT: no_changes" in ours(cluster, "plan")
+
+
 def test_a_worker_is_added(cluster):
     cluster.listed(ADDRESSES)
     assert "1. Add the worker node3" in ours(cluster, "plan")
     assert "DONE: 1 of 1 steps" in ours(cluster, "apply")
     assert ready(cluster) == {"node1", "node2", "node3"}
     assert_web(cluster)
-
-
-def test_a_setting_is_changed(cluster):
-    (cluster.inventory / "group_vars/k8s_cluster/pods.yml").write_text("kubelet_max_pods: 99\n")
-    assert "kubelet_max_pods" in ours(cluster, "plan")
-    assert "DONE: 1 of 1 steps" in ours(cluster, "apply")
-    assert settles(
-        lambda: {node["status"]["capacity"]["pods"] for node in items(cluster, "nodes")} == {"99"}
-    )
-    assert kubectl(cluster, "get secret kept -o jsonpath={.data.key} | base64 -d") == "value"
-    assert "RESULT: no_changes" in ours(cluster, "plan")
 
 
 def test_a_snapshot_is_restored(cluster):

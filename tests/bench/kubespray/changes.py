@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Time four operations, checks included, against Kubespray with its own ansible.cfg.
+"""Time operations on three hosts, checks included, against Kubespray with its own ansible.cfg.
 
 As root; see tests/bench/README.md.
 """
@@ -12,6 +12,7 @@ from __future__ import annotations
 import shutil
 import sys
 import tempfile
+import time
 from contextlib import ExitStack
 from pathlib import Path
 
@@ -25,7 +26,10 @@ import _place
 from _cluster import ADOPT, APPLY, DEPLOY, PLAN, LabCluster, well
 from _kubernetes import assert_ready
 
-ADDRESSES = ["10.123.1.11", "10.123.1.12", "10.123.1.13"]
+ADDRESSES = [f"10.123.1.{last}" for last in range(11, 16)]
+# The other two join as workers.
+CLUSTER = ADDRESSES[:3]
+COLLECTION = "Collect the cluster state from the hosts"
 
 
 def timed(bench: Bench, *command: str) -> float:
@@ -47,7 +51,7 @@ def applied(bench: Bench) -> float:
 
 def worker(bench: Bench) -> tuple[float, float]:
     cluster = bench.cluster
-    cluster.listed(ADDRESSES[:2])
+    cluster.listed(ADDRESSES[:-1])
     ours = applied(bench)
     cluster.listed(ADDRESSES)
     limit = ["--limit", [*cluster.hosts][-1]]
@@ -75,11 +79,14 @@ def control_plane_setting(bench: Bench) -> tuple[float, float]:
 
 def first_deployment(bench: Bench) -> tuple[float, float]:
     cluster = bench.cluster
-    cluster.listed(ADDRESSES[:1])
+    cluster.listed(CLUSTER)
     bench.run("d", ["k8n.cluster.prepare"])
-    baseline = bench.run("b", ["-b", PLAYBOOK]).wall
+    began = time.monotonic()
+    bench.run("b", ["-b", PLAYBOOK])
     assert_ready(cluster)
-    cluster.reinstall(next(iter(cluster.hosts)))
+    baseline = time.monotonic() - began
+    for host in cluster.hosts:
+        cluster.reinstall(host)
     shutil.copyfile(cluster.state / "known_hosts", cluster.directory / "known_hosts")
     ours = timed(bench, *DEPLOY)
     assert_ready(cluster)
@@ -98,6 +105,16 @@ def kubelet_setting(bench: Bench) -> tuple[float, float]:
     return ours, baseline
 
 
+def planning(bench: Bench) -> tuple[float, float]:
+    """The baseline is the same run until the hosts have reported their state."""
+    bench.cluster.set_variables(kubelet_logfiles_max_nr=6)
+    bench.disconnect()
+    began = time.time()
+    assert "PLAN: 1 step." in well(ran := bench.cluster.run(*PLAN))
+    bench.cluster.set_variables(kubelet_logfiles_max_nr=None)
+    return ran.seconds, max(each.at for each in ran.results if each.play == COLLECTION) - began
+
+
 def assert_max_pods(cluster: LabCluster, count: int) -> None:
     for host in cluster.hosts:
         cluster.said(host, f"sudo grep -x 'maxPods: {count}' /etc/kubernetes/kubelet-config.yaml")
@@ -108,6 +125,7 @@ OPERATIONS = (
     ("first deployment", first_deployment, 0.65),
     ("one control plane setting", control_plane_setting, 0.3),
     ("one kubelet setting", kubelet_setting, 0.3),
+    ("planning", planning, 2),
     ("one more worker", worker, 0.6),
 )
 
@@ -126,7 +144,7 @@ def main() -> int:
         cluster = _closed.cluster(stack, _place.make(print), kubespray, hosts, {})
         bench = Bench(cluster, folder, kubespray, whole=True)
         if OPERATIONS[0] not in chosen:
-            cluster.listed(ADDRESSES[:1])
+            cluster.listed(CLUSTER)
             well(cluster.run(*DEPLOY))
         for name, measure, target in chosen:
             ours, baseline = measure(bench)

@@ -1,0 +1,60 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Five manual changes, which a model chose without knowing the design: four files and the Corefile."""
+
+from __future__ import annotations
+
+import re
+
+from _kubernetes import KUBECTL, kubectl, settles
+
+_MANIFESTS = "/etc/kubernetes/manifests"
+# By path: a sed script, and the text that it writes.
+_FILES = {
+    "/etc/kubernetes/kubelet-config.yaml": ("s/^maxPods: .*/{}/", "maxPods: 150"),
+    f"{_MANIFESTS}/kube-apiserver.yaml": (
+        "s/node-port-range=.*/{}/",
+        "node-port-range=20000-32767",
+    ),
+    "/etc/containerd/config.toml": ("s/log_line_size *=.*/{}/", "log_line_size = 65536"),
+}
+WITH_ETCD_UNIT = {
+    **_FILES,
+    "/etc/etcd.env": (
+        "/^ETCD_QUOTA_BACKEND_BYTES=/d; $a {}",
+        "ETCD_QUOTA_BACKEND_BYTES=4294967296",
+    ),
+}
+WITH_ETCD_POD = {
+    **_FILES,
+    f"{_MANIFESTS}/etcd.yaml": ("s/quota-backend-bytes=.*/{}/", "quota-backend-bytes=4294967296"),
+}
+WAIT = ("-e", "k8n_verify_wait_seconds=300")
+_COREFILE, _RECORD = "-n kube-system get configmap coredns", "192.0.2.10 git.corp.example"
+
+
+def make(cluster, host, files, unit=""):
+    """On a control plane host. unit restarts with containerd and the kubelet."""
+    hosts = rf"s/^\( *\)prometheus :9153$/&\n\1hosts {{\n\1  {_RECORD}\n\1  fallthrough\n\1}}/"
+    kubectl(cluster, f"{_COREFILE} -o yaml | sed '{hosts}' | {KUBECTL} replace -f -")
+    for path, (script, line) in files.items():
+        cluster.said(host, f"sed -i '{script.format(line)}' {path}")
+    cluster.said(host, f"systemctl restart {unit} containerd kubelet")
+    flags = [line for path, (_script, line) in files.items() if path.startswith(_MANIFESTS)]
+    pods = "-n kube-system get pods -o yaml"
+    assert settles(lambda: all(flag in kubectl(cluster, pods) for flag in flags))
+
+
+def variables(output):
+    """The YAML that adopt has printed, for the host and for all hosts."""
+    found = re.findall(r"merge this into .+?:\n(.+?\n)\n", output, re.DOTALL)
+    assert len(found) == 2, output[-5000:]
+    return found
+
+
+def assert_kept(cluster, host, files):
+    for path, (_script, line) in files.items():
+        cluster.said(host, f"grep -F -e '{line}' {path}")
+    assert _RECORD in kubectl(cluster, f"{_COREFILE} -o jsonpath={{.data}}")
