@@ -110,7 +110,8 @@ def planning(bench: Bench) -> tuple[float, float]:
     bench.cluster.set_variables(kubelet_logfiles_max_nr=6)
     bench.disconnect()
     began = time.time()
-    assert "PLAN: 1 step." in well(ran := bench.cluster.run(*PLAN))
+    ran = bench.cluster.run(*PLAN)
+    assert "PLAN: 1 step." in well(ran)
     bench.cluster.set_variables(kubelet_logfiles_max_nr=None)
     return ran.seconds, max(each.at for each in ran.results if each.play == COLLECTION) - began
 
