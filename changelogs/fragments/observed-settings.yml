@@ -16,5 +16,6 @@ bugfixes:
   - verify - repeat a request that fails because an etcd member has just restarted.
   - verify, plan - do not advise reverting or adopting the changes of an unfinished ``apply``.
   - verify - the command that fetches the kubeconfig repeats ``-K`` and the inventory options.
+  - plan, adopt - a setting in a JSON file, such as the one that kube-router rewrites, no longer stays pending.
   - init - advise ``plan`` instead of a new deployment if the cluster exists.
   - reset, apply - reset or remove a host with Flannel or kube-router after a reboot has deleted its downloads.

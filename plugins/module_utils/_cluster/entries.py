@@ -10,7 +10,9 @@
 from __future__ import annotations
 
 import hashlib
+import json
 import re
+from contextlib import suppress
 from typing import Any, Iterable, Iterator, Mapping, Tuple
 
 from .settings import pairs
@@ -29,11 +31,18 @@ _QUANTITIES = {
 }
 # A quoted text, a comment or a bare word.
 _COREFILE_WORD = re.compile(r'"(?:\\.|[^"\\])*"?|#.*|[^\s#]+')
+_JSON_SCALAR = re.compile(r'("(?:\\.|[^"\\])*"?)|[^\s{}\[\],:"]+')
 _DURATION = re.compile(r"(\d+(?:\.\d+)?)(ms|h|m|s)")
 _QUANTITY = re.compile(rf"(\d+(?:\.\d+)?)({'|'.join(_QUANTITIES)})")
 
 
 def of_text(content: str) -> Iterator[Entry]:
+    """JSON is read by its structure, because programs such as kube-router rewrite their file on one line."""
+    if content.lstrip().startswith("{"):
+        # With every scalar quoted, a template's placeholder is valid too.
+        quoted = _JSON_SCALAR.sub(lambda match: match[1] or f'"{match[0]}"', content)
+        with suppress(ValueError):
+            return of_object(json.loads(quoted))
     return ((name, normal(name, value)) for name, value in pairs(content))
 
 

@@ -180,7 +180,9 @@ class Renderer:
 
     def _text(self, template: str, values: Values) -> str:
         # The comment keeps Ansible from converting the result.
-        return str(self._evaluate(f"#\n{template}", values, escape_backslashes=False))
+        return str(self._evaluate(f"#\n{template}", values, escape_backslashes=False)).removeprefix(
+            "#\n"
+        )
 
     def _evaluate(self, template: Any, values: Values, **options: bool) -> Any:
         if has_lookup(template):
