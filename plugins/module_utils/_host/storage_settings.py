@@ -33,8 +33,8 @@ _IN_FILES = {
     "etcd_events_data_dir": ("etc/etcd-events.env", r"^ETCD_DATA_DIR=(\S+)"),
 }
 _PEER = re.compile(rb'"peerURLs":\["(https?://[\w.:\[\]-]{1,260})"')
-# A database without Kubernetes objects has a few pages.
-_MAX_BYTES = 2**22
+# etcd preallocates 16 MiB, even for an empty database.
+_MAX_BYTES = 2**26
 
 
 def collect(wants: Mapping[str, Any], root: Path = Path("/")) -> dict[str, str]:

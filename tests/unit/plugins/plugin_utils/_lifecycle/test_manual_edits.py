@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import os
 import re
 
 import pytest
@@ -173,6 +174,8 @@ def test_the_peers_of_a_failed_first_deployment(tmp_path, last, keys, blocks):
     (tmp_path / "var/lib/etcd/member/snap/db").write_text(
         f'"peerURLs":["https://192.0.2.{last}:2380"]{keys}'
     )
+    # The size of a new database of etcd 3.6.
+    os.truncate(tmp_path / "var/lib/etcd/member/snap/db", 16_801_792)
     state = {
         "control_plane": None,
         "unused_etcd_peers": storage_settings.unused_etcd_peers({}, tmp_path),
