@@ -4,7 +4,7 @@
 
 """The CPU time and memory of plan for a kubelet setting, with 30 and 300 simulated hosts.
 
-The playbook and Kubespray are real. The three modules that inspect a host are mocks.
+The playbook and Kubespray are real. The modules that inspect a host are mocks.
 """
 
 from __future__ import annotations
@@ -93,7 +93,7 @@ def main():
         for part in ("meta", "playbooks", "plugins", "roles"):
             shutil.copytree(ROOT / part, collection / part)
         shutil.copy(ROOT / "galaxy.yml", collection)
-        for name in ("cluster_probe", "kubeadm_state", "settings_probe"):
+        for name in ("cluster_probe", "kubeadm_state", "runtime_guard", "settings_probe"):
             (collection / f"plugins/action/{name}.py").write_text(MOCK)
         for count in map(int, sys.argv[1:] or (30, 300)):
             directory = Path(scratch, str(count))
