@@ -37,13 +37,17 @@ class RunView:
         self.hostvars: Mapping[str, Any] = task_vars["hostvars"]
         self.control_plane = self.groups.get(roles.CONTROL_PLANE, ())
         self.hosts = groups.hosts(self.groups)
-        self.extra: Mapping[str, Any] = load_extra_vars(action._loader)
-        # The variables of an import_playbook are in Kubespray's plays too.
-        self._scope = (
-            action._task.get_variable_manager(),
-            action._loader,
-            action._task.get_play().vars,
-        )
+        self._action = action
+
+    @cached_property
+    def extra(self) -> Mapping[str, Any]:
+        return dict(load_extra_vars(self._action._loader))
+
+    @property
+    def _scope(self) -> tuple[Any, Any, Mapping[str, Any]]:
+        """The variables of an import_playbook are in Kubespray's plays too."""
+        task = self._action._task
+        return task.get_variable_manager(), self._action._loader, task.get_play().vars
 
     @cached_property
     def directory(self) -> Path | None:
