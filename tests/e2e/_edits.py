@@ -20,13 +20,6 @@ _FILES = {
     ),
     "/etc/containerd/config.toml": ("s/log_line_size *=.*/{}/", "log_line_size = 65536"),
 }
-WITH_ETCD_UNIT = {
-    **_FILES,
-    "/etc/etcd.env": (
-        "/^ETCD_QUOTA_BACKEND_BYTES=/d; $a {}",
-        "ETCD_QUOTA_BACKEND_BYTES=4294967296",
-    ),
-}
 WITH_ETCD_POD = {
     **_FILES,
     f"{_MANIFESTS}/etcd.yaml": ("s/quota-backend-bytes=.*/{}/", "quota-backend-bytes=4294967296"),
@@ -35,13 +28,13 @@ WAIT = ("-e", "k8n_verify_wait_seconds=300")
 _COREFILE, _RECORD = "-n kube-system get configmap coredns", "192.0.2.10 git.corp.example"
 
 
-def make(cluster, host, files, unit=""):
-    """On a control plane host. unit restarts with containerd and the kubelet."""
+def make(cluster, host, files):
+    """On a control plane host."""
     hosts = rf"s/^\( *\)prometheus :9153$/&\n\1hosts {{\n\1  {_RECORD}\n\1  fallthrough\n\1}}/"
     kubectl(cluster, f"{_COREFILE} -o yaml | sed '{hosts}' | {KUBECTL} replace -f -")
     for path, (script, line) in files.items():
         cluster.said(host, f"sed -i '{script.format(line)}' {path}")
-    cluster.said(host, f"systemctl restart {unit} containerd kubelet")
+    cluster.said(host, "systemctl restart containerd kubelet")
     flags = [line for path, (_script, line) in files.items() if path.startswith(_MANIFESTS)]
     pods = "-n kube-system get pods -o yaml"
     assert settles(lambda: all(flag in kubectl(cluster, pods) for flag in flags))

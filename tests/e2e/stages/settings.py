@@ -6,7 +6,8 @@
 
 from __future__ import annotations
 
-import _edits
+import re
+
 import yaml
 from _cluster import ADOPT, KUBESPRAY, PLAN, SNAPSHOT, well
 from _default import FIRST, SECOND, THIRD
@@ -25,6 +26,20 @@ MANAGED = (
 )
 # A full run makes backups, a join token and a list of downloads. Flannel's pod resets the owner of its plugin.
 VOLATILE = ("~", ".old", "/kubeadm-client.conf", "/kubeadm-images.yaml", "/opt/cni/bin/flannel")
+# With RECORD, five changes that a model chose without knowing the design.
+EDITS = {
+    "/etc/kubernetes/kubelet-config.yaml": ("s/^maxPods: .*/{}/", "maxPods: 150"),
+    "/etc/kubernetes/manifests/kube-apiserver.yaml": (
+        "s/node-port-range=.*/{}/",
+        "node-port-range=20000-32767",
+    ),
+    "/etc/etcd.env": (
+        "/^ETCD_QUOTA_BACKEND_BYTES=/d; $a {}",
+        "ETCD_QUOTA_BACKEND_BYTES=4294967296",
+    ),
+    "/etc/containerd/config.toml": ("s/log_line_size *=.*/{}/", "log_line_size = 65536"),
+}
+COREFILE, RECORD = "-n kube-system get configmap coredns", "192.0.2.10 git.corp.example"
 
 
 def downloaded(ran):
@@ -198,12 +213,20 @@ def feature_gate_and_addon(cluster):
 def manual_edits(cluster):
     """adopt names them, plan refuses to lose them, and the printed variables keep them."""
     assert "OVERWRITTEN" not in well(cluster.run(*ADOPT))
-    _edits.make(cluster, FIRST, _edits.WITH_ETCD_UNIT, "etcd")
-    of_host, of_all = _edits.variables(well(cluster.run(*ADOPT, *_edits.WAIT)))
+    hosts = rf"s/^\( *\)prometheus :9153$/&\n\1hosts {{\n\1  {RECORD}\n\1  fallthrough\n\1}}/"
+    kubectl(cluster, f"{COREFILE} -o yaml | sed '{hosts}' | kubectl replace -f -")
+    for path, (script, line) in EDITS.items():
+        cluster.said(FIRST, f"sed -i '{script.format(line)}' {path}")
+    cluster.said(FIRST, "systemctl restart etcd containerd kubelet")
+    assert settles(lambda: "range=20000" in kubectl(cluster, "-n kube-system get pods -o yaml"))
+    output = well(cluster.run(*ADOPT, "-e", "k8n_verify_wait_seconds=300"))
+    of_host, of_all = re.findall(r"merge this into .+?:\n(.+?\n)\n", output, re.DOTALL)
     cluster.set_variables(kubelet_logfiles_max_nr=6)
     assert refusals(cluster)
     assert steps(cluster, "-e", "k8n_confirm=manual_edits")
     well(cluster.paste("mkdir -p host_vars"))
     (cluster.directory / f"host_vars/{FIRST}.yml").write_text(of_host)
     change(cluster, k8n_full_run=True, **yaml.safe_load(of_all))
-    _edits.assert_kept(cluster, FIRST, _edits.WITH_ETCD_UNIT)
+    for path, (_script, line) in EDITS.items():
+        assert hosts_with(cluster, line, path) == {FIRST}
+    assert RECORD in kubectl(cluster, f"{COREFILE} -o jsonpath={{.data}}")
