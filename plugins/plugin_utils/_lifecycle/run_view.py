@@ -36,8 +36,11 @@ class RunView:
         self.groups: Mapping[str, Sequence[str]] = task_vars["groups"]
         self.hostvars: Mapping[str, Any] = task_vars["hostvars"]
         self.control_plane = self.groups.get(roles.CONTROL_PLANE, ())
-        self.hosts = groups.hosts(self.groups)
         self._action = action
+
+    @cached_property
+    def hosts(self) -> list[str]:
+        return groups.hosts(self.groups)
 
     @cached_property
     def extra(self) -> Mapping[str, Any]:
