@@ -5,6 +5,8 @@ minor_changes:
   - adopt, plan - list manual edits of configuration files and add-ons that Kubespray would overwrite, and the variables
     that keep them. To lose them, pass ``-e k8n_confirm=manual_edits``.
 bugfixes:
+  - verify - do not record the hosts of an interrupted ``apply`` or ``up`` as deployed. The resumed ``apply`` skipped the
+    rest of their installation.
   - plan - give the advice of ``verify`` for a host that is down. A stopped etcd member makes the cluster unhealthy
     instead of counting as lost.
   - plan - show where ``apply`` would stop for an invalid setting, a replaced etcd CA or a second container runtime.

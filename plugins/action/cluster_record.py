@@ -89,6 +89,10 @@ class ActionModule(ControllerAction):
         is_checked = not (arguments["installed"] or arguments["adopt"])
         if is_checked and is_upgrade(before_this, wanted) and operation.read(folder).upgrade:
             return {"path": None}
+        # A node can be Ready before Kubespray has finished with it. Once it is recorded, a resume would skip the rest.
+        if is_checked and not view.extra.get("k8n_verify_after_step") and _is_changing(folder):
+            self._settle(folder, operation.RESTORE)
+            return {"path": None}
         settings = recorded.STATE.read(folder, arguments["adopt"])
         made = deployed.of_groups(inventory, addresses)
         left = deployed.leaving(before_this, addresses, arguments["nodes"])
@@ -127,11 +131,8 @@ class ActionModule(ControllerAction):
             first,
             None if arguments["adopt"] else settings,
         )
-        if not self._task.check_mode:
-            by_hand = [operation.APPLY] if arguments["adopt"] else []
-            # The playbooks that need the record report a damaged one.
-            with suppress(StateError):
-                operation.settle(folder, operation.UP, operation.RESTORE, *by_hand)
+        by_hand = [operation.APPLY] if arguments["adopt"] else []
+        self._settle(folder, operation.UP, operation.RESTORE, *by_hand)
         for warning in git.warnings(folder):
             say(f"WARNING: {warning}")
         return {
@@ -144,6 +145,12 @@ class ActionModule(ControllerAction):
                 "after_header": str(path),
             },
         }
+
+    def _settle(self, folder: Path, *names: str) -> None:
+        if not self._task.check_mode:
+            # The playbooks that need the record report a damaged one.
+            with suppress(StateError):
+                operation.settle(folder, *names)
 
     def _outcome(self, folder: Path, arguments: Mapping[str, Any]) -> dict[str, Verdict]:
         step = load_extra_vars(self._loader).get(STEP, {})
@@ -203,6 +210,16 @@ class ActionModule(ControllerAction):
             display.warning(
                 f"{changes.FILE} was not written, so k8n.cluster.plan may wrongly report changed settings: {exc}"
             )
+
+
+def _is_changing(folder: Path) -> bool:
+    """A failed up does not count: it may have failed only in the check that has now passed."""
+    try:
+        operations = operation.read(folder)
+    except StateError:
+        return False
+    up = operations.unfinished.get(operation.UP)
+    return bool(operations.started or (up and up.state != operation.FAILED))
 
 
 def _show_edits(history: History, folder: Path, observed: Mapping[str, Any]) -> None:

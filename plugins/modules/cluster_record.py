@@ -23,6 +23,8 @@ description:
     with O(adopt). If the file cannot be written, the module prints a warning.
   - Fails if an existing file cannot be read. O(adopt) replaces a damaged file and keeps a copy, but never replaces a
     file of a newer release. Writes C(.k8n/.gitignore) if it is missing, and warns if git still ignores the files.
+  - While C(k8n.cluster.apply) is unfinished or C(k8n.cluster.up) is interrupted, a separate run of
+    C(k8n.cluster.verify) records nothing.
   - Runs on the control node and contacts no host.
 extends_documentation_fragment:
   - k8n.cluster.attributes

@@ -12,6 +12,8 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state import operation
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.playbooks import AFTER_STEP
 from ansible_collections.k8n.cluster.tests.unit import apart
 from ansible_collections.k8n.cluster.tests.unit.plugins.action import kubespray_tree
 
@@ -67,6 +69,40 @@ def test_a_host_that_is_added_takes_no_members_place(directory: Path) -> None:
     path.unlink()
     # Without it the zone of the control plane has three hosts of its own now.
     assert etcd(directory) == ["node-10-0-1-11", "node-10-0-1-12", "node-10-0-1-13"]
+
+
+@pytest.mark.parametrize(
+    "change",
+    ["[kube_node]\nc", "[kube_control_plane]\nb", "[etcd]\nb"],
+    ids=["worker", "control plane", "etcd"],
+)
+def test_only_the_step_itself_records_the_hosts_of_an_unfinished_apply(directory, change):
+    inventory, path = directory / "cluster.k8n.yml", directory / ".k8n/deployed.json"
+    inventory.write_text("[kube_control_plane]\na\n[etcd]\na\n[kube_node]\nb\n")
+    ansible(directory, "playbook", "play.yml")
+    before = path.read_text()
+    inventory.write_text(inventory.read_text() + change)
+    operation.begin(directory)
+
+    assert ansible(directory, "playbook", "play.yml").returncode == 0
+    assert path.read_text() == before
+    ansible(directory, "playbook", "play.yml", *AFTER_STEP)
+    assert path.read_text() != before
+
+
+@pytest.mark.parametrize(
+    ("state", "left"), [(operation.INTERRUPTED, [operation.UP]), (operation.FAILED, [])]
+)
+def test_a_healthy_cluster_does_not_finish_an_interrupted_up(directory, state, left):
+    with operation.editing(directory) as record:
+        record.attempts = {
+            operation.UP: operation.Attempt(state=state),
+            operation.RESTORE: operation.Attempt(),
+        }
+
+    assert ansible(directory, "playbook", "play.yml").returncode == 0
+    assert [*operation.read(directory).unfinished] == left
+    assert (directory / ".k8n/deployed.json").exists() == (not left)
 
 
 def test_what_is_set_is_written_down_when_kubespray_has_run(directory: Path) -> None:
