@@ -81,7 +81,7 @@ class Review:
                 self._ask_before_reset(wiped, proposal.view)
             model.STATE.write(folder, made.text())
             if not made.steps and not findings.blocking:
-                _settle(folder, findings)
+                _settle(folder, findings, bool(proposal.view.record))
             if made.steps and not self.arguments["apply"]:
                 self.say(
                     Fix(
@@ -132,9 +132,10 @@ class Review:
         self.say("\n".join(["", *lines, *text.offer(made, proposal.optional_step), ""]))
 
 
-def _settle(folder: Path, findings: Health) -> None:
+def _settle(folder: Path, findings: Health, is_recorded: bool) -> None:
     """A healthy cluster that matches the inventory can only have a maintenance left to resume."""
-    finished = [operation.APPLY, operation.RESTORE, operation.UP]
+    # Without a record, nothing shows that the first deployment has installed everything.
+    finished = [operation.APPLY, operation.RESTORE, *([operation.UP] if is_recorded else [])]
     cordoned = {host for host, problem in findings.warnings if problem["id"] == "node_cordoned"}
     # maintain reports a damaged file.
     with suppress(StateError):

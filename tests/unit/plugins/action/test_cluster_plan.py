@@ -15,6 +15,7 @@ import ansible_collections.k8n.cluster
 import pytest
 import yaml
 from ansible_collections.k8n.cluster.plugins.module_utils._cluster.api_access import FLAGS
+from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state import operation
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import deployed
 from ansible_collections.k8n.cluster.tests.unit import apart
 from ansible_collections.k8n.cluster.tests.unit.plugins.action import kubespray_tree
@@ -92,6 +93,14 @@ def test_a_refusal_names_the_host_that_differs(directory: Path) -> None:
         "REFUSED: n1: This host is new.",
         "REFUSED: Another name.",
     ]
+
+
+def test_an_empty_plan_does_not_finish_the_first_deployment(directory):
+    with operation.editing(directory) as record:
+        record.attempts = {name: operation.Attempt() for name in (operation.UP, operation.APPLY)}
+
+    assert run(directory, "plan.yml").returncode == 0
+    assert [*operation.read(directory).unfinished] == [operation.UP]
 
 
 def test_a_plan_is_carried_out_only_as_it_was_saved(directory: Path) -> None:
