@@ -460,6 +460,10 @@ control_plane:
     readyz:
       description: V(ok), or why the API server is not ready.
       type: str
+    api_server_seconds:
+      description: How long the API server has run, V(null) if it does not run.
+      type: int
+      version_added: 0.4.0
     components:
       description:
         - The scheduler and the controller manager, each with its C(name), whether its C(manifest) exists, the C(error)

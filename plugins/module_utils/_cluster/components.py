@@ -13,6 +13,7 @@ import re
 from pathlib import Path
 from typing import Any, Mapping
 
+from .._host import processes
 from .._host.control_plane import flags
 from .._host.files import text
 from .._host.web import client
@@ -32,6 +33,7 @@ def collect(places: Places, timeout: float) -> dict[str, Any]:
     return ask_all(
         {
             "readyz": lambda: _readyz(get, timeout),
+            "api_server_seconds": api_server_seconds,
             "components": lambda: [_component(name, manifests, timeout) for name in PORTS],
             "api_services": lambda: _unavailable(get, timeout),
         }
@@ -42,6 +44,14 @@ def settled(found: Mapping[str, Any]) -> bool:
     """Whether there is nothing to wait for. A missing manifest does not appear by waiting."""
     starting = [each for each in found["components"] or () if each["error"]]
     return found["readyz"] == "ok" and not starting and not found["api_services"]
+
+
+def api_server_seconds(proc: Path = Path("/proc")) -> int | None:
+    """How long the newest API server on this host has run."""
+    ages = (
+        processes.seconds(pid, proc) for pid, _line in processes.commands("kube-apiserver", proc)
+    )
+    return min((age for age in ages if age is not None), default=None)
 
 
 def _readyz(get: list[str], timeout: float) -> str:

@@ -108,6 +108,7 @@ PROBE = {
     "control_plane": Added(
         {
             "readyz": str,
+            "api_server_seconds": Added(int),
             "components": [{"name": str, "manifest": bool, "error": Maybe(str), "log": Maybe(str)}],
             "api_services": Maybe([{"name": str, "why": str}]),
         }

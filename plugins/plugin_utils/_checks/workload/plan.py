@@ -23,6 +23,11 @@ from ..deployed.model import Cluster
 _PATIENCE_SECONDS = 20.0
 
 
+# After an API outage, kube-proxy and CoreDNS see no new Service until they reconnect. client-go backs off for up to
+# 60 s before it watches again, and once more before it lists.
+_RECONNECT_SECONDS = 130
+
+
 def stopped(state: str, reason: str) -> dict[str, Any]:
     """A plan without a test."""
     return {
@@ -57,7 +62,7 @@ def make(cluster: Cluster, left_out: Collection[str], wait: float, owner: str) -
         hosts, api_hosts = [*hosts, reference], [reference]
     if not api_hosts:
         return stopped(states.REJECTED, "no API server is ready")
-    patience = max(wait, _PATIENCE_SECONDS)
+    patience = max(wait, _PATIENCE_SECONDS, _until_reconnected(cluster, api_hosts))
     timeout = math.ceil(patience) + 180 + len(hosts)
     return {
         "state": states.RUNNING,
@@ -74,6 +79,14 @@ def make(cluster: Cluster, left_out: Collection[str], wait: float, owner: str) -
         "timeout": timeout,
         "lifetime": 4 * timeout + math.ceil(len(hosts) * patience / 2),
     }
+
+
+def _until_reconnected(cluster: Cluster, api_hosts: Collection[str]) -> int:
+    """Seconds. Clients need only one API server, so the oldest counts."""
+    ages = [
+        (cluster.part(host, "control_plane") or {}).get("api_server_seconds") for host in api_hosts
+    ]
+    return min(0 if age is None else _RECONNECT_SECONDS - max(age, 0) for age in ages)
 
 
 def _unfit(cluster: Cluster, host: str) -> str | None:

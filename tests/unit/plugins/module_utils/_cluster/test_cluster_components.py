@@ -71,6 +71,17 @@ def test_the_pause_image_is_the_pinned_one_or_the_newest(programs, pinned, expec
     assert images.pause_image(f"{directory}/crictl", 60) == expected
 
 
+def test_the_age_of_the_api_server_is_that_of_its_process(tmp_path):
+    (tmp_path / "uptime").write_text("1000.0 0.0")
+    assert components.api_server_seconds(tmp_path) is None
+
+    for pid, name, ticks in ((7, "kube-apiserver", 96500), (8, "kubelet", 99900)):
+        (tmp_path / str(pid)).mkdir()
+        (tmp_path / f"{pid}/comm").write_text(name)
+        (tmp_path / f"{pid}/stat").write_text(f"{pid} ({name}) {'0 ' * 19}{ticks}")
+    assert components.api_server_seconds(tmp_path) == 35
+
+
 def test_a_command_that_hangs_is_a_timeout_and_not_empty_output():
     with pytest.raises(CommandTimeoutError, match="'sleep 600' did not finish"):
         ask.read(["sleep", "600"], 0.02)

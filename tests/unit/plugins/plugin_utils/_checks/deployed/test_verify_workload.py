@@ -51,6 +51,14 @@ def severities(problems):
     return {key: each["severity"] for key, each in problems.items()}
 
 
+@pytest.mark.parametrize(("age", "patience"), [(None, 20), (35, 95), (3600, 20), (-(10**9), 130)])
+def test_clients_of_a_restarted_api_server_get_time_to_reconnect(age, patience):
+    cluster = cluster_of(3)
+    cluster.found["n1"]["control_plane"]["api_server_seconds"] = age
+
+    assert plan.make(cluster, (), 0, "owner")["patience"] == patience
+
+
 def test_a_healthy_cluster_passes_every_layer():
     test = Simulation(cluster_of(3))
 
