@@ -62,6 +62,7 @@ def renew(cluster):
 def maintain(cluster):
     """The task leaves its mark in the API, because the host may be reinstalled."""
     task = {
+        "name": "Label the namespace",
         "ansible.builtin.raw": f"{KUBECTL} label namespace default maintained=yes",
         "delegate_to": FIRST,
     }
@@ -74,7 +75,7 @@ def maintain(cluster):
         "-e",
         "k8n_maintain_tasks=work.yml k8n_maintain_reboot=never",
     )
-    points = ("Cordon and drain the node", "/work.yml")
+    points = ("Cordon and drain the node", task["name"])
     return Operation(command, points, lambda: items(cluster, "namespaces -l maintained"))
 
 
