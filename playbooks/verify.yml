@@ -18,11 +18,8 @@
     # After a step of apply. Most change some of the hosts only; where all of Kubespray has run, both are true.
     k8n_verify_after_step: false
     # Pods of a cluster that was just made are still starting.
-    _k8n_settle_seconds: 120
-    _k8n_wait: >-
-      {{ __k8n_wanted.run.verify_wait_seconds
-         | default(_k8n_settle_seconds if k8n_verify_after_deploy | bool or k8n_verify_after_step | bool else 0, true)
-      }}
+    _k8n_settle_seconds: "{{ 120 if k8n_verify_after_deploy | bool or k8n_verify_after_step | bool else 0 }}"
+    _k8n_wait: "{{ __k8n_wanted.run.verify_wait_seconds | default(_k8n_settle_seconds | int, true) }}"
   tasks:
     - name: Query each host
       ansible.builtin.import_tasks: tasks/ask.yml

@@ -6,8 +6,8 @@ minor_changes:
     that keep them. To lose them, pass ``-e k8n_confirm=manual_edits``.
 bugfixes:
   - verify - after an API outage, wait for kube-proxy and CoreDNS to reconnect before a Service counts as unreachable.
-  - verify - do not record the hosts of an interrupted ``apply`` or ``up`` as deployed. The resumed ``apply`` skipped
-    the rest of their installation.
+  - verify, restore - do not record the hosts of an interrupted ``apply`` or ``up`` as deployed. The resumed ``apply``
+    skipped the rest of their installation.
   - plan - give the advice of ``verify`` for a host that is down. A stopped etcd member makes the cluster unhealthy
     instead of counting as lost.
   - plan - show where ``apply`` would stop for an invalid setting, a replaced etcd CA or a second container runtime.

@@ -94,21 +94,29 @@ def in_place(request: Request) -> list[Phase]:
     # If a rebuild with kubeadm was started on another control node, the kubelets are still stopped.
     unfinished = request.having("recovering", request.hosts.core)
     finish = [on_hosts(restart=request.kubelets, finish=unfinished)] if unfinished else []
-    return [_data(request, request.members, request.control_plane), _verify(*finish)]
+    return [
+        _data(request, request.members, request.control_plane),
+        _verify(*finish, has_installed=bool(unfinished)),
+    ]
 
 
-def _verify(*before: Command, fetch: bool = False) -> Phase:
+def _verify(*before: Command, fetch: bool = False, has_installed: bool = True) -> Phase:
+    # The check of a step would also record the hosts that an unfinished apply has only partly installed.
+    as_step = AFTER_STEP if has_installed else []
     kubeconfig = _FETCH if fetch else []
     # Pods that crashed during the outage restart after a back-off of up to five minutes.
     patience = extra_vars(_k8n_settle_seconds=360)
     return _phase(
-        "verify", "Verify the cluster", [*before, [VERIFY, *AFTER_STEP, *patience, *kubeconfig]]
+        "verify", "Verify the cluster", [*before, [VERIFY, *as_step, *patience, *kubeconfig]]
     )
 
 
 def _keys(request: Request) -> list[Phase]:
     seed = on_hosts(snapshot=request.snapshot["source"], seed=request.hosts.core, overwrite=False)
-    return [_phase("keys", "Install the missing CAs and keys", [seed]), _verify()]
+    return [
+        _phase("keys", "Install the missing CAs and keys", [seed]),
+        _verify(has_installed=False),
+    ]
 
 
 def reinstallation(request: Request) -> Reinstallation:

@@ -204,3 +204,17 @@ def test_replacing_a_key_needs_its_name(asked, name):
 def test_no_confirmation_lifts_the_refusal_of_another_cluster():
     asked = given(b=SURVIVOR, fingerprints={"kubernetes": "theirs"})
     assert "another cluster" in refused(asked._replace(confirmed=["etcd_ca", "kubernetes_ca"]))[0]
+
+
+@pytest.mark.parametrize(
+    ("mode", "host", "records"),
+    [
+        (model.Mode.IN_PLACE, INSTALLED, False),
+        (model.Mode.KEYS, INSTALLED, False),
+        (model.Mode.IN_PLACE, REBUILT, True),
+    ],
+)
+def test_only_a_restore_that_installs_hosts_records_them_during_an_apply(mode, host, records):
+    check = phases.of(given(host, host), mode)[-1].runs[-1]
+    assert check[0] == "k8n.cluster.verify"
+    assert ("k8n_verify_after_step" in " ".join(check)) == records
