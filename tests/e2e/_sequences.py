@@ -12,7 +12,7 @@ import time
 from collections.abc import Callable
 from typing import NamedTuple
 
-from _cluster import APPLY, KILLED, NAMED, VERIFY, Watch, kill, well
+from _cluster import APPLY, KILLED, NAMED, SNAPSHOT, VERIFY, Watch, kill, well
 from _default import ADDRESSES, FIRST, SECOND, SPARE, THIRD
 from _drill import follow_advice, resume_command, steps
 from _kubernetes import KUBECTL, has_restarted, items, kubectl, ready, settles
@@ -80,6 +80,8 @@ def maintain(cluster):
 
 
 def restore(cluster):
+    # The snapshot of the deployment predates the application.
+    well(cluster.run(*SNAPSHOT))
     kubectl(cluster, "create configmap not-in-the-snapshot")
     given = "k8n_snapshot=latest k8n_restore_cluster=cluster.local"
     command = ("ansible-playbook", "k8n.cluster.restore", "-b", "-e", given)
