@@ -33,6 +33,10 @@ def bridge(subnet: ipaddress.IPv4Network) -> str:
     return "k8n" + "-".join(str(subnet.network_address).split(".")[:3])
 
 
+def _mac(address: ipaddress.IPv4Address) -> str:
+    return f"02:00:{address.packed.hex(':')}"
+
+
 def _alias(lab: Lab) -> str:
     return f"k8n-lab:{lab.name}"
 
@@ -57,7 +61,8 @@ def up(lab: Lab) -> None:
                 f"{subnet} is in use by the lab {present[name].removeprefix('k8n-lab:')}: take that down first, "
                 f"or give this lab another subnet."
             )
-        run("ip", "link", "add", name, "type", "bridge")
+        # By default a bridge takes the address of a port, which changes when that host is powered off.
+        run("ip", "link", "add", name, "address", _mac(subnet[1]), "type", "bridge")
         run("ip", "link", "set", name, "alias", _alias(lab), "up")
         run("ip", "addr", "add", f"{subnet[1]}/24", "dev", name)
         if any(guest.kubernetes for guest in lab.guests):
@@ -96,7 +101,7 @@ def plug(guest: Guest, pid: int) -> None:
     run("ip", "link", "set", outside, "master", bridge(guest.subnet), "up")
     run(*inside, "addr", "add", f"{guest.address}/24", "dev", "eth0")
     # The same at each boot, or its neighbours could not reach it until their ARP entries expire.
-    run(*inside, "link", "set", "eth0", "address", f"02:00:{guest.address.packed.hex(':')}", "up")
+    run(*inside, "link", "set", "eth0", "address", _mac(guest.address), "up")
     run(*inside, "route", "add", "default", "via", guest.gateway)
 
 
