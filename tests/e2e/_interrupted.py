@@ -12,6 +12,8 @@ import time
 from dataclasses import dataclass
 
 from _cluster import DEPLOY, LabCluster, Ran, Watch, assert_hosts, command_to_go_on, kill
+from _drill import carry_out
+from _fixes import printed
 from _kubernetes import assert_ready
 
 
@@ -59,11 +61,24 @@ def assert_ends_ready(cluster: LabCluster, command: list[str]) -> None:
     """The command ends with Ready nodes and nothing that verify has against them."""
     ran = cluster.run(*command)
     assert ran.code == 0, failures(ran)
+    ran = _with_configuration_loaded(cluster, ran)
     count = len(cluster.hosts)
     hosts = f"{count} of {count} host{'' if count == 1 else 's'}"
     assert f"VERIFY: {hosts} without findings." in ran.output
     assert_hosts(cluster)
     assert_ready(cluster)
+
+
+def _with_configuration_loaded(cluster, ran):
+    """A kill can fall between Kubespray's edit of kube-proxy's ConfigMap and its restart of the pods."""
+    _before, found, advice = ran.output.partition("kube-proxy (ConfigMap kube-proxy)")
+    if not found:
+        return ran
+    applied = carry_out(cluster, printed(advice)[0].line)
+    connections = "sudo ss -Htnp dst 127.0.0.1:6443"
+    for host in cluster.hosts:
+        assert "kube-proxy" in cluster.said(host, connections)
+    return applied
 
 
 def failures(ran: Ran) -> str:
