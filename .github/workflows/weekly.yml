@@ -75,7 +75,7 @@ jobs:
           - life_stacked
           - one_host three_hosts broken two_members interrupted_early interrupted_late bundle
           - demo settings plain_kubespray default_upgrade
-          - runners runners_upgrade next_release
+          - runners next_release
     steps:
       - name: What comes before make
         run: |

@@ -57,9 +57,7 @@ def join(cluster, *options):
     """Apply the plan that adds the workers."""
     well(ran := cluster.run(*APPLY, *options))
     assert (
-        ready(cluster)
-        == {host["name"] for host in cluster.recorded()["hosts"]}
-        == {FIRST, *WORKERS}
+        ready(cluster) == {host["name"] for host in cluster.recorded()["hosts"]} == {*cluster.hosts}
     )
     return ran
 

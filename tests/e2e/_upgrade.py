@@ -9,14 +9,11 @@ from __future__ import annotations
 import json
 from pathlib import Path
 
-from _cluster import NO_DOWNLOADS, LabCluster, assert_hosts, well
+from _cluster import LabCluster, assert_hosts
 from _kubernetes import assert_ready, items, kubectl
 from _place import Place
 
 OLD = "v2.30.0"
-# Without it an API server that ends waits for those who watch, until kubelet kills it after 30 s.
-_ENDS_SOON = {"kube_kubeadm_apiserver_extra_args": {"shutdown-send-retry-after": "true"}}
-VARIABLES = {"all": {**NO_DOWNLOADS["all"], **_ENDS_SOON}}
 
 
 def versions(cluster: LabCluster) -> set[str]:
@@ -42,18 +39,6 @@ def drained(ran):
 def version_of(kubespray: Path) -> str:
     """That of the Kubespray that is installed there."""
     return str(json.loads((kubespray / "MANIFEST.json").read_text())["collection_info"]["version"])
-
-
-def install(cluster: LabCluster, place: Place, kubespray: Path) -> str:
-    """Do what upgrade_path prints for this Kubespray, and take the settings of its place; returns its version."""
-    version = version_of(kubespray)
-    assert versions(cluster) == {f"v{cluster.versions['kubernetes']}"}
-    cluster.install(f"v{version}")
-    given = {"k8n_dir": ".", "k8n_known_hosts": str(cluster.state / "known_hosts")}
-    well(cluster.run("ansible-playbook", "k8n.cluster.init", "-e", json.dumps(given)))
-    for name, text in place.group_vars(cluster.gateway).items():
-        (cluster.directory / "group_vars" / "k8s_cluster" / name).write_text(text)
-    return version
 
 
 def assert_upgraded(cluster: LabCluster, place: Place) -> None:

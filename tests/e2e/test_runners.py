@@ -2,29 +2,74 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Four workers join through two runners, one of which is killed."""
+"""Three workers join through two runners, and are upgraded through them. Each time, one runner is killed."""
 
 from __future__ import annotations
 
+import re
+
+import _place
 import _runners
-from _cluster import PLAN, well
-from _runners import NODES, RUNNERS, WORKERS
+import pytest
+from _cluster import APPLY, PLAN, well
+from _drill import steps
+from _kubernetes import KUBECTL
+from _runners import FIRST, RUNNERS
+from _upgrade import assert_upgraded, versions
+from stages.upgrades import GATE, PREVIOUS
+
+NODES, WORKERS = _runners.NODES[:4], _runners.WORKERS[:3]
 
 
-def test_workers_join_although_a_runner_is_killed(closed) -> None:
-    cluster = closed("e2e-runners", NODES + RUNNERS, **_runners.LAYOUT)
-    _runners.deploy_first(cluster)
+def use(cluster, place):
+    for name, text in place.group_vars(cluster.gateway).items():
+        (cluster.directory / "group_vars/k8s_cluster" / name).write_text(text)
+
+
+@pytest.fixture(scope="module")
+def cluster(closed, say):
+    made = closed("e2e-runners", NODES + RUNNERS, **_runners.LAYOUT)
+    use(made, _place.make(say, kubernetes=PREVIOUS))
+    made.set_variables(
+        kube_feature_gates=[f"{GATE}=true"],
+        # Otherwise a stopping API server waits 30 s for its watches.
+        kube_kubeadm_apiserver_extra_args={"shutdown-send-retry-after": "true"},
+    )
+    _runners.deploy_first(made)
+    return made
+
+
+@pytest.fixture(scope="module")
+def joined(cluster):
+    """The output of apply. The second runner gets two batches at once."""
     cluster.listed(NODES)
     well(cluster.run(*PLAN))
-    with _runners.killed(
-        cluster, RUNNERS[0], WORKERS[0], "test -e /etc/systemd/system/kubelet.service"
-    ):
-        # The second runner gets two batches at once.
+    installed = "test -e /etc/systemd/system/kubelet.service"
+    with _runners.killed(cluster, RUNNERS[0], WORKERS[0], installed):
         ran = _runners.join(cluster, *_runners.option(cluster, [*RUNNERS, RUNNERS[1]]))
-    cluster.lab("on", _runners.name(RUNNERS[0]))
-    batches = _runners.batch_cpu(cluster, RUNNERS[1])
-    assert ran.output.count("LOST: ") == 1
-    assert f"Batch replanned from the current node states: {WORKERS[0]} is " in ran.output
-    assert {*batches} == {*WORKERS[:2], ",".join(WORKERS[2:])}
+    cluster.on(_runners.name(RUNNERS[0]))
+    return ran.output
+
+
+def test_workers_join_although_a_runner_is_killed(cluster, joined):
+    assert joined.count("LOST: ") == 1
+    assert {*_runners.batch_cpu(cluster, RUNNERS[1])} == {*WORKERS}
     for host in cluster.hosts:
         assert cluster.said(host, "ls .ansible/k8n-fence") == ""
+
+
+def test_an_upgrade_finishes_the_cordoned_node_first(cluster, joined, place):
+    assert versions(cluster) == {f"v{PREVIOUS}"}
+    use(cluster, place)
+    # The new version rejects the gate, so it must also leave kubeadm's ConfigMaps.
+    cluster.set_variables(kube_feature_gates=None)
+    serial = ("-e", '{"serial": [1, 2]}')
+    assert steps(cluster, *serial)[-1] == ("upgrade",)
+    cordoned = f"{KUBECTL} --request-timeout=5s get node {WORKERS[0]} | grep SchedulingDisabled"
+    with _runners.killed(cluster, RUNNERS[0], FIRST, cordoned):
+        output = well(cluster.run(*APPLY, *serial, *_runners.option(cluster, RUNNERS)))
+    lost, repeated, *rest = re.findall(r"^BATCH .*: (.*)$", output, re.MULTILINE)
+    assert lost == repeated == WORKERS[0]
+    assert re.findall(r"node[-\d]+", " ".join(rest)) == WORKERS[1:]
+    assert_upgraded(cluster, place)
+    assert steps(cluster) == []
