@@ -53,6 +53,7 @@ def joined(cluster):
 
 def test_workers_join_although_a_runner_is_killed(cluster, joined):
     assert joined.count("LOST: ") == 1
+    assert f"Batch replanned from the current node states: {WORKERS[0]} is " in joined
     assert {*_runners.batch_cpu(cluster, RUNNERS[1])} == {*WORKERS}
     for host in cluster.hosts:
         assert cluster.said(host, "ls .ansible/k8n-fence") == ""
@@ -68,6 +69,7 @@ def test_an_upgrade_finishes_the_cordoned_node_first(cluster, joined, place):
     cordoned = f"{KUBECTL} --request-timeout=5s get node {WORKERS[0]} | grep SchedulingDisabled"
     with _runners.killed(cluster, RUNNERS[0], FIRST, cordoned):
         output = well(cluster.run(*APPLY, *serial, *_runners.option(cluster, RUNNERS)))
+    assert f"Batch replanned from the current node states: {WORKERS[0]} is cordoned." in output
     lost, repeated, *rest = re.findall(r"^BATCH .*: (.*)$", output, re.MULTILINE)
     assert lost == repeated == WORKERS[0]
     assert re.findall(r"node[-\d]+", " ".join(rest)) == WORKERS[1:]
