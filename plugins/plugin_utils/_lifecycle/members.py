@@ -102,7 +102,9 @@ def unwell(cluster: Cluster, change: Change | None) -> Iterator[Refusal]:
     may = {*change.leave.values(), *map(etcd.member_of.get, change.join)} if change else set()
     silent = {*(etcd.members or ())} - {*etcd.answering} - may
     if etcd.members is None or silent or len(etcd.answering) < majority(len(etcd.members)):
-        yield f"Not every etcd member is healthy. {etcd.standing}", VERIFY
+        hosts = [host for host, member_id in etcd.member_of.items() if member_id in silent]
+        which = f" No response from {some(hosts)}." if hosts else ""
+        yield f"Not every etcd member is healthy. {etcd.standing}{which}", VERIFY
 
 
 def refused(cluster: Cluster, record: Deployed | None, change: Change) -> Iterator[Refusal]:

@@ -52,7 +52,7 @@ def retire_the_first_host(cluster):
     staying = [SECOND, THIRD, WORKER]
     cluster.layout(cluster.hosts, etcd=staying)
     cluster.said(THIRD, "sudo systemctl stop etcd")
-    assert "2 of 3 members" in str(refusals(cluster))
+    assert THIRD in str(refusals(cluster))
     cluster.said(THIRD, "sudo systemctl start etcd")
     assert settles(lambda: assert_etcd_healthy(cluster, CONTROL_PLANE) is None)
 

@@ -308,7 +308,8 @@ def test_nothing_changes_while_somebody_who_stays_is_unwell() -> None:
     made = plan(wanting(ONE, HEAD, NEW, found=said(silent=[ONE])), ONE, HEAD, NEW)
     assert made.steps == ()
     assert made.refused[0][0] == (
-        "Not every etcd member is healthy. 2 of 3 members respond, quorum is 2: one more failure loses quorum."
+        "Not every etcd member is healthy. 2 of 3 members respond, quorum is 2: one more failure loses quorum. "
+        f"No response from {ONE}."
     )
 
 

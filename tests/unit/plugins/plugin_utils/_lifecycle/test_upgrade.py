@@ -325,7 +325,8 @@ def test_no_upgrade_begins_while_a_member_of_etcd_or_a_host_is_away() -> None:
     assert made.steps == ()
     assert [what for what, _fix in made.refused] == [
         f"{LAST}: Ansible cannot connect to it.",
-        "Not every etcd member is healthy. 2 of 3 members respond, quorum is 2: one more failure loses quorum.",
+        "Not every etcd member is healthy. 2 of 3 members respond, quorum is 2: one more failure loses quorum. "
+        f"No response from {LAST}.",
     ]
 
 
