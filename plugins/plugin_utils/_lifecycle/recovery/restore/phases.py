@@ -96,13 +96,16 @@ def in_place(request: Request) -> list[Phase]:
     finish = [on_hosts(restart=request.kubelets, finish=unfinished)] if unfinished else []
     return [
         _data(request, request.members, request.control_plane),
-        _verify(*finish, has_installed=bool(unfinished)),
+        _verify(request, unfinished, *finish),
     ]
 
 
-def _verify(*before: Command, fetch: bool = False, has_installed: bool = True) -> Phase:
+def _verify(
+    request: Request, installed: Sequence[str], *before: Command, fetch: bool = False
+) -> Phase:
     # The check of a step would also record the hosts that an unfinished apply has only partly installed.
-    as_step = AFTER_STEP if has_installed else []
+    recorded = [each.name for each in request.record.hosts] if request.record else request.probes
+    as_step = AFTER_STEP if installed and {*request.probes} <= {*recorded, *installed} else []
     kubeconfig = _FETCH if fetch else []
     # Pods that crashed during the outage restart after a back-off of up to five minutes.
     patience = extra_vars(_k8n_settle_seconds=360)
@@ -115,7 +118,7 @@ def _keys(request: Request) -> list[Phase]:
     seed = on_hosts(snapshot=request.snapshot["source"], seed=request.hosts.core, overwrite=False)
     return [
         _phase("keys", "Install the missing CAs and keys", [seed]),
-        _verify(has_installed=False),
+        _verify(request, []),
     ]
 
 
@@ -160,7 +163,7 @@ def _keep_data(request: Request) -> list[Phase]:
         _phase("hosts", f"Install {some(work.hosts)}", install),
         _phase("finish", "Finish the recovery", [on_hosts(finish=work.hosts)])
         if work.pins
-        else _verify(on_hosts(finish=work.hosts), fetch=True),
+        else _verify(request, work.hosts, on_hosts(finish=work.hosts), fetch=True),
     ]
 
 
@@ -189,7 +192,7 @@ def _new_etcd(request: Request) -> list[Phase]:
             if nodes.hosts
             else []
         ),
-        _verify(on_hosts(finish=hosts)),
+        _verify(request, [*hosts, *members], on_hosts(finish=hosts)),
     ]
 
 

@@ -11,6 +11,7 @@ from types import MappingProxyType
 
 import pytest
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.refused import RefusedError
+from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import deployed
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.recovery.restore import (
     model,
     phases,
@@ -216,5 +217,15 @@ def test_no_confirmation_lifts_the_refusal_of_another_cluster():
 )
 def test_only_a_restore_that_installs_hosts_records_them_during_an_apply(mode, host, records):
     check = phases.of(given(host, host), mode)[-1].runs[-1]
+    assert check[0] == "k8n.cluster.verify"
+    assert ("k8n_verify_after_step" in " ".join(check)) == records
+
+
+@pytest.mark.parametrize("mode", [model.Mode.IN_PLACE, model.Mode.NEW_ETCD, model.Mode.KEEP_DATA])
+@pytest.mark.parametrize(("workers", "records"), [(["w"], True), ([], False)])
+def test_a_restore_leaves_a_new_worker_to_the_unfinished_apply(mode, workers, records):
+    groups = {"kube_control_plane": ["a", "b"], "etcd": ["a", "b"], "kube_node": workers}
+    record = deployed.of_groups(groups, {"a": "10.0.0.1", "b": "10.0.0.2", "w": "10.0.0.3"})
+    check = phases.of(given(REBUILT, SURVIVOR)._replace(record=record), mode)[-1].runs[-1]
     assert check[0] == "k8n.cluster.verify"
     assert ("k8n_verify_after_step" in " ".join(check)) == records
