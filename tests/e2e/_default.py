@@ -18,6 +18,7 @@ from functools import partial
 from pathlib import Path
 from types import SimpleNamespace
 
+import _dummy_driver
 import _internet
 import _lab
 import _place
@@ -37,6 +38,7 @@ NEEDS = {
     "kube_network_plugin": "calico/node",
     "image_command_tool": "containerd/nerdctl",
     "enable_dns_autoscaler": "cpa/cluster-proportional-autoscaler",
+    "enable_nodelocaldns": "dns/k8s-dns-node-cache",
 }
 NOT_FORCED = ("force_etcd_cert_refresh", "upstream_dns_servers")
 # What the lab adds to the README's command, because it has no internet access and no terminal.
@@ -54,6 +56,7 @@ class DefaultCluster(LabCluster):
         self.newest_place = newest_place
         self.place, self.image, self.versions = place, place.tools(self.gateway), place.versions()
         self.network_plugin = "calico" if _supplied.read().has("calico/node") else "flannel"
+        self.has_nodelocaldns = _supplied.read().has(NEEDS["enable_nodelocaldns"])
 
     def attach(self):
         """Find the control node's files, which move whenever it boots."""
@@ -69,6 +72,8 @@ class DefaultCluster(LabCluster):
         )  # fmt: skip
 
     def set_up_host(self, host):
+        if self.has_nodelocaldns:
+            self.said(host, _dummy_driver.INSTALL)
         if self.place.is_public:
             certificate = shlex.quote(_internet.authority(_place.cache() / "tls").read_text())
             self.said(

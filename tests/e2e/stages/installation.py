@@ -27,9 +27,9 @@ def up(cluster):
         cluster.network_plugin in each["metadata"]["name"]
         for each in items(cluster, "daemonsets -A")
     )
-    assert f"forward . {name_server(cluster.gateway)}" in kubectl(
-        cluster, "-n kube-system get cm coredns -o yaml"
-    )
+    for name in ("coredns", "nodelocaldns") if cluster.has_nodelocaldns else ("coredns",):
+        config = kubectl(cluster, f"-n kube-system get cm {name} -o yaml")
+        assert f"forward . {name_server(cluster.gateway)}" in config
     assert "password is required" in cluster.shell("sudo -n true").output
     assert len([*(cluster.directory / ".k8n/snapshots").glob("*.auto.tar.gz")]) == 1
     copy_snapshots(cluster)
@@ -61,10 +61,9 @@ def reset_and_deploy(cluster):
         cluster.said(FIRST, f"test ! -e {path}")
     assert not cluster.is_deployed
     for host in cluster.hosts:
-        assert (
-            "nameserver 10.233."
-            not in cluster.on_host(host, "cat /etc/resolv.conf /run/systemd/resolve/*.conf").stdout
-        )
+        resolvers = cluster.on_host(host, "cat /etc/resolv.conf /run/systemd/resolve/*.conf").stdout
+        assert "nameserver 10.233." not in resolvers
+        assert "nameserver 169.254." not in resolvers
         cluster.said(host, "getent hosts quay.io")
 
     well(cluster.deploy())

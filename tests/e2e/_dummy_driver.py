@@ -1,0 +1,33 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""A MOCK of the kernel's dummy driver, which nodelocaldns needs, for lab hosts whose kernel has none."""
+
+from __future__ import annotations
+
+import shlex
+
+# node-cache accepts any link of this name, and deletes it when it stops.
+UNIT = """[Unit]
+Description=Keep a bridge in place of the dummy link of nodelocaldns
+PartOf=kubelet.service
+[Service]
+ExecStart=sh -c '(echo; ip monitor link) | while read event; do ip link add nodelocaldns type bridge; done'
+StandardError=null
+[Install]
+WantedBy=kubelet.service
+"""
+# Ansible's modprobe module fails without /proc/modules, where no file can be mounted.
+EMPTY_PROC_MODULES = (
+    "import builtins; builtins.open = lambda file, *args, _open=open, **options: "
+    "_open('/dev/null' if file == '/proc/modules' else file, *args, **options)"
+)
+INSTALL = f"""set -e
+ip link add probe type dummy && ip link del probe && exit
+mkdir -p /lib/modules/$(uname -r) /usr/lib/python3/dist-packages
+echo kernel/drivers/net/dummy.ko >> /lib/modules/$(uname -r)/modules.builtin
+test -e /proc/modules || echo {shlex.quote(EMPTY_PROC_MODULES)} > /usr/lib/python3/dist-packages/lab_dummy.pth
+echo {shlex.quote(UNIT)} > /etc/systemd/system/lab-dummy.service
+systemctl enable lab-dummy
+"""
