@@ -22,3 +22,5 @@ bugfixes:
   - plan, adopt - a setting in a JSON file, such as the one that kube-router rewrites, no longer stays pending.
   - init - advise ``plan`` instead of a new deployment if the cluster exists.
   - reset, apply - reset or remove a host with Flannel or kube-router after a reboot has deleted its downloads.
+  - plan - a value that makes a manifest invalid no longer turns its objects into leftovers or pending settings.
+  - plan - name the etcd members that do not respond.

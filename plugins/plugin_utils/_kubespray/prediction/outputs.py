@@ -30,6 +30,8 @@ _COMPONENTS = {
 }  # fmt: skip
 # calicoctl stores its objects as custom resources.
 _GROUPS = {"projectcalico.org": "crd.projectcalico.org"}
+# Other files, such as the kubelet's configuration, are compared line by line.
+_MANIFEST = re.compile(r"^(metadata:|kind: (Cluster|KubeProxy)Configuration)", re.MULTILINE)
 _MTU = {"calico": "calico_mtu", "cilium": "cilium_mtu"}
 # What of_variables() reads.
 VARIABLES = ("node_labels", "node_taints", *_MTU.values())
@@ -49,15 +51,16 @@ class Output(NamedTuple):
 
 
 def of_file(path: str, text: str) -> Iterator[Output]:
-    """path is empty for the input of kubectl."""
+    """path is empty for the input of kubectl. Raises ValueError for an invalid manifest.
+
+    Its objects must not count as absent: they would be taken for new ones, or for leftovers.
+    """
     try:
         documents = (
-            [*yaml.load_all(io.StringIO(text), Loader=Loader)]
-            if re.search(r"^kind:", text, re.MULTILINE)
-            else []
+            [*yaml.load_all(io.StringIO(text), Loader=Loader)] if _MANIFEST.search(text) else []
         )
-    except (ValueError, yaml.YAMLError):
-        documents = []
+    except yaml.YAMLError as exc:
+        raise ValueError(f"{path} is not valid YAML") from exc
     found = [output for each in documents for output in of_document(each)]
     if path and not found:
         found.append(_output("file", path, of_text(text)))

@@ -35,7 +35,7 @@ _MAX_TASKS, _MAX_TASKS_UNCHANGED = 60, 6
 # Hosts with the same variables count once.
 _MAX_RENDERED = 8
 # Of the cached expectations.
-_FORMAT = 4
+_FORMAT = 5
 _TARGET = re.compile(r"[\w/][\w.:/=@-]*")
 _HIDDEN = (
     "The old value of {} is secret or was not recorded. If you removed an entry, delete what it created: Kubespray "

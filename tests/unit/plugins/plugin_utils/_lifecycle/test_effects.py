@@ -111,6 +111,14 @@ def test_a_variable_without_effect(name, value, stays):
     assert (found.status.value, found.needs_run) == ("no effect", stays)
 
 
+@pytest.mark.parametrize("values", [("200m", "["), ("[", "200m")])
+def test_an_invalid_manifest_has_neither_new_objects_nor_leftovers(values):
+    name = "metrics_server_limits_cpu"
+    old, new = ({"metrics_server_enabled": True, name: each} for each in values)
+    found = expected(old, new)[name]
+    assert (found["checks"], found["follow_ups"]) == ([], [])
+
+
 def test_a_feature_is_removed_together_with_its_settings():
     old = {"kube_vip_enabled": True, "kube_vip_arp_enabled": True, "kube_vip_address": "192.0.2.9"}
     assert [each["action"] for each in expected(old, {})["kube_vip_enabled"]["follow_ups"]] == [
