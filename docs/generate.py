@@ -94,17 +94,19 @@ def variables() -> str:
 def plugins() -> str:
     """The plugins for users, then the building blocks."""
     public: list[Sequence[str]] = []
-    blocks: list[Sequence[str]] = []
+    blocks: dict[str, list[str]] = {}
     for kind in ("inventory", "callback", "lookup", "modules"):
         for path in sorted((ROOT / "plugins" / kind).glob("[!_]*.py")):
-            purpose = _short_description(path).removesuffix(" (building block)")
-            rows = public if is_for_users(path) else blocks
-            rows.append((f"`{path.stem}`", kind.rstrip("s"), purpose))
+            if is_for_users(path):
+                public.append((f"`{path.stem}`", kind.rstrip("s"), _short_description(path)))
+            else:
+                blocks.setdefault(kind.rstrip("s"), []).append(f"`{path.stem}`")
+    rows = [(kind, ", ".join(names)) for kind, names in blocks.items()]
     header = ("Name", "Type", "Purpose")
     return (
         f"{_table(header, public)}\n\n### Building blocks\n\n"
         "The playbooks call these, and supply their inputs and safety checks. You should not need to call them.\n\n"
-        f"{_table(header, blocks)}"
+        f"{_table(('Type', 'Names'), rows)}"
     )
 
 
