@@ -53,6 +53,7 @@ class Record:
         if report.when == "call" or report.failed:
             self._passed[report.nodeid] = self._source if report.passed else ""
             new = self._path.with_suffix(".new")
+            new.parent.mkdir(parents=True, exist_ok=True)
             new.write_text(json.dumps(self._passed, indent=1))
             new.replace(self._path)
 

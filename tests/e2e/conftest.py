@@ -29,7 +29,7 @@ def pytest_addoption(parser):
 
 def pytest_configure(config):
     record = _passed.Record(
-        ROOT / ".cache/e2e-passed.json", _passed.source_digest(ROOT), config.getoption("resume")
+        _place.cache() / "passed.json", _passed.source_digest(ROOT), config.getoption("resume")
     )
     config.pluginmanager.register(record)
 
