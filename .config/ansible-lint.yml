@@ -9,6 +9,8 @@ exclude_paths:
   - .nox/
   - .venv/
   - changelogs/changelog.yaml
+  # As that release wrote it.
+  - tests/unit/released/directory-0.3.0/
   # They keep the released return value `values`, whose name ansible-test rejects from 2.21 on.
   - tests/sanity/ignore-2.21.txt
   - tests/sanity/ignore-2.22.txt
