@@ -16,3 +16,5 @@ bugfixes:
   - ip_list - read NetBox exports, concatenated tables and non-ASCII column names. Limit a list to 1,048,576 addresses.
   - up - say that a host does not respond, instead of asking to trust its key.
   - preflight - a silent IPv6 address, a slow response or a single HTTP 500 does not make a download server unreachable.
+  - preflight - detect sysctl keys on which Kubespray's reload fails, and files that override its settings at boot.
+  - preflight - detect an apt module that cannot run, and warn of an OS release that Kubespray does not list.

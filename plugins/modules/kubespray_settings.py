@@ -81,6 +81,10 @@ os:
       description: The distributions that Kubespray supports, as values of C(ansible_distribution).
       type: list
       elements: str
+    releases:
+      description: The releases that Kubespray's README lists, by C(ID) in C(/etc/os-release).
+      type: dict
+      version_added: 0.4.0
     any:
       description: Whether C(allow_unsupported_distribution_setup) allows other distributions.
       type: bool
@@ -188,6 +192,21 @@ kernel:
     minimum:
       description: The minimum kernel version, V(null) if Kubespray does not specify one.
       type: str
+    sysctl:
+      description: The kernel settings that Kubespray writes.
+      type: dict
+      version_added: 0.4.0
+      contains:
+        file:
+          description: C(sysctl_file_path).
+          type: str
+        ignore_unknown:
+          description: C(sysctl_ignore_unknown_keys).
+          type: bool
+        settings:
+          description: Each C(key) and C(value). C(certain) is V(false) if the task's condition depends on the host.
+          type: list
+          elements: dict
   sample:
     modules:
       - name: br_netfilter

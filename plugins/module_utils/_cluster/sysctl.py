@@ -13,6 +13,7 @@ import os
 from typing import Any
 
 from .._host.files import text
+from .._host.sysctl import parts, settings
 
 _MAX_VALUE = 100
 
@@ -34,30 +35,6 @@ def collect(path: str, proc: str = "/proc/sys") -> dict[str, Any] | None:
         # One that can only be written, such as net.ipv4.route.flush, is there and has no value.
         if running is None and os.path.exists(place):
             continue
-        if running is None or _parts(running) != _parts(value):
+        if running is None or parts(running) != parts(value):
             differ.append({"key": key, "written": value[:_MAX_VALUE], "running": running})
     return {"path": path, "count": len(written), "differ": differ}
-
-
-def _parts(value: str) -> list[str]:
-    """A list with commas, such as net.ipv4.ip_local_reserved_ports, is sorted by the kernel."""
-    return sorted(value.split(",")) if "," in value else value.split()
-
-
-def settings(content: str) -> dict[str, str]:
-    """The last value of each key, the key as a path below /proc/sys. Patterns and excluded keys are left out."""
-    found = {}
-    for line in content.splitlines():
-        key, equals, value = line.strip().partition("=")
-        # A leading - means that a failure does not matter.
-        key = key.strip().lstrip("-")
-        if not equals or not key or key[0] in "#;" or "*" in key or ".." in key:
-            continue
-        found[_path(key)] = value.strip()
-    return found
-
-
-def _path(key: str) -> str:
-    """The separator that comes first is the separator; the other one is then part of a name (sysctl.d(5))."""
-    first = next((char for char in key if char in "./"), "/")
-    return key.strip("/") if first == "/" else key.translate(str.maketrans("./", "/."))

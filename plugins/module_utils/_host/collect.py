@@ -36,6 +36,7 @@ from . import (
     kubeadm,
     names,
     network,
+    package_module,
     packages,
     ports,
     prerequisites,
@@ -43,6 +44,7 @@ from . import (
     security,
     sshd,
     storage,
+    sysctl,
     system,
 )
 from .container import container
@@ -90,6 +92,7 @@ PARTS: dict[str, Part] = {
     "kubeadm": Part(kubeadm.collect),
     "names": Part(names.collect),
     "network": Part(network.collect),
+    "package_module": Part(package_module.collect),
     "packages": Part(packages.collect),
     "ports": Part(ports.collect),
     "prerequisites": Part(prerequisites.collect),
@@ -97,6 +100,7 @@ PARTS: dict[str, Part] = {
     "security": Part(security.collect),
     "sshd": Part(sshd.collect),
     "storage": Part(storage.collect),
+    "sysctl": Part(sysctl.collect),
     "system": Part(system.collect),
 }
 

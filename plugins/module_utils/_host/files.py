@@ -13,6 +13,8 @@ import os
 from pathlib import Path
 
 _MOST = 2**18
+# A later one hides a file of the same name.
+_SYSTEMD_PATH = ("lib", "usr/lib", "usr/local/lib", "run", "etc")
 
 
 def text(path: Path | str, most: int = _MOST) -> str | None:
@@ -59,3 +61,14 @@ def names(folder: Path) -> list[str]:
         return sorted(os.listdir(str(folder)))
     except OSError:
         return []
+
+
+def merged(root: Path, directory: str) -> dict[str, str]:
+    """The .conf files of a drop-in directory in the order in which systemd applies them, as paths below root."""
+    files = {
+        name: f"{top}/{directory}/{name}"
+        for top in _SYSTEMD_PATH
+        for name in names(root / top / directory)
+        if name.endswith(".conf")
+    }
+    return dict(sorted(files.items()))

@@ -13,7 +13,7 @@ import re
 from pathlib import Path
 from typing import Any, Mapping
 
-from .files import names, text, there
+from .files import merged, names, text, there
 from .processes import running
 
 # Files that only a cluster makes: Kubespray's first steps make the folders themselves.
@@ -45,8 +45,6 @@ _UNITS = frozenset(
     )
 )
 _NODE_NAME = re.compile(r"--hostname-override=([^\s\"']+)")
-# A later one hides a file of the same name.
-_UNIT_PATH = ("lib", "usr/lib", "usr/local/lib", "run", "etc")
 _COMMAND = re.compile(r"^ *ExecStart *= *[-@:+!]*(\S+)", re.MULTILINE)
 _ETCD = "/var/lib/etcd"
 
@@ -71,17 +69,10 @@ def collect(wants: Mapping[str, Any], root: Path = Path("/")) -> dict[str, Any]:
 
 
 def _commands(root: Path) -> list[dict[str, str]]:
-    """The drop-ins that replace the command of a unit that Kubespray writes. systemd applies them by file name."""
+    """The drop-ins that replace the command of a unit that Kubespray writes."""
     found = {}
     for unit in ("kubelet", "containerd", "etcd"):
-        directories = (f"{top}/systemd/system/{unit}.service.d" for top in _UNIT_PATH)
-        files = {
-            name: f"{each}/{name}"
-            for each in directories
-            for name in names(root / each)
-            if name.endswith(".conf")
-        }
-        for _name, path in sorted(files.items()):
+        for path in merged(root, f"systemd/system/{unit}.service.d").values():
             for program in _COMMAND.findall(text(root / path) or ""):
                 found[unit] = {"unit": unit, "file": f"/{path}", "program": program[:200]}
     return [*found.values()]

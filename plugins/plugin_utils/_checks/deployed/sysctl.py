@@ -15,6 +15,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from ansible_collections.k8n.cluster.plugins.module_utils._host.sysctl import dotted
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import block, on_host, warn
 
 from ..._text.outside import word
@@ -65,7 +66,7 @@ def judge(cluster: Cluster) -> Iterator[tuple[str, Finding]]:
 
 def _differ(part: Mapping[str, Any]) -> Finding:
     each = [
-        f"{_name(setting['key'])} is {_running(setting)} instead of {setting['written']}"
+        f"{dotted(setting['key'])} is {_running(setting)} instead of {setting['written']}"
         for setting in part["differ"]
     ]
     make = block if any(setting["key"] in _NEEDED for setting in part["differ"]) else warn
@@ -79,8 +80,3 @@ def _differ(part: Mapping[str, Any]) -> Finding:
 
 def _running(setting: Mapping[str, Any]) -> str:
     return "unknown to the kernel" if setting["running"] is None else str(setting["running"])
-
-
-def _name(path: str) -> str:
-    """A path below /proc/sys as sysctl shows it."""
-    return path.translate(str.maketrans("./", "/."))

@@ -5,10 +5,19 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""How Ansible calls an operating system, which is how Kubespray lists those that it knows."""
+"""How Ansible calls an operating system, which is how Kubespray lists those that it knows, and their releases."""
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Mapping
+from typing import Any
+
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import warn
+
+from ..model import Finding, Host, Skipped, Unknown
+from ..reasons import NO_SETTINGS
+
+_RELEASE = "os_release_unlisted"
 # From ID in /etc/os-release to what the fact ansible_distribution may be, see ansible-core's
 # module_utils/facts/system/distribution.py.
 _NAMES = {
@@ -48,3 +57,21 @@ _NAMES = {
 def ansible_names(os_id: str) -> tuple[str, ...]:
     """The names for an ID of /etc/os-release, none where it is not known."""
     return _NAMES.get(os_id, ())
+
+
+def judge_release(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
+    """A warning, because Kubespray does not refuse other releases."""
+    wanted, system = host.settings.get("os") or {}, found["os"]
+    if not wanted:
+        yield Unknown(_RELEASE, NO_SETTINGS)
+    elif wanted.get("releases") is None:
+        yield Unknown(_RELEASE, "Cannot read the list of releases in Kubespray's README.md.")
+    elif not (listed := wanted["releases"].get(system["id"])):
+        yield Skipped(_RELEASE, "Kubespray lists no releases of this distribution.")
+    elif not any(f"{system['version']}.".startswith(f"{each}.") for each in listed):
+        yield warn(
+            _RELEASE,
+            f"This host runs {system['name'] or system['id']} {system['version'] or 'without a version'}, but this "
+            f"Kubespray lists only {', '.join(listed)}. Its tasks or binaries may not work there.",
+            "Install a listed release, or choose a Kubespray version that lists this one.",
+        )

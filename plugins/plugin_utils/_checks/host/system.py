@@ -18,8 +18,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import block
 from ..isolation import isolated
 from ..model import Check, Finding, Host, Skipped, Stage, Unknown
 from ..reasons import NO_SETTINGS, NOT_READ
-from . import locales, refusals
-from .distributions import ansible_names
+from . import distributions, locales, refusals
 
 CHECKS = (
     Check(
@@ -30,6 +29,7 @@ CHECKS = (
         kubespray=("stop_if_the_os_does_not_support",),
         formerly=("os",),
     ),
+    Check("os_release_unlisted", "Kubespray lists the OS release", "warn", Stage.SYSTEM),
     Check(
         "architecture_unsupported",
         "Kubernetes is available for the CPU architecture",
@@ -86,6 +86,7 @@ _VERSION = re.compile(r"\d+(\.\d+)*")
 def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
     """found is what module_utils/_host/system.py collected."""
     yield from isolated("os_unsupported", _os, found, host)
+    yield from isolated("os_release_unlisted", distributions.judge_release, found, host)
     yield from isolated("architecture_unsupported", _architecture, found, host)
     yield from isolated("kernel_old", _kernel, found, host)
     yield from isolated(("systemd_missing", "host_not_ready"), _systemd, found, host)
@@ -118,7 +119,7 @@ def _os(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
         yield Unknown("os_unsupported", NO_SETTINGS)
     elif not system["id"]:
         yield Unknown("os_unsupported", NOT_READ)
-    elif not (names := ansible_names(system["id"])):
+    elif not (names := distributions.ansible_names(system["id"])):
         yield Unknown(
             "os_unsupported",
             f"Cannot determine Ansible's distribution name for {system['name'] or system['id']!r}.",

@@ -14,7 +14,18 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from ..collection import Kubespray
-from . import api_endpoint, dns, downloads, files, kernel, network, ports, prerequisites, proxy
+from . import (
+    api_endpoint,
+    dns,
+    downloads,
+    files,
+    kernel,
+    network,
+    ports,
+    prerequisites,
+    proxy,
+    releases,
+)
 from .values import Values
 
 KEYS = (
@@ -57,6 +68,7 @@ def settings(kubespray: Kubespray, cluster: Cluster) -> dict[str, Any]:
         "cluster_name": values.text("cluster_name"),
         "os": {
             "distributions": values.get("supported_os_distributions"),
+            "releases": releases.read(kubespray.path),
             "any": bool(values.flag("allow_unsupported_distribution_setup")),
             "amazon_linux_extras": _runs_amazon_linux_extras(kubespray.path),
         },

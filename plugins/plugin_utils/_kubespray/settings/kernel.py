@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The modules and the version of the kernel that a cluster's hosts need, from Kubespray's own tasks."""
+"""The kernel modules, version and settings that a cluster's hosts need, from Kubespray's own tasks."""
 
 from __future__ import annotations
 
@@ -36,7 +36,30 @@ def read(
         "modules": list(modules.values()),
         "builtin_ok": True,
         "minimum": _least_version(root, values),
+        "sysctl": {
+            "file": values.text("sysctl_file_path"),
+            "ignore_unknown": values.flag("sysctl_ignore_unknown_keys"),
+            "settings": [*{each["key"]: each for each in _sysctls(root, values)}.values()],
+        },
     }
+
+
+def _sysctls(root: Path, values: Values) -> Iterator[dict[str, Any]]:
+    """The settings that Kubespray writes. One is not certain if its condition depends on the host."""
+    for path in _task_files(root, values):
+        for task in files.tasks(path):
+            given = task.get("ansible.posix.sysctl") or task.get("sysctl")
+            if not isinstance(given, dict) or (holds := values.holds(task.get("when"))) is False:
+                continue
+            items = values.evaluate(task.get("loop") or task.get("with_items") or [None])
+            for item in items if isinstance(items, list) else ():
+                own = values if item is None else values.beside({"item": item})
+                key, value = own.evaluate(given.get("name")), own.evaluate(given.get("value"))
+                if key and value is not None:
+                    # The module writes a boolean as a number.
+                    flag = own.truth(value)
+                    text = str(value if flag is None else int(flag)).strip()
+                    yield {"key": str(key), "value": text, "certain": holds is True}
 
 
 def _loaded(root: Path, values: Values) -> Iterator[dict[str, Any]]:

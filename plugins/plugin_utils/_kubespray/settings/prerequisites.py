@@ -38,7 +38,11 @@ PER_HOST = (
     "kube_resolv_conf",
     "containerd_static_binary",
     "ntp_package",
+    "sysctl_file_path",
+    "sysctl_ignore_unknown_keys",
 )
+# The oldest Python on which the modules of ansible-core 2.18 run.
+MODULE_PYTHON = "3.8"
 # An address as its IP version and its number, so that any two can be compared.
 Bound = tuple[int, int]
 
@@ -144,7 +148,7 @@ def _software(values: Values) -> Iterator[dict[str, Any]]:
         values.text("containerd_version")
     ) >= (2, 1):
         yield _entry("glibc", "containerd_static_binary", "false")
-    yield _entry("dnf_python", "kubespray_version", "3.8")
+    yield _entry("dnf_python", "kubespray_version", MODULE_PYTHON)
     if values.flag("kata_containers_enabled"):
         yield _entry("device", "kata_containers_enabled", "/dev/kvm", "kube_node")
     if values.flag("ntp_enabled"):

@@ -82,6 +82,11 @@ TABLE = (
         ),
     ),
     Known(
+        r"Failed to reload sysctl",
+        "The kernel rejects a line of the sysctl file that Kubespray reloads.",
+        "Correct or remove the line named above in /etc/sysctl.d/99-sysctl.conf, or in your sysctl_file_path.",
+    ),
+    Known(
         r"Exec format error",
         "A binary is damaged or built for another CPU architecture.",
         Fix(

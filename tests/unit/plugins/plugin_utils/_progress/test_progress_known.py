@@ -269,6 +269,11 @@ REAL = (
     ("SyntaxError: future feature annotations is not defined", *ANY, "The host's Python"),
     ("modprobe: FATAL: Module ip_vs not found in directory", *ANY, "A kernel module"),
     ("modprobe: ERROR: could not insert 'dummy'", *ANY, "The kernel refused"),
+    (
+        "Failed to reload sysctl: sysctl: cannot stat /proc/sys/net/x: No such file or directory",
+        *ANY,
+        "The kernel rejects",
+    ),
     ("[Errno 8] Exec format error", *ANY, "A binary"),
     ("E: dpkg was interrupted", *ANY, "An earlier package"),
     ("Failed to update apt cache: E:Release file for x is not valid yet", *ANY, "The host's clock"),

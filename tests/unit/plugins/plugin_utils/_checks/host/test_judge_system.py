@@ -13,7 +13,11 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.model import H
 
 SETTINGS = {
     "kube_version": "1.35.4",
-    "os": {"distributions": ["Debian", "Ubuntu", "Rocky"], "any": False},
+    "os": {
+        "distributions": ["Debian", "Ubuntu", "Rocky"],
+        "releases": {"debian": ["13"]},
+        "any": False,
+    },
     "architectures": ["x86_64", "aarch64"],
     "kernel": {"modules": [], "builtin_ok": True, "minimum": None},
     "cgroup": {"fail_v1": True},
@@ -497,6 +501,7 @@ def test_without_kubespray_little_is_known(settings):
 
     assert [each.id for each in result.unknown] == [
         "os_unsupported",
+        "os_release_unlisted",
         "architecture_unsupported",
         "kernel_old",
         "cgroup_v1",

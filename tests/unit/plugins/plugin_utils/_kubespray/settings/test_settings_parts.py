@@ -140,6 +140,7 @@ def test_the_modules_are_those_of_the_tasks_that_run(
         ],
         "builtin_ok": True,
         "minimum": None,
+        "sysctl": {"file": None, "ignore_unknown": None, "settings": []},
     }
 
 

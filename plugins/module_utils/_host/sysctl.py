@@ -1,0 +1,86 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""The host's own sysctl settings, in the file that Kubespray reloads and in the files that follow it at boot."""
+
+from __future__ import annotations
+
+import os
+import re
+from pathlib import Path
+from typing import Any, Mapping
+
+from .files import merged, text
+
+_MAX_KEYS, _MAX_TEXT = 20, 200
+_OPTIONAL = re.compile(r"^[ \t]*-.*", re.MULTILINE)
+
+
+def collect(wants: Mapping[str, Any], root: Path = Path("/")) -> dict[str, Any]:
+    """unknown: the keys of the file that the kernel lacks, None if the file cannot be read.
+
+    written: the values that the file has for the wanted keys. later: their last values in the files that follow it.
+    """
+    path = root / str(wants.get("sysctl_file") or "etc/sysctl.d/99-sysctl.conf").lstrip("/")
+    keys = wants.get("sysctl_keys") or ()
+    content = text(path) if os.path.exists(path) else ""
+    written = settings(content or "")
+    unknown = [
+        dotted(key)[:_MAX_TEXT]
+        for key in settings(_OPTIONAL.sub("", content or ""))
+        if not os.path.exists(root / "proc/sys" / key)
+    ]
+    later = {
+        dotted(key): {"file": f"/{file}", "value": value[:_MAX_TEXT]}
+        for file in _after(path, root)
+        for key, value in settings(text(root / file) or "").items()
+        if dotted(key) in keys
+    }
+    return {
+        "unknown": None if content is None else unknown[:_MAX_KEYS],
+        "written": {
+            key: written[dotted(key)][:_MAX_TEXT] for key in keys if dotted(key) in written
+        },
+        "later": later,
+    }
+
+
+def _after(path: Path, root: Path) -> list[str]:
+    """The file can be a link, such as 99-sysctl.conf to /etc/sysctl.conf, or the target of one."""
+    files, target = merged(root, "sysctl.d"), os.path.realpath(path)
+    own = [name for name, file in files.items() if os.path.realpath(root / file) == target]
+    position = max(own, default=path.name if path.parent.name == "sysctl.d" else "")
+    return [file for name, file in files.items() if name > position]
+
+
+def settings(content: str) -> dict[str, str]:
+    """The last value of each key, the key as a path below /proc/sys. Patterns and excluded keys are left out."""
+    found = {}
+    for line in content.splitlines():
+        key, equals, value = line.strip().partition("=")
+        # A leading - means that a failure does not matter.
+        key = key.strip().lstrip("-")
+        if not equals or not key or key[0] in "#;" or "*" in key or ".." in key:
+            continue
+        found[_path(key)] = value.strip()
+    return found
+
+
+def _path(key: str) -> str:
+    """The separator that comes first is the separator; the other one is then part of a name (sysctl.d(5))."""
+    first = next((char for char in key if char in "./"), "/")
+    return key.strip("/") if first == "/" else dotted(key)
+
+
+def dotted(key: str) -> str:
+    """A path below /proc/sys as sysctl shows it, and the reverse."""
+    return key.translate(str.maketrans("./", "/."))
+
+
+def parts(value: str) -> list[str]:
+    """A list with commas, such as net.ipv4.ip_local_reserved_ports, is sorted by the kernel."""
+    return sorted(value.split(",")) if "," in value else value.split()
