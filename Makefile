@@ -51,8 +51,9 @@ demo-down: setup ## remove the demo's hosts and files
 test: setup ## the CI suite: lint, types, unit, sanity, Molecule and integration tests, and the demo
 	@.venv/bin/nox
 
-test-all: setup ## test, then the slow integration tests, e2e-one, all unit and sanity tests on every ansible-core, and the audit on every Kubespray
+test-all: setup ## test, then the slow Molecule and integration tests, e2e-one, all unit and sanity tests on every ansible-core, and the audit on every Kubespray
 	@.venv/bin/nox
+	@.venv/bin/nox -s molecule -- alternative
 	@.venv/bin/nox -s integration -- -m slow
 	@.venv/bin/nox -s e2e-one
 	@.venv/bin/nox -k '(units or sanity or gates) and not (newest or source)'

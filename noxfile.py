@@ -202,7 +202,17 @@ def units(session: nox.Session, core: str) -> None:
 def units_newest(session: nox.Session) -> None:
     """Unit tests on the newest ansible-core, without most of what runs on Kubespray's ansible-core."""
     packages = ("_checks", "_kubespray/assertions", "_kubespray/settings", "_lifecycle", "_live")
-    ignored = ("playbooks", *(f"plugins/plugin_utils/{each}" for each in packages))
+    # In a cluster directory, these run under Kubespray's ansible-core.
+    actions = (
+        "cluster_reset", "download_probe", "kubespray_assertions", "kubespray_settings", "mirror_check",
+        "peer_probe", "preflight_report", "through_proxy",
+    )  # fmt: skip
+    ignored = (
+        "playbooks",
+        "plugins/plugin_utils/_inventory/test_properties.py",
+        *(f"plugins/plugin_utils/{each}" for each in packages),
+        *(f"plugins/action/test_{each}.py" for each in actions),
+    )
     run_units(
         session,
         NEWEST_CORE,
@@ -276,8 +286,8 @@ def mutants(session: nox.Session) -> None:
 
 @nox.session(venv_backend="none", default=False)
 def molecule(session: nox.Session) -> None:
-    """The role prepare on real hosts, with its defaults, with many variables changed, and with firewalls."""
-    for scenario in ("default", "alternative", "firewall"):
+    """The role prepare on real hosts, with its defaults and with firewalls. `-- alternative` changes many variables."""
+    for scenario in session.posargs or ("default", "firewall"):
         session.run(
             str(ROOT / ".venv/bin/molecule"), "test", "-s", scenario,
             env=ansible_environment(), external=True,

@@ -134,13 +134,16 @@ def even_inventory(demo: None) -> None:
     [
         ["k8n.cluster.kubespray"],
         # As Kubespray's docs/operations/nodes.md has it for a member more, and for one less.
-        [
-            "k8n.cluster.kubespray",
-            "-e",
-            "k8n_playbook=upgrade_cluster",
-            "--limit",
-            "etcd,kube_control_plane",
-        ],
+        pytest.param(
+            [
+                "k8n.cluster.kubespray",
+                "-e",
+                "k8n_playbook=upgrade_cluster",
+                "--limit",
+                "etcd,kube_control_plane",
+            ],
+            marks=pytest.mark.slow,
+        ),
         ["k8n.cluster.kubespray", "-e", "k8n_playbook=remove_node", "-e", f"node={HOSTS[1]}"],
     ],
     ids=["cluster", "upgrade_cluster", "remove_node"],

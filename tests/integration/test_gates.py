@@ -187,6 +187,7 @@ def note(version: str, rows: dict[str, str]) -> None:
     column.write_text(json.dumps({**known, **rows}, indent=1))
 
 
+@pytest.mark.slow
 def test_checks_that_each_host_has_for_itself(
     lab: Lab, kubespray: Path, version: str, tmp_path: Path
 ) -> None:

@@ -131,6 +131,7 @@ def test_by_redis(prod: Path, whole: str, tmp_path: Path) -> None:
     assert SECRET not in "".join([said, *left])
 
 
+@pytest.mark.slow
 def test_by_a_folder(prod: Path, whole: str, tmp_path: Path) -> None:
     assert decided(in_batches(prod, worker(prod), "jsonfile", str(tmp_path / "share"))) == whole
 
@@ -154,6 +155,7 @@ def test_kubespray_in_batches_has_the_facts_of_the_others(prod: Path) -> None:
     assert set(passed) == {"n1", "n2"}
 
 
+@pytest.mark.slow
 def test_old_facts_do_not_count_where_a_worker_lacks_the_share(prod: Path, tmp_path: Path) -> None:
     share = tmp_path / "share"
     share.mkdir()
