@@ -284,3 +284,136 @@ releases:
         name: stored_arguments
         namespace: ''
     release_date: '2026-12-31'
+  0.4.0:
+    changes:
+      bugfixes:
+        - A CA file with a chain, a bundle or a renewed certificate no longer counts
+          as another cluster's.
+        - The options of ``up`` no longer stop other playbooks, unless ignoring them
+          could change the wrong hosts.
+        - adopt, plan, preflight - read etcd's type, data directories and Calico's
+          datastore from the hosts.
+        - apply - a failed upgrade uncordons only its own nodes, and the summary counts
+          the changes on runners.
+        - apply - encrypting existing Secrets no longer copies their data into ``last-applied-configuration``.
+          If you enabled encryption with 0.3.0, run ``kubectl apply set-last-applied
+          -f MANIFEST`` for each Secret that an application fills in, before you or
+          Kubespray apply that manifest again.
+        - apply - keep add-ons, files, lines and labels that another tool manages
+          or that were edited, and record the change.
+        - apply - retry an upgrade if kubeadm's health check Job completed late.
+        - apply - the next drain waits for the leaders of a restarted control plane.
+        - apply - when the etcd members change, leftovers of settings are removed
+          only after preflight and the snapshot.
+        - apply, maintain - never drain all the nodes that serve a workload together.
+          The plan shows the waves.
+        - deploy - Kubespray's download role runs if a new host cannot pull an image.
+        - deploy, apply - require ``k8n_confirm`` before Kubespray deletes the data
+          of a container runtime on a new host, or removes packages that depend on
+          runc.
+        - init - advise ``plan`` instead of a new deployment if the cluster exists.
+        - ip_list - read NetBox exports, concatenated tables and non-ASCII column
+          names. Limit a list to 1,048,576 addresses.
+        - ip_list - read the lists again that 0.2.0 read correctly. A doubtful column
+          or output is a warning.
+        - plan - a value that makes a manifest invalid no longer turns its objects
+          into leftovers or pending settings.
+        - plan - give the advice of ``verify`` for a host that is down. A stopped
+          etcd member makes the cluster unhealthy instead of counting as lost.
+        - plan - name the etcd members that do not respond.
+        - plan - never recommend Kubespray's ``recover_control_plane.yml``.
+        - plan - show where ``apply`` would stop for an invalid setting, a replaced
+          etcd CA or a second container runtime.
+        - plan - switching off kube-vip needs ``k8n_confirm`` while it serves the
+          API address or Services.
+        - plan, adopt - a setting in a JSON file, such as the one that kube-router
+          rewrites, no longer stays pending.
+        - plan, apply, restore - recover a host that is lost during an upgrade. ``k8n_accept_dead``
+          leaves out a dead worker.
+        - plan, preflight - refuse a variable that is not the list or mapping that
+          Kubespray needs.
+        - plan, verify - the cordons and changes of an unfinished upgrade are not
+          reported as obstacles or drift.
+        - preflight - a silent IPv6 address, a slow response or a single HTTP 500
+          does not make a download server unreachable.
+        - preflight - detect an apt module that cannot run, and warn of an OS release
+          that Kubespray does not list.
+        - preflight - detect drop-ins that replace the kubelet's command, a CPU too
+          old for Calico, and dnf on Python 3.6.
+        - preflight - detect old peer addresses in the etcd data of a failed first
+          deployment.
+        - preflight - detect sysctl keys on which Kubespray's reload fails, and files
+          that override its settings at boot.
+        - preflight - test one image of each registry through its redirects, and allow
+          for slow name lookups.
+        - preflight - warn if the cluster's DNS pods would forward to themselves after
+          a restart.
+        - preflight, verify - wait up to 20 seconds for a slow package repository,
+          chart repository or registry.
+        - reset, apply - remove the cluster's DNS address from a host that was reset.
+        - reset, apply - reset or remove a host with Flannel or kube-router after
+          a reboot has deleted its downloads.
+        - restore - a rebuild fetches ``artifacts/admin.conf``, which a new control
+          node lacks.
+        - restore - refuse an encryption key or a Kubernetes version that does not
+          match the etcd data that is kept.
+        - up - say that a host does not respond, instead of asking to trust its key.
+        - up - sets ``upstream_dns_servers`` for a new cluster, which prevents a DNS
+          loop after a restart.
+        - verify - a pod that restarted after a power loss is not reported as crashing.
+        - verify - after an API outage, wait for kube-proxy and CoreDNS to reconnect
+          before a Service counts as unreachable.
+        - verify - does not record an unfinished upgrade as complete, which left the
+          workers on the old version.
+        - verify - repeat a request that fails because an etcd member has just restarted.
+        - verify - test pod egress on hosts with a local resolver.
+        - verify - the command that fetches the kubeconfig repeats ``-K`` and the
+          inventory options.
+        - verify, adopt, plan - detect manual edits of ``etcd.env``.
+        - verify, plan - do not advise reverting or adopting the changes of an unfinished
+          ``apply``.
+        - verify, restore - do not record the hosts of an interrupted ``apply`` or
+          ``up`` as deployed. The resumed ``apply`` skipped the rest of their installation.
+      minor_changes:
+        - All playbooks say how to follow a running operation, or how to resume an
+          unfinished one.
+        - The help of each playbook starts with an example and its common options.
+        - adopt, plan - list manual edits of configuration files and add-ons that
+          Kubespray would overwrite, and the variables that keep them. To lose them,
+          pass ``-e k8n_confirm=manual_edits``.
+        - apply - a resumed upgrade skips finished nodes and the preparation of the
+          hosts.
+        - apply - steps print upgraded nodes instead of plays and passed audits.
+        - 'apply, deploy, restore - end with a snapshot of the changed cluster. ``k8n_snapshot_after_change:
+          false`` skips it.'
+        - snapshot - include variable files, inventory directories, playbooks and
+          roles, and name what is left out.
+        - up - tests the SSH login before it installs Kubespray.
+        - up, apply, maintain, restore - a resume waits for commands that still run
+          on the hosts.
+        - up, apply, maintain, restore - continue if the terminal is lost, and print
+          to ``.k8n/operation.log``.
+        - verify - ``snapshot_cannot_rebuild`` warns if the newest snapshot lacks
+          the live keys, hosts, versions or settings.
+      release_summary: Operations resume after an interruption, keep what the user
+        owns, and check used hosts and real networks. Cluster directories and snapshots
+        of 0.3.0 need no migration. To update the collection, see ``docs/upgrade.md``.
+    fragments:
+      - 0.4.0.yml
+      - interrupted-operations.yml
+      - keep-user-data.yml
+      - observed-settings.yml
+      - real-networks.yml
+    modules:
+      - description: End an operation with a snapshot (building block)
+        name: closing_snapshot
+        namespace: ''
+      - description: Test the SSH login for a new cluster, and record its DNS servers
+          (building block)
+        name: first_login
+        namespace: ''
+      - description: Find out whether kubeadm's health check was only late (building
+          block)
+        name: kubeadm_health_check
+        namespace: ''
+    release_date: '2027-01-03'

@@ -12,19 +12,20 @@ callback loaded_filters options: enabled enabled@K8N_LOADED_FILTERS enabled@call
 callback progress options: log_dir log_dir@K8N_PROGRESS_LOG_DIR log_dir@callback_progress.log_dir
 checks: access_ip_ping ansible_core_version api_endpoint_misconfigured api_endpoint_unreachable
   api_server_not_ready api_server_silent api_servers_differ api_service_unavailable
-  apparmor_missing apt_locked architecture_unsupported become_failed become_password_not_given
-  between_failed boolean_as_text callback_missing certificate_expires cgroup_controller_missing
-  cgroup_v1 cgroups check_crashed check_timed_out checksum_missing cilium_kernel
-  cilium_wireguard_kernel clock_off clock_offset cloud_init_overwrites cloud_provider
-  cluster_dns_down cluster_dns_silent cluster_member_moved cluster_needs_recovery
-  cluster_setting_changed cluster_unreadable collection_missing collection_version
-  component_misconfigured config_key_deprecated config_key_removed config_key_unknown
-  config_named_missing config_not_read config_overridden config_section_unknown
-  config_world_writable configuration_not_loaded container_engine_not_running
-  container_engine_replaced containerd_version control_path_long control_persist_off
-  control_plane_component_missing control_plane_component_unhealthy control_plane_left
-  control_plane_memory control_plane_missing controller_memory_low controller_unknown
-  cpu_low daemonset_incomplete dashboard_rbac default_route_missing disk_space_low
+  apparmor_missing apt_locked apt_unusable architecture_unsupported become_failed
+  become_password_not_given between_failed boolean_as_text callback_missing
+  certificate_expires cgroup_controller_missing cgroup_v1 cgroups check_crashed
+  check_timed_out checksum_missing cilium_kernel cilium_wireguard_kernel
+  clock_off clock_offset cloud_init_overwrites cloud_provider cluster_dns_down
+  cluster_dns_silent cluster_member_moved cluster_needs_recovery cluster_setting_changed
+  cluster_unreadable collection_missing collection_version component_misconfigured
+  config_key_deprecated config_key_removed config_key_unknown config_named_missing
+  config_not_read config_overridden config_section_unknown config_world_writable
+  configuration_not_loaded container_engine_not_running container_engine_replaced
+  containerd_version control_path_long control_persist_off control_plane_component_missing
+  control_plane_component_unhealthy control_plane_left control_plane_memory
+  control_plane_missing controller_memory_low controller_unknown cpu_low
+  daemonset_incomplete dashboard_rbac default_route_missing disk_space_low
   disruption_never_allowed dns_forwarding_broken dns_misconfigured dns_policy_refuses
   dns_upstream_unreachable download_localhost download_unreachable download_url_invalid
   etcd_alarm etcd_clusters_differ etcd_database_large etcd_disk_slow etcd_member_foreign
@@ -52,22 +53,22 @@ checks: access_ip_ping ansible_core_version api_endpoint_misconfigured api_endpo
   node_cordoned node_foreign node_memory node_missing node_name_duplicate
   node_not_in_flannel node_not_ready node_not_tested node_port_unreachable
   node_pressure node_role_wrong node_tainted node_uninitialized open_files_low
-  options os os_unsupported packages_broken pod_addresses pod_dns_failed
-  pod_egress_failed pod_mtu_wrong pod_network_broken pod_network_overlap
+  options os os_release_unlisted os_unsupported packages_broken pod_addresses
+  pod_dns_failed pod_egress_failed pod_mtu_wrong pod_network_broken pod_network_overlap
   pod_network_small pod_not_started pod_range_differs pod_service_overlap
   pod_to_api_blocked port_blocked port_taken prerequisite_missing probe_failed
   product_uuid_duplicate proxy_invalid python_missing python_version referenced_file_missing
   registry_invalid registry_plain_http registry_unreachable remains_of_cluster
   removed_variables selinux_enforcing service_network_overlap service_network_small
-  service_not_enabled service_unreachable setting_invalid snapshot_missing
-  snapshot_outdated snapshot_single_copy ssh_common_args_lost ssh_high_rtt
-  ssh_slow_connect ssh_timeout_short sshd_max_sessions sshd_max_startups
+  service_not_enabled service_unreachable setting_invalid snapshot_cannot_rebuild
+  snapshot_missing snapshot_outdated snapshot_single_copy ssh_common_args_lost
+  ssh_high_rtt ssh_slow_connect ssh_timeout_short sshd_max_sessions sshd_max_startups
   state_unreadable string_booleans sudo_missing sudo_not_permitted sudo_password_required
   sudo_password_wrong sudo_prompt_unknown sudo_requires_tty sudo_slow sudo_timed_out
-  swap_on sysctl_not_loaded system_image_not_pulled system_pod_not_placed
-  system_pod_not_running systemd systemd_missing task_timeout_short time_not_synchronised
-  timeout_short unreachable upgrade_unfinished variable_unread version_skew
-  webhook_silent workload_not_created workload_not_tested zone_loss
+  swap_on sysctl_key_unknown sysctl_not_loaded sysctl_overridden system_image_not_pulled
+  system_pod_not_placed system_pod_not_running systemd systemd_missing task_timeout_short
+  time_not_synchronised timeout_short unreachable upgrade_unfinished variable_unread
+  version_skew webhook_silent workload_not_created workload_not_tested zone_loss
 inventory ip_list options: allow_even_etcd bastion control_plane dedicated_control_plane_from
   dedicated_etcd_from etcd etcd_placement etcd_placement=first etcd_placement=near_control_plane
   etcd_placement=spread exclude layout layout=auto layout=stacked local_connection
@@ -113,8 +114,11 @@ modules certificate_renewal options: bin_dir days kube_cert_dir kube_config_dir
 modules certificate_renewal returns: renewed
 modules change_guard options: states
 modules change_guard returns: confirmed
+modules closing_snapshot options: force operation operation=apply operation=deploy
+  operation=restore probes rotate
+modules closing_snapshot returns: taken
 modules cluster_apply options: path
-modules cluster_apply returns: rc steps
+modules cluster_apply returns: rc steps took_snapshot
 modules cluster_check options: backups checks host_checks left_out probes
   started thresholds workload
 modules cluster_check returns: api_server cluster cluster.passed cluster.problems
@@ -130,21 +134,22 @@ modules cluster_directory returns: backups files kubespray_version path
   removed_variables.name removed_variables.set_in
 modules cluster_inputs options: ara control_plane etcd goes_on jump_host
   known_hosts kubespray_source kubespray_version naming nodes overwrite
-  path port user zones
+  path port sample user zones
 modules cluster_inputs returns: ara_callback_plugins hosts known_hosts kubespray_commit
   kubespray_path kubespray_repository kubespray_version nodes options path
   settings settings.control_persist settings.cores settings.forks settings.memory_mb
   settings.timeout targets targets.address targets.jump targets.local targets.name
   targets.port
-modules cluster_lock options: required state state=claimed state=locked
+modules cluster_lock options: required state state=claimed state=idle state=locked
   state=released
-modules cluster_lock returns: hosts
+modules cluster_lock returns: hosts resumes
 modules cluster_maintain options: report_to validate_only
 modules cluster_maintain returns: hosts
 modules cluster_names options: ''
 modules cluster_names returns: lines
 modules cluster_plan options: apis apply checks differences expected forecast
-  host_checks left_out observed probes settings started states thresholds
+  host_checks left_out observed probes runtimes settings started states
+  thresholds
 modules cluster_plan returns: go outcome outcome=changes outcome=drifted
   outcome=no_changes outcome=refused outcome=unhealthy path refused settings
   steps
@@ -152,12 +157,12 @@ modules cluster_probe options: bin_dir container_manager containerd_cfg_dir
   control_plane etcd etcd_cert_dir kube_cert_dir kube_config_dir name node
   sysctl_file timeout wait
 modules cluster_probe returns: certificates certificates.count certificates.first
-  certificates.unreadable clock config_maps control_plane control_plane.api_services
-  control_plane.components control_plane.readyz dns dns.answers dns.name
-  etcd etcd.configured etcd.empty etcd.errors etcd.health etcd.health.error
-  etcd.health.url etcd.members etcd.members.id etcd.members.learner etcd.members.name
-  etcd.members.started etcd.members.urls etcd.name etcd.quota_bytes etcd.service
-  etcd.status etcd.status.cluster etcd.status.errors etcd.status.leader
+  certificates.unreadable clock config_maps control_plane control_plane.api_server_seconds
+  control_plane.api_services control_plane.components control_plane.readyz
+  dns dns.answers dns.name etcd etcd.configured etcd.empty etcd.errors etcd.health
+  etcd.health.error etcd.health.url etcd.members etcd.members.id etcd.members.learner
+  etcd.members.name etcd.members.started etcd.members.urls etcd.name etcd.quota_bytes
+  etcd.service etcd.status etcd.status.cluster etcd.status.errors etcd.status.leader
   etcd.status.member etcd.status.size_bytes etcd.status.term etcd.status.used_bytes
   etcd.status.version etcd.urls etcd.v2_keys failures installed kubelet
   kubelet.engine kubelet.health kubelet.login kubelet.ranges kubelet.said
@@ -185,7 +190,7 @@ modules cluster_summary options: host kubeconfig nodes nodes.address nodes.name
   nodes.roles nodes.status nodes.version workload
 modules cluster_summary returns: text
 modules cluster_up options: kubespray_version nodes path
-modules cluster_up returns: command controller nodes path
+modules cluster_up returns: command controller new nodes path
 modules controller_check options: probes
 modules controller_check returns: ansible_core config config.file config.overridden
   config.overridden.key config.overridden.section config.overridden.variable
@@ -240,6 +245,8 @@ modules fail_with_fix options: commands host msg purpose
 modules fail_with_fix returns: msg
 modules firewall_rules options: public_ports settings sources
 modules firewall_rules returns: ipip pod_subnets ports
+modules first_login options: path
+modules first_login returns: checked
 modules host_drift options: adopt installed probes
 modules host_drift returns: cluster hosts
 modules host_firewall options: confirm enable ipip name name=firewalld name=ufw
@@ -255,16 +262,18 @@ modules hostname_check returns: expected fix kernel matches problems problems.co
   resolved resolved_by resolves_to static valid
 modules identity_guard options: others probes
 modules identity_guard returns: established
-modules inventory_check options: all_hosts control_plane
+modules inventory_check options: all_hosts control_plane read_only
 modules inventory_check returns: directory
 modules key_files options: files path patterns
 modules key_files returns: files
+modules kubeadm_health_check options: bin_dir kube_config_dir
+modules kubeadm_health_check returns: late
 modules kubeadm_state options: bin_dir kube_cert_dir kube_config_dir
 modules kubeadm_state returns: api_server api_server.encrypted api_server.flags
   api_server.key_names api_server.providers ca control_plane control_plane.cluster_name
   control_plane.etcd control_plane.pods control_plane.runtime control_plane.services
-  control_plane.version initialized joined joining networks ran timeouts
-  versions without_network
+  control_plane.version initialized joined joining networks ran storage
+  timeouts unused_etcd_peers versions without_network
 modules kubelet_login options: kubeconfig
 modules kubelet_login returns: ended node
 modules kubespray_assertions options: before measured playbook
@@ -274,7 +283,7 @@ modules kubespray_assertions returns: gates gates.alias gates.failures gates.fai
   gates.once gates.passes gates.state gates.state=fails gates.state=not_run
   gates.state=passes gates.state=unknown gates.task gates.unknown gates.unknown.hosts
   gates.unknown.reason gates.waivable kubespray_version requests
-modules kubespray_check options: ''
+modules kubespray_check options: read_only
 modules kubespray_check returns: ansible_core_window kubespray_path kubespray_version
 modules kubespray_commands options: requests requests.argv requests.kind
   requests.kind=command requests.kind=stat requests.path timeout
@@ -302,6 +311,7 @@ modules kubespray_settings returns: api_endpoint api_endpoint.address api_endpoi
   downloads.urls.what downloads.validate_certs etcd etcd.deployment etcd.election_ms
   etcd.heartbeat_ms etcd.version kernel kernel.builtin_ok kernel.minimum
   kernel.modules kernel.modules.name kernel.modules.required kernel.modules.why
+  kernel.sysctl kernel.sysctl.file kernel.sysctl.ignore_unknown kernel.sysctl.settings
   kube_version kubeadm kubeadm.cert_dir kubeadm.ignored kubeadm.refuses_v1
   kubespray kubespray.path kubespray.version memory memory.control_plane_mb
   memory.node_mb network network.calico_pools network.dns network.encapsulation
@@ -309,13 +319,13 @@ modules kubespray_settings returns: api_endpoint api_endpoint.address api_endpoi
   network.encapsulation=wireguard network.ipv4 network.ipv6 network.kube_proxy
   network.mtu network.node_prefixes network.plugin network.pods network.proxy_mode
   network.services no_proxy not_applicable not_applicable.id not_applicable.reason
-  ntp os os.amazon_linux_extras os.any os.distributions passed ports ports.address
-  ports.from ports.not_on ports.on ports.port ports.process ports.protocol
-  ports.protocol=tcp ports.protocol=udp ports.why prerequisites prerequisites.kind
-  prerequisites.on prerequisites.value prerequisites.variable problems problems.commands
-  problems.fix problems.id problems.message problems.severity problems.severity=block
-  problems.severity=warn selinux_state swap swap.fail unknown unknown.id
-  unknown.reason
+  ntp os os.amazon_linux_extras os.any os.distributions os.releases passed
+  ports ports.address ports.from ports.not_on ports.on ports.port ports.process
+  ports.protocol ports.protocol=tcp ports.protocol=udp ports.why prerequisites
+  prerequisites.kind prerequisites.on prerequisites.value prerequisites.variable
+  problems problems.commands problems.fix problems.id problems.message problems.severity
+  problems.severity=block problems.severity=warn selinux_state swap swap.fail
+  unknown unknown.id unknown.reason
 modules maintenance_probe options: ''
 modules maintenance_probe returns: boot boot_id package_manager pid_namespace
   reboot_required unheld
@@ -325,8 +335,8 @@ modules namespace_guard options: bin_dir kube_config_dir
 modules namespace_guard returns: namespace
 modules node_drain options: accept attempts attempts.delay attempts.disable_eviction
   attempts.grace_period attempts.retries attempts.timeout bin_dir kube_config_dir
-  node nodes pod_selector progress state state=drained state=recorded state=recovered
-  state=uncordoned wait
+  leader_wait node nodes pod_selector progress state state=drained state=recorded
+  state=recovered state=uncordoned wait
 modules node_drain returns: node waiting
 modules node_probe options: checks control control.become_command control.become_password
   control.pipelining control.program control.timeout control.wants control.wrapped_prompt
@@ -379,25 +389,28 @@ modules quorum returns: best even losses majority members not_applicable
   zones.if_lost zones.if_lost=keeps+quorum zones.if_lost=loses+quorum zones.members
   zones.zone
 modules restore_probe options: bin_dir etcd_cert_dir etcd_data_dir kube_cert_dir
-  kube_config_dir
-modules restore_probe returns: api_stopped control_plane encryption_keys
-  etcd etcd_damaged etcd_data etcd_leader fingerprints free_bytes initialized
-  joined key_files kubeadm_ran missing_files network recovering
-modules roll_settings options: ''
+  kube_config_dir read_data
+modules restore_probe returns: api_stopped ca_keys control_plane data_version
+  encrypted_sample encryption_keys etcd etcd_damaged etcd_data etcd_leader
+  etcd_version fingerprints free_bytes initialized joined key_files kubeadm_ran
+  kubelet_version missing_files network recovering service_account_key
+modules roll_settings options: upgraded
 modules roll_settings returns: gate hook nodes
-modules runtime_guard options: container_manager only_if
-modules runtime_guard returns: others
+modules runtime_guard options: container_manager inspect_only kube_config_dir
+  only_if runc_package_name
+modules runtime_guard returns: inspection others
 modules settings_activate options: bin_dir containerd_cfg_dir follow_ups
   kube_config_dir restart restart=components restart=daemon_sets
 modules settings_activate returns: stale
 modules settings_expected options: settings stage stage=adopt stage=plan
   stage=record
 modules settings_expected returns: hosts settings
-modules settings_probe options: bin_dir containerd_cfg_dir expected kube_config_dir
-modules settings_probe returns: states
+modules settings_probe options: addons bin_dir containerd_cfg_dir expected
+  kube_config_dir
+modules settings_probe returns: addons states
 modules snapshot_store options: hosts name state state=copied state=opened
   state=prepared state=stored upload
-modules snapshot_store returns: bytes cluster cluster_id database_bytes
+modules snapshot_store returns: bytes ca_keys cluster cluster_id database_bytes
   deleted encryption_keys etcd_certificates files fingerprints hosts missing
   name path sha256 source staging
 modules snapshot_unpack options: path snapshot
@@ -429,10 +442,10 @@ modules workload_test options: enabled listener plan probes reference step
 modules workload_test returns: api_host probes reason reference state timeout
 playbooks: activate adopt api_endpoint apply audit batches bundle bundle_serve
   check_kubespray controller deploy dynamic_groups etcd_leave etcd_rejoin
-  etcd_restore etcd_servers etcd_v2_off init kubespray lock maintain maintain_hosts
-  merge plan preflight preflight_before_prepare preflight_with_facts prepare
-  reach reconfigure renew reset restore restore_hosts run_batches snapshot
-  uncordon unlock unpack up upgrade_path verify
+  etcd_restore etcd_servers etcd_v2_off init kubespray lock login maintain
+  maintain_hosts merge plan preflight preflight_before_prepare preflight_with_facts
+  prepare reach reconfigure renew reset restore restore_hosts run_batches
+  snapshot uncordon unlock unpack up upgrade_path verify
 role bundle main: bundle_dir bundle_kubespray_source bundle_machines
 role bundle_serve main: bundle_serve_address bundle_serve_dir bundle_serve_files_port
   bundle_serve_group_vars bundle_serve_registry_port
@@ -447,10 +460,11 @@ role playbooks adopt: k8n_checks k8n_fetch_kubeconfig k8n_ignore_live_settings
   k8n_own_variables k8n_probe_timeout k8n_report_dir k8n_snapshot_dir k8n_snapshot_hosts
   k8n_snapshot_max_age_hours k8n_thresholds k8n_verify_wait_seconds k8n_verify_workload
   k8n_waivers k8n_zone
-role playbooks apply: k8n_accept_budgets k8n_accept_workloads k8n_batch_runners
-  k8n_batch_size k8n_between k8n_break_lock k8n_checks k8n_confirm k8n_fetch_kubeconfig
-  k8n_full_run k8n_ignore_live_settings k8n_lock_dir k8n_own_variables k8n_probe_timeout
-  k8n_repair k8n_report_dir k8n_reset k8n_snapshot_dir k8n_snapshot_hosts
+role playbooks apply: k8n_accept_budgets k8n_accept_dead k8n_accept_workloads
+  k8n_batch_runners k8n_batch_size k8n_between k8n_break_lock k8n_checks
+  k8n_confirm k8n_fetch_kubeconfig k8n_full_run k8n_ignore_live_settings
+  k8n_lock_dir k8n_own_variables k8n_probe_timeout k8n_repair k8n_report_dir
+  k8n_reset k8n_snapshot_after_change k8n_snapshot_dir k8n_snapshot_hosts
   k8n_snapshot_identity k8n_snapshot_max_age_hours k8n_snapshot_recipients
   k8n_snapshots_kept k8n_thresholds k8n_verify_wait_seconds k8n_verify_workload
   k8n_waivers k8n_workload_gate k8n_workload_timeout k8n_zone
@@ -463,9 +477,10 @@ role playbooks controller: k8n_ara k8n_dir k8n_kubespray_source kubespray_versio
 role playbooks deploy: k8n_accept_workloads k8n_between k8n_break_lock k8n_checks
   k8n_confirm k8n_fetch_kubeconfig k8n_full_run k8n_ignore_live_settings
   k8n_lock_dir k8n_own_variables k8n_playbook k8n_probe_timeout k8n_report_dir
-  k8n_snapshot_dir k8n_snapshot_hosts k8n_snapshot_max_age_hours k8n_thresholds
-  k8n_verify_wait_seconds k8n_verify_workload k8n_waivers k8n_workload_gate
-  k8n_workload_timeout k8n_zone
+  k8n_snapshot_after_change k8n_snapshot_dir k8n_snapshot_hosts k8n_snapshot_max_age_hours
+  k8n_snapshot_recipients k8n_snapshots_kept k8n_thresholds k8n_verify_wait_seconds
+  k8n_verify_workload k8n_waivers k8n_workload_gate k8n_workload_timeout
+  k8n_zone
 role playbooks init: k8n_ara k8n_control_plane k8n_dir k8n_etcd k8n_jump_host
   k8n_known_hosts k8n_kubespray_source k8n_naming k8n_nodes k8n_port k8n_trust_host_keys
   k8n_user k8n_zones kubespray_version
@@ -482,9 +497,10 @@ role playbooks merge: k8n_batches_dir k8n_between k8n_checks k8n_fetch_kubeconfi
   k8n_hosts k8n_own_variables k8n_playbook k8n_probe_timeout k8n_report_dir
   k8n_snapshot_dir k8n_snapshot_hosts k8n_snapshot_max_age_hours k8n_thresholds
   k8n_verify_wait_seconds k8n_verify_workload k8n_waivers k8n_zone
-role playbooks plan: k8n_accept_budgets k8n_checks k8n_confirm k8n_full_run
-  k8n_ignore_live_settings k8n_own_variables k8n_probe_timeout k8n_repair
-  k8n_snapshot_dir k8n_snapshot_hosts k8n_thresholds k8n_waivers k8n_zone
+role playbooks plan: k8n_accept_budgets k8n_accept_dead k8n_checks k8n_confirm
+  k8n_full_run k8n_ignore_live_settings k8n_own_variables k8n_probe_timeout
+  k8n_repair k8n_snapshot_dir k8n_snapshot_hosts k8n_thresholds k8n_waivers
+  k8n_zone
 role playbooks preflight: k8n_between k8n_checks k8n_hosts k8n_own_variables
   k8n_probe_timeout k8n_report_dir k8n_thresholds k8n_waivers k8n_zone
 role playbooks prepare: k8n_hosts
@@ -496,8 +512,9 @@ role playbooks reset: k8n_break_lock k8n_checks k8n_lock_dir k8n_own_variables
 role playbooks restore: k8n_between k8n_break_lock k8n_checks k8n_confirm
   k8n_fetch_kubeconfig k8n_full_run k8n_ignore_live_settings k8n_lock_dir
   k8n_own_variables k8n_probe_timeout k8n_report_dir k8n_restore_cluster
-  k8n_restore_data k8n_snapshot k8n_snapshot_dir k8n_snapshot_hosts k8n_snapshot_identity
-  k8n_snapshot_max_age_hours k8n_thresholds k8n_verify_wait_seconds k8n_verify_workload
+  k8n_restore_data k8n_snapshot k8n_snapshot_after_change k8n_snapshot_dir
+  k8n_snapshot_hosts k8n_snapshot_identity k8n_snapshot_max_age_hours k8n_snapshot_recipients
+  k8n_snapshots_kept k8n_thresholds k8n_verify_wait_seconds k8n_verify_workload
   k8n_waivers k8n_zone
 role playbooks run_batches: k8n_batch_runners k8n_batches_dir k8n_between
   k8n_checks k8n_fetch_kubeconfig k8n_hosts k8n_own_variables k8n_playbook
@@ -511,10 +528,11 @@ role playbooks up: k8n_accept_workloads k8n_ara k8n_between k8n_break_lock
   k8n_checks k8n_confirm k8n_control_plane k8n_dir k8n_etcd k8n_fetch_kubeconfig
   k8n_full_run k8n_ignore_live_settings k8n_jump_host k8n_known_hosts k8n_kubespray_source
   k8n_lock_dir k8n_naming k8n_nodes k8n_own_variables k8n_playbook k8n_port
-  k8n_probe_timeout k8n_report_dir k8n_snapshot_dir k8n_snapshot_hosts k8n_snapshot_max_age_hours
-  k8n_snapshot_recipients k8n_snapshots_kept k8n_thresholds k8n_trust_host_keys
-  k8n_user k8n_verify_wait_seconds k8n_verify_workload k8n_waivers k8n_workload_gate
-  k8n_workload_timeout k8n_zone k8n_zones kubespray_version
+  k8n_probe_timeout k8n_report_dir k8n_snapshot_after_change k8n_snapshot_dir
+  k8n_snapshot_hosts k8n_snapshot_max_age_hours k8n_snapshot_recipients
+  k8n_snapshots_kept k8n_thresholds k8n_trust_host_keys k8n_user k8n_verify_wait_seconds
+  k8n_verify_workload k8n_waivers k8n_workload_gate k8n_workload_timeout
+  k8n_zone k8n_zones kubespray_version
 role playbooks upgrade_path: k8n_kubespray_source k8n_upgrade_from kubespray_version
 role playbooks verify: k8n_checks k8n_fetch_kubeconfig k8n_own_variables
   k8n_probe_timeout k8n_report_dir k8n_snapshot_dir k8n_snapshot_hosts k8n_snapshot_max_age_hours
@@ -543,9 +561,9 @@ variables: k8n_accept_budgets k8n_accept_dead k8n_accept_workloads k8n_adopt
   k8n_maintain_update k8n_naming k8n_nodes k8n_own_variables k8n_planned
   k8n_playbook k8n_port k8n_probe_timeout k8n_rebuild k8n_rejoin k8n_repair
   k8n_report_dir k8n_reset k8n_restore k8n_restore_cluster k8n_restore_data
-  k8n_snapshot k8n_snapshot_dir k8n_snapshot_hosts k8n_snapshot_identity
-  k8n_snapshot_max_age_hours k8n_snapshot_recipients k8n_snapshots_kept
-  k8n_step_settings k8n_thresholds k8n_trust_host_keys k8n_up_result k8n_upgrade_from
-  k8n_user k8n_verify_after_deploy k8n_verify_after_step k8n_verify_wait_seconds
-  k8n_verify_workload k8n_waivers k8n_workload_gate k8n_workload_timeout
-  k8n_zone k8n_zones
+  k8n_snapshot k8n_snapshot_after_change k8n_snapshot_dir k8n_snapshot_hosts
+  k8n_snapshot_identity k8n_snapshot_max_age_hours k8n_snapshot_recipients
+  k8n_snapshots_kept k8n_step_settings k8n_thresholds k8n_trust_host_keys
+  k8n_up_result k8n_upgrade_from k8n_user k8n_verify_after_deploy k8n_verify_after_step
+  k8n_verify_wait_seconds k8n_verify_workload k8n_waivers k8n_workload_gate
+  k8n_workload_timeout k8n_zone k8n_zones

@@ -153,3 +153,6 @@
       \    RUNNING\nb     us-east1-c  e2-medium     true         10.0.0.5          \
       \        RUNNING"
     hosts: a=10.0.0.4 b=10.0.0.5
+0.4.0:
+  - file: "Name,IP Address,IPv4 Address\na,10.0.0.4/31,10.0.0.4/31\nb,10.0.0.6/24,10.0.0.6/24"
+    hosts: a=10.0.0.4 b=10.0.0.6
