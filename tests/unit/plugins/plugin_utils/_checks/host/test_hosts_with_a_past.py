@@ -111,9 +111,8 @@ def test_the_fix_comments_out_only_those_keys_and_runs_nothing_of_theirs(tmp_pat
     kept = f"{FORWARD} = 0\n"
     result = of_files(tmp_path, {FILE: f"{kept} {STALE} = 1\nx/$(touch y)'/e;=1\n"})
     (command,) = result.problems[0]["commands"]
-    subprocess.run(
-        command["line"].replace(f"/{FILE}", FILE), shell=True, cwd=tmp_path, check=True
-    )  # as pasted
+    # A shell must read the line, as when a user pastes it: its quoting is under test.
+    subprocess.run(command["line"].replace(f"/{FILE}", FILE), shell=True, cwd=tmp_path, check=True)
     assert sysctl.settings((tmp_path / FILE).read_text()) == sysctl.settings(kept)
     assert not (tmp_path / "y").exists()
 
