@@ -308,6 +308,9 @@ releases:
         - apply, maintain - never drain all the nodes that serve a workload together.
           The plan shows the waves.
         - deploy - Kubespray's download role runs if a new host cannot pull an image.
+        - deploy, apply - adding a worker or a run with ``--limit`` no longer fails
+          for a missing ``openssl.conf`` after the first etcd host was restored or
+          replaced.
         - deploy, apply - require ``k8n_confirm`` before Kubespray deletes the data
           of a container runtime on a new host, or removes packages that depend on
           runc.
@@ -407,6 +410,10 @@ releases:
     modules:
       - description: End an operation with a snapshot (building block)
         name: closing_snapshot
+        namespace: ''
+      - description: Render the files with which Kubespray signs etcd certificates
+          (building block)
+        name: etcd_signing_files
         namespace: ''
       - description: Test the SSH login for a new cluster, and record its DNS servers
           (building block)

@@ -240,6 +240,56 @@
       run_once: true
       no_log: true
 
+# Kubespray signs etcd certificates on the first etcd host, with two files that it writes only if that host is in the
+# run. A host that was restored, or that has become the first, may lack them.
+- name: Provide the files that sign etcd certificates
+  hosts: >-
+    {{ 'etcd:kube_control_plane:kube_node'
+       if k8n_playbook | default('cluster') in ['cluster', 'scale', 'upgrade_cluster'] else 'all:!all' }}
+  gather_facts: false
+  become: true
+  # Kubespray reports a missing file if it needs one.
+  ignore_errors: true
+  ignore_unreachable: true
+  strategy: linear
+  tags: [etcd, etcd-secrets]
+  vars:
+    # Registered by the first guard.
+    __k8n_outside: {}
+    _k8n_first: "{{ groups['etcd'] | default([]) | first | default('') }}"
+    _k8n_has_ca: >-
+      {{ __k8n_outside.results | default([]) | selectattr('item', 'eq', _k8n_first) | selectattr('key_files', 'defined')
+         | selectattr('key_files', 'contains', 'ca-key.pem') | list | length > 0 }}
+  tasks:
+    - name: Render them if --limit excludes the first etcd host
+      k8n.cluster.etcd_signing_files:
+      when: _k8n_has_ca | bool
+      run_once: true
+      register: __k8n_signing
+
+    - name: Create the directory of the script
+      ansible.builtin.file:
+        path: "{{ __k8n_signing.files[-1].path | dirname }}"
+        state: directory
+        mode: "0700"
+      when: __k8n_signing.files | default([]) | length > 0
+      delegate_to: "{{ _k8n_first }}"
+      delegate_facts: true
+      run_once: true
+
+    - name: Write those that are missing
+      ansible.builtin.copy:
+        content: "{{ item.content }}"
+        dest: "{{ item.path }}"
+        mode: "{{ item.mode }}"
+        force: false
+      loop: "{{ __k8n_signing.files | default([]) }}"
+      loop_control:
+        label: "{{ item.path }}"
+      delegate_to: "{{ _k8n_first }}"
+      delegate_facts: true
+      run_once: true
+
 # For all hosts or none: the download role lists the images of the workers on a control plane host.
 - name: Skip the downloads if all hosts have them
   hosts: >-

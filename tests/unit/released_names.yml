@@ -238,6 +238,8 @@ modules etcd_recovery options: archive bin_dir component component=etcd
 modules etcd_recovery returns: peer_url revision
 modules etcd_removal options: bin_dir member timeout
 modules etcd_servers options: bin_dir first kube_config_dir timeout
+modules etcd_signing_files options: ''
+modules etcd_signing_files returns: files
 modules etcd_snapshot options: bin_dir certificates cluster kube_cert_dir
   kube_config_dir path timeout
 modules etcd_snapshot returns: bytes key_count
