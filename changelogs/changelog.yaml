@@ -349,6 +349,7 @@ releases:
           that override its settings at boot.
         - preflight - test one image of each registry through its redirects, and allow
           for slow name lookups.
+        - preflight - wait for a name server as long as glibc does, up to 25 seconds.
         - preflight - warn if the cluster's DNS pods would forward to themselves after
           a restart.
         - preflight, verify - wait up to 20 seconds for a slow package repository,

@@ -11,12 +11,13 @@ from __future__ import annotations
 
 import contextlib
 import os
+import re
 import select
 import socket
 import struct
 import time
 from pathlib import Path
-from typing import Any, Mapping
+from typing import Any, Mapping, NamedTuple
 
 from .files import text
 
@@ -25,12 +26,33 @@ _MAX_SERVERS = 8
 _MAX_ADDRESS = 80
 # A question is asked again as a resolver would: packets of UDP get lost.
 _ASK_AGAIN_SECONDS = (0.7, 1.4)
+# The read timeout of CoreDNS's forward plugin.
 _TIMEOUT_SECONDS = 2.0
+# Below the collector's own time limit.
+_MAX_SECONDS = 25
+_MAX_ATTEMPTS = 5
 # The root's name servers, which every resolver has at hand, and then localhost, since the first question is one that
 # some drop for fear of being misused. Refusing is an answer, too.
 _QUESTIONS = (b"\x00" + struct.pack("!HH", 2, 1), b"\x09localhost\x00" + struct.pack("!HH", 1, 1))
 _RESOLVED_STUBS = ("127.0.0.53", "127.0.0.54")
 _PORT = 53
+
+
+class Resolver(NamedTuple):
+    """How a DNS client waits. It makes another attempt only if no server has answered."""
+
+    timeout: float
+    attempts: int = 1
+
+    @classmethod
+    def of(cls, configured: str) -> Resolver:
+        """glibc with this resolv.conf."""
+        lines = " ".join(re.findall(r"(?m)^options([ \t].*)", configured))
+        options = dict(re.findall(r"\s(timeout|attempts):([0-9]{1,9})", lines))
+        return cls(
+            max(int(options.get("timeout", 5)), 1),
+            min(max(int(options.get("attempts", 2)), 1), _MAX_ATTEMPTS),
+        )
 
 
 def collect(_wants: Mapping[str, Any], root: Path = Path("/")) -> dict[str, Any]:
@@ -47,7 +69,8 @@ def collect(_wants: Mapping[str, Any], root: Path = Path("/")) -> dict[str, Any]
     addresses = name_servers(configured)
     if any(address in _RESOLVED_STUBS for address in addresses):
         addresses += name_servers(text(root / "run/systemd/resolve/resolv.conf") or "")
-    return {"servers": ask(list(dict.fromkeys(addresses))[:_MAX_SERVERS])}
+    distinct = list(dict.fromkeys(addresses))[:_MAX_SERVERS]
+    return {"servers": ask(distinct, resolver=Resolver.of(configured))}
 
 
 def name_servers(configured: str) -> list[str]:
@@ -58,11 +81,13 @@ def name_servers(configured: str) -> list[str]:
     ]
 
 
-def ask(addresses: list[str], port: int = _PORT) -> list[dict[str, Any]]:
+def ask(
+    addresses: list[str], port: int = _PORT, resolver: Resolver | None = None
+) -> list[dict[str, Any]]:
     """What each name server said to one small question, all of them asked at the same time."""
     asked = [_Server(address, port) for address in addresses]
     try:
-        _wait(asked)
+        _wait(asked, resolver or Resolver(_TIMEOUT_SECONDS))
     finally:
         for server in asked:
             server.close()
@@ -134,9 +159,11 @@ class _Server:
             self.error = "not a valid IP address"
 
 
-def _wait(servers: list[_Server]) -> None:
+def _wait(servers: list[_Server], resolver: Resolver) -> None:
     started = time.monotonic()
-    for until in (*_ASK_AGAIN_SECONDS, _TIMEOUT_SECONDS):
+    until = 0.0
+    ends = {min(resolver.timeout * (n + 1), _MAX_SECONDS) for n in range(resolver.attempts)}
+    for until in sorted({*ends, *(each for each in _ASK_AGAIN_SECONDS if each < min(ends))}):
         for server in servers:
             if server.open:
                 server.send()
@@ -147,6 +174,8 @@ def _wait(servers: list[_Server]) -> None:
                 break
             for ready in select.select(list(waiting), [], [], left)[0]:
                 waiting[ready].receive()
+        if until in ends and any(server.ms is not None for server in servers):
+            break
     for server in servers:
         if server.open:
-            server.error = f"no answer after {_TIMEOUT_SECONDS:g} s"
+            server.error = f"no answer after {until:g} s"

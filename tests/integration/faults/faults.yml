@@ -155,7 +155,7 @@ faults:
       - id: name_server_silent
         severity: warn
         message: >-
-          1 of 1 name servers did not answer: 10.106.1.1 (no answer after 2 s). Every DNS lookup waits for these
+          1 of 1 name servers did not answer: 10.106.1.1 (no answer after 10 s). Every DNS lookup waits for these
           servers and then fails.
         fix: >-
           Start these name servers, or configure working ones in the host's network configuration or
@@ -360,7 +360,7 @@ faults:
       - id: name_server_silent
         severity: warn
         message: >-
-          1 of 1 name servers did not answer: 10.106.1.1 (no answer after 2 s). Every DNS lookup waits for these
+          1 of 1 name servers did not answer: 10.106.1.1 (no answer after 10 s). Every DNS lookup waits for these
           servers and then fails.
         fix: >-
           Start these name servers, or configure working ones in the host's network configuration or
@@ -562,7 +562,7 @@ faults:
       - id: name_server_silent
         severity: warn
         message: >-
-          1 of 1 name servers did not answer: 10.106.1.1 (no answer after 2 s). Every DNS lookup waits for these
+          1 of 1 name servers did not answer: 10.106.1.1 (no answer after 10 s). Every DNS lookup waits for these
           servers and then fails.
         fix: >-
           Start these name servers, or configure working ones in the host's network configuration or

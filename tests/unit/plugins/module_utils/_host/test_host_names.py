@@ -7,6 +7,7 @@ from __future__ import annotations
 import socket
 import threading
 import time
+from functools import partial
 
 import pytest
 from ansible_collections.k8n.cluster.plugins.module_utils._host import names
@@ -117,6 +118,47 @@ def test_all_are_asked_at_the_same_time(server, monkeypatch):
     assert time.monotonic() - started < 6
 
 
+@pytest.mark.parametrize(
+    ("options", "expected"),
+    [
+        ("", (5, 2)),
+        ("options ndots:2 timeout:2 attempts:3", (2, 3)),
+        ("options timeout:1 attempts:1\noptions\ttimeout:7", (7, 1)),
+        ("options timeout:0 attempts:9", (1, 5)),
+        ("# options timeout:1\nsearch timeout:1", (5, 2)),
+    ],
+)
+def test_the_options_of_glibc(options, expected):
+    assert names.Resolver.of(f"nameserver 127.0.0.1\n{options}\n") == expected
+
+
+def test_an_answer_that_glibc_waits_for_is_slow_but_not_missing(server, monkeypatch, tmp_path):
+    asked = []
+
+    def late(question):
+        asked.append(question)
+        return [reply(asked[0])] if len(asked) == 4 else []
+
+    monkeypatch.setattr(names, "ask", partial(names.ask, port=server(late)))
+    write(tmp_path, **{"etc/resolv.conf": "nameserver 127.0.0.1\noptions timeout:3 attempts:5\n"})
+    (found,) = names.collect({}, tmp_path)["servers"]
+    assert found["ms"] > 2000
+
+
+def test_there_is_no_second_attempt_if_another_server_answers(server):
+    port = server(lambda question: [reply(question)])
+    with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as silent:
+        silent.bind(("127.0.0.2", port))
+        found = names.ask(["127.0.0.2", "127.0.0.1"], port, names.Resolver(3, 5))
+    assert [each["error"] for each in found] == ["no answer after 3 s", None]
+
+
+def test_the_wait_has_a_limit(server, monkeypatch):
+    monkeypatch.setattr(names, "_MAX_SECONDS", 0.2)
+    (found,) = names.ask(["127.0.0.1"], server(lambda _question: []), names.Resolver(30, 5))
+    assert found["error"] == "no answer after 0.2 s"
+
+
 def test_nobody_there_and_no_address():
     with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as closed:
         closed.bind(("127.0.0.1", 0))
@@ -134,7 +176,7 @@ def asked(monkeypatch):
     """The addresses that are asked."""
     found = []
 
-    def ask(addresses):
+    def ask(addresses, resolver):
         found.extend(addresses)
         return []
 
