@@ -48,10 +48,12 @@ class Resolver(NamedTuple):
     def of(cls, configured: str) -> Resolver:
         """glibc with this resolv.conf."""
         lines = " ".join(re.findall(r"(?m)^options([ \t].*)", configured))
-        options = dict(re.findall(r"\s(timeout|attempts):([0-9]{1,9})", lines))
+        # glibc reads a value with atoi, so one that is no number is 0.
+        found = re.findall(r"(?<=\s)(timeout|attempts):\s*([-+]?[0-9]{1,9})?", lines)
+        options = {name: int(value or 0) for name, value in found}
         return cls(
-            max(int(options.get("timeout", 5)), 1),
-            min(max(int(options.get("attempts", 2)), 1), _MAX_ATTEMPTS),
+            max(options.get("timeout", 5), 1),
+            min(max(options.get("attempts", 2), 0), _MAX_ATTEMPTS),
         )
 
 
@@ -59,6 +61,7 @@ def collect(_wants: Mapping[str, Any], root: Path = Path("/")) -> dict[str, Any]
     """servers: {address, ms, error} for each; ms is None without an answer.
 
     None where /etc/resolv.conf cannot be read. Those that systemd-resolved asks are among them.
+    no_attempts is present if glibc would not ask them at all.
     root is where the host's files lie.
     """
     configured = text(root / "etc/resolv.conf")
@@ -70,7 +73,10 @@ def collect(_wants: Mapping[str, Any], root: Path = Path("/")) -> dict[str, Any]
     if any(address in _RESOLVED_STUBS for address in addresses):
         addresses += name_servers(text(root / "run/systemd/resolve/resolv.conf") or "")
     distinct = list(dict.fromkeys(addresses))[:_MAX_SERVERS]
-    return {"servers": ask(distinct, resolver=Resolver.of(configured))}
+    resolver = Resolver.of(configured)
+    if not resolver.attempts:
+        return {"servers": ask(distinct, resolver=Resolver(resolver.timeout)), "no_attempts": True}
+    return {"servers": ask(distinct, resolver=resolver)}
 
 
 def name_servers(configured: str) -> list[str]:

@@ -584,6 +584,19 @@ faults:
         message: /etc/resolv.conf gives CoreDNS the loopback address 127.0.0.9 as its upstream server. ...
         fix: Set upstream_dns_servers to a list of DNS servers that pods can reach.
         cure: {by: name_server_silent}
+  - fault: name_server_never_asked
+    finds:
+      - id: name_server_silent
+        severity: warn
+        message: >-
+          The attempts option in /etc/resolv.conf is not a positive number, so programs that use glibc's resolver send
+          no query, and their DNS lookups fail.
+        fix: >-
+          Remove that option from /etc/resolv.conf, and from the network configuration that writes the file.
+        cure:
+          run: |-
+            kept=$(grep -v attempts /etc/resolv.conf)
+            echo "$kept" > /etc/resolv.conf
   - fault: name_server_slow
     # Less than what is wanted of the hosts whose name server is another one.
     variables: {k8n_thresholds: {name_server_ms: 300}}

@@ -52,6 +52,13 @@ def judge(found: Mapping[str, Any], host: Host) -> Iterator[Finding]:
         return
     # The addresses at which the cluster itself has, or will have, its DNS.
     own = (host.settings.get("network") or {}).get("dns") or []
+    if found.get("no_attempts"):
+        yield warn(
+            "name_server_silent",
+            "The attempts option in /etc/resolv.conf is not a positive number, so programs that use glibc's resolver "
+            "send no query, and their DNS lookups fail.",
+            "Remove that option from /etc/resolv.conf, and from the network configuration that writes the file.",
+        )
     yield from isolated("name_server_silent", _silent, servers, own)
     yield from isolated("name_server_slow", _slow, servers, host.thresholds["name_server_ms"])
 

@@ -125,6 +125,14 @@ def test_all_are_asked_at_the_same_time(server, monkeypatch):
         ("options ndots:2 timeout:2 attempts:3", (2, 3)),
         ("options timeout:1 attempts:1\noptions\ttimeout:7", (7, 1)),
         ("options timeout:0 attempts:9", (1, 5)),
+        ("options attempts:0", (5, 0)),
+        ("options attempts:-1", (5, 0)),
+        ("options attempts:two", (5, 0)),
+        ("options attempts:", (5, 0)),
+        ("options attempts: 3", (5, 3)),
+        ("options attempts:0 attempts:2", (5, 2)),
+        ("options attempts=0", (5, 2)),
+        ("options attempts:3,timeout:1", (5, 3)),
         ("# options timeout:1\nsearch timeout:1", (5, 2)),
     ],
 )
@@ -143,6 +151,17 @@ def test_an_answer_that_glibc_waits_for_is_slow_but_not_missing(server, monkeypa
     write(tmp_path, **{"etc/resolv.conf": "nameserver 127.0.0.1\noptions timeout:3 attempts:5\n"})
     (found,) = names.collect({}, tmp_path)["servers"]
     assert found["ms"] > 2000
+
+
+@pytest.mark.parametrize("attempts", [0, 1])
+def test_a_server_that_glibc_never_asks_is_still_tested(server, monkeypatch, tmp_path, attempts):
+    port = server(lambda question: [reply(question)])
+    monkeypatch.setattr(names, "ask", partial(names.ask, port=port))
+    configured = f"nameserver 127.0.0.1\noptions timeout:20 attempts:{attempts}\n"
+    write(tmp_path, **{"etc/resolv.conf": configured})
+    found = names.collect({}, tmp_path)
+    assert [each["error"] for each in found["servers"]] == [None]
+    assert ("no_attempts" in found) == (attempts == 0)
 
 
 def test_there_is_no_second_attempt_if_another_server_answers(server):

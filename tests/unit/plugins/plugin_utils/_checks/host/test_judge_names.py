@@ -59,6 +59,12 @@ def test_one_of_two_is_silent():
     ]
 
 
+def test_a_working_server_does_not_pass_if_glibc_never_asks_it():
+    (problem,) = names.judge({"servers": [server("10.0.0.1")], "no_attempts": True}, HOST)
+    assert (problem["id"], problem["severity"]) == ("name_server_silent", "warn")
+    assert "attempts option in /etc/resolv.conf" in problem["message"]
+
+
 def test_all_are_silent():
     problem, unknown = judged(server("10.0.0.1", None, "Connection refused"))
 
