@@ -17,6 +17,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action imp
 from ansible_collections.k8n.cluster.plugins.plugin_utils._execution import runs
 from ansible_collections.k8n.cluster.plugins.plugin_utils._execution.parent import Parent
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import deployed
+from ansible_collections.k8n.cluster.plugins.plugin_utils._progress import ending
 
 
 class ActionModule(ControllerAction):
@@ -26,7 +27,11 @@ class ActionModule(ControllerAction):
 
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         path = Path(arguments["path"]).absolute()
+        # From here on the child run reports the result, or an interruption.
+        ending.add([])
         result = runs.site(Parent(self._loader, self._task), path, self._task.check_mode)
         if result["changed"] and (path / deployed.FILE).exists():
-            say(up.closing(path))
+            closing = up.closing(path)
+            if not ending.add([(closing, "plain")]):
+                say(closing)
         return result

@@ -33,6 +33,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._execution.parent impo
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import deployed
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import collection
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import validation
+from ansible_collections.k8n.cluster.plugins.plugin_utils._progress import ending
 from ansible_collections.k8n.cluster.plugins.plugin_utils._progress.command import masked
 from ansible_collections.k8n.cluster.plugins.plugin_utils._text.lines import counted
 
@@ -49,6 +50,8 @@ class ActionModule(ControllerAction):
     }
 
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+        if len(context.CLIARGS["args"]) == 1 and not is_imported(up.PLAYBOOK):
+            ending.postpone()
         try:
             return self._decided(arguments)
         except terminal.StoppedError as exc:

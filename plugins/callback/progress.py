@@ -73,7 +73,12 @@ from ansible.plugins.loader import callback_loader
 from ansible.release import __version__ as core_version
 from ansible_collections.k8n.cluster.plugins.plugin_utils._execution import fix_options
 from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state.store import StateError
-from ansible_collections.k8n.cluster.plugins.plugin_utils._progress import command, log, summary
+from ansible_collections.k8n.cluster.plugins.plugin_utils._progress import (
+    command,
+    ending,
+    log,
+    summary,
+)
 from ansible_collections.k8n.cluster.plugins.plugin_utils._progress.family import Family
 from ansible_collections.k8n.cluster.plugins.plugin_utils._progress.report import Report, diffs
 from ansible_collections.k8n.cluster.plugins.plugin_utils._progress.run import Call, Run
@@ -83,9 +88,7 @@ _COLORS = {
     "error": C.COLOR_ERROR,
     "unreachable": C.COLOR_UNREACHABLE,
     "ignored": C.COLOR_DEBUG,
-    "good": C.COLOR_OK,
-    "bad": C.COLOR_ERROR,
-    "interrupted": C.COLOR_WARN,
+    **ending.COLORS,
 }
 # Longer lines of our own sentences are hard to read.
 _WIDEST = 100
@@ -275,9 +278,15 @@ class CallbackModule(CallbackBase):
         self._screen.stop()
         self._log_display.echo = self._verbose()
         self._log_display.display(summary.slowest(self._run.state))
-        closing = self._run.closing(stats, [*self._screen.recent], fix_options.added)
+        # An interrupted parent may have exited already.
+        waits = self._family.summary_waits and stats is not None
+        closing = self._run.closing(
+            stats, [] if waits else [*self._screen.recent], fix_options.added
+        )
+        waits = waits and self._family.hand_over(closing)
         for text, color in closing if self._family.prints_summary else ():
-            self._say(text, color)
+            if not waits:
+                self._say(text, color)
             self._log.write(text)
         if stats is not None:
             try:

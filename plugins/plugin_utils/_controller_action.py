@@ -26,7 +26,7 @@ from ._ansible.refused import RefusedError
 from ._execution import fix_options
 from ._files import private_file
 from ._files.state.store import StateError
-from ._progress import journal, notice
+from ._progress import ending, journal, notice
 from ._text.outside import printable_lines
 
 display = Display()
@@ -41,6 +41,15 @@ def bulleted(mistakes: Iterable[str]) -> str:
 def say(text: str, color: str | None = None) -> None:
     """Print a text of our own, which may hold names and words of others."""
     display.display(printable_lines(fix_options.added(text)), color=color)
+
+
+def _say_refusal(refusal: RefusedError) -> None:
+    if str(refusal):
+        # Printed, since a task's result shows a line break as \n.
+        say(str(refusal), C.COLOR_ERROR)
+        journal.note_cause(printable_lines(str(refusal)))
+    elif f" on {CONTROL_NODE}:\n" in refusal.msg:
+        say(refusal.msg, C.COLOR_ERROR)
 
 
 def say_operation(task_vars: dict[str, Any]) -> None:
@@ -101,16 +110,12 @@ class ControllerAction(ActionBase):
             self._read_results(arguments, variables)
             found = self.act(arguments, variables)
         except StateError as exc:
-            if isinstance(exc.fix, Fix):
+            if not ending.add_failure("", fix_options.added(str(exc))) and isinstance(exc.fix, Fix):
                 say(str(exc), C.COLOR_ERROR)
             return {**result, "failed": True, "msg": printable_lines(str(exc))}
         except RefusedError as exc:
-            if str(exc):
-                # Printed, since a task's result shows a line break as \n.
-                say(str(exc), C.COLOR_ERROR)
-                journal.note_cause(printable_lines(str(exc)))
-            elif f" on {CONTROL_NODE}:\n" in exc.msg:
-                say(exc.msg, C.COLOR_ERROR)
+            if not ending.add_failure(fix_options.added(str(exc)), fix_options.added(exc.msg)):
+                _say_refusal(exc)
             return {**result, **exc.values, "failed": True, "msg": printable_lines(exc.msg)}
         return {**result, "changed": False, **found}
 

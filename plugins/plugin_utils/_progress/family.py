@@ -12,9 +12,10 @@ from __future__ import annotations
 import os
 import time
 from collections import Counter
+from collections.abc import Sequence
 from pathlib import Path
 
-from . import journal
+from . import ending, journal
 from .command import STEP
 from .count import Count
 from .journal import Operation
@@ -31,6 +32,11 @@ class Family:
         self.log = Path(self._before.log) if self._before.log else None
         # The parent run of up has no progress callback yet, so its first child prints the summary.
         self.prints_summary = not self._before.began and STEP not in os.environ
+        self.summary_waits = self.prints_summary and ending.is_postponed(self._parent)
+
+    def hand_over(self, summary: Sequence[ending.Part]) -> bool:
+        """Whether the parent run will print it, after its recap."""
+        return self.summary_waits and ending.add(summary, self._parent)
 
     def start(self, state: State, count: Count) -> None:
         state.seconds_before, count.others = time.time() - self._began, self._before.tasks

@@ -18,7 +18,11 @@ RESET = ("ansible-playbook", "k8n.cluster.reset", "-b", "-e")
 
 
 def up(cluster):
-    well(cluster.deploy())
+    ran = cluster.deploy()
+    well(ran)
+    result = ran.output.rpartition("PLAY RECAP")[2]
+    assert "The kubeconfig is " in result
+    assert result.rstrip().endswith(" && . ./activate")
     assert_ready(cluster)
     assert_etcd_healthy(cluster, [FIRST, SECOND, THIRD])
     (node,) = items(cluster, "nodes -l node-role.kubernetes.io/control-plane")

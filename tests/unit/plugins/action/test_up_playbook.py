@@ -38,10 +38,11 @@ GOES_ON = """\
 """
 
 
-def up(folder: Path, *arguments: str) -> subprocess.CompletedProcess[str]:
+def up(folder: Path, *arguments: str, **more: str) -> subprocess.CompletedProcess[str]:
     (folder / "home").mkdir(exist_ok=True)
     return apart.ansible(
-        folder, "playbook", "k8n.cluster.up", *arguments, ANSIBLE_LOCAL_TEMP=str(folder / "tmp"), COLUMNS="200"
+        folder, "playbook", "k8n.cluster.up", *arguments, ANSIBLE_LOCAL_TEMP=str(folder / "tmp"), COLUMNS="200",
+        **more,
     )  # fmt: skip
 
 
@@ -115,6 +116,7 @@ def test_check_mode_writes_nothing_and_goes_nowhere(tmp_path: Path) -> None:
     assert done.returncode == 0, done.stdout
     assert "Without check mode, the next command would be: ansible-playbook" in done.stdout
     assert not (directory / "site.yml").exists()
+    assert after_the_recap(done.stdout) == ""
 
 
 def test_a_host_that_is_not_named_any_more_ends_it(tmp_path: Path) -> None:
@@ -182,6 +184,7 @@ def test_an_import_deploys_in_its_place_with_its_variables(tmp_path: Path) -> No
     assert re.findall(r"<((?:on|site|off)[^{>]*)>", done.stdout) == [
         "on", "site node-10-1-1-2 False /usr/local/bin", "off 0"
     ], done.stdout  # fmt: skip
+    assert after_the_recap(done.stdout) == ""
 
 
 def test_a_silent_host_is_not_blamed_on_its_key(tmp_path, monkeypatch):
@@ -241,4 +244,56 @@ def test_only_a_new_cluster_without_settings_gets_upstream_servers(
     written = [
         yaml.safe_load(path.read_text()) for path in tmp_path.glob("cluster/group_vars/all/*")
     ]
+    assert "TO GO ON" in after_the_recap(output)
     assert written == [{"upstream_dns_servers": ["192.0.2.53"]}] * is_written
+
+
+def after_the_recap(output):
+    return re.split(r"PLAY RECAP \*+\n(?:\S.*\n)+\n", output)[-1]
+
+
+def with_site(folder, site, *options, **more):
+    kubespray_inside(folder / "cluster")
+    (folder / "keys").write_text(f"10.1.1.2 ssh-ed25519 {KEY}\n")
+    (folder / "cluster/site.yml").write_text(site)
+    return up(folder, "-e", "k8n_nodes=10.1.1.2 k8n_known_hosts=keys", *options, **more)
+
+
+def test_a_refusal_and_the_next_command_follow_the_recap(tmp_path):
+    done = up(tmp_path, "-e", "k8n_nodes=10.1.1.2 k8n_nods=x ansible_password=s3cret-word")
+    end = after_the_recap(done.stdout)
+    assert done.returncode == 2
+    assert end.startswith("FAILED.\n- k8n_nods: "), done.stdout
+    assert re.search(r"\nTO GO ON.*:\n  .* k8n.cluster.up -e ", end)
+    assert done.stdout.count("did you mean k8n_nodes?") == 1
+    assert "s3cret-word" not in done.stdout
+
+
+def test_the_summary_of_a_failed_deployment_follows_the_recap(tmp_path):
+    done = with_site(tmp_path, GOES_ON)
+    end = after_the_recap(done.stdout)
+    assert done.returncode == 2
+    assert end.startswith("FAILED"), done.stdout
+    assert "with its own status" in end
+    assert end.splitlines()[-2].startswith("TO GO ON")
+    assert done.stdout.count("TO GO ON") == 1
+
+
+def test_the_summary_of_a_successful_run_follows_the_recap(tmp_path):
+    done = with_site(tmp_path, "- {hosts: all, gather_facts: false, tasks: [debug: ]}\n")
+    assert done.returncode == 0
+    assert after_the_recap(done.stdout).startswith("DONE"), done.stdout
+    assert done.stdout.count("DONE") == 1
+
+
+def test_a_child_run_that_cannot_start_has_a_result_too(tmp_path):
+    done = with_site(tmp_path, "- {hosts: all, taks: []}\n")
+    end = after_the_recap(done.stdout)
+    assert end.startswith("FAILED.\n"), done.stdout
+    assert "site.yml exited with status 4" in end
+
+
+def test_another_callback_gets_the_refusal_from_the_task(tmp_path):
+    output = up(tmp_path, "-e", "k8n_nods=x", ANSIBLE_STDOUT_CALLBACK="minimal").stdout
+    assert "did you mean k8n_nodes?" in output.partition("localhost | FAILED!")[0]
+    assert "TO GO ON" not in output

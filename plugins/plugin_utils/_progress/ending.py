@@ -1,0 +1,102 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""The result of up, printed after Ansible's recap.
+
+up starts without the ansible.cfg that enables the progress callback. Its tasks and its child run leave their closing
+lines in a file, and the main process prints them when it exits. If the file does not exist or cannot be written, they
+print the lines themselves.
+"""
+
+from __future__ import annotations
+
+import atexit
+import json
+import multiprocessing
+import os
+import sys
+from collections.abc import Sequence
+from contextlib import suppress
+from pathlib import Path
+
+from ansible import constants as C
+from ansible.utils.display import Display
+
+from .._text.outside import printable_lines
+from . import command, journal, resume
+
+# A text and its kind, as summary.closing returns them.
+Part = tuple[str, str]
+COLORS = {"good": C.COLOR_OK, "bad": C.COLOR_ERROR, "interrupted": C.COLOR_WARN}
+# The part that is printed only if no task leaves another.
+_UNEXPLAINED = "unexplained"
+# Ansible imports action plugins in its main process, and the workers inherit this. A worker has no exit handlers.
+_MAIN_PID = None if multiprocessing.parent_process() else os.getpid()
+
+
+def postpone() -> None:
+    """From now on, closing lines wait for the recap. Other callbacks may print none, or be read by a program."""
+    if _MAIN_PID and C.DEFAULT_STDOUT_CALLBACK in ("default", "ansible.builtin.default"):
+        _write(journal.own(), [("\nup did not finish.", _UNEXPLAINED)])
+
+
+def is_postponed(run: Path | None) -> bool:
+    """run is the journal of a run."""
+    return run is not None and _read(run) is not None
+
+
+def add(parts: Sequence[Part], run: Path | None = None) -> bool:
+    """Whether they will be printed at the end. run is the journal of the run that prints them."""
+    run = run or journal.own()
+    before = _read(run)
+    return before is not None and _write(
+        run, [*(each for each in before if each[1] != _UNEXPLAINED), *parts]
+    )
+
+
+def add_failure(cause: str, message: str) -> bool:
+    """Like add, for a failed task. The summary of a failed child run says more, so it stands alone."""
+    if any(kind == "bad" for _text, kind in _read(journal.own()) or ()):
+        return True
+    text = "\n".join(filter(None, (cause.strip("\n"), message)))
+    return add([("\nFAILED.", "bad"), (text, "plain"), _next_command()])
+
+
+def _next_command() -> Part:
+    shown, hidden = command.masked(sys.argv)
+    failed = resume.Failed(["localhost"], False, "")
+    lines = resume.advice(shown, hidden, failed, once=command.only_once(sys.argv))
+    return "\n".join(["", *lines]), "plain"
+
+
+@atexit.register
+def _print() -> None:
+    if os.getpid() != _MAIN_PID:
+        return
+    parts = _read(journal.own()) or []
+    if parts and parts[0][1] == _UNEXPLAINED:
+        parts.append(_next_command())
+    with suppress(OSError):
+        for number, (text, kind) in enumerate(parts):
+            # The recap ends with an empty line.
+            shown = text if number else text.lstrip("\n")
+            Display().display(printable_lines(shown), color=COLORS.get(kind))
+
+
+def _read(run: Path) -> list[Part] | None:
+    try:
+        return [(text, kind) for text, kind in json.loads(run.with_suffix(".ending").read_bytes())]
+    except (OSError, TypeError, ValueError):
+        return None
+
+
+def _write(run: Path, parts: Sequence[Part]) -> bool:
+    try:
+        run.with_suffix(".ending").write_text(json.dumps(parts), encoding="utf-8")
+    except OSError:
+        return False
+    return True
