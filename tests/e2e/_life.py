@@ -43,7 +43,9 @@ class Life:
         self.cluster, self._stages, self._say = cluster, stages, say
         self.servers = ExitStack()
         self._root = _place.cache() / "checkpoints" / cluster.name
-        inputs = [cluster.place.group_vars(cluster.gateway), _lab.ensure_image("trixie")]
+        # A rebuilt image keeps its name, but no older checkpoint fits it.
+        image = _lab.podman("images", "-q", _lab.ensure_image("trixie"))
+        inputs = [cluster.place.group_vars(cluster.gateway), image]
         self._key = hashlib.sha256(repr(inputs).encode()).hexdigest()[:12]
         # The stage after which the running cluster is; None if that is not known.
         self._position = None
