@@ -114,9 +114,13 @@ class ControllerAction(ActionBase):
                 say(str(exc), C.COLOR_ERROR)
             return {**result, "failed": True, "msg": printable_lines(str(exc))}
         except RefusedError as exc:
-            if not ending.add_failure(fix_options.added(str(exc)), fix_options.added(exc.msg)):
+            msg = exc.msg
+            if ending.add_failure(fix_options.added(str(exc)), fix_options.added(msg)):
+                # Ansible shows the task's message before the recap, and the list follows the recap.
+                msg = msg.replace(", listed above.", ", listed below.")
+            else:
                 _say_refusal(exc)
-            return {**result, **exc.values, "failed": True, "msg": printable_lines(exc.msg)}
+            return {**result, **exc.values, "failed": True, "msg": printable_lines(msg)}
         return {**result, "changed": False, **found}
 
     def _read_results(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> None:

@@ -266,6 +266,7 @@ def test_a_refusal_and_the_next_command_follow_the_recap(tmp_path):
     assert end.startswith("FAILED.\n- k8n_nods: "), done.stdout
     assert re.search(r"\nTO GO ON.*:\n  .* k8n.cluster.up -e ", end)
     assert done.stdout.count("did you mean k8n_nodes?") == 1
+    assert "listed above" not in done.stdout.removesuffix(end)
     assert "s3cret-word" not in done.stdout
 
 
