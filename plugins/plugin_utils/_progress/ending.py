@@ -89,7 +89,8 @@ def _print() -> None:
 
 def _read(run: Path) -> list[Part] | None:
     try:
-        return [(text, kind) for text, kind in json.loads(run.with_suffix(".ending").read_bytes())]
+        stored = json.loads(run.with_suffix(".ending").read_bytes())
+        return [(str(text), str(kind)) for text, kind in stored]
     except (OSError, TypeError, ValueError):
         return None
 
