@@ -274,6 +274,7 @@ kubernetes:
               pulled.
             - If a container is failing, C(container) names it, and C(previous) says whether its previous log has the
               error.
+            - C(starting) is V(true) if the pod started less than a minute ago and reports no error.
           type: list
           elements: dict
         more:

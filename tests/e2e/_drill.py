@@ -61,6 +61,12 @@ def accept_host_keys(cluster, ran):
     return bool(lines)
 
 
+def wait_for_pods(cluster, ran):
+    """Paste the fix for pods that are starting. Returns its run, or None if the run has printed none."""
+    line = next((each.line for each in printed(ran.output) if each.purpose == "To wait for it"), "")
+    return cluster.paste(line) if line else None
+
+
 def follow_advice(cluster, *options):
     """Do what verify says until it passes. Returns the playbook and the last run of each action."""
     done = []
@@ -69,6 +75,8 @@ def follow_advice(cluster, *options):
         if ran.code == 0:
             return done
         if accept_host_keys(cluster, ran):
+            continue
+        if "NEXT: " not in ran.output and wait_for_pods(cluster, ran):
             continue
         assert "NEXT: " in ran.output, ran.output[-5000:]
         line = printed(ran.output.partition("NEXT: ")[2])[0].line

@@ -39,6 +39,7 @@ STAGES = [
     Stage(settings.feature_gate_and_addon),
     Stage(guards.guards),
     Stage(verification.workload_test),
+    Stage(verification.starting_pod),
     Stage(maintenance.renew),
     Stage(maintenance.drains_of_an_upgrade),
     Stage(maintenance.maintain),

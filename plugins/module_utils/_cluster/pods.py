@@ -41,6 +41,9 @@ _LOOP_LIVED_SECONDS = 600
 _LOOP_YOUNG_SECONDS = 30
 # After a reboot, containers fail until the API is reachable, and their restart count includes all earlier reboots.
 _BOOT_SECONDS = 60
+# A healthy pod passes through these states. kubeadm's startup probes alone take 10 to 20 seconds.
+_STARTING_STATES = ("Pending", "ContainerCreating", "PodInitializing", NOT_READY)
+_STARTING_SECONDS = 60
 
 
 def keep(pod: Any) -> dict[str, Any]:
@@ -111,12 +114,27 @@ def _is_ready(pod: Any) -> bool:
 def _pod(pod: Any, alive: Collection[Workload | None], now: float) -> dict[str, Any]:
     """state is empty where all is well: all containers ready, done with their work, or replaced by another pod."""
     found = {"state": "", "why": "", "image": ""} if _is_over(pod, alive) else _state(pod, now)
+    starting = found["state"] in _STARTING_STATES and _has_just_started(pod["status"], now)
     return {
         "name": pod["metadata"]["name"],
         "node": pod.get("spec", {}).get("nodeName", ""),
         **{key: text[:_MAX_TEXT] for key, text in found.items()},
         **_failing_container(pod["status"], now),
+        **({"starting": True} if starting else {}),
     }
+
+
+def _has_just_started(status: Any, now: float) -> bool:
+    """Whether the pod, its sandbox or a container that is not ready has. A static pod keeps its startTime."""
+    unready = (each for each in status.get("containerStatuses") or () if not each.get("ready"))
+    running = ((each.get("state") or {}).get("running") or {} for each in unready)
+    times = [status.get("startTime"), *(each.get("startedAt") for each in running)]
+    try:
+        newest = max([_sandbox_started(status), *map(_seconds, filter(None, times))])
+    except ValueError:
+        return False
+    # The node's clock may be ahead of this host's.
+    return newest > 0 and abs(now - newest) < _STARTING_SECONDS
 
 
 def _failing_container(status: Any, now: float) -> dict[str, Any]:

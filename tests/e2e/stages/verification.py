@@ -13,6 +13,7 @@ from concurrent.futures import ThreadPoolExecutor
 from _application import NAMESPACE
 from _cluster import KILLED, PLAN, VERIFY, Watch, kill, well
 from _default import HOME, PASSWORD
+from _drill import wait_for_pods
 from _invariants import verify
 from _kubernetes import apply, items, kubectl, settles
 
@@ -28,6 +29,28 @@ def workload_test(cluster):
     _batches_are_merged(cluster)
     if cluster.network_plugin == "flannel":
         _a_cluster_wide_default_deny_is_a_warning(cluster)
+
+
+def starting_pod(cluster):
+    """The name makes the pod essential. Its probe keeps it unready for longer than verify takes to see it."""
+    container = {
+        "name": "slow",
+        "image": cluster.image,
+        "command": ["sleep", "600"],
+        "startupProbe": {"exec": {"command": ["true"]}, "initialDelaySeconds": 45},
+    }
+    metadata = {"name": "coredns-slow", "namespace": "kube-system"}
+    spec = {"terminationGracePeriodSeconds": 1, "containers": [container]}
+    apply(cluster, [{"apiVersion": "v1", "kind": "Pod", "metadata": metadata, "spec": spec}])
+    pod = "pod coredns-slow --namespace kube-system"
+    assert settles(lambda: "Running" in kubectl(cluster, f"get {pod}"))
+
+    ran = cluster.run(*VERIFY, "-e", "k8n_verify_workload=false")
+
+    assert ran.code == 2
+    well(wait_for_pods(cluster, ran))
+    assert " 1/1 " in kubectl(cluster, f"get {pod}")
+    kubectl(cluster, f"delete {pod}")
 
 
 def leftovers(cluster):

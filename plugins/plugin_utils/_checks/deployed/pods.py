@@ -20,6 +20,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
     DIAGNOSE,
     Fix,
     block,
+    on_control_node,
     on_host,
     warn,
 )
@@ -46,6 +47,7 @@ _ESSENTIAL = (
     "calico-", "cilium", "kube-flannel", "kube-router", "kube-ovn-c", "ovn-central", "ovs-ovn", "kube-multus",
     "nginx-proxy", "haproxy", "kube-vip",
 )  # fmt: skip
+_WAIT = "ansible-playbook k8n.cluster.verify -b -e k8n_verify_wait_seconds=120"
 
 
 def judge(cluster: Cluster) -> Iterator[tuple[str, Finding]]:
@@ -74,7 +76,9 @@ def _pods(cluster: Cluster, host_of: Mapping[str, str]) -> Iterator[tuple[str, F
         at.setdefault((place, place != CLUSTER and pod["state"] in PULL_STATES), []).append(pod)
     for (place, pulls), there in at.items():
         # Essential pods first: a message names only a few.
-        there.sort(key=lambda pod: not pod["name"].startswith(_ESSENTIAL))
+        there.sort(
+            key=lambda pod: (not pod["name"].startswith(_ESSENTIAL), bool(pod.get("starting")))
+        )
         if pulls:
             yield place, _not_pulled(there, more)
         else:
@@ -91,16 +95,22 @@ def _not_running(
     # Those of the same name that wait for a node all say the same.
     why = next((f" {pod['name']}: {pod['why'].rstrip('.')}." for pod in there if pod["why"]), "")
     states = listed(f"{pod['name']} ({_state(pod)})" for pod in there)
+    advice = "Correct the error in the pod's events or log."
+    commands = [view.on_admin(cluster, line, DIAGNOSE) for line in _describe(there[0])]
+    if there[0].get("starting"):
+        advice = "Wait for the pod to start. If it does not become ready, correct the error in its events or log."
+        commands.insert(0, on_control_node(_WAIT, purpose="To wait for it"))
     return _make(there)(  # type: ignore[no-any-return]  # it is block or warn
         _PLACED if place == CLUSTER else _RUNS,
         f"Pods in kube-system are unhealthy: {states}.{why}{more}",
-        "Correct the error in the pod's events or log.",
-        [view.on_admin(cluster, line, DIAGNOSE) for line in _describe(there[0])],
+        advice,
+        commands,
     )
 
 
 def _state(pod: Mapping[str, str]) -> str:
-    return pod["state"] + (f", container {pod['container']}" if pod.get("container") else "")
+    container = f", container {pod['container']}" if pod.get("container") else ""
+    return pod["state"] + container + (", just started" if pod.get("starting") else "")
 
 
 def _describe(pod: Mapping[str, str]) -> tuple[str, str]:

@@ -33,6 +33,7 @@ _PODS = {
             "image": str,
             "container": Added(str),
             "previous": Added(bool),
+            "starting": Added(bool),
         }
     ],
     "more": int,

@@ -409,6 +409,39 @@ def test_a_failure_right_after_a_reboot_is_no_loop_but_a_replaced_sandbox_is(san
     assert bool(found["not_well"]) is loops
 
 
+YOUNG, OLD = "2026-11-30T01:00:00Z", "2026-11-25T03:00:00Z"
+RESTARTED = {"ready": False, "state": {"running": {"startedAt": YOUNG}}}
+NEW_SANDBOX = [{"type": "PodReadyToStartContainers", "lastTransitionTime": YOUNG}]
+
+
+def waiting_for(reason):
+    return [{"ready": False, "state": {"waiting": {"reason": reason}}}]
+
+
+@pytest.mark.parametrize(
+    ("made", "is_starting"),
+    [
+        (pod("a", containers=[RESTARTED], startTime=OLD), True),
+        (pod("a", "Pending", startTime=YOUNG), True),
+        (pod("a", "Pending", waiting_for("PodInitializing"), startTime=YOUNG), True),
+        (pod("a", containers=waiting_for("ContainerCreating"), startTime=OLD, conditions=NEW_SANDBOX), True),
+        (pod("a", containers=waiting_for("ContainerCreating"), startTime=OLD), False),
+        (pod("a", containers=waiting_for("CrashLoopBackOff"), startTime=YOUNG), False),
+        (pod("a", containers=waiting_for("ErrImagePull"), startTime=YOUNG), False),
+        (pod("a", containers=[{**LOOP, "ready": False}]), False),
+        (pod("a", containers=[NOT_READY, {**RESTARTED, "ready": True}]), False),
+        (pod("a", "Pending", node=""), False),
+        (pod("a", "Pending", startTime="soon"), False),
+    ],
+)  # fmt: skip
+def test_a_pod_without_an_error_is_starting_for_a_minute(made, is_starting):
+    marks = [
+        pods_of({"items": [keep_pod(made)]}, now)["not_well"][0].get("starting", False)
+        for now in (SOON, SOON + 60)
+    ]
+    assert marks == [is_starting, False]
+
+
 def test_pods_of_the_dns():
     def dns(name, ready):
         made = pod(name, containers=[READY], conditions=[{"type": "Ready", "status": ready}])

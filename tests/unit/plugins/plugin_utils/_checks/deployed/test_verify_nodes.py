@@ -517,6 +517,24 @@ def test_pods_that_do_not_run(cluster):
     )
 
 
+@pytest.mark.parametrize(
+    ("other", "waits", "described"),
+    [("metrics-server-7", True, "kube-scheduler-n3"), ("coredns-8", False, "coredns-8")],
+)
+def test_a_starting_pod_is_waited_for_unless_an_essential_one_has_an_error(
+    cluster, other, waits, described
+):
+    starting = {**pod("kube-scheduler-n3", "n3", "Running, not ready"), "starting": True}
+    kubernetes(cluster)["pods"]["not_well"] = [starting, pod(other, "n3", "CrashLoopBackOff")]
+
+    ((_place, found),) = judged(cluster)
+
+    assert found["severity"] == "block"
+    assert "kube-scheduler-n3 (Running, not ready, just started)" in found["message"]
+    assert ("-e k8n_verify_wait_seconds=120\n" in found["fix"]) is waits
+    assert f"describe pod {described}\n" in found["fix"]
+
+
 def test_the_log_of_a_pod_that_lives_is_its_present_one(cluster):
     kubernetes(cluster)["pods"] = {
         "count": 20,
