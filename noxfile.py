@@ -410,7 +410,8 @@ def with_kubespray(session: nox.Session, kubespray: str) -> dict[str, str]:
         )
     session.install("-q", "-r", str(installed / "requirements.txt"), "pytest", "pyyaml")
     environment = ansible_environment()
-    environment["ANSIBLE_COLLECTIONS_PATH"] = f"{COLLECTIONS}{os.pathsep}{collections}"
+    # It comes first, because tests/setup.sh installs the default Kubespray in COLLECTIONS.
+    environment["ANSIBLE_COLLECTIONS_PATH"] = f"{collections}{os.pathsep}{COLLECTIONS}"
     return environment
 
 

@@ -85,8 +85,10 @@ def installed_kubespray() -> Path | None:
 @pytest.fixture(scope="session")
 def kubespray() -> Path:
     """Where Kubespray is installed; the test skips where it is not."""
-    if not TESTED_CORE_RUNS:
-        pytest.skip(f"The tested Kubespray takes only ansible-core {TESTED_CORE}: make test")
+    # nox -s gates installs other releases, each with its own ansible-core.
+    core = _environment.wanted_core(os.environ["ANSIBLE_COLLECTIONS_PATH"])
+    if not CORE.startswith(f"{core}."):
+        pytest.skip(f"The installed Kubespray takes only ansible-core {core}: make test")
     return installed_kubespray() or left_out("The collection kubernetes_sigs.kubespray")
 
 

@@ -28,9 +28,9 @@ def installed_kubespray(collections_path: str = COLLECTIONS_PATH) -> Path | None
     return next((place for place in places if place.is_dir()), None)
 
 
-def wanted_core() -> str:
+def wanted_core(collections_path: str = COLLECTIONS_PATH) -> str:
     """The ansible-core that the installed Kubespray wants, read from it; 2.18 where there is none."""
-    kubespray = installed_kubespray()
+    kubespray = installed_kubespray(collections_path)
     if not kubespray:
         return "2.18"
     runtime = (kubespray / "meta" / "runtime.yml").read_text(encoding="utf-8")
