@@ -88,6 +88,7 @@ def kubespray() -> Path:
     # nox -s gates installs other releases, each with its own ansible-core.
     core = _environment.wanted_core(os.environ["ANSIBLE_COLLECTIONS_PATH"])
     if not CORE.startswith(f"{core}."):
+        # Kubespray refuses the other ansible-core versions, which nox -s integration-core runs.
         pytest.skip(f"The installed Kubespray takes only ansible-core {core}: make test")
     return installed_kubespray() or left_out("The collection kubernetes_sigs.kubespray")
 
