@@ -56,7 +56,7 @@ ansible.cfg: |
 from typing import Any
 
 from ansible.plugins.callback import CallbackBase
-from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible import cleaned_facts
+from ansible_collections.k8n.cluster.plugins.plugin_utils._patches import cleaned_facts
 
 
 class CallbackModule(CallbackBase):

@@ -55,7 +55,7 @@ shell: |
 from typing import Any
 
 from ansible.plugins.callback import CallbackBase
-from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible import compiled_modules
+from ansible_collections.k8n.cluster.plugins.plugin_utils._patches import compiled_modules
 
 
 class CallbackModule(CallbackBase):

@@ -64,7 +64,7 @@ shell: |
 from typing import Any
 
 from ansible.plugins.callback import CallbackBase
-from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible import (
+from ansible_collections.k8n.cluster.plugins.plugin_utils._patches import (
     compiled_code,
     compiled_templates,
 )

@@ -60,7 +60,7 @@ shell: |
 from typing import Any
 
 from ansible.plugins.callback import CallbackBase
-from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible import grouped_forks
+from ansible_collections.k8n.cluster.plugins.plugin_utils._patches import grouped_forks
 
 
 class CallbackModule(CallbackBase):

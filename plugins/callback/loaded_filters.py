@@ -59,7 +59,7 @@ shell: |
 from typing import Any
 
 from ansible.plugins.callback import CallbackBase
-from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible import found_plugins
+from ansible_collections.k8n.cluster.plugins.plugin_utils._patches import found_plugins
 
 
 class CallbackModule(CallbackBase):

@@ -13,14 +13,14 @@ author:
 deprecated:
   removed_in: 1.0.0
   why: A lookup has no task result, and cannot pass passwords or the variables of an import to a child run.
-  alternative: Use M(k8n.cluster.cluster_apply).
+  alternative: Use C(k8n.cluster.cluster_apply).
 description:
-  - When used in the C(hosts) keyword of a play, this lookup acts like M(k8n.cluster.cluster_apply) at the start of
+  - When used in the C(hosts) keyword of a play, this lookup acts like C(k8n.cluster.cluster_apply) at the start of
     the play and returns C(localhost). If a child run fails, the parent run stops with an error.
   - Nothing runs for an empty string, in check mode, or when Ansible only lists hosts, tasks or tags.
 options:
   _terms:
-    description: Path of the plan file returned by M(k8n.cluster.cluster_plan).
+    description: Path of the plan file returned by C(k8n.cluster.cluster_plan).
     type: list
     elements: string
     required: true

@@ -14,7 +14,7 @@ description:
   - Kubespray's role C(dynamic_groups) creates C(k8s_cluster) and maps old group names, such as C(kube-master), to
     the current ones. This lookup lists the resulting memberships that the inventory lacks, regardless of C(--limit).
   - An old name of a node group is not mapped for a host that Kubespray would leave out of C(k8s_cluster).
-    M(k8n.cluster.inventory_check) reports such hosts.
+    C(k8n.cluster.inventory_check) reports such hosts.
 extends_documentation_fragment:
   - k8n.cluster.building_block
 """

@@ -94,7 +94,8 @@ def main():
             shutil.copytree(ROOT / part, collection / part)
         shutil.copy(ROOT / "galaxy.yml", collection)
         for name in ("cluster_probe", "kubeadm_state", "runtime_guard", "settings_probe"):
-            (collection / f"plugins/action/{name}.py").write_text(MOCK)
+            moved = collection.glob(f"plugins/action/__internal/*/{name}.py")
+            next(moved, collection / f"plugins/action/{name}.py").write_text(MOCK)
         for count in map(int, sys.argv[1:] or (30, 300)):
             directory = Path(scratch, str(count))
             simulate(directory, count)

@@ -21,10 +21,8 @@ from ansible_collections.k8n.cluster.plugins.module_utils._hostname import judge
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import fix_of
 from ansible_collections.k8n.cluster.plugins.module_utils._sudo_check import Control
 from ansible_collections.k8n.cluster.plugins.module_utils._sudo_check import judge as judge_sudo
-from ansible_collections.k8n.cluster.plugins.modules import (
-    cluster_probe,
-    kubespray_settings,
-)
+from ansible_collections.k8n.cluster.plugins.modules.__internal.kubespray import kubespray_settings
+from ansible_collections.k8n.cluster.plugins.modules.__internal.verify import cluster_probe
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.between_hosts import (
     answers,
     mirror,

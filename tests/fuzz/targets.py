@@ -17,6 +17,8 @@ from typing import Any
 import inputs
 import yaml
 from ansible_collections.k8n.cluster.plugins.inventory import ip_list
+from ansible_collections.k8n.cluster.plugins.plugin_utils._batches import batches
+from ansible_collections.k8n.cluster.plugins.plugin_utils._batches.transport import received
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks import levels, run_settings
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.audit import waivers as _waivers
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.between_hosts import plan as ports
@@ -47,12 +49,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.installatio
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._progress import timings
 from ansible_collections.k8n.cluster.plugins.plugin_utils._progress.command import masked
-from ansible_collections.k8n.cluster.plugins.plugin_utils._report import (
-    batches,
-    document,
-    model,
-    received,
-)
+from ansible_collections.k8n.cluster.plugins.plugin_utils._report import document, model
 from ansible_collections.k8n.cluster.plugins.plugin_utils._text import lines, secrets
 from ansible_collections.k8n.cluster.plugins.plugin_utils._text.words import MistakesError
 from host_targets import JUDGED

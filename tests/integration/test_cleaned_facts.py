@@ -44,7 +44,7 @@ class CallbackModule(CallbackBase):
         for each in (manager.clean_facts, manager.namespace_facts):
             self._display.display(f"BY {each.__module__}")
 """
-OURS = "ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.cleaned_facts"
+OURS = "ansible_collections.k8n.cluster.plugins.plugin_utils._patches.cleaned_facts"
 
 
 ENABLED = {"ANSIBLE_CALLBACKS_ENABLED": "k8n.cluster.cleaned_facts"}

@@ -25,7 +25,7 @@
   find: "elif kubelet or kubeadm:"
   put: "elif kubelet and kubeadm:"
   tests: [plugins/plugin_utils/_checks/host/test_judge_system.py]
-- file: plugins/plugin_utils/_lifecycle/plan.py
+- file: plugins/plugin_utils/_lifecycle/planning/plan.py
   find: "    if refused:\n        # After each step"
   put: "    if False:\n        # After each step"
   tests: [plugins/plugin_utils/_lifecycle/test_plan.py]
@@ -37,7 +37,7 @@
   find: "self.digest == saved.digest"
   put: "bool(self.digest)"
   tests: [plugins/plugin_utils/_lifecycle/test_plan.py]
-- file: plugins/plugin_utils/_lifecycle/plan.py
+- file: plugins/plugin_utils/_lifecycle/planning/plan.py
   find: "if any(step.needs_valid_certificates for step in steps):"
   put: "if not steps:"
   tests: [plugins/plugin_utils/_lifecycle/test_renewals.py]
@@ -53,11 +53,11 @@
   find: "& {*now.hosts.core}:"
   put: "- {*now.hosts.core}:"
   tests: [plugins/plugin_utils/_lifecycle/test_recovery.py]
-- file: plugins/plugin_utils/_lifecycle/members.py
+- file: plugins/plugin_utils/_lifecycle/differences/members.py
   find: "len(change.leave) > 1 and change.join"
   put: "len(change.leave) > 2 and change.join"
   tests: [plugins/plugin_utils/_lifecycle/test_members.py]
-- file: plugins/plugin_utils/_lifecycle/members.py
+- file: plugins/plugin_utils/_lifecycle/differences/members.py
   find: "- {*etcd.answering} - may"
   put: "- {*etcd.answering}"
   tests: [plugins/plugin_utils/_lifecycle/test_members.py]
@@ -77,18 +77,18 @@
   find: "if said != name:"
   put: "if not said:"
   tests: [plugins/plugin_utils/_lifecycle/test_reset.py]
-- file: plugins/plugin_utils/_report/runners.py
+- file: plugins/plugin_utils/_batches/transport/runners.py
   find: "                    left.append(job)"
   put: "                    pass"
-  tests: [plugins/plugin_utils/_report/test_runners.py]
-- file: plugins/plugin_utils/_report/runners.py
+  tests: [plugins/plugin_utils/_batches/test_runners.py]
+- file: plugins/plugin_utils/_batches/transport/runners.py
   find: "st_mtime >= planned"
   put: "st_mtime >= 0"
-  tests: [plugins/plugin_utils/_report/test_runners.py]
-- file: plugins/plugin_utils/_report/received.py
+  tests: [plugins/plugin_utils/_batches/test_runners.py]
+- file: plugins/plugin_utils/_batches/transport/received.py
   find: "set(names).intersection(archive.namelist())"
   put: "archive.namelist()"
-  tests: [plugins/plugin_utils/_report/test_runners.py]
+  tests: [plugins/plugin_utils/_batches/test_runners.py]
 - file: plugins/plugin_utils/_checks/settings/kept.py
   find: "elif runs and runs != wanted.kubernetes:"
   put: "elif runs and runs > wanted.kubernetes:"
@@ -354,11 +354,11 @@
   find: 'if entry["status"] not in (*silent, _WANTS_LOGIN):'
   put: 'if entry["status"] != _WANTS_LOGIN:'
   tests: [plugins/plugin_utils/_checks/between_hosts/test_mirror_judge.py]
-- file: plugins/plugin_utils/_lifecycle/route.py
+- file: plugins/plugin_utils/_lifecycle/upgrades/route.py
   find: "if first[:2] < minor < last[:2])"
   put: "if first[:2] < minor < last[:2] and minor[1] % 2)"
   tests: [plugins/plugin_utils/_lifecycle/test_route.py]
-- file: plugins/plugin_utils/_lifecycle/releases.py
+- file: plugins/plugin_utils/_lifecycle/upgrades/releases.py
   find: "given[each.name] not in unread.NOTHING if"
   put: "given[each.name] is not None if"
   tests: [plugins/plugin_utils/_lifecycle/test_itinerary.py]
@@ -370,19 +370,19 @@
   find: "    before: __k8n_mirror"
   put: "    before: __k8n_preflight"
   tests: [playbooks/test_wiring.py]
-- file: plugins/plugin_utils/_inventory/batches.py
+- file: plugins/plugin_utils/_inventory/split.py
   find: "split(first, 1 if interrupts else size)"
   put: "split(first, size)"
-  tests: [plugins/plugin_utils/_inventory/test_batches.py]
-- file: plugins/plugin_utils/_report/answers.py
+  tests: [plugins/plugin_utils/_inventory/test_split.py]
+- file: plugins/plugin_utils/_batches/answers.py
   find: "if name in _OF_ALL:"
   put: "if name == '':"
-  tests: [plugins/plugin_utils/_report/test_batches_folder.py]
-- file: plugins/plugin_utils/_lifecycle/obstacles.py
+  tests: [plugins/plugin_utils/_batches/test_batches_folder.py]
+- file: plugins/plugin_utils/_lifecycle/upgrades/obstacles.py
   find: "after[1] > before[1] + 1"
   put: "after[1] > before[1] + 2"
   tests: [plugins/plugin_utils/_lifecycle/test_upgrade.py]
-- file: plugins/plugin_utils/_lifecycle/obstacles.py
+- file: plugins/plugin_utils/_lifecycle/upgrades/obstacles.py
   find: 'elif node.cordoned and host not in roll.kept:'
   put: "elif False:"
   tests: [plugins/plugin_utils/_lifecycle/test_upgrade.py]
@@ -390,10 +390,10 @@
   find: 'step.run(cleanup, execution)'
   put: "pass"
   tests: [plugins/plugin_utils/_lifecycle/test_upgrade.py]
-- file: plugins/plugin_utils/_report/answers.py
+- file: plugins/plugin_utils/_batches/answers.py
   find: 'result["clock"] = clock + ago'
   put: 'result["clock"] = clock'
-  tests: [plugins/plugin_utils/_report/test_batches_folder.py]
+  tests: [plugins/plugin_utils/_batches/test_batches_folder.py]
 - file: playbooks/audit.yml
   find: "'all:!all' if k8n_batch"
   put: "'all' if k8n_batch"
@@ -408,7 +408,7 @@
   find: "                if not is_secret(name, value):"
   put: "                if not is_secret(name, None):"
   tests: [plugins/plugin_utils/_kubespray/settings/test_chosen.py]
-- file: plugins/plugin_utils/_lifecycle/changes.py
+- file: plugins/plugin_utils/_lifecycle/differences/changes.py
   find: "if before is not None and not installed:"
   put: "if before is None and not installed:"
   tests: [plugins/plugin_utils/_lifecycle/test_changes.py]

@@ -7,7 +7,6 @@
 from __future__ import annotations
 
 import ast
-import importlib
 import re
 from collections.abc import Iterator
 from pathlib import Path
@@ -26,6 +25,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.model import C
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.registry import REGISTRY
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.requirements import evaluate
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.settings import downloads, wrong
+from ansible_collections.k8n.cluster.tests.unit import plugin_files
 
 ROOT = Path(next(iter(ansible_collections.k8n.cluster.__path__)))
 # Its words are no ids.
@@ -155,8 +155,7 @@ def test_levels_are_found_in_both_forms() -> None:
 
 def described(module: str) -> set[str]:
     """The ids that the documentation of a module's result names."""
-    name = f"ansible_collections.k8n.cluster.plugins.modules.{module}"
-    returned = yaml.safe_load(importlib.import_module(name).RETURN)
+    returned = yaml.safe_load(plugin_files.imported("modules", module).RETURN)
     return set(re.findall(r"\bV\((\w+)\)", str(returned["problems"]["contains"]["id"])))
 
 
@@ -182,7 +181,7 @@ def test_the_documentation_of_a_result_names_its_checks(module: str, wanted: set
 
 def test_the_documentation_of_every_result_names_no_other() -> None:
     found = {}
-    for path in sorted((ROOT / "plugins" / "modules").glob("*.py")):
+    for path in sorted((ROOT / "plugins" / "modules").rglob("*.py")):
         if re.search(
             r"^problems:\n(?:  .*\n)*?  contains:\n    id:", path.read_text(), re.MULTILINE
         ):

@@ -48,7 +48,7 @@ def test_a_new_verify_check_is_documented_without_any_setup(tmp_path):
 
 
 def test_ansible_doc_marks_exactly_the_building_blocks():
-    for path in (*ROOT.glob("plugins/modules/[!_]*.py"), *ROOT.glob("plugins/lookup/[!_]*.py")):
+    for path in (*ROOT.glob("plugins/modules/**/[!_]*.py"), *ROOT.glob("plugins/lookup/[!_]*.py")):
         text = path.read_text(encoding="utf-8")
         expected = not GENERATE["is_for_users"](path) and "\ndeprecated:" not in text
         for mark in (" (building block)\n", "- k8n.cluster.building_block\n"):

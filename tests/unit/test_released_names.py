@@ -13,6 +13,7 @@ from pathlib import Path
 
 import yaml
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks import registry, user_variables
+from ansible_collections.k8n.cluster.tests.unit import plugin_files
 
 ROOT = Path(__file__).resolve().parents[2]
 RELEASED = Path(__file__).with_name("released_names.yml")
@@ -48,7 +49,9 @@ def documented_names(root):
         for entry, spec in load(path.read_bytes())["argument_specs"].items():
             names[f"role {path.parts[-3]} {entry}"] = set(flattened(spec.get("options")))
     for kind in ("callback", "inventory", "lookup", "modules"):
-        for path in root.glob(f"plugins/{kind}/[!_]*.py"):
+        for path in root.glob(f"plugins/{kind}/**/[!_]*.py"):
+            if path.parent.name != kind and path.stem not in plugin_files.redirects(kind):
+                continue
             blocks = {
                 name: load(ast.literal_eval(node.value))
                 for node in ast.parse(path.read_bytes()).body

@@ -28,15 +28,16 @@ ROOMS = {
     "_inventory": "address lists, names, zones, placement, groups, roles and etcd quorum",
     "_live": "the typed state of a live cluster, shared by the checks and the planner: nodes, API servers, etcd",
     "_ssh": "connections, latency, become, interpreter discovery, module results and connection errors",
-    "_ansible": "task variables, registered results, templates, settings and the speed callbacks",
+    "_ansible": "task variables, registered results, templates and settings",
+    "_patches": "the patches of ansible-core that the speed callbacks install",
     "_progress": "the progress callback and its known failure causes",
     "_kubespray": "Kubespray's `index`, `settings`, `assertions`, `installation`, `bundle`, and `prediction` of a run",
     "_cluster_dir": "the files of a cluster directory",
     "_checks": "the check registry, severity levels and all evaluators; `audit` applies waivers to assertions",
-    "_lifecycle": "changes, upgrades and maintenance; `steps` one file per step kind; `recovery` lost hosts, restore",
+    "_lifecycle": "`planning`, `steps` (one file per kind), `upgrades`, `maintenance`, `recovery`, and the executor",
     "_execution": "child runs of Ansible: what they inherit, their terminal and signals; `lock` the cluster lock",
-    "_report": "the reports of preflight and verify in each format, and their batches",
-    "_runners": "worker batches of `apply` on other machines: waves, fencing, what a runner receives",
+    "_report": "the reports of preflight and verify in each format",
+    "_batches": "batches of hosts; `transport` sends them to runners, `workers` adds and upgrades workers there",
 }
 # The loose files, which rooms do not import: what actions derive from.
 BASE = "bases of the actions"

@@ -17,11 +17,11 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import Probl
 
 from .._inventory.deployed import Deployed
 from .._live.cluster import Cluster
-from .changes import Changes
-from .members import Change
-from .node_roll import NodeRoll
-from .obstacles import Release
+from .differences.changes import Changes
+from .differences.members import Change
 from .playbooks import OnRunners
+from .upgrades.node_roll import NodeRoll
+from .upgrades.obstacles import Release
 
 
 class PlanContext(NamedTuple):

@@ -17,11 +17,11 @@ from .._checks.deployed.shape import fits
 from .._checks.settings.live import storage
 from .._kubespray.settings.history import History
 from .._text.outside import address, printable
-from . import api_risks
-from .api_risks import LOCKED_OUT, Risk
 from .messages import Refusal
 from .model import Plan
 from .options import CONFIRM
+from .risks import api_risks
+from .risks.api_risks import LOCKED_OUT, Risk
 from .run_view import RunView
 
 _NOT_MOVED = "Kubespray does not move the existing data."

@@ -21,7 +21,8 @@ from .._text.fixes import command_lines, fix_lines
 from .._text.lines import counted
 from .._text.outside import printable
 from .._text.words import some
-from . import changes, health
+from . import health
+from .differences import changes
 from .effects.verdicts import Verdict
 from .messages import Refusal
 from .model import Plan

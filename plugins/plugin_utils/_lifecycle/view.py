@@ -29,12 +29,15 @@ from .._kubespray.settings import chosen
 from .._kubespray.settings.history import History
 from .._kubespray.settings.values import Values
 from .._text.words import some
-from . import changes, drains, guard, health, model, obstacles, options, releases, upgrade
-from .api_risks import Risk
+from . import guard, health, model, options
+from .differences import changes
+from .draining import drains
 from .effects.planning import Effects
 from .effects.verdicts import Verdict
+from .risks.api_risks import Risk
+from .risks.runtimes import inspected
 from .run_view import LiveView
-from .runtimes import inspected
+from .upgrades import obstacles, releases, upgrade
 
 
 class SettingsDiff(NamedTuple):

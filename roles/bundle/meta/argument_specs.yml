@@ -6,7 +6,7 @@ argument_specs:
     short_description: Collect everything for an air-gapped installation in one directory
     version_added: 0.1.0
     description:
-      - Collects the files and images that Kubespray downloads for this inventory (M(k8n.cluster.bundle)), Kubespray
+      - Collects the files and images that Kubespray downloads for this inventory (C(k8n.cluster.bundle)), Kubespray
         itself, wheels of its Python requirements, this collection, and a list of the required OS packages.
       - Runs on C(localhost), which needs internet access, C(curl), C(git) and C(skopeo). Its OS and Python version
         must match those of the air-gapped control node.

@@ -6,12 +6,10 @@
 
 from __future__ import annotations
 
-import importlib
-
 import pytest
 import yaml
 from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import ControllerAction
-from ansible_collections.k8n.cluster.tests.unit import apart
+from ansible_collections.k8n.cluster.tests.unit import apart, plugin_files
 
 ROOT = apart.CHECKOUT
 NO_CONNECTION = {"assert", "debug", "fail", "meta", "set_fact", "import_tasks", "import_playbook"}
@@ -36,10 +34,10 @@ def entries_of(path):
 
 
 def connects(task):
-    action = next((key for key in task if key.count(".") == 2), "")
-    name = action.rpartition(".")[2]
+    action = next((key for key in task if key.count(".") >= 2), "")
+    name = action.split(".", 2)[-1]
     if action.startswith("k8n."):
-        module = importlib.import_module(f"ansible_collections.k8n.cluster.plugins.action.{name}")
+        module = plugin_files.imported("action", name)
         return not issubclass(module.ActionModule, ControllerAction)
     return bool(action) and name not in NO_CONNECTION
 

@@ -10,7 +10,7 @@ import json
 import shutil
 
 import pytest
-from ansible_collections.k8n.cluster.tests.unit import apart
+from ansible_collections.k8n.cluster.tests.unit import apart, plugin_files
 
 pytestmark = [pytest.mark.slow, pytest.mark.kubespray_core]
 MOCK = """
@@ -46,8 +46,8 @@ def mock_collection(root):
         if not (target / name).exists():
             (target / name).symlink_to(apart.CHECKOUT / name)
     for name in ("cluster_probe", "maintenance_probe", "drain_forecast", "workload_test", "reboot"):
-        (target / f"plugins/action/{name}.py").write_text(MOCK)
-    (target / "plugins/action/kubeadm_state.py").write_text(
+        plugin_files.path("action", name, target).write_text(MOCK)
+    plugin_files.path("action", "kubeadm_state", target).write_text(
         MOCK.replace("workload_test", "kubeadm_state")
     )
     playbook = target / "playbooks/maintain_hosts.yml"

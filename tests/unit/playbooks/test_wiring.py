@@ -14,8 +14,8 @@ from typing import Any
 
 import pytest
 import yaml
+from ansible_collections.k8n.cluster.plugins.plugin_utils._batches import batches
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import collection
-from ansible_collections.k8n.cluster.plugins.plugin_utils._report import batches
 from ansible_collections.k8n.cluster.tests.unit import apart
 
 PLAYBOOKS = Path(collection.__file__).resolve().parents[3] / "playbooks"

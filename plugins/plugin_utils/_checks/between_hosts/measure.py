@@ -21,7 +21,7 @@ from typing import Any
 
 from ansible_collections.k8n.cluster.plugins.module_utils._host.failures import CRASH
 
-from ..._inventory.batches import split
+from ..._inventory.split import split
 from ..isolation import describe
 from . import answers, plan
 from .agents import Agent, end

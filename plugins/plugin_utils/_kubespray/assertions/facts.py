@@ -17,7 +17,7 @@ from collections import defaultdict
 from collections.abc import Collection, Iterable, Mapping
 from typing import Any
 
-from ..._ansible import cleaned_facts
+from ..._patches import cleaned_facts
 from . import names
 from .steps import Flow, templates
 

@@ -26,7 +26,7 @@ from ..._kubespray.prediction.conditions import OF_HOST, UNKNOWN
 from ..._kubespray.prediction.difference import Change, Difference, Predictor
 from ..._kubespray.reach import Roles
 from ..._kubespray.settings.history import History
-from ..manual_edits import old_value, old_values
+from ..risks.manual_edits import old_value, old_values
 from . import remedies
 from .model import Check, Expected, FollowUp, nothing
 

@@ -16,8 +16,8 @@ from typing import Any, NamedTuple
 from ..._inventory import quorum
 from ..._text.lines import counted
 from ..._text.words import some
-from .. import drains, waves
-from ..interrupts import LOSSES
+from ..draining import drains, waves
+from ..upgrades.interrupts import LOSSES
 from .options import ALWAYS, IF_REQUIRED, Options
 from .progress import Progress
 from .survey import Survey, System

@@ -19,7 +19,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, 
 
 from ..._text.fixes import for_host
 from ..._text.words import some
-from .. import drains
+from ..draining import drains
 from ..messages import VERIFY, Refusal
 from ..options import DEAD
 from .options import NEVER

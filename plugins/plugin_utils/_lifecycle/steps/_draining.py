@@ -16,11 +16,11 @@ from pathlib import Path
 from ..._files.state import operation
 from ..._progress import journal
 from ..._text.words import some
-from .. import waves
 from ..context import Execution
+from ..draining import waves
 from ..maintenance import child
-from ..node_roll import NodeRoll
 from ..playbooks import Command, extra_vars
+from ..upgrades.node_roll import NodeRoll
 
 _UNCORDON = "k8n.cluster.uncordon"
 _RETRIES = 2

@@ -20,9 +20,10 @@ from ..._inventory.roles import CONTROL_PLANE, ETCD
 from ..._live.cluster import Cluster
 from ..._text.lines import counted
 from ..._text.words import some
-from .. import playbooks, renewals
+from .. import playbooks
 from ..context import RunContext
-from ..members import Change
+from ..differences import renewals
+from ..differences.members import Change
 from ..messages import ETCD_RUNS, WHOLE_RUN
 from ..playbooks import AFTER_FULL_RUN, KUBESPRAY, PREFLIGHT, PREPARE, Command, extra_vars
 from ..step import Step

@@ -15,9 +15,9 @@ from pathlib import Path
 from typing import Any
 
 from ..messages import FIX_TASK
-from ..node_roll import NodeRoll
 from ..playbooks import FACTS, IN_UPGRADE, PREFLIGHT, Command, extra_vars, limit, on_hosts
 from ..step import OPTIONAL, Step
+from ..upgrades.node_roll import NodeRoll
 
 # By default each run makes etcd's certificates again, and restarts its members for that.
 VARIABLES = {"force_etcd_cert_refresh": False}

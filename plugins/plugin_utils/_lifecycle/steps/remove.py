@@ -22,11 +22,11 @@ from ..._live.addresses import normal
 from ..._live.cluster import Cluster
 from ..._live.shape import fits
 from ..._text.words import some
-from .. import drains
 from ..context import PlanContext
-from ..interrupts import LOSSES
+from ..draining import drains
 from ..messages import VERIFY, Refusal
 from ..step import Planned, Step
+from ..upgrades.interrupts import LOSSES
 from ._removal import Candidate, Removal, candidates
 
 

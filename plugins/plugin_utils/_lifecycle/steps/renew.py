@@ -22,8 +22,8 @@ from ansible_collections.k8n.cluster.plugins.module_utils._cluster.certificates 
 from ..._checks.deployed.certificates import ending
 from ..._live.cluster import Cluster
 from ..._text.words import some
-from .. import renewals
 from ..context import PlanContext, RunContext
+from ..differences import renewals
 from ..messages import FIX_TASK, WHOLE_RUN
 from ..playbooks import Command
 from ..step import Planned, Step

@@ -17,8 +17,8 @@ from ..._kubespray.selection import DOWNLOAD, FACTS
 from ..._live.cluster import Cluster
 from ..._text.words import some
 from .. import playbooks
-from ..changes import UPGRADE_SETUP, Changes, come_too
 from ..context import PlanContext, RunContext
+from ..differences.changes import UPGRADE_SETUP, Changes, come_too
 from ..messages import SETTINGS_KEPT, WHOLE_RUN
 from ..options import FULL_RUN
 from ..playbooks import (

@@ -15,10 +15,12 @@ from pathlib import Path
 from ..._inventory.groups import hosts as hosts_of
 from ..._inventory.quorum import losses
 from ..._kubespray import versions
-from .. import changes, interrupts, obstacles, playbooks
+from .. import playbooks
 from ..context import Execution, RunContext, UpgradeContext
+from ..differences import changes
 from ..playbooks import AFTER_FULL_RUN, KUBESPRAY, Command, OnRunners, extra_vars
 from ..step import Step
+from ..upgrades import interrupts, obstacles
 from . import _draining
 from ._upgrading import VARIABLES, Upgrading
 from .upgrade_etcd import UpgradeEtcd

@@ -14,8 +14,8 @@ from pathlib import Path
 
 import pytest
 import yaml
-from ansible_collections.k8n.cluster.plugins.action import batch_runs
-from ansible_collections.k8n.cluster.plugins.modules import batch_runs as docs
+from ansible_collections.k8n.cluster.plugins.action.__internal.batches import batch_runs
+from ansible_collections.k8n.cluster.plugins.modules.__internal.batches import batch_runs as docs
 from ansible_collections.k8n.cluster.tests.unit import apart
 from ansible_collections.k8n.cluster.tests.unit.plugins.action.test_batches_playbooks import (
     HOSTS,

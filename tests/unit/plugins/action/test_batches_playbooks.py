@@ -18,11 +18,21 @@ from typing import Any
 
 import pytest
 import yaml
-from ansible_collections.k8n.cluster.plugins.action import batch_answers, batch_reports, batches
-from ansible_collections.k8n.cluster.plugins.modules import batch_answers as answers_docs
-from ansible_collections.k8n.cluster.plugins.modules import batch_reports as reports_docs
-from ansible_collections.k8n.cluster.plugins.modules import batches as batches_docs
-from ansible_collections.k8n.cluster.plugins.plugin_utils._report import batches as _files
+from ansible_collections.k8n.cluster.plugins.action.__internal.batches import (
+    batch_answers,
+    batch_reports,
+    batches,
+)
+from ansible_collections.k8n.cluster.plugins.modules.__internal.batches import (
+    batch_answers as answers_docs,
+)
+from ansible_collections.k8n.cluster.plugins.modules.__internal.batches import (
+    batch_reports as reports_docs,
+)
+from ansible_collections.k8n.cluster.plugins.modules.__internal.batches import (
+    batches as batches_docs,
+)
+from ansible_collections.k8n.cluster.plugins.plugin_utils._batches import batches as _files
 from ansible_collections.k8n.cluster.tests.unit import apart
 
 pytestmark = pytest.mark.kubespray_core

@@ -13,7 +13,7 @@ from typing import Any
 
 import pytest
 import yaml
-from ansible_collections.k8n.cluster.plugins.modules import controller_check
+from ansible_collections.k8n.cluster.plugins.modules.__internal.preflight import controller_check
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.listed import OF_CONTROLLER
 from ansible_collections.k8n.cluster.tests.unit import apart
 

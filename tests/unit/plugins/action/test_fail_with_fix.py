@@ -12,7 +12,9 @@ import pytest
 import yaml
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
-from ansible_collections.k8n.cluster.plugins.action.fail_with_fix import ActionModule
+from ansible_collections.k8n.cluster.plugins.action.__internal.guards.fail_with_fix import (
+    ActionModule,
+)
 from ansible_collections.k8n.cluster.plugins.plugin_utils import _controller_action
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.templates import trusted
 from ansible_collections.k8n.cluster.tests.e2e._fixes import printed

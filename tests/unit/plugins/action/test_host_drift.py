@@ -10,7 +10,7 @@ from pathlib import Path
 from types import SimpleNamespace
 from typing import Any
 
-from ansible_collections.k8n.cluster.plugins.action.host_drift import ActionModule
+from ansible_collections.k8n.cluster.plugins.action.__internal.verify.host_drift import ActionModule
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed import drift
 from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state import operation
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import deployed

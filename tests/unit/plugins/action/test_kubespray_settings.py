@@ -13,12 +13,12 @@ from typing import Any
 
 import pytest
 import yaml
-from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.compiled_templates import (
-    HAS_ENGINE,
-)
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.requirements import evaluate
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.settings import downloads, wrong
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings import collect
+from ansible_collections.k8n.cluster.plugins.plugin_utils._patches.compiled_templates import (
+    HAS_ENGINE,
+)
 from ansible_collections.k8n.cluster.tests.unit import apart
 
 JUDGED = {"problems", "passed", "unknown", "not_applicable"}

@@ -15,8 +15,10 @@ from typing import Any
 
 import pytest
 import yaml
-from ansible_collections.k8n.cluster.plugins.action import peer_probe
-from ansible_collections.k8n.cluster.plugins.modules import peer_probe as documented
+from ansible_collections.k8n.cluster.plugins.action.__internal.preflight import peer_probe
+from ansible_collections.k8n.cluster.plugins.modules.__internal.preflight import (
+    peer_probe as documented,
+)
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.between_hosts import report
 from ansible_collections.k8n.cluster.tests.unit import apart
 

@@ -15,14 +15,20 @@ from typing import Any
 
 import pytest
 import yaml
-from ansible_collections.k8n.cluster.plugins.action import (
-    kubespray_decision,
+from ansible_collections.k8n.cluster.plugins.action.__internal.kubespray import kubespray_decision
+from ansible_collections.k8n.cluster.plugins.action.__internal.preflight import (
     preflight_report,
     preflight_settings,
 )
-from ansible_collections.k8n.cluster.plugins.modules import kubespray_decision as decision_docs
-from ansible_collections.k8n.cluster.plugins.modules import preflight_report as report_docs
-from ansible_collections.k8n.cluster.plugins.modules import preflight_settings as settings_docs
+from ansible_collections.k8n.cluster.plugins.modules.__internal.kubespray import (
+    kubespray_decision as decision_docs,
+)
+from ansible_collections.k8n.cluster.plugins.modules.__internal.preflight import (
+    preflight_report as report_docs,
+)
+from ansible_collections.k8n.cluster.plugins.modules.__internal.preflight import (
+    preflight_settings as settings_docs,
+)
 from ansible_collections.k8n.cluster.tests.unit import apart
 
 PLAYBOOK = """\

@@ -11,8 +11,10 @@ from pathlib import Path
 
 import pytest
 import yaml
-from ansible_collections.k8n.cluster.plugins.action.upgrade_path import ActionModule
-from ansible_collections.k8n.cluster.plugins.modules import upgrade_path
+from ansible_collections.k8n.cluster.plugins.action.__internal.upgrade.upgrade_path import (
+    ActionModule,
+)
+from ansible_collections.k8n.cluster.plugins.modules.__internal.upgrade import upgrade_path
 from ansible_collections.k8n.cluster.tests.unit import apart
 from ansible_collections.k8n.cluster.tests.unit.real_kubespray import REPOSITORY, needs_tags
 

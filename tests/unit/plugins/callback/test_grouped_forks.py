@@ -13,7 +13,7 @@ import pytest
 from ansible.executor.process.worker import WorkerProcess
 from ansible.plugins.strategy import StrategyBase, linear
 from ansible.utils.display import Display
-from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible import grouped_forks, known_hooks
+from ansible_collections.k8n.cluster.plugins.plugin_utils._patches import grouped_forks, known_hooks
 
 HOOKS = (
     (StrategyBase, "_queue_task"),

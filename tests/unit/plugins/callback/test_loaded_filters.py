@@ -13,7 +13,7 @@ import pytest
 from ansible.plugins.loader import Jinja2Loader, filter_loader, test_loader
 from ansible.utils.display import Display
 from ansible_collections.k8n.cluster.plugins.callback import loaded_filters
-from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible import found_plugins, known_hooks
+from ansible_collections.k8n.cluster.plugins.plugin_utils._patches import found_plugins, known_hooks
 
 Calls = list[Any]
 

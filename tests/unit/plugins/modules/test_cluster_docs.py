@@ -10,10 +10,15 @@ import dataclasses
 import re
 
 import yaml
-from ansible_collections.k8n.cluster.plugins.action.cluster_check import ActionModule
+from ansible_collections.k8n.cluster.plugins.action.__internal.verify.cluster_check import (
+    ActionModule,
+)
 from ansible_collections.k8n.cluster.plugins.doc_fragments import places
 from ansible_collections.k8n.cluster.plugins.module_utils._cluster.probe import Wanted
-from ansible_collections.k8n.cluster.plugins.modules import cluster_check, cluster_probe
+from ansible_collections.k8n.cluster.plugins.modules.__internal.verify import (
+    cluster_check,
+    cluster_probe,
+)
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed import (
     certificates,
     etcd,

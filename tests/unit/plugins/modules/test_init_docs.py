@@ -11,10 +11,14 @@ from types import SimpleNamespace
 import pytest
 import yaml
 from ansible.plugins.action import ActionBase
-from ansible_collections.k8n.cluster.plugins.action import cluster_directory as directory_action
-from ansible_collections.k8n.cluster.plugins.action import cluster_inputs as inputs_action
-from ansible_collections.k8n.cluster.plugins.action import host_keys as keys_action
-from ansible_collections.k8n.cluster.plugins.modules import (
+from ansible_collections.k8n.cluster.plugins.action.__internal.setup import (
+    cluster_directory as directory_action,
+)
+from ansible_collections.k8n.cluster.plugins.action.__internal.setup import (
+    cluster_inputs as inputs_action,
+)
+from ansible_collections.k8n.cluster.plugins.action.__internal.setup import host_keys as keys_action
+from ansible_collections.k8n.cluster.plugins.modules.__internal.setup import (
     cluster_directory,
     cluster_inputs,
     host_keys,

@@ -10,8 +10,11 @@ from pathlib import Path
 from typing import Any
 
 import yaml
-from ansible_collections.k8n.cluster.plugins.action import between_check as between_action
-from ansible_collections.k8n.cluster.plugins.modules import between_check, kubespray_settings
+from ansible_collections.k8n.cluster.plugins.action.__internal.preflight import (
+    between_check as between_action,
+)
+from ansible_collections.k8n.cluster.plugins.modules.__internal.kubespray import kubespray_settings
+from ansible_collections.k8n.cluster.plugins.modules.__internal.preflight import between_check
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.between_hosts import check
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import collection
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings import collect

@@ -16,7 +16,9 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import Probl
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed.model import Cluster
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.model import Host
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import deployed
-from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import changes, model, plan
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import model
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.differences import changes
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.planning import plan
 
 CHECKS = Path(__file__).resolve().parents[1] / "_checks" / "deployed"
 RECORDED = json.loads((CHECKS / "recorded.json").read_text(encoding="utf-8"))

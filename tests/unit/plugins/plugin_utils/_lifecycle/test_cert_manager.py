@@ -7,7 +7,8 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import cert_manager, model, run
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import model, run
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.risks import cert_manager
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.steps import (
     add,
     join,

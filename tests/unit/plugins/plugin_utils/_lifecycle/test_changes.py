@@ -17,12 +17,8 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings.ch
     Chosen,
     Digests,
 )
-from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import (
-    changes,
-    messages,
-    model,
-    text,
-)
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import messages, model, text
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.differences import changes
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.steps.settings import _step
 from ansible_collections.k8n.cluster.tests.unit.plugins.plugin_utils._lifecycle.step_commands import (
     commands,

@@ -8,7 +8,8 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.refused import RefusedError
-from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import drains, options
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import options
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.draining import drains
 from recorded_cluster import DRAIN, NEW, cluster, planned, record, with_worker
 
 BLOCKED = {**DRAIN, "forbidden": ["ns/a", "ns/b"]}

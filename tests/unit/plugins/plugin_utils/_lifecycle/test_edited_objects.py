@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 import yaml
 from ansible_collections.k8n.cluster.plugins.module_utils._cluster import addon_objects
-from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import manual_edits
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.risks import manual_edits
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.steps.settings import Settings
 from ansible_collections.k8n.cluster.tests.unit.real_kubespray import needs_kubespray
 from test_effects import history

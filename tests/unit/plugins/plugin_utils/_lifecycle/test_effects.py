@@ -11,7 +11,8 @@ from ansible_collections.k8n.cluster.plugins.module_utils._cluster import activa
 from ansible_collections.k8n.cluster.plugins.module_utils._cluster.observation import Host, Observer
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings.history import History
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings.recorded import STATE
-from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import changes, guard, model
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import guard, model
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.differences import changes
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.effects import (
     planning,
     verdicts,

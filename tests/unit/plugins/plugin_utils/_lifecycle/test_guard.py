@@ -14,12 +14,8 @@ import pytest
 import yaml
 from ansible_collections.k8n.cluster.plugins.module_utils._cluster import api_access
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.templates import trusted
-from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import (
-    api_risks,
-    guard,
-    kinds,
-    model,
-)
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import guard, kinds, model
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.risks import api_risks
 from ansible_collections.k8n.cluster.tests.unit import apart, real_kubespray
 from ansible_collections.k8n.cluster.tests.unit.plugins.action import kubespray_tree
 from ansible_collections.k8n.cluster.tests.unit.plugins.plugin_utils._kubespray.settings.host_variables import (

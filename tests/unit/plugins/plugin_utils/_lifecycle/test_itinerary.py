@@ -13,7 +13,10 @@ import pytest
 import yaml
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import versions
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.installation import pythons
-from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import itinerary, releases
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.upgrades import (
+    itinerary,
+    releases,
+)
 from ansible_collections.k8n.cluster.tests.unit.plugins.plugin_utils._kubespray.settings.host_variables import (
     host_values,
 )

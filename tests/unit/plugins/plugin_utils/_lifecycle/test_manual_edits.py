@@ -19,7 +19,8 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.settings impor
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.settings.wanted import Wanted
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import deployed
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.index.source import Index
-from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import guard, manual_edits
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import guard
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.risks import manual_edits
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.steps.settings import Settings
 from ansible_collections.k8n.cluster.tests.unit.predicted import chosen
 from ansible_collections.k8n.cluster.tests.unit.real_kubespray import needs_kubespray

@@ -16,13 +16,11 @@ import pytest
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed.model import Cluster
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import deployed
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.reach import Reach
-from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import (
-    changes,
-    model,
-    run,
-    text,
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import model, run, text
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.differences import changes
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.planning import (
+    plan as planning,
 )
-from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import plan as planning
 from ansible_collections.k8n.cluster.tests.unit.plugins.plugin_utils._lifecycle.step_commands import (
     commands,
 )

@@ -23,8 +23,8 @@ import pytest
 import yaml
 from ansible.plugins.test.core import TestModule as CoreTests
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed import situation
-from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import proposal
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.model import Plan
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.planning import proposal
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.recovery import planning
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.steps.settings import Settings
 from ansible_collections.k8n.cluster.plugins.plugin_utils._live.diagnosis import (

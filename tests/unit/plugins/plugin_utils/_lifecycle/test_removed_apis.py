@@ -8,9 +8,9 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.k8n.cluster.plugins.module_utils._cluster import deprecated_apis
-from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import removed_apis
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.model import Plan
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.steps.upgrade import Upgrade
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.upgrades import removed_apis
 
 
 @pytest.mark.parametrize(

@@ -13,12 +13,12 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed.drift
     problem,
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import (
-    changes,
     health,
     model,
     result,
     text,
 )
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.differences import changes
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.steps import repair
 from ansible_collections.k8n.cluster.tests.unit.plugins.plugin_utils._lifecycle.step_commands import (
     commands,

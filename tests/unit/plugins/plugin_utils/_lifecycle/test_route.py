@@ -13,7 +13,7 @@ import pytest
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import deployed
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import collection
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.installation import origin
-from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import route
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.upgrades import route
 from ansible_collections.k8n.cluster.plugins.plugin_utils._text.words import MistakesError
 
 TAGS = (

@@ -9,7 +9,7 @@ from __future__ import annotations
 import subprocess
 
 import pytest
-from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import runtimes
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.risks import runtimes
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.steps.add import Add
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.steps.settings import Settings
 

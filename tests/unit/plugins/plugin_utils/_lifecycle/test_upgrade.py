@@ -26,15 +26,19 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed.model
 from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import deployed
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.reach import Reach
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import (
-    changes,
     messages,
     model,
-    obstacles,
     run,
     text,
+)
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.differences import changes
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.upgrades import (
+    obstacles,
     upgrade,
 )
-from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.node_roll import NodeRoll
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.upgrades.node_roll import (
+    NodeRoll,
+)
 from ansible_collections.k8n.cluster.tests.unit.plugins.plugin_utils._lifecycle.step_commands import (
     commands,
 )

@@ -10,7 +10,7 @@ import random
 
 import pytest
 from ansible_collections.k8n.cluster.plugins.module_utils._cluster import drain
-from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import waves
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.draining import waves
 
 
 @pytest.mark.parametrize("seed", range(30))

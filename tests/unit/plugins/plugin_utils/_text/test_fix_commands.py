@@ -25,16 +25,12 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
     on_host,
     warn,
 )
+from ansible_collections.k8n.cluster.plugins.plugin_utils._batches import answers
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks import outcome
 from ansible_collections.k8n.cluster.plugins.plugin_utils._host_module import journal_fix
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import collection
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import health, text
-from ansible_collections.k8n.cluster.plugins.plugin_utils._report import (
-    answers,
-    junit,
-    model,
-    terminal,
-)
+from ansible_collections.k8n.cluster.plugins.plugin_utils._report import junit, model, terminal
 from ansible_collections.k8n.cluster.plugins.plugin_utils._report.document import document
 from ansible_collections.k8n.cluster.plugins.plugin_utils._report.html import page
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ssh.unreachable import unreachable

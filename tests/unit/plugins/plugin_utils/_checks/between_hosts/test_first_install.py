@@ -8,7 +8,9 @@ from __future__ import annotations
 
 import pytest
 from ansible.parsing.dataloader import DataLoader
-from ansible_collections.k8n.cluster.plugins.action.between_check import ActionModule
+from ansible_collections.k8n.cluster.plugins.action.__internal.preflight.between_check import (
+    ActionModule,
+)
 from ansible_collections.k8n.cluster.plugins.module_utils._host.api_endpoint import (
     keepalived_manages,
 )

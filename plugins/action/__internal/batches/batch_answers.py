@@ -1,0 +1,60 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Keep what the hosts of a batch have answered."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from datetime import datetime, timezone
+from pathlib import Path
+from typing import Any, ClassVar
+
+from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible import registered
+from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.refused import RefusedError
+from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.settled import Settled
+from ansible_collections.k8n.cluster.plugins.plugin_utils._batches import answers
+from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import (
+    ControllerAction,
+    say,
+)
+from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import quorum
+from ansible_collections.k8n.cluster.plugins.plugin_utils._text.lines import counted
+
+
+class ActionModule(ControllerAction):
+    """Glue: registered results to plugin_utils/_report/answers, and its text to the disk."""
+
+    spec: ClassVar = {
+        "results": {"type": "dict", "required": True},
+        "started": {"type": "str", "default": ""},
+        "dest": {"type": "path", "required": True},
+    }
+
+    def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+        found = {}
+        for name, given in arguments["results"].items():
+            try:
+                found[name] = registered.of_hosts(given, task_vars)
+            except registered.RegisteredError as exc:
+                raise RefusedError("", f"{self._task.action}: {name} {exc}.") from exc
+        hosts = {}
+        for host in task_vars["ansible_play_hosts"]:
+            results = {name: each.get(host) for name, each in found.items()}
+            # One that has failed before it was asked is missing in the merge.
+            if all(isinstance(each, Mapping) for each in results.values()):
+                its = task_vars["hostvars"][host]
+                address = quorum.address_of(Settled(its))
+                hosts[host] = answers.Said(address, results, answers.gathered(its))
+        path = Path(arguments["dest"]) / answers.FILE
+        if self._task.check_mode:
+            say("\nBatch results are not saved in check mode.\n")
+            return {"path": None}
+        text = answers.text(arguments["started"], datetime.now(timezone.utc), hosts)
+        # merge asks to repeat a batch whose file is damaged, so keep a copy of that file and continue.
+        answers.STATE.write(path.parent, text, adopt=True)
+        say(
+            f"\nThe results of {counted(len(hosts))} are in {path}; k8n.cluster.merge evaluates them.\n"
+        )
+        return {"path": str(path)}

@@ -1,0 +1,243 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Remember what is deployed, beside the inventory."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from contextlib import suppress
+from pathlib import Path
+from typing import Any, ClassVar
+
+from ansible import context
+from ansible.utils.display import Display
+from ansible.utils.vars import load_extra_vars
+from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.settled import Settled
+from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed import drift
+from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.settings.wanted import (
+    is_upgrade,
+    wanted_by,
+)
+from ansible_collections.k8n.cluster.plugins.plugin_utils._cluster_dir import record
+from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import (
+    ControllerAction,
+    say,
+)
+from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state import git, operation
+from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state.store import StateError
+from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import (
+    deployed,
+    roles,
+)
+from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings import (
+    recorded,
+)
+from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings.history import History
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.differences import changes
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.effects import outcome
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.effects.model import STEP
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.effects.verdicts import (
+    Status,
+    Verdict,
+)
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.risks import manual_edits
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.run_view import RunView
+from ansible_collections.k8n.cluster.plugins.plugin_utils._text.outside import is_word
+
+display = Display()
+# The first that a host has is the one that the list of addresses has it by.
+_ADDRESSES = ("ip", "ip6", "ansible_host")
+
+
+class ActionModule(ControllerAction):
+    """Glue: the inventory's groups to plugin_utils/_inventory/deployed, and its text to the disk."""
+
+    spec: ClassVar = {
+        "settings": {"type": "raw", "default": {}},
+        "etcd_names": {"type": "dict", "default": {}},
+        "nodes": {"type": "list", "elements": "str", "default": []},
+        "expected": {"type": "raw", "default": {}},
+        "observed": {"type": "raw", "default": {}},
+        "installed": {"type": "bool", "default": False},
+        "adopt": {"type": "bool", "default": False},
+    }
+    results = ("settings", "expected")
+    results_of_hosts = ("observed",)
+
+    def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+        view = RunView(self, task_vars)
+        inventory, hostvars, heads, folder = (
+            view.groups,
+            view.hostvars,
+            view.control_plane,
+            view.directory,
+        )
+        if not (heads and folder):
+            return {"path": None}
+        # Elsewhere nothing is ours to write.
+        marks = (record.FILE, deployed.FILE)
+        if not (arguments["adopt"] or any((folder / mark).is_file() for mark in marks)):
+            return {"path": None}
+        # kubeadm's etcd needs no group: its members are the control plane.
+        inventory = {**inventory, roles.ETCD: inventory.get(roles.ETCD) or heads}
+        variables = {name: Settled(hostvars[name]) for name in view.hosts}
+        addresses = {name: _address(variables[name], name) for name in variables}
+        wanted = wanted_by(inventory, {}, arguments["settings"])
+        before_this = deployed.STATE.read(folder, arguments["adopt"])
+        # Once the control plane is upgraded, verify passes. With the new versions recorded, no plan would finish it.
+        is_checked = not (arguments["installed"] or arguments["adopt"])
+        if is_checked and is_upgrade(before_this, wanted) and operation.read(folder).upgrade:
+            return {"path": None}
+        # A node can be Ready before Kubespray has finished with it. Once it is recorded, a resume would skip the rest.
+        if is_checked and not view.extra.get("k8n_verify_after_step") and _is_changing(folder):
+            self._settle(folder, operation.RESTORE)
+            return {"path": None}
+        settings = recorded.STATE.read(folder, arguments["adopt"])
+        made = deployed.of_groups(inventory, addresses)
+        left = deployed.leaving(before_this, addresses, arguments["nodes"])
+        reached = {name: _plain(variables[name], "ansible_host") for name in addresses}
+        if before_this:
+            reached |= {host.name: before_this.reached.get(host.name, "") for host in left}
+        text = made._replace(
+            hosts=made.hosts + left,
+            reached={
+                name: where
+                for name, where in reached.items()
+                if where not in ("", addresses.get(name))
+            },
+            names=arguments["etcd_names"],
+            settings=wanted.settings,
+            versions=deployed.versions(
+                wanted.kubernetes, wanted.kubespray, before_this, arguments["installed"]
+            ),
+        ).text()
+        path = folder / deployed.FILE
+        if not self._task.check_mode:
+            git.protect(folder)
+        before = deployed.STATE.write(folder, text, self._task.check_mode, arguments["adopt"])
+        if text != before and not self._task.check_mode:
+            say(
+                f"\nThe deployed hosts and settings are recorded in {path}. It keeps host roles stable when nodes "
+                "are added or removed. Commit that file.\n"
+            )
+        # Whoever verifies a cluster for the first time has just made it, or takes it as it is.
+        first = before_this is None
+        self._remember(
+            folder,
+            view,
+            wanted.settings,
+            arguments,
+            first,
+            None if arguments["adopt"] else settings,
+        )
+        by_hand = [operation.APPLY] if arguments["adopt"] else []
+        self._settle(folder, operation.UP, operation.RESTORE, *by_hand)
+        for warning in git.warnings(folder):
+            say(f"WARNING: {warning}")
+        return {
+            "changed": text != before,
+            "path": str(path),
+            "diff": {
+                "before": before,
+                "after": text,
+                "before_header": str(path),
+                "after_header": str(path),
+            },
+        }
+
+    def _settle(self, folder: Path, *names: str) -> None:
+        if not self._task.check_mode:
+            # The playbooks that need the record report a damaged one.
+            with suppress(StateError):
+                operation.settle(folder, *names)
+
+    def _outcome(self, folder: Path, arguments: Mapping[str, Any]) -> dict[str, Verdict]:
+        step = load_extra_vars(self._loader).get(STEP, {})
+        found = outcome.after_run(
+            arguments["expected"].get("settings", {}), arguments["observed"], step
+        )
+        if found and step:
+            outcome.save(folder, found)
+        elif found:
+            say(outcome.text(found))
+        return found
+
+    def _remember(
+        self,
+        folder: Path,
+        view: RunView,
+        others: Iterable[str],
+        arguments: Mapping[str, Any],
+        first: bool,
+        before: recorded.Recorded | None,
+    ) -> None:
+        """What else is set for Kubespray, with which plan compares the inventory."""
+        # With tags Kubespray has done a part, of which only a plan knows that it is enough.
+        tags = {*context.CLIARGS.get("tags", ("all",)), *context.CLIARGS.get("skip_tags", ())}
+        installed = first or arguments["adopt"] or (arguments["installed"] and tags == {"all"})
+        # Where Kubespray has not run, only hosts that came or went are written. What else is set now may never have
+        # been deployed, and plan would not find it any more.
+        if not installed and before is None:
+            return
+        # A record of version 1 gains the values of the settings that have not changed.
+        if (
+            not installed
+            and before
+            and before.hosts.keys() == {*view.hosts}
+            and not before.untracked
+        ):
+            return
+        key = recorded.KEY.read(folder)
+        verdicts = self._outcome(folder, arguments) if installed else {}
+        try:
+            if view.root and not key:
+                key = recorded.create_key(folder, self._task.check_mode)
+            if history := view.history(before, others, key=key):
+                digests = changes.to_record(
+                    history,
+                    before.hosts if before else None,
+                    installed,
+                    # adopt records them: plan observes them again, and needs their values to find leftovers.
+                    [name for name, each in verdicts.items() if each.needs_run and before],
+                    [name for name, each in verdicts.items() if each.status is Status.IN_EFFECT],
+                )
+                text = history.text(digests, installed)
+                recorded.STATE.write(folder, text, self._task.check_mode, arguments["adopt"])
+                if arguments["adopt"]:
+                    _show_edits(history, folder, arguments["observed"])
+        except Exception as exc:  # whatever it is: the cluster is well, and only plan wants to know
+            display.warning(
+                f"{changes.FILE} was not written, so k8n.cluster.plan may wrongly report changed settings: {exc}"
+            )
+
+
+def _is_changing(folder: Path) -> bool:
+    """A failed up does not count: it may have failed only in the check that has now passed."""
+    try:
+        operations = operation.read(folder)
+    except StateError:
+        return False
+    up = operations.unfinished.get(operation.UP)
+    return bool(operations.started or (up and up.state != operation.FAILED))
+
+
+def _show_edits(history: History, folder: Path, observed: Mapping[str, Any]) -> None:
+    try:
+        if lines := manual_edits.find(
+            history, drift.STATE.read(folder) or {}, observed=observed
+        ).lines:
+            say("\n".join([*lines, ""]))
+    except Exception as exc:  # the cluster is adopted, and plan repeats the comparison
+        display.warning(f"The hosts were not checked for manual edits: {exc}")
+
+
+def _address(variables: Any, name: str) -> str:
+    return next(filter(None, (_plain(variables, variable) for variable in _ADDRESSES)), name)
+
+
+def _plain(variables: Any, variable: str) -> str:
+    """Its value, empty where that is no address or name: an inventory may take it from what the host says of itself."""
+    value = str(variables.get(variable) or "")
+    return value if is_word(value) else ""

@@ -1,0 +1,86 @@
+#!/usr/bin/python
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: etcd_servers
+short_description: Update the etcd endpoints of an API server (building block)
+version_added: 0.1.0
+author:
+  - The k8n maintainers (@k8n)
+description:
+  - After etcd membership changes, Kubespray's C(cluster.yml) updates C(kubeadm-config.yaml) on each control plane
+    host, but the API servers keep using the old endpoints. This module updates only C(--etcd-servers) in the host's
+    API server manifest.
+  - It waits until the API server responds again, so that the next host can be updated safely.
+  - The playbook C(k8n.cluster.etcd_servers) runs this module on one control plane host at a time.
+  - Requires root privileges (C(become)).
+extends_documentation_fragment:
+  - k8n.cluster.attributes.changes
+  - k8n.cluster.places.login
+  - k8n.cluster.building_block
+attributes:
+  check_mode:
+    support: none
+options:
+  first:
+    description:
+      - Whether this is the first control plane host. If V(true), the etcd endpoints are also written to the ConfigMap
+        C(kubeadm-config), which new control plane hosts read.
+    type: bool
+    default: false
+  timeout:
+    description: Seconds to wait for the API server after a restart.
+    type: float
+    default: 300.0
+"""
+
+EXAMPLES = r"""
+- name: Update the etcd endpoints on the first control plane host
+  k8n.cluster.etcd_servers:
+    first: true
+  become: true
+"""
+
+RETURN = r"""
+# Returns only the changed status.
+"""
+
+import signal
+
+from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.k8n.cluster.plugins.module_utils._arguments import LOGIN
+from ansible_collections.k8n.cluster.plugins.module_utils._cluster.members import (
+    MembersError,
+    Places,
+    tell,
+)
+
+
+def main() -> None:
+    """Tell it, and wait for it."""
+    module = AnsibleModule(
+        argument_spec={
+            "first": {"type": "bool", "default": False},
+            **LOGIN,
+            "timeout": {"type": "float", "default": 300.0},
+        },
+    )
+    given = module.params
+    places = Places(given["bin_dir"], given["kube_config_dir"])
+    # Where the control node goes away, the first host still tells the cluster.
+    signal.signal(signal.SIGHUP, signal.SIG_IGN)
+    try:
+        changed = tell(places, given["first"], given["timeout"])
+    except (MembersError, OSError) as exc:
+        module.fail_json(
+            msg=f"Could not confirm that this API server uses all etcd members: {exc}."
+        )
+    module.exit_json(changed=changed)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,78 @@
+#!/usr/bin/python
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: workload_agent
+short_description: Run a workload test step on a host (building block)
+version_added: 0.2.0
+author:
+  - The k8n maintainers (@k8n)
+description:
+  - Internal to C(k8n.cluster.workload_test), which builds the request and validates the result. Do not call it
+    directly.
+  - Must run as root.
+extends_documentation_fragment:
+  - k8n.cluster.attributes.changes
+  - k8n.cluster.places.login
+  - k8n.cluster.building_block
+attributes:
+  check_mode:
+    support: none
+options:
+  step:
+    description: The step to run.
+    type: str
+    required: true
+    choices: [create, listen, probe, delete]
+  request:
+    description: The input of the step. Its format is private.
+    type: dict
+    required: true
+"""
+
+EXAMPLES = r"""
+- name: Delete the workload of a test
+  k8n.cluster.workload_agent:
+    step: delete
+    request:
+      namespaces: [k8n-verify-0123456789]
+  become: true
+"""
+
+RETURN = r"""
+found:
+  description: The output of the step, V(null) after an error. Its format is private.
+  returned: always
+  type: dict
+  sample: {}
+error:
+  description: Why the step could not run, otherwise V(null).
+  returned: always
+  type: str
+  sample: the test pod no longer runs on this host
+"""
+
+from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.k8n.cluster.plugins.module_utils._arguments import LOGIN
+from ansible_collections.k8n.cluster.plugins.module_utils._workload.steps import STEPS, run
+
+
+def main() -> None:
+    """Run the step."""
+    module = AnsibleModule(
+        argument_spec={
+            "step": {"type": "str", "required": True, "choices": list(STEPS)},
+            "request": {"type": "dict", "required": True},
+            **LOGIN,
+        }
+    )
+    request = {**module.params["request"], **{name: module.params[name] for name in LOGIN}}
+    module.exit_json(changed=False, **run(module.params["step"], request))
+
+
+if __name__ == "__main__":
+    main()

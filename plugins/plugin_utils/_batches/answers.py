@@ -1,0 +1,168 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""What a batch leaves of its hosts: the report of a preflight, or for others the answers, which are judged later."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Collection, Mapping
+from datetime import datetime, timedelta, timezone
+from pathlib import Path
+from typing import Any, NamedTuple
+
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import fix_of, problem_of
+
+from .._checks.levels import BLOCK, WARN
+from .._checks.model import HOST, Judged, Skipped, Unknown
+from .._checks.registry import REGISTRY
+from .._checks.settings import kept
+from .._files.state.store import StateFile
+from .._report.document import SCHEMA_VERSION
+from .._report.model import PASSED, UNKNOWN
+from .._text.outside import OutsideError, read_bytes
+
+REPORT, FILE = "preflight.json", "answers.json"
+# A hundred hosts leave a few MiB.
+_MOST_BYTES = 2**30
+_LONGEST = timedelta(days=1)
+_TIME = "%Y-%m-%dT%H:%M:%SZ"
+# Of a registered result what Ansible has put there, and no host has said; from 2.19 on some of it is no JSON.
+_ANSIBLES = {"invocation", "ansible_facts", "warnings", "deprecations", "exception"}
+# What is said of a host and not found on it alone, which only all hosts together show.
+_OF_ALL = {check.id for check in REGISTRY.values() if check.place != HOST} | {
+    check.id for check in kept.HOST_CHECKS
+}
+_UNREADABLE = (OSError, OutsideError, ValueError, KeyError, TypeError, AttributeError, RecursionError)  # fmt: skip
+
+
+class Said(NamedTuple):
+    """What there is of a host: the address at which it was looked at, results by name, and as gathered() says."""
+
+    address: str
+    results: Mapping[str, Any]
+    gathered: str = ""
+
+
+class Batch(NamedTuple):
+    """started is when its hosts began to be looked at, took how long that was."""
+
+    started: datetime
+    took: timedelta
+    hosts: Mapping[str, Said]
+
+
+def written(time: datetime) -> str:
+    """A time in UTC as all our files have it."""
+    return time.strftime(_TIME)
+
+
+def gathered(variables: Mapping[str, Any]) -> str:
+    """When the facts among a host's variables were gathered, by its own clock in ISO 8601; "" where there are none."""
+    time = variables.get("ansible_date_time")
+    return str(time.get("iso8601_micro", "")) if isinstance(time, Mapping) else ""
+
+
+def _time(given: str) -> datetime:
+    return datetime.strptime(given, _TIME).replace(tzinfo=timezone.utc)
+
+
+def _parse(data: Mapping[str, Any]) -> Batch:
+    hosts = {}
+    for host, said in data["hosts"].items():
+        # Release 0.1.0 had no workload test.
+        results = {name: dict(each) for name, each in {"workload": {}, **said["results"]}.items()}
+        hosts[host] = Said(str(said["address"]), results, str(said.get("gathered", "")))
+    started = _time(data["started"])
+    return Batch(started, _time(data["ended"]) - started, hosts)
+
+
+STATE = StateFile(Path(FILE), 1, _parse, "Run the affected batch again.", max_bytes=_MOST_BYTES)
+
+
+def text(started: str, ended: datetime, hosts: Mapping[str, Said]) -> str:
+    """What is written of answers; started is empty where none of them depends on the time."""
+    end = written(ended)
+    said = {
+        host: {
+            "address": each.address,
+            "gathered": each.gathered,
+            "results": {name: _own(result) for name, result in each.results.items()},
+        }
+        for host, each in hosts.items()
+    }
+    return STATE.dumps({"started": started or end, "ended": end, "hosts": said})
+
+
+def _own(result: Mapping[str, Any]) -> dict[str, Any]:
+    return {name: value for name, value in result.items() if name not in _ANSIBLES}
+
+
+def read(directory: Path, names: Collection[str], now: datetime) -> Batch | None:
+    """The answers by these names. None if they are missing or damaged: the batch must run again. Raises StateError."""
+    batch = STATE.read(directory, adopt=True)
+    if batch is None or any({*names} - {*said.results} for said in batch.hosts.values()):
+        return None
+    ago = round((now - batch.started - batch.took).total_seconds())
+    hosts = {
+        host: said._replace(results={name: _as_now(said.results[name], ago) for name in names})
+        for host, said in batch.hosts.items()
+    }
+    # What it says may be longer ago than there are dates.
+    return Batch(batch.started, min(batch.took, _LONGEST), hosts)
+
+
+def arrived(content: bytes, now: datetime) -> bytes:
+    """Answers that end now, since their times are of another machine's clock; what is none as it is."""
+    try:
+        data = json.loads(content)
+        took = min(_time(data["ended"]) - _time(data["started"]), _LONGEST)
+        return json.dumps({**data, "started": written(now - took), "ended": written(now)}).encode()
+    except _UNREADABLE:
+        return content
+
+
+def _as_now(result: dict[str, Any], ago: int) -> dict[str, Any]:
+    """With its clock as if the host had been asked that many seconds later: verify compares those of all hosts."""
+    clock = result.get("clock")
+    if isinstance(clock, int) and not isinstance(clock, bool):
+        result["clock"] = clock + ago
+    return result
+
+
+def of_report(path: Path) -> Batch | None:
+    """What the report of a preflight has of each host; None where there is none that this release can read."""
+    try:
+        report = json.loads(read_bytes(path, _MOST_BYTES))
+        if report["schema_version"] != SCHEMA_VERSION:
+            return None
+        hosts = {
+            each["name"]: Said(each["address"] or "", {"probes": _probe(each)})
+            for each in report["hosts"]
+        }
+        return Batch(_time(report["started"]), timedelta(), hosts)
+    except _UNREADABLE:
+        return None
+
+
+def _probe(host: Mapping[str, Any]) -> dict[str, Any]:
+    """A host of a report as node_probe had returned it."""
+    judged = Judged()
+    for name, said in host["checks"].items():
+        if name in _OF_ALL:
+            continue
+        for each in said.get("problems", ()):
+            # One that prepare would have fixed blocks here, as in any preflight after it.
+            severity = WARN if each["severity"] == WARN else BLOCK
+            judged.problems.append(problem_of(name, severity, each["message"], fix_of(each)))
+        if said["status"] == PASSED:
+            judged.passed.append(name)
+        elif said["status"] == UNKNOWN:
+            judged.unknown.append(Unknown(name, said["reason"]))
+        elif "reason" in said:
+            judged.skipped.append(Skipped(name, said["reason"]))
+    return {**host["measured"], **judged.as_result()}

@@ -1,0 +1,96 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""Choose the workers that run next, from the live state of the nodes. A wave has at most one batch per runner."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Mapping, Sequence
+from typing import NamedTuple
+
+from ansible_collections.k8n.cluster.plugins.module_utils._cluster.drain import spread
+
+from ..._lifecycle.draining.waves import Spreads, chosen
+
+JSONPATH = (
+    '{range .items[*]}node={.metadata.name},{.status.conditions[?(@.type=="Ready")].status},'
+    '{.spec.unschedulable}{"\\n"}{end}'
+)
+_NODE = re.compile(r"^node=([a-z0-9.-]+),(\w*),(\w*)\r?$", re.MULTILINE)
+PODS_JSONPATH = (
+    "{range .items[*]}pod={.spec.nodeName},{.metadata.namespace},"
+    "{.metadata.ownerReferences[?(@.controller==true)]['kind','name']},"
+    '{.status.conditions[?(@.type=="Ready")].status},{.metadata.deletionTimestamp}{"\\n"}{end}'
+)
+_READY_POD = re.compile(r"^pod=([^,\s]+),([^,\s]+),(\w+) ([^,\s]+),True,\r?$", re.MULTILINE)
+READY, NOT_READY, CORDONED, ABSENT = "Ready", "not Ready", "cordoned", "not registered"
+
+
+class Wave(NamedTuple):
+    """If hosts is empty, nothing may start until the hosts in waits_for recover."""
+
+    hosts: list[str]
+    waits_for: list[str]
+
+
+def states(output: str, node_names: Mapping[str, str]) -> dict[str, str]:
+    """The state of each host, from kubectl's output for JSONPATH."""
+    found = {
+        name: NOT_READY if ready != "True" else CORDONED if cordoned == "true" else READY
+        for name, ready, cordoned in _NODE.findall(output)
+    }
+    return {host: found.get(name, ABSENT) for host, name in node_names.items()}
+
+
+def spreads(output: str, node_names: Mapping[str, str]) -> Spreads:
+    """From kubectl's output for PODS_JSONPATH."""
+    found = spread(
+        (
+            node,
+            f"{namespace}/{kind}/{name.rpartition('-')[0] or name if kind == 'ReplicaSet' else name}",
+        )
+        for node, namespace, kind, name in _READY_POD.findall(output)
+        if kind not in ("DaemonSet", "Job", "Node")
+    )
+    return {host: found.get(name, {}) for host, name in node_names.items()}
+
+
+def to_add(
+    pending: Sequence[str], lost: Collection[str], live: Mapping[str, str], new: Collection[str]
+) -> Wave:
+    """A lost batch is repeated on the condition that plan has: the existing nodes are Ready.
+
+    Its registered nodes run again too, because Kubespray sets labels and taints after the join.
+    """
+    unhealthy = [host for host in live if live[host] in (NOT_READY, ABSENT) and host not in new]
+    return Wave([], unhealthy) if lost and unhealthy else Wave([*pending], [])
+
+
+def to_upgrade(
+    pending: Sequence[str],
+    lost: Collection[str],
+    live: Mapping[str, str],
+    limit: int,
+    known: Spreads,
+) -> Wave:
+    """Every unavailable node counts against the limit. Those that a lost batch left behind go first."""
+    unavailable = [host for host in live if live[host] != READY]
+    unfinished = [host for host in pending if host in lost and live[host] in (NOT_READY, CORDONED)]
+    available = [host for host in pending if live[host] == READY]
+    size = len(unfinished) + max(0, limit - len(unavailable))
+    candidates = [*unfinished, *available] if size > len(unfinished) else unfinished
+    wave = next(chosen(candidates, [size], known), [])
+    # An unfinished host that must wait is still unavailable.
+    return Wave(wave[: size - len({*unfinished} - {*wave})], unavailable)
+
+
+def split(hosts: Sequence[str], runners: int, size: int) -> list[Sequence[str]]:
+    """Even batches of the first hosts."""
+    taken = hosts[: runners * size]
+    count = min(runners, len(taken))
+    return [taken[len(taken) * n // count : len(taken) * (n + 1) // count] for n in range(count)]

@@ -1,0 +1,216 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""Who is to be a member of etcd, and whether that can change while a majority answers.
+
+Who leaves goes first. Kubespray tells a host that joins of the members in the group etcd: where one is missing there,
+the new one never starts. And of an even number it restarts too many at once.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from typing import NamedTuple
+
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, on_host
+
+from ..._checks.commands import playbook
+from ..._inventory.deployed import FILE, Deployed
+from ..._inventory.quorum import majority
+from ..._inventory.roles import CONTROL_PLANE, ETCD
+from ..._live.addresses import hosts_of, normal
+from ..._live.cluster import Cluster
+from ..._text.outside import is_word, word
+from ..._text.words import some
+from ..messages import VERIFY, Refusal
+
+_KEEP = "Keep the current members."
+
+
+class Change(NamedTuple):
+    """wanted are the hosts of the group etcd, heads those of kube_control_plane, each in their order.
+
+    Of wanted, stay are members, and join are none yet, or were not finished. leave has the ids of the members that go,
+    by the names of their hosts; strangers has the addresses of members without a known host, by id.
+    """
+
+    wanted: tuple[str, ...]
+    heads: tuple[str, ...]
+    stay: tuple[str, ...]
+    join: tuple[str, ...]
+    leave: Mapping[str, str]
+    strangers: Mapping[str, str]
+
+
+def change(
+    cluster: Cluster, record: Deployed | None, groups: Mapping[str, Sequence[str]]
+) -> Change | None:
+    """None where etcd has the members that the inventory wants, and all know them; or where it does not answer."""
+    etcd, wanted = cluster.etcd_state, tuple(groups.get(ETCD, ()))
+    heads = tuple(groups.get(CONTROL_PLANE, ()))
+    if etcd.members is None:
+        # Only those in the group are asked.
+        were = {member.name for member in (record.etcd if record else ())}
+        is_new = bool(were) and were.isdisjoint(wanted)
+        return Change(wanted, heads, (), wanted, {}, {}) if is_new else None
+    host_at = _host_at(cluster, record)
+    started = [host for host in wanted if (found := etcd.of(host)) and found.started]
+    # kubeadm reads no group etcd, whose hosts are written down.
+    written = record.etcd if record and not cluster.etcd_state.in_pods else None
+    known = tuple(started if written is None else (member.name for member in written))
+    join = tuple(host for host in wanted if host not in started or host not in known)
+    own = {etcd.member_of.get(host) for host in wanted}
+    leave, strangers = {}, {}
+    for member_id, member in etcd.members.items():
+        if member_id in own:
+            continue
+        where = hosts_of(member.urls)
+        name = next(filter(None, map(host_at.get, where)), None)
+        # apply gives the id to Ansible as a variable: what is no word could be a template.
+        if name and name not in wanted and is_word(member_id):
+            leave[name] = member_id
+        else:
+            strangers[member_id] = ", ".join(sorted(where))
+    if known == wanted and not (join or leave or strangers) and _told(cluster, host_at, wanted):
+        return None
+    stay = tuple(host for host in wanted if host not in join)
+    return Change(wanted, heads, stay, join, dict(sorted(leave.items())), strangers)
+
+
+def _host_at(cluster: Cluster, record: Deployed | None) -> dict[str, str]:
+    """The hosts by their addresses, also those that have left the inventory."""
+    left = {normal(host.address): host.name for host in (record.hosts if record else ())}
+    return left | {address: host for host in cluster.hosts for address in cluster.addresses(host)}
+
+
+def _told(cluster: Cluster, host_at: Mapping[str, str], wanted: Sequence[str]) -> bool:
+    """Whether no API server was started with other members, or in another order."""
+    for urls in cluster.etcd_servers:
+        names = [host_at.get(address) for url in urls for address in hosts_of([url])]
+        if None not in names and names != [*wanted]:
+            return False
+    return True
+
+
+def unwell(cluster: Cluster, change: Change | None) -> Iterator[Refusal]:
+    """A majority has to answer, and all who stay; not who leaves, nor who was interrupted while it joined."""
+    etcd = cluster.etcd_state
+    may = {*change.leave.values(), *map(etcd.member_of.get, change.join)} if change else set()
+    silent = {*(etcd.members or ())} - {*etcd.answering} - may
+    if etcd.members is None or silent or len(etcd.answering) < majority(len(etcd.members)):
+        hosts = [host for host, member_id in etcd.member_of.items() if member_id in silent]
+        which = f" No response from {some(hosts)}." if hosts else ""
+        yield f"Not every etcd member is healthy. {etcd.standing}{which}", VERIFY
+
+
+def refused(cluster: Cluster, record: Deployed | None, change: Change) -> Iterator[Refusal]:
+    """Why the members do not change so."""
+    if record is None:
+        yield (
+            f"The etcd members differ from the inventory, and there is no {FILE} that records the deployed members.",
+            Fix(
+                "Finish the first installation, or list the current members in the inventory and adopt the cluster "
+                "before you change them.",
+                [
+                    playbook("deploy", purpose="If the first installation was interrupted"),
+                    playbook("adopt", purpose="Otherwise"),
+                ],
+            ),
+        )
+        return
+    if cluster.etcd_state.in_pods:
+        yield "plan cannot change the members of kubeadm-managed etcd.", _KEEP
+        return
+    if change.strangers:
+        healthy = next(iter(cluster.etcd_state.status), "a healthy etcd host")
+        yield (
+            f"etcd has members whose hosts are in neither the inventory nor {FILE}: {some(change.strangers.values())}.",
+            Fix(
+                "Add the hosts to the inventory, or remove their members from etcd.",
+                [
+                    on_host(
+                        f"etcdctl.sh member remove {member_id}",
+                        healthy,
+                        purpose=f"To remove the member at {where}",
+                    )
+                    for member_id, where in change.strangers.items()
+                    if is_word(member_id)
+                ],
+            ),
+        )
+    for host in (each.name for each in record.etcd if each.name in change.join):
+        part = cluster.etcd_reports.get(host)
+        if host not in cluster.etcd_state.member_of and part and part.configured:
+            yield (
+                f"{host} was removed from etcd, and cannot join again with its old data.",
+                "Stop etcd there and move member/ out of its data directory. Then plan again.",
+            )
+    yield from _too_much(change, [member.name for member in record.etcd])
+    yield from _called_otherwise(cluster, change)
+    for host in change.wanted:
+        variables = cluster.hosts[host].variables
+        if change.join and variables.get("access_ip") not in (None, "", variables.get("ip")):
+            yield (
+                f"{host} has an access_ip that differs from its ip. Kubespray would configure a new member with one "
+                "address while etcd has the other, so the new member would never start.",
+                _KEEP,
+            )
+        if variables.get("etcd_events_cluster_enabled"):
+            yield (
+                f"{host}: plan cannot change etcd members if there is a separate etcd cluster for events.",
+                _KEEP,
+            )
+
+
+def _too_much(change: Change, was: Sequence[str]) -> Iterator[Refusal]:
+    """was are the members that were deployed, in their order."""
+    wanted, kept = change.wanted, [host for host in was if host in change.wanted]
+    order = [*kept, *(host for host in wanted if host not in kept)]
+    if not change.stay:
+        yield (
+            f"All etcd members would be replaced at once: {some(wanted)}.",
+            f"First add new members to the current ones ({', '.join(was)}), keeping the total odd. After they have "
+            "joined, remove the old ones.",
+        )
+    elif len(change.leave) > 1 and change.join:
+        first = min(change.leave)
+        now = [*(host for host in was if host != first), change.join[0]]
+        yield (
+            f"{some(change.leave)} would leave etcd, and {some(change.join)} join: only one member can be replaced "
+            "at a time.",
+            f"First set the etcd group to {', '.join(now)}, in this order.",
+        )
+    elif order != [*wanted]:
+        yield (
+            f"The etcd group lists the members in a different order than they were deployed in: {', '.join(wanted)}.",
+            f"Order the group as {', '.join(order)}. New members come last.",
+        )
+
+
+def _called_otherwise(cluster: Cluster, change: Change) -> Iterator[Refusal]:
+    """ip_list keeps the names of members. With another inventory Kubespray counts them, and would rename some."""
+    etcd = cluster.etcd_state
+    counts = {host: f"etcd{number}" for number, host in enumerate(change.wanted, 1)}
+    names = {host: member.name if (member := etcd.of(host)) else "" for host in change.wanted}
+    for host in change.wanted:
+        given = str(cluster.hosts[host].variables.get("etcd_member_name") or counts[host])
+        # To who joins, Kubespray calls the others by their numbers, whatever their names are.
+        taken = {each[other] for each in (counts, names) for other in each if other != host}
+        if names[host] and names[host] != given:
+            name = word(names[host])
+        elif not names[host] and given in taken:
+            number = len(counts) + 1
+            while f"etcd{number}" in taken:
+                number += 1
+            name = f"etcd{number}"
+        else:
+            continue
+        yield (
+            f"{host} would get the etcd member name {given}, which is "
+            f"{'not its current name' if names[host] else 'taken'}.",
+            f"Set etcd_member_name: {name} for this host in the inventory.",
+        )

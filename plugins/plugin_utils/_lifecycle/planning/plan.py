@@ -1,0 +1,110 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""From what differs between a live cluster and its inventory to the runs of Kubespray that bring them together.
+
+Nothing here contacts a host or changes anything.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from typing import Any
+
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, Problem, fix_of
+
+from ..._checks.settings.kept import LEFT
+from ..._inventory.deployed import Deployed
+from ..._live.cluster import Cluster
+from ..._text.fixes import extended, for_host
+from .. import kinds
+from ..context import PlanContext
+from ..differences import changes, members, renewals
+from ..messages import NO_NODES, VERIFY, Refusal
+from ..model import Plan
+from ..step import Step
+
+_GONE = "If a worker is permanently lost, remove it from the inventory."
+
+
+def make(
+    cluster: Cluster,
+    lost: Mapping[str, Problem],
+    record: Deployed | None,
+    differences: Iterable[Problem],
+    forecast: Mapping[str, Any],
+    groups: Mapping[str, Sequence[str]],
+    made_from: str,
+    changed: changes.Changes,
+) -> Plan:
+    """cluster and lost are as gather() returns them; differences are what deployed_check found, but for etcd.
+
+    forecast is what drain_forecast said of each node that is no host of the inventory; groups are those of that, in
+    their order. changed is what changes.py has found.
+    """
+    etcd = cluster.etcd_state.standing
+    refused: list[Refusal] = [
+        (each["message"], fix_of(each)) for each in differences if each["id"] != LEFT
+    ]
+    urgent = (kind.plan_urgent(cluster) for kind in kinds.KINDS)
+    if not refused and (step := next(filter(None, urgent), None)):
+        return Plan((step,), (), etcd, made_from)
+    if cluster.nodes is None:
+        # Expired certificates may be the cause.
+        refused += [NO_NODES, *renewals.ended(cluster, ())]
+    if refused:
+        return Plan((), tuple(refused), etcd, made_from)
+    change = members.change(cluster, record, groups)
+    context = PlanContext(cluster, lost, record, forecast, changed, _new(cluster, record), change)
+    steps, refused = _reconcile(context)
+    return Plan(tuple(steps), tuple(refused), etcd, made_from)
+
+
+def _reconcile(context: PlanContext) -> tuple[list[Step], list[Refusal]]:
+    cluster, change, new = context.cluster, context.etcd_change, context.new
+    refused = [*members.refused(cluster, context.record, change)] if change else []
+    refused += (each for kind in kinds.KINDS for each in kind.preconditions(context))
+    context = context._replace(blocked=bool(refused))
+    planned = [each for kind in kinds.KINDS for each in kind.plan(context)]
+    steps = kinds.in_order(each for each in planned if isinstance(each, Step))
+    for kind in kinds.KINDS:
+        steps = kind.amend(steps, context)
+    if steps:
+        exempt = [host for step in steps if not step.needs_ready_hosts for host in step.hosts]
+        refused += _unwell(cluster, context.lost, [*new, *exempt])
+        refused += members.unwell(cluster, change)
+        refused += (each for kind in kinds.KINDS for each in kind.conflicts(steps, context))
+    if any(step.needs_valid_certificates for step in steps):
+        refused += renewals.ended(cluster, new)
+    if refused:
+        # After each step verify wants the whole cluster to be well.
+        steps = []
+    refused += (each for each in planned if not isinstance(each, Step))
+    return steps, [*refused, *renewals.manual(cluster, new), *context.changed.refused]
+
+
+def _new(cluster: Cluster, record: Deployed | None) -> list[str]:
+    """Hosts that are no nodes yet, or were not finished: verify writes a host down once it is well.
+
+    One can be Ready and not finished: Kubespray sets labels and taints after a node has joined.
+    """
+    there = cluster.node_of
+    finished = {member.name for member in record.hosts} if record and record.hosts else set(there)
+    return [host for host in cluster.kubelets if host not in there or host not in finished]
+
+
+def _unwell(
+    cluster: Cluster, lost: Mapping[str, Problem], new: Collection[str]
+) -> Iterator[Refusal]:
+    """What is to stay has to be well before anything is changed."""
+    for host, node in cluster.node_of.items():
+        if host not in new and host not in lost and node.ready != "True":
+            yield f"{host} is not Ready.", extended(VERIFY, f" {_GONE}")
+    for host, problem in lost.items():
+        if host not in new:
+            fix = for_host(fix_of(problem), host)
+            yield f"{host}: {problem['message']}", Fix(f"{fix.text} {_GONE}", fix.commands)

@@ -1,0 +1,163 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""From the view of a cluster to its plan. Nothing is written."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from typing import NamedTuple
+
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import fix_of
+
+from ..._ansible.refused import RefusedError
+from ..._ansible.settled import Settled
+from ..._checks.deployed.model import CLUSTER
+from ..._inventory import roles
+from ..._kubespray import upgrade_tags
+from .. import guard, health, model
+from ..draining import waves
+from ..messages import Refusal
+from ..recovery import identity
+from ..recovery import planning as recovery
+from ..risks import cert_manager, disruption, manual_edits, runtimes
+from ..step import Step
+from ..steps import repair
+from ..upgrades import obstacles, removed_apis, upgrade
+from ..upgrades.node_roll import NodeRoll
+from ..view import View
+from . import plan
+
+
+class Proposal(NamedTuple):
+    """A new plan, and what the user needs to review it."""
+
+    plan: model.Plan
+    view: View
+    findings: health.Health
+    optional_step: Step | None
+    overwritten: Sequence[str]
+    # The plan is valid, because apply can still be given the confirmation.
+    foreseen: Sequence[Refusal]
+
+
+def propose(view: View) -> Proposal:
+    """Raises RefusedError."""
+    made = recovery.first(_with_settings(_changes(view), view), view)
+    diagnosis, findings = view.situation.diagnosis, view.findings
+    if diagnosis.blocks:
+        # Their fixes assume installed hosts.
+        findings = health.Health([(CLUSTER, problem) for problem in view.situation.problems])
+        if view.is_upgrading:
+            made = made._replace(steps=tuple(replace(step, verifies=False) for step in made.steps))
+    made, overwritten = _guarded(made, view)
+    is_busy = view.release or view.begun or (view.is_applying and made.steps)
+    optional = repair.step(view.drifted) if findings.drift and not is_busy else None
+    foreseen = [*runtimes.foreseen(made.steps, view.runtimes, view.given.confirmed)]
+    if any(step.configures_cluster or step.playbook == "scale" for step in made.steps):
+        # Their preflight would stop.
+        foreseen += (
+            (each["message"], fix_of(each)) for each in view.invalid if each["severity"] == "block"
+        )
+    return Proposal(made, view, findings, optional, overwritten, foreseen)
+
+
+def _changes(view: View) -> model.Plan:
+    """The upgrade, or the steps that make the hosts and settings match the inventory."""
+    cluster, given, release = view.cluster, view.given, view.release
+    groups = {**view.groups, roles.ETCD: roles.etcd_members(view.groups, view.hostvars)}
+    changed = view.settings.changed._replace(
+        repair=view.drifted if given.repair else None, full_run=given.full_run
+    )
+    found = (view.conflicts, view.forecast, groups, view.digest, changed)
+    if not (view.record and release):
+        return plan.make(cluster, view.lost, view.record, *found)
+    made = upgrade.make(cluster, view.lost, view.record, *found, release, _roll(view, release))
+    return removed_apis.checked(
+        made, view.apis, cluster.control_plane, release.kubernetes, given.confirmed
+    )
+
+
+def _roll(view: View, release: obstacles.Release) -> NodeRoll:
+    roll, serial = NodeRoll.of(view.cluster, view.groups), view.given.serial
+    try:
+        limits = waves.limits(waves.DEFAULT_SERIAL if serial is None else serial, len(roll.workers))
+    except ValueError as exc:
+        raise RefusedError("", str(exc)) from exc
+    versions, digests = (release.kubespray, release.kubernetes), view.settings.digests
+    roll = roll._replace(
+        limits=limits,
+        names={
+            host: str(Settled(view.hostvars[host]).get("kube_override_hostname") or host).lower()
+            for host in roll.workers
+        },
+        targets={
+            host: model.digest(versions, digests.get(host))[:16] for host in view.cluster.hosts
+        },
+        cluster_tags=upgrade_tags.of_cluster(view.kubespray_path),
+        resume_tags=upgrade_tags.from_first_drain(view.kubespray_path),
+        dead=[*view.given.dead],
+    )
+    return roll.after(view.begun, view.cluster, release.kubernetes) if view.begun else roll
+
+
+def _with_settings(made: model.Plan, view: View) -> model.Plan:
+    """With the refusals, the downtime and the follow-ups that the settings cause."""
+    settings = view.settings
+    made = guard.restrict(
+        made, [*guard.refusals(settings.risks, view.given.confirmed), *view.effects.refusals()]
+    )
+    steps, names = made.steps, [*settings.changed.reached]
+    if settings.history:
+        steps = disruption.described(steps, settings.history, names, view.cluster)
+    # The follow-ups need all hosts, so they wait for the rest of the upgrade.
+    if not (view.release and view.given.dead):
+        steps = view.effects.attach(steps, names)
+    configures = any(step.configures_cluster for step in steps)
+    kept = cert_manager.namespace(view, view.control_plane[0]) if configures else ""
+    return made._replace(steps=tuple(cert_manager.protected(step, kept) for step in steps))
+
+
+def _guarded(made: model.Plan, view: View) -> tuple[model.Plan, Sequence[str]]:
+    """Refused if a guard of apply would stop it, or manual edits would be lost. Also lists those edits."""
+    history, nodes, diagnosis = (
+        view.settings.history,
+        view.cluster.node_of,
+        view.situation.diagnosis,
+    )
+    if not (history and made.steps):
+        return made, ()
+    blank = [host for host in view.cluster.kubelets if host not in nodes or host in diagnosis.lost]
+    refused = [*guard.of_new_hosts(history, view.states, blank)] if nodes else []
+    refused += _at_start(made.steps[0], view)
+    edits, versions = manual_edits.Overwritten(), view.record.versions if view.record else {}
+    if not (view.begun or view.given.repair or diagnosis.blocks) and any(
+        step.configures_cluster for step in made.steps
+    ):
+        edits = manual_edits.find(
+            history, view.files, made.steps, versions.get("kubernetes", ""), view.observed
+        )
+    # The templates of another release explain some, and so does a change of the members.
+    if versions.get("kubespray") == view.wanted.kubespray and not any(
+        step.members for step in made.steps
+    ):
+        refused += edits.refusals(view.given.confirmed)
+    return made._replace(
+        steps=(), refused=(*made.refused, *refused)
+    ) if refused else made, edits.lines
+
+
+def _at_start(step: Step, view: View) -> Iterator[Refusal]:
+    """Membership changes and recoveries distribute keys before that guard inspects the hosts again."""
+    hosts = view.situation.hosts
+    if step.configures_cluster and not (
+        step.members or step.control_plane or view.situation.diagnosis.blocks
+    ):
+        external = identity.external(hosts, view.hostvars)
+        if refused := identity.refusal(hosts, hosts.found if step.is_whole_run else (), external):
+            yield refused

@@ -1,0 +1,162 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""Show a plan, compare it with the saved one, ask for approval and save it."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping, Sequence
+from contextlib import suppress
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, on_control_node
+
+from ..._ansible import terminal
+from ..._ansible.refused import RefusedError
+from ..._checks.deployed.model import APPLY, PLAN
+from ..._files.state import git, operation
+from ..._files.state.store import StateError
+from ..._progress import journal
+from ..._text.words import some
+from .. import guard, model, reset, result, run, text
+from ..health import Health
+from ..maintenance import progress
+from ..view import View
+from .proposal import Proposal
+
+
+@dataclass(frozen=True)
+class Review:
+    """arguments are those of cluster_plan. display asks the user, and say prints."""
+
+    arguments: Mapping[str, Any]
+    check_mode: bool
+    display: Any
+    say: Callable[[str], None]
+
+    def decide(self, proposal: Proposal) -> dict[str, Any]:
+        """The result of the task. Raises RefusedError and StateError."""
+        made, stored, folder = proposal.plan, proposal.view.stored, proposal.view.folder
+        settings, findings = proposal.view.settings, proposal.findings
+        path = folder / run.SAVED
+        go = self.arguments["apply"] and bool(made.steps)
+        # A saved plan without steps approves nothing.
+        saved = stored if go and stored and stored.steps else None
+        left = made if saved is None else made.left_of(saved)
+        if left is None:
+            stale = f"The plan in {path} is out of date: the cluster, the inventory or the settings have changed since."
+            summary = result.of(
+                made._replace(steps=(), refused=((stale, ""),)), findings, settings.lines
+            )
+            self._report(folder, summary)
+            raise RefusedError(
+                Fix("The saved plan is out of date.", [on_control_node(PLAN)]),
+                f"{stale} Nothing was changed. Plan again, and review the new plan.",
+                **summary,
+            )
+        made = left
+        self._show(made, proposal)
+        summary = result.of(
+            made, findings, settings.lines, any(each.fix for each in settings.open.values())
+        )
+        self._report(folder, summary)
+        if made.refused and not made.steps:
+            journal.note_cause("".join(text.refusals(made.refused[:1])))
+            raise RefusedError(
+                "", "Nothing was changed. See REFUSED above for the reasons.", **summary
+            )
+        if go and proposal.view.record:
+            self.say(reset.identity(folder, [host.name for host in proposal.view.record.hosts]))
+        if go and saved is None:
+            _ask(self.display)
+        if not self.check_mode:
+            wiped = [host for step in made.steps if step.resets_hosts for host in step.hosts]
+            if go and wiped:
+                self._ask_before_reset(wiped, proposal.view)
+            model.STATE.write(folder, made.text())
+            if not made.steps and not findings.blocking:
+                _settle(folder, findings, bool(proposal.view.record))
+            if made.steps and not self.arguments["apply"]:
+                self.say(
+                    Fix(
+                        f"The plan is in {path}.",
+                        [
+                            on_control_node(
+                                APPLY + proposal.view.given.arguments(), purpose="To apply it"
+                            )
+                        ],
+                    )
+                    + "\n"
+                )
+        return {
+            **summary,
+            "path": str(path),
+            "go": go and not self.check_mode,
+        }
+
+    def _ask_before_reset(self, hosts: Sequence[str], view: View) -> None:
+        """A line that was lost from the inventory must not wipe a host, also where a script runs plan and apply."""
+        name = reset.name_of(view.record, self.arguments["settings"])
+        self.say(f"RESET: {some(hosts)} of the cluster {name}.\n")
+        given = view.extra.get(reset.VARIABLE)
+        reset.named(name, given, self.display, "it" if len(hosts) == 1 else "them")
+
+    def _report(self, folder: Path, summary: Mapping[str, Any]) -> None:
+        if not self.check_mode:
+            git.protect(folder)
+            result.STATE.write(folder, result.STATE.dumps(summary))
+        self.say(f"RESULT: {summary['outcome']}\n")
+
+    def _show(self, made: model.Plan, proposal: Proposal) -> None:
+        settings = proposal.view.settings
+        review = [
+            *text.settings(settings.lines, settings.uncompared),
+            *proposal.overwritten,
+            *text.refusals(proposal.foreseen, "APPLY WILL STOP"),
+            *guard.confirmations(settings.risks, proposal.view.given.confirmed),
+        ]
+        if (now := proposal.view.situation).fix:
+            # If the action is a plan or blocks one, the plan shows it.
+            planned = now.diagnosis.blocks or made.steps
+            self.say(f"\nDIAGNOSIS: {now.message}" if planned else f"\n{now.text}")
+        times = run.times(proposal.view.folder)
+        lines = text.lines(
+            made, times, settings.changed.compared, proposal.findings, review, settings.open
+        )
+        self.say("\n".join(["", *lines, *text.offer(made, proposal.optional_step), ""]))
+
+
+def _settle(folder: Path, findings: Health, is_recorded: bool) -> None:
+    """A healthy cluster that matches the inventory can only have a maintenance left to resume."""
+    # Without a record, nothing shows that the first deployment has installed everything.
+    finished = [operation.APPLY, operation.RESTORE, *([operation.UP] if is_recorded else [])]
+    cordoned = {host for host, problem in findings.warnings if problem["id"] == "node_cordoned"}
+    # maintain reports a damaged file.
+    with suppress(StateError):
+        roll = progress.STATE.read(folder)
+        if not roll or progress.is_obsolete(
+            folder,
+            roll,
+            [host for host, each in roll.active.items() if each.worked and host not in cordoned],
+        ):
+            finished.append(operation.MAINTAIN)
+    operation.settle(folder, *finished)
+
+
+def _ask(display: Any) -> None:
+    """Without a saved plan somebody has to have seen this one."""
+    try:
+        agreed = terminal.agreed(display, "Apply this plan?", default=False)
+    except terminal.StoppedError:
+        agreed = False
+    if not agreed:
+        said = "No saved plan, and no terminal to confirm one" if agreed is None else "Stopped"
+        raise RefusedError(
+            "", f"{said}. Nothing was changed. Run k8n.cluster.plan first, then k8n.cluster.apply."
+        )

@@ -1,0 +1,180 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""What Kubespray's templates would take away from a live API server.
+
+This follows kubeadm-config.v1beta4.yaml.j2 and secrets_encryption.yaml.j2 of the role kubernetes/control-plane. A value
+that cannot be evaluated before the run is not compared.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Any, NamedTuple
+
+from ansible_collections.k8n.cluster.plugins.module_utils._cluster.api_access import FLAGS
+
+from ..._kubespray.settings.values import Values
+from ..._text.secrets import without_url_secrets
+from ..._text.words import some
+
+# api_server in the result of kubeadm_state.
+SHAPE = {
+    "flags": {name: [str] for name in FLAGS},
+    "encrypted": [str],
+    "providers": [str],
+    "key_names": [str],
+}
+UNREADABLE = "The API servers could no longer read the encrypted data in etcd."
+LOCKED_OUT = "Clients that depend on this setting would lose access."
+_EXTRA = "kube_kubeadm_apiserver_extra_args"
+_ENCRYPTION = "encryption-provider-config"
+# Each flag is there only while its variable is true.
+SWITCHES = {
+    _ENCRYPTION: "kube_encrypt_secret_data",
+    "oidc-issuer-url": "kube_oidc_auth",
+    "authentication-config": "kube_apiserver_use_authentication_config_file",
+    "authentication-token-webhook-config-file": "kube_webhook_token_auth",
+    "authorization-config": "kube_apiserver_use_authorization_config_file",
+    "token-auth-file": "kube_token_auth",
+}
+_OIDC = {
+    "oidc-issuer-url": "kube_oidc_url",
+    "oidc-client-id": "kube_oidc_client_id",
+    "oidc-username-claim": "kube_oidc_username_claim",
+    "oidc-username-prefix": "kube_oidc_username_prefix",
+    "oidc-groups-claim": "kube_oidc_groups_claim",
+    "oidc-groups-prefix": "kube_oidc_groups_prefix",
+}
+
+
+class Risk(NamedTuple):
+    """A change, its consequence, and the variable by whose name it is confirmed."""
+
+    variable: str
+    change: str
+    consequence: str
+
+    # Otherwise the old value is only known from settings.json.
+    is_observed: bool = True
+
+
+def find(live: Mapping[str, Any], values: Values) -> Iterator[Risk]:
+    """live has SHAPE; values are the variables of its host."""
+    raw = values.raw(_EXTRA)
+    # One by one: an unrelated flag may need facts.
+    extra = (
+        {name: values.evaluate(each) for name, each in raw.items()}
+        if isinstance(raw, Mapping)
+        else values.get(_EXTRA)
+    )
+    if not isinstance(extra, Mapping):
+        # If the whole mapping needs facts, it may set any flag. Encryption is too costly to assume that.
+        extra = {name: None for name in FLAGS if raw and name != _ENCRYPTION}
+    patches = str(values.get("kubeadm_patches") or values.raw("kubeadm_patches"))
+    flags = {name: live["flags"][name] for name in FLAGS if f"--{name}=" not in patches}
+    for flag, variable in SWITCHES.items():
+        if flags.get(flag) and flag not in extra and is_off(values, variable):
+            yield Risk(
+                variable,
+                f"it is disabled or unset, but the live API server has --{flag}",
+                UNREADABLE if flag == _ENCRYPTION else LOCKED_OUT,
+            )
+    if flags.get(_ENCRYPTION) and _ENCRYPTION not in extra and values.get(SWITCHES[_ENCRYPTION]):
+        yield from _encryption(live, values)
+    for old, new in (
+        ("oidc-issuer-url", "authentication-config"),
+        ("authorization-mode", "authorization-config"),
+    ):
+        if flags.get(old) and not live["flags"][new] and values.get(SWITCHES[new]):
+            yield Risk(
+                SWITCHES[new],
+                f"--{new} would replace --{old}",
+                "Only the configuration file would then control access.",
+            )
+    for flag, variable, wanted in _wanted(flags, values):
+        if flag in extra:
+            variable, wanted = _EXTRA, extra[flag]
+        if flag in flags and wanted is not None and _loses(flag, flags[flag], str(wanted)):
+            change = f"--{flag} would change from {','.join(flags[flag]) or 'unset'} to {wanted or 'unset'}"
+            empty = "The API servers would find none of the stored objects."
+            yield Risk(
+                variable,
+                without_url_secrets(change),
+                empty if flag == "etcd-prefix" else LOCKED_OUT,
+            )
+
+
+def is_off(values: Values, name: str) -> bool:
+    """As a template of Kubespray tests it: without the bool filter."""
+    value = values.get(name)
+    return values.raw(name) is None or (value is not None and not value)
+
+
+def _wanted(
+    flags: Mapping[str, Sequence[str]], values: Values
+) -> Iterator[tuple[str, str, object]]:
+    """Flag, variable and value, without the extra arguments. The value is "" for no flag and None if unknown."""
+    yield "etcd-prefix", _EXTRA, "/registry"
+    yield "api-audiences", _EXTRA, ""
+    yield "secure-port", "kube_apiserver_port", values.text("kube_apiserver_port")
+    domain = values.text("dns_domain")
+    yield (
+        "service-account-issuer",
+        "dns_domain",
+        domain and f"https://kubernetes.default.svc.{domain}",
+    )
+    modes = values.get("authorization_modes")
+    if isinstance(modes, list) and modes and is_off(values, SWITCHES["authorization-config"]):
+        yield "authorization-mode", "authorization_modes", ",".join(map(str, modes))
+    if flags.get("oidc-issuer-url"):
+        enabled = values.get("kube_oidc_auth")
+        for flag, name in _OIDC.items():
+            value = "" if values.raw(name) is None else values.get(name)
+            yield flag, name, value if enabled else None
+
+
+def _loses(flag: str, live: Sequence[str], wanted: str) -> bool:
+    def items(text: str) -> set[str]:
+        return {each.strip("'\" ") for each in text.split(",")} - {""}
+
+    # The last of a repeated flag counts, but every issuer is accepted.
+    was = items(",".join(live if flag == "service-account-issuer" else live[-1:]))
+    default = {"etcd-prefix": {"/registry"}, "oidc-username-claim": {"sub"}}.get(flag, set())
+    was, now = was or default, items(wanted) or default
+    # Adding a prefix renames users and groups too.
+    return was != now if flag.endswith("-prefix") else not was <= now
+
+
+def _encryption(live: Mapping[str, Any], values: Values) -> Iterator[Risk]:
+    resources = values.get("kube_encryption_resources")
+    if isinstance(resources, list):
+        dropped = [
+            name
+            for name in live["encrypted"]
+            if not any(each in resources for each in (name, "*.*", f"*.{name.partition('.')[2]}"))
+        ]
+        if dropped:
+            yield Risk(
+                "kube_encryption_resources",
+                f"the new value omits {some(dropped)}, which the live API server encrypts",
+                UNREADABLE,
+            )
+    algorithm = values.text("kube_encryption_algorithm")
+    if algorithm and {*live["providers"]} - {algorithm}:
+        yield Risk(
+            "kube_encryption_algorithm",
+            f"the new value is {algorithm}, but the live API server uses {some(live['providers'])}",
+            UNREADABLE,
+        )
+    # Stored values name their key. After a manual rotation, Kubespray keeps the first key only, and renames it.
+    if {*live["key_names"]} - {"key"}:
+        yield Risk(
+            "kube_encrypt_token",
+            f"Kubespray writes one key named 'key', and the live API server has {some(live['key_names'])}",
+            UNREADABLE,
+        )

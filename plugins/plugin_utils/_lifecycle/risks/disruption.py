@@ -1,0 +1,42 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""Add to each step what the tasks that it selects will delete or restart."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+
+from ..._kubespray.index.tasks import playbook
+from ..._kubespray.prediction import destructive, usage
+from ..._kubespray.prediction.conditions import Conditions, prepared
+from ..._kubespray.reach import Roles
+from ..._kubespray.settings.history import History
+from ..._live.cluster import Cluster
+from ..step import Step
+
+
+def described(
+    steps: Sequence[Step], history: History, changed: Sequence[str], cluster: Cluster
+) -> tuple[Step, ...]:
+    """changed are variables. Conditions are those of the first control plane host. Raises KubesprayError."""
+    if not any(step.configures_cluster for step in steps):
+        return tuple(steps)
+    roles = Roles(history.root)
+    readers = {task.source for task in usage.readers(roles, {*changed})}
+    values = prepared(roles.index, history.values(cluster.control_plane[0]))
+    conditions = Conditions(roles.index, values, {"group_names", "upgrade_cluster_setup"})
+
+    def extended(step: Step) -> Step:
+        tags = {*step.tags.split(",")} - {""}
+        found = destructive.announcements(
+            playbook(roles.index, step.playbook), tags, readers, conditions
+        )
+        return replace(step, effects=tuple(dict.fromkeys((*step.effects, *found))))
+
+    return tuple(extended(step) if step.configures_cluster else step for step in steps)

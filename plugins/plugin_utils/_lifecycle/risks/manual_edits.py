@@ -1,0 +1,209 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""The manual edits that the next run of Kubespray would overwrite, for adopt and plan."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence, Set
+from functools import partial
+from types import MappingProxyType
+from typing import Any, NamedTuple
+
+import yaml
+from ansible_collections.k8n.cluster.plugins.module_utils._cluster.addon_objects import EDITED
+
+from ..._checks.deployed import drift
+from ..._kubespray.index.tasks import Task
+from ..._kubespray.prediction import keeping
+from ..._kubespray.prediction.conditions import UNKNOWN
+from ..._kubespray.prediction.difference import Predictor
+from ..._kubespray.prediction.objects import Objects
+from ..._kubespray.prediction.overwrites import Edit, Files, Templates
+from ..._kubespray.reach import Roles
+from ..._kubespray.settings.history import History
+from ..._live.shape import SETTINGS, fits
+from ..._text.outside import printable
+from ..._text.words import some
+from ..differences.changes import UPGRADE_SETUP
+from ..messages import Refusal
+from ..options import CONFIRM
+from ..step import Step
+
+NAME = "manual_edits"
+# Hosts with the same variables, or with the same edits, count once.
+_MAX_GROUPS = 8
+_MAX_LISTED = 30
+_ADDONS = "the add-ons"
+
+
+class _Dumper(yaml.SafeDumper):
+    """A text of several lines is written as a block."""
+
+    def represent_scalar(self, tag: str, value: Any, style: str | None = None) -> yaml.ScalarNode:
+        return super().represent_scalar(tag, value, "|" if "\n" in value else style)
+
+
+class Overwritten(NamedTuple):
+    lines: Sequence[str] = ()
+    # Those with edits that no change of the settings can explain.
+    hosts: Sequence[str] = ()
+
+    def refusals(self, confirmed: Collection[str]) -> Iterator[Refusal]:
+        if self.hosts and NAME not in confirmed:
+            yield (
+                f"Kubespray would overwrite manual edits on {some(self.hosts)}.",
+                "Set the variables listed above, or undo the edits. To lose them, "
+                f"add: -e {CONFIRM}={','.join([*confirmed, NAME])}",
+            )
+
+
+def old_value(history: History, name: str, host: str) -> Any:
+    """None if it was not set, and UNKNOWN if it was not recorded."""
+    if name not in history.recorded.hosts[host]:
+        return None
+    try:
+        return json.loads(history.old_value(name, host) or "")
+    except ValueError:
+        return UNKNOWN
+
+
+def old_values(history: History, changed: Mapping[str, Sequence[str]], host: str) -> dict[str, Any]:
+    """changed has the hosts of each variable."""
+    return {
+        name: old_value(history, name, host) for name, hosts in changed.items() if host in hosts
+    }
+
+
+def find(
+    history: History,
+    files: Mapping[str, Files],
+    steps: Sequence[Step] | None = None,
+    kubernetes: str = "",
+    observed: Mapping[str, Any] = MappingProxyType({}),
+) -> Overwritten:
+    """By these steps, or by any run. Raises KubesprayError.
+
+    kubernetes is the deployed version, and observed has the results of settings_probe.
+    """
+    changed = history.changed(history.recorded.hosts)
+    groups: dict[tuple[int, str], tuple[dict[str, Any], list[str]]] = {}
+    for host in (each for each in history.digests if files.get(each)):
+        old = old_values(history, changed, host)
+        old |= {"kube_version": kubernetes} if kubernetes else {}
+        groups.setdefault((id(history.values(host)), str(old)), (old, []))[1].append(host)
+    if not groups:
+        return Overwritten()
+    roles, found = Roles(history.root), _Found()
+    addons = {host: each["addons"] for host, each in observed.items() if "addons" in (each or ())}
+    reader = next((host for host in addons if fits(addons[host], SETTINGS)), "")
+    if addons and not reader:
+        found.unpredicted.add("the API objects")
+    upgrades = any(step.playbook == "upgrade_cluster" for step in steps or ())
+    for old, hosts in [*groups.values()][:_MAX_GROUPS]:
+        predictor = Predictor(roles, history.values(hosts[0]))
+        templates = Templates(roles.index, predictor.values)
+        if old:
+            templates.accept(predictor.with_old(old))
+        unknown = {name for name, value in old.items() if value is UNKNOWN}
+        hidden = roles.derived(unknown | templates.unknown_among(history.own(hosts[0])))
+        for host in hosts:
+            found.add_files(templates, files[host], hidden, host, steps)
+        if reader in hosts:
+            objects = Objects(roles.index, predictor.values, partial(_is_run, steps, reader))
+            if old:
+                objects.accept(predictor.with_old(old))
+            found.add_objects(objects, drift.by_place(addons[reader]), hidden, upgrades)
+    return Overwritten([*found.lines(_beyond_limit(groups.values()))], found.certain)
+
+
+class _Found:
+    """hidden are the variables whose deployed values are not known, and which may thus explain a difference."""
+
+    def __init__(self) -> None:
+        self.certain: list[str] = []
+        self.unpredicted: set[str] = set()
+        self._alike: dict[tuple[Edit, ...], tuple[Templates, list[str]]] = {}
+
+    def add_files(
+        self,
+        templates: Templates,
+        live: Files,
+        hidden: Set[str],
+        host: str,
+        steps: Sequence[Step] | None,
+    ) -> None:
+        self.unpredicted.update(templates.unpredicted(live))
+        tasks = templates.tasks
+        if edits := tuple(
+            each
+            for each in templates.edits(live)
+            if _is_run(steps, host, tasks[each.path], each.is_flag)
+        ):
+            self._alike.setdefault(edits, (templates, []))[1].append(host)
+        # A missing entry may be a setting that was never applied.
+        if any(each.value and not tasks[each.path].reads(hidden) for each in edits):
+            self.certain.append(host)
+
+    def add_objects(self, objects: Objects, live: Files, hidden: Set[str], upgrades: bool) -> None:
+        self.unpredicted.update(objects.unpredicted(live))
+        if edits := tuple(
+            each for each in objects.edits(live) if not (upgrades and each.key == "image")
+        ):
+            self._alike[edits] = (objects, [_ADDONS])
+        if any(
+            EDITED in live[each.path] and not objects.tasks[each.path].reads(hidden)
+            for each in edits
+        ):
+            self.certain.append(_ADDONS)
+
+    def lines(self, uncompared: Sequence[str]) -> Iterator[str]:
+        for edits, each in [*self._alike.items()][:_MAX_GROUPS]:
+            yield from _lines(edits, *each)
+        if rest := [*uncompared, *_beyond_limit(self._alike.values())]:
+            yield f"\nManual edits are not listed for {some(rest)}: the limit is {_MAX_GROUPS} kinds of host."
+        if self.unpredicted:
+            yield f"\nNot checked for manual edits: {some(sorted(map(printable, self.unpredicted)))}."
+
+
+def _beyond_limit(groups: Iterable[tuple[object, Sequence[str]]]) -> list[str]:
+    return [host for _each, hosts in [*groups][_MAX_GROUPS:] for host in hosts]
+
+
+def _is_run(steps: Sequence[Step] | None, host: str, task: Task, by_kubeadm: bool) -> bool:
+    return steps is None or any(_writes(step, host, task, by_kubeadm) for step in steps)
+
+
+def _writes(step: Step, host: str, task: Task, by_kubeadm: bool) -> bool:
+    if not step.configures_cluster or (step.limited_to and host not in step.limited_to):
+        return False
+    if by_kubeadm:
+        return UPGRADE_SETUP in step.variables or (
+            step.playbook == "upgrade_cluster" and not step.tags
+        )
+    return not step.tags or task.runs_with({*step.tags.split(",")})
+
+
+def _lines(edits: Sequence[Edit], templates: Templates, hosts: Sequence[str]) -> Iterator[str]:
+    variables, kept = keeping.variables(templates, edits)
+    yield f"\nOVERWRITTEN by Kubespray on {some(hosts)}:"
+    for each in edits[:_MAX_LISTED]:
+        # Not the new value, which may be a secret.
+        outcome = "restored" if not each.value else "replaced" if each.written else "removed"
+        outcome += "" if each in kept else "; no variable was found"
+        yield "   " + printable(
+            f"{each.path}: {each.name} is {each.value or 'missing'} ({outcome})"
+        )
+    if edits[_MAX_LISTED:]:
+        yield f"   and {len(edits) - _MAX_LISTED} more"
+    if variables:
+        where = "group_vars/k8s_cluster" if edits[0].is_object else "the variables of those hosts"
+        yield f"   To keep these values, merge this into {where}:"
+        yield from yaml.dump(
+            json.loads(json.dumps(variables)), Dumper=_Dumper, sort_keys=False
+        ).splitlines()

@@ -1,0 +1,145 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""What Kubespray's container-engine role would remove from a host that has other uses.
+
+This follows validate-container-engine and the runc role. It uses a shell, because the host may lack Python.
+"""
+
+from __future__ import annotations
+
+import shlex
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from typing import Any, NamedTuple
+
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, on_host
+
+from ..._text.outside import is_word
+from ..._text.words import some
+from ..messages import Refusal
+from ..options import CONFIRM
+from ..step import Step
+
+MANAGER, RUNC = "container_manager", "runc_package_name"
+_LOSES = {
+    "docker": "its containers, images and volumes in /var/lib/docker",
+    "crio": "its containers and /etc/containers",
+    "containerd": "its containers and images",
+}
+# Kubespray installs its own in their place. Their data stays.
+_REPLACED = ("runc", "containerd", "docker", "moby", "cri-o")
+# A runtime that does not answer counts as used.
+_SCRIPT = """
+test -e "$only_if" || { echo inspected; exit; }
+test -e "$kubeconfig" && echo joined
+for unit in docker crio containerd; do
+  systemctl show -p SubState $unit.service | grep -q =running && echo "running $unit"
+done
+systemctl show -p LoadState docker.service | grep -q -e =loaded -e =masked && echo has-docker
+systemctl show -p ActiveState docker.socket | grep -q =active && echo has-socket
+ask() { timeout 60 "$@" 2>/dev/null || echo failed; }
+if systemctl show -p SubState docker.service | grep -q =running; then
+  used=$(for kind in "ps -a" "volume ls" images; do ask docker -H unix:///run/docker.sock $kind -q; done)
+  test -z "$used$(ls -d /var/lib/docker/volumes/*/ 2>/dev/null)" && echo "empty docker"
+fi
+test "$manager" != containerd && test -z "$(ask ctr namespaces list -q)" && echo "empty containerd"
+if dpkg -s "$runc" >/dev/null 2>&1; then
+  apt-get --simulate remove "$runc" | awk '$1 == "Remv" {print "needs-runc", $2}'
+elif rpm -q "$runc" >/dev/null 2>&1; then
+  LC_ALL=C rpm -e --test "$runc" 2>&1 | awk '/is needed by/ {print "needs-runc", $NF}'
+fi
+echo inspected
+"""
+
+
+def script(manager: str, runc: str, kubeconfig: str, only_if: str) -> str:
+    given = {"manager": manager, "runc": runc, "kubeconfig": kubeconfig, "only_if": only_if}
+    return " ".join(f"{name}={shlex.quote(value)}" for name, value in given.items()) + _SCRIPT
+
+
+class Runtimes(NamedTuple):
+    """lines are the output of script()."""
+
+    host: str
+    manager: str
+    lines: Sequence[str]
+
+    @property
+    def others(self) -> list[str]:
+        """The runtimes that Kubespray would uninstall. It leaves Docker's containerd to Docker."""
+        return [
+            name
+            for name in _LOSES
+            if name != self.manager
+            and f"running {name}" in self.lines
+            and not (name == "containerd" and "has-docker" in self.lines)
+        ]
+
+    def refusals(self, confirmed: Collection[str]) -> Iterator[Refusal]:
+        def confirmation(name: str) -> str:
+            return f"add: -e {CONFIRM}={','.join([*confirmed, name])}"
+
+        # A node is also drained, and its kubelet stopped.
+        used = [
+            name
+            for name in self.others
+            if "joined" in self.lines or f"empty {name}" not in self.lines
+        ]
+        if used and MANAGER not in confirmed:
+            socket = ["docker.socket"] if "docker" in used and "has-socket" in self.lines else []
+            yield (
+                " ".join(
+                    f"Kubespray would uninstall {name} from {self.host}, and delete {_LOSES[name]}."
+                    for name in used
+                ),
+                Fix(
+                    "To keep the data on disk, stop the runtime first; you may have to reinstall it to use it again. "
+                    f"To delete the data, {confirmation(MANAGER)}",
+                    [
+                        on_host(
+                            ["systemctl", "stop", *socket, *used], self.host, purpose="To stop it"
+                        )
+                    ],
+                ),
+            )
+        packages = [
+            line.removeprefix("needs-runc ")
+            for line in self.lines
+            if line.startswith("needs-runc ")
+        ]
+        lost = sorted(
+            {name for name in packages if is_word(name) and not name.startswith(_REPLACED)}
+        )
+        if lost and self.manager == "containerd" and RUNC not in confirmed:
+            yield (
+                f"Kubespray would remove the runc package from {self.host}, and with it {some(lost)}.",
+                f"If they can use crun instead, install that package first. To remove them, {confirmation(RUNC)}",
+            )
+
+
+def inspected(results: Mapping[str, Any]) -> list[Runtimes]:
+    """From the results of runtime_guard with inspect_only, by host."""
+    return [
+        Runtimes(host, **each["inspection"])
+        for host, each in results.items()
+        if "inspection" in (each or ())
+    ]
+
+
+def foreseen(
+    steps: Sequence[Step], found: Sequence[Runtimes], confirmed: Collection[str]
+) -> Iterator[Refusal]:
+    """What the guard would refuse in these steps."""
+    limits = [
+        {*step.limited_to}
+        for step in steps
+        if (step.configures_cluster or step.playbook == "scale")
+        and (not step.tags or "container-engine" in step.tags.split(","))
+    ]
+    for each in found:
+        if any(not limit or each.host in limit for limit in limits):
+            yield from each.refusals(confirmed)

@@ -1,0 +1,172 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""What a release of Kubespray brings for an inventory, and what in it no longer means what it meant before."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Iterator, Mapping
+from pathlib import Path
+from typing import Any, NamedTuple
+
+from ansible.module_utils.parsing.convert_bool import boolean
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix
+
+from ..._kubespray import collection, variable_names, versions
+from ..._kubespray.index import source
+from ..._kubespray.installation import pythons
+from ..._kubespray.settings import unread
+from ..._kubespray.settings.unread import Unread
+from ..._kubespray.settings.values import Values
+from ..._text import secrets
+from .route import MADE_BY
+
+# What a release is made of, and so differs in each.
+_CONTENT = re.compile(r"_(versions?|checksums?|image_tag|image_repo|url)$|^downloads$")
+_ADD_ON = re.compile(r"_enabled$|^(enable|deploy)_")
+# In the role etcd, which refuses members that are older.
+_ETCD_FROM = re.compile(r"etcd_current_version is version\('([0-9.]+)', '<'\)")
+
+
+class Release(NamedTuple):
+    """A release as this inventory would use it.
+
+    engine is the container engine with its version; etcd_from are versions of etcd below which it does something else.
+    python is that of this machine, "" where none runs it; trouble says why, and what to do.
+    """
+
+    tag: str
+    values: Values
+    known: variable_names.Known
+    plugins: frozenset[str]
+    kubernetes: versions.Kubernetes
+    etcd: str
+    etcd_from: tuple[str, ...]
+    engine: str
+    ansible_core: str
+    python: str
+    trouble: str
+
+
+class Changes(NamedTuple):
+    """From one release to the next: add-ons and other settings that are given and that nothing reads any longer.
+
+    others counts those that nobody sets. defaults has each variable that is left to Kubespray and comes to another
+    value, with both, or None for a secret; plugin is a network plugin that is gone, or "".
+    """
+
+    add_ons: list[Unread]
+    settings: list[Unread]
+    others: int
+    defaults: dict[str, tuple[Any, Any]]
+    plugin: str
+
+
+def read(tag: str, root: Path, values: Values, search_path: str) -> Release:
+    """The release in root; values are what a control plane host has with it. Raises KubesprayError and OSError."""
+    kubespray = collection.read(root)
+    engine = values.text("container_manager") or ""
+    python, trouble = "", ""
+    try:
+        python = pythons.wanted(kubespray, "", search_path).text
+    except pythons.PythonError as exc:
+        fix = Fix(exc.args[0])
+        trouble = Fix(" ".join(fix.text.split()), fix.commands)
+        if pythons.is_too_old(kubespray.ansible_core):
+            trouble = (
+                f"This collection does not run on ansible-core {kubespray.window}. Run this step with Kubespray's "
+                "own upgrade-cluster.yml, in a venv with its requirements.txt; then continue with -e "
+                f"{MADE_BY}={tag}."
+            )
+    return Release(
+        tag,
+        values,
+        variable_names.known(root),
+        frozenset(path.name for path in root.glob("roles/network_plugin/*")),
+        versions.read(kubespray.version, values.text("kube_version"), values.raw),
+        values.text("etcd_version") or "?",
+        etcd_from(root),
+        f"{engine} {values.text(f'{engine}_version') or '?'}",
+        kubespray.window,
+        python,
+        trouble,
+    )
+
+
+def etcd_from(root: Path) -> tuple[str, ...]:
+    """The versions of etcd below which the Kubespray in root refuses a member. Raises KubesprayError and OSError."""
+    index = source.of(root)
+    tasks = map(index.text, index.matching("roles/etcd/tasks/*.yml"))
+    return tuple(each for text in tasks for each in _ETCD_FROM.findall(text))
+
+
+def changes(old: Release, new: Release, given: Mapping[str, Any], directory: Path) -> Changes:
+    """given are the variables of the inventory, whose directory this is, and of the command line."""
+    gone = variable_names.removed(old.known.names, new.known)
+    # Nothing is lost with a setting that switches something off. One of few hosts is only seen in its file.
+    here = [
+        each
+        for each in _placed(gone, directory)
+        if (given[each.name] not in unread.NOTHING if each.name in given else each.places)
+    ]
+    add_ons = [
+        each
+        for each in here
+        if _ADD_ON.search(each.name) and boolean(given.get(each.name), strict=False)
+    ]
+    plugin = old.values.text("kube_network_plugin") or ""
+    return Changes(
+        add_ons,
+        [each for each in here if each not in add_ons],
+        len(gone) - len(here),
+        dict(_defaults(old, new, plugin)),
+        plugin if plugin in old.plugins - new.plugins else "",
+    )
+
+
+def pins(release: Release, given: Iterable[str], directory: Path) -> list[Unread]:
+    """Versions that the inventory gives, so that no release brings its own."""
+    names = (each for each in given if each.endswith("_version") and each in release.known.names)
+    return _placed(dict.fromkeys(names, ()), directory)
+
+
+def _placed(names: Mapping[str, Iterable[str]], directory: Path) -> list[Unread]:
+    """Variables with the lines that set them, and what may be meant now."""
+    places = unread.places(directory, names)
+    return [
+        Unread(name, next(iter(guesses), ""), tuple(places.get(name, ())))
+        for name, guesses in names.items()
+    ]
+
+
+def _defaults(old: Release, new: Release, plugin: str) -> Iterator[tuple[str, tuple[Any, Any]]]:
+    """What the inventory gives is the same in both, and what is another network plugin's does not matter."""
+    others = tuple(f"{each.replace('-', '_')}_" for each in new.plugins - {plugin})
+    for name in sorted(old.known.names & new.known.names):
+        before, after = old.values.raw(name), new.values.raw(name)
+        if before == after or None in (before, after):
+            continue
+        if name.startswith(others) or _CONTENT.search(name):
+            continue
+        if secrets.in_name(f"{name} {before} {after}"):
+            # Not evaluated: a lookup could write a new password.
+            yield name, (None, None)
+        elif (was := old.values.get(name)) != (now := new.values.get(name)):
+            yield name, (was, now)
+
+
+def minors(runs: str, there: versions.Kubernetes) -> list[str]:
+    """Through which versions a release takes a cluster with this Kubernetes: kubeadm goes one minor at a time."""
+    wanted = None if there.missing else there.wanted
+    goal = wanted or (there.known or ("?",))[-1]
+    between = {
+        versions.minor(each): each
+        for each in there.known
+        if versions.minor(runs) < versions.minor(each) < versions.minor(goal)
+    }
+    return [*between.values(), goal]

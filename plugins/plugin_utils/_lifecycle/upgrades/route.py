@@ -1,0 +1,137 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# Note that this file is private to the k8n.cluster collection.
+# Do not use it from other collections or standalone plugins/modules!
+
+"""Through which releases of Kubespray an upgrade goes, by the tags of its repository."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from pathlib import Path
+from typing import Any, NamedTuple
+
+from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix
+
+from ..._checks.commands import playbook
+from ..._files.state.store import StateError
+from ..._inventory import deployed
+from ..._kubespray import collection
+from ..._kubespray.installation import origin, release
+from ..._kubespray.installation import proxy as _proxy
+from ..._text.words import MistakesError
+
+MADE_BY, WANTED = "k8n_upgrade_from", "kubespray_version"
+_RELEASE = re.compile(r"refs/tags/(v([0-9]+)\.([0-9]+)\.([0-9]+))")
+
+
+class Route(NamedTuple):
+    """The releases of a repository, from the one that made the cluster to the wanted one.
+
+    kubernetes is what the cluster runs, "" where that is not known.
+    """
+
+    source: str
+    tags: tuple[str, ...]
+    kubernetes: str
+
+
+def find(folder: Path, made_by: str, version: str, source: str, proxy: str) -> Route:
+    """The way for the cluster whose inventory is in folder; the rest is what the user gives, "" for nothing.
+
+    Raises MistakesError with every mistake.
+    """
+    current = release.record((folder / release.HOME / release.CURRENT).resolve()) or {}
+    installed = current.get("origin", {})
+    # The repository that the role controller has taken the present one from.
+    known = installed["place"] if installed.get("kind") in ("tag", "branch") else ""
+    source = source or known or collection.SOURCE
+    mistakes = [*_proxy.mistakes(proxy), *origin.source_mistakes(source)]
+    refs = None
+    try:
+        refs = None if mistakes else origin.remote_refs(source, proxy)
+    except origin.OriginError as exc:
+        mistakes.append(str(exc))
+    made_by, kubernetes = _made_by(folder, made_by, current, mistakes)
+    tags = () if refs is None else between(refs, source, made_by, version, mistakes)
+    if mistakes:
+        raise MistakesError(*mistakes)
+    return Route(source, tags, kubernetes)
+
+
+def _made_by(
+    folder: Path, given: str, current: Mapping[str, Any], mistakes: list[str]
+) -> tuple[str, str]:
+    """The release that made the cluster, "" after a mistake, and the Kubernetes that runs.
+
+    current is what the role controller has written of the installed Kubespray.
+    """
+    try:
+        record = deployed.STATE.read(folder)
+    except StateError as exc:
+        mistakes.append(str(exc))
+        return "", ""
+    versions = record.versions if record else {}
+    found = (given or versions.get("kubespray", "")).removeprefix("v")
+    kind = "" if given or current.get("kubespray") != found else current["origin"]["kind"]
+    if not found:
+        mistakes.append(
+            f"{folder / deployed.FILE} does not record which Kubespray release deployed this cluster. Adopt it, or "
+            f"name the release with -e {MADE_BY}=TAG."
+            + Fix("", [playbook("adopt", purpose="With that Kubespray release installed")])
+        )
+    elif kind in ("path", "branch"):
+        mistakes.append(
+            f"This cluster was deployed from {current['origin']['place']} ({current['origin']['version']}), not from "
+            "a Kubespray release, so an upgrade would drop any local changes. If there are none, add: -e "
+            f"{MADE_BY}=v{found}."
+        )
+    else:
+        # After an upgrade by hand the record is of the time before.
+        is_present = versions.get("kubespray", found) == found
+        return f"v{found}", versions.get("kubernetes", "") if is_present else ""
+    return "", ""
+
+
+def between(
+    refs: Mapping[str, str], source: str, made_by: str, wanted: str, mistakes: list[str]
+) -> tuple[str, ...]:
+    """From made_by, "" where it is unknown, to the wanted release, "" for the newest; what is wrong goes to mistakes.
+
+    Kubespray lets nobody leave out a minor release, so its newest patch release is gone through.
+    """
+    found = (each.groups() for each in map(_RELEASE.fullmatch, refs) if each)
+    releases = {tuple(map(int, numbers)): tag for tag, *numbers in found}
+    order = {releases[version]: version for version in sorted(releases)}
+    if not order:
+        mistakes.append(f"k8n_kubespray_source: {source} has no release tags.")
+        return ()
+    newest = next(reversed(order))
+    goal, commit = collection.pinned(wanted or newest)
+    if made_by and made_by not in order:
+        mistakes.append(
+            f"This cluster was deployed with Kubespray {made_by}, which is not a release in {source}. Name the "
+            f"closest release: -e {MADE_BY}=TAG."
+        )
+    if goal not in order:
+        mistakes.append(
+            f"{WANTED} is '{goal}', which is not a release in {source}; the newest is {newest}."
+        )
+        return ()
+    try:
+        origin.compared(origin.of_refs(refs, goal, source), commit)
+    except origin.OriginError as exc:
+        mistakes.append(str(exc))
+    if made_by not in order or made_by == goal:
+        return (goal,)
+    first, last = order[made_by], order[goal]
+    if last < first:
+        mistakes.append(
+            f"{WANTED} is {goal}, but this cluster was deployed with {made_by}: Kubespray cannot downgrade. Name a "
+            "later release, or omit the variable for the newest."
+        )
+    latest = {version[:2]: tag for tag, version in order.items()}
+    return (made_by, *(tag for minor, tag in latest.items() if first[:2] < minor < last[:2]), goal)

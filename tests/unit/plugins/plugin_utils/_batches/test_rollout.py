@@ -1,0 +1,186 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Waves of batches against a mock cluster and mock runners."""
+
+from __future__ import annotations
+
+import random
+from types import SimpleNamespace
+
+import pytest
+from ansible_collections.k8n.cluster.plugins.plugin_utils._batches.workers import rollout, waves
+from ansible_collections.k8n.cluster.plugins.plugin_utils._batches.workers.options import Options
+from ansible_collections.k8n.cluster.plugins.plugin_utils._execution.lock.lease import HostError
+from ansible_collections.k8n.cluster.plugins.plugin_utils._files.state import operation
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import model, run
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.context import RunContext
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.draining.waves import limits
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.playbooks import (
+    OnRunners,
+)
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.steps.add import Add
+from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.steps.upgrade import Upgrade
+from ansible_collections.k8n.cluster.plugins.plugin_utils._progress import journal
+
+WORKERS = [f"w{number}" for number in range(9)]
+
+
+class Mock:
+    first, shared = "cp", ("cp",)
+    pods = ""
+
+    def __init__(self, logs):
+        self.live = dict.fromkeys(["cp", *WORKERS], waves.READY)
+        self.logs, self.extra, self.output, self.finished = logs, {}, [], []
+        self.unreachable, self.unavailable = set(), []
+
+    def states(self):
+        self.unavailable.append({host for host in self.live if self.live[host] != waves.READY})
+        return dict(self.live)
+
+    def spreads(self):
+        return waves.spreads(self.pods, {host: host for host in self.live})
+
+    def join_variables(self):
+        return {}
+
+    def execute(self, host, _script):
+        if host in self.unreachable:
+            raise HostError("no route")
+
+    def write(self, root, _reached, extra, _ssh):
+        self.extra[root] = extra
+
+    def send(self, runner, root, job, _at, give_up):
+        hosts = job.options[-1].split(",")
+        self.unavailable[-1].update(hosts)
+        if runner == "rack":
+            self.unreachable.update(hosts)
+        if runner in ("lost", "rack"):
+            self.live[hosts[0]] = waves.CORDONED
+            return {}, "connection closed"
+        if runner == "fails":
+            return {"rc": b"2", "stdout": b"fatal: no space\n" + b"recap\n" * 50}, ""
+        if self.extra[root].get("upgrade_node_always_cordon"):
+            self.live.update(dict.fromkeys(hosts, waves.READY))
+        self.finished.extend(hosts)
+        return {
+            "rc": b"0",
+            "stdout": f"PLAY RECAP\n\x1b[0;33m{hosts[0]}\x1b[0m  : ok=9  changed=7".encode(),
+        }, ""
+
+    def run(self, runners, limits=(), size=100):
+        work = OnRunners(WORKERS, {}, bool(limits))
+        return rollout.Rollout(
+            work, Options(runners, size), limits, (), self, self, self.logs, self.output.append
+        ).run()
+
+
+@pytest.fixture
+def mock(tmp_path, monkeypatch):
+    made = Mock(tmp_path)
+    monkeypatch.setattr(rollout.runners, "send", made.send)
+    monkeypatch.setattr(rollout, "WAIT_SECONDS", 0)
+    return made
+
+
+@pytest.mark.parametrize("seed", range(12))
+def test_the_limit_holds_across_runners_and_losses(mock, seed):
+    chance = random.Random(seed)
+    limit = chance.randint(1, 6)
+    runners = [*chance.choices(["lost", "good"], k=3), "good"]
+    assert mock.run(runners, [limit], chance.randint(1, 4)) == 0
+    assert sorted(mock.finished) == WORKERS
+    assert max(map(len, mock.unavailable)) <= limit
+    assert {*mock.live.values()} == {waves.READY}
+
+
+def test_no_wave_has_all_ready_replicas(mock):
+    mock.pods = (
+        "pod=w0,shop,ReplicaSet web-1,True,\r\npod=w1,shop,ReplicaSet web-2,True,\n"
+        "pod=w5,shop,ReplicaSet web-1,False,\npod=w6,shop,ReplicaSet web-1,True,2027-01-01T00:00:00Z\n"
+        "pod=w0,shop,DaemonSet logs,True,\npod=w2,shop,DaemonSet logs,True,\n"
+    )
+    assert mock.run(["good"] * 2, [2]) == 0
+    assert mock.unavailable[:2] == [{"w0", "w2"}, {"w1", "w3"}]
+
+
+def test_batches_are_recorded_and_counted(mock, tmp_path):
+    journal.Operation().write(journal.own())
+    with operation.editing(tmp_path) as record:
+        record.upgrade = operation.Upgrade()
+    assert mock.run(["good", "fails"], [2]) == rollout.FAILED
+    upgrade = operation.read(tmp_path).upgrade
+    assert (upgrade.done, sorted(upgrade.done + upgrade.cordons)) == (mock.finished, ["w0", "w1"])
+    assert journal.Operation.read(journal.own()).changed == dict.fromkeys(mock.finished, 7)
+
+
+def test_serial_can_be_a_list(mock):
+    assert mock.run(["good"] * 2, limits([1, "50%"], 9)) == 0
+    assert [*map(len, mock.unavailable)] == [1, 4, 4]
+    with pytest.raises(ValueError, match="expected a number"):
+        limits("half", 9)
+
+
+def test_a_node_that_someone_else_cordoned_counts_and_is_left_alone(mock):
+    mock.live["w3"] = waves.CORDONED
+    assert mock.run(["good"] * 2, [2]) == rollout.HALTED
+    assert {*WORKERS} - {*mock.finished} == {"w3"}
+    assert max(map(len, mock.unavailable)) == 2
+    assert "w3 is cordoned" in mock.output[-1]
+
+
+@pytest.mark.parametrize(
+    ("runners", "code", "message"),
+    [
+        (["rack", "good"], rollout.HALTED, "- w0: no route"),
+        (["fails", "good"], rollout.FAILED, "fatal: no space\nBatch 1 failed"),
+        (["lost"], rollout.FAILED, "No runner machine is available for w0"),
+    ],
+)
+def test_no_further_wave_starts(mock, runners, code, message):
+    assert mock.run(runners, size=1) == code
+    assert len(mock.unavailable) == 1
+    assert message in "\n".join(mock.output)
+
+
+def test_a_batch_does_not_start_without_its_token(mock):
+    mock.unreachable.add("cp")
+    assert (mock.run(["good"]), mock.finished) == (rollout.HALTED, [])
+
+
+def test_a_lost_join_is_not_repeated_on_an_unhealthy_cluster(mock):
+    mock.live["cp"] = waves.NOT_READY
+    assert mock.run(["lost", "good"]) == rollout.HALTED
+    assert mock.output[-1] == "No batch can start: cp is not Ready."
+
+
+def test_states_are_read_by_node_name():
+    output = "banner\r\nnode=a.lan,True,\r\nnode=b,True,true\nnode=c,Unknown,true\n"
+    found = waves.states(output, {"a": "a.lan", "b": "b", "c": "c", "d": "d"})
+    assert [*found.values()] == [waves.READY, waves.CORDONED, waves.NOT_READY, waves.ABSENT]
+
+
+def test_control_plane_and_etcd_hosts_stay_with_the_control_node(tmp_path):
+    groups = {"kube_control_plane": ["a"], "etcd": ["a", "b"], "kube_node": ["a", "b", "c"]}
+    step = Upgrade((), "upgrade_cluster")
+    context = RunContext([], tmp_path, remote=step.for_runners(groups), groups=groups)
+    _snapshot, _facts, local, proxy, work, _adopt = step.commands(context)
+    assert local[1:3] == ["--limit", "a,b"]
+    assert proxy[1:] == ["--tags", "facts,kube-proxy", "--limit", "a"]
+    assert (work.hosts, work.drains) == (["c"], True)
+    assert [*step.cleanup(work, tmp_path)] == [["k8n.cluster.uncordon"]]
+    assert not step.for_runners({**groups, "kube_node": ["b"]})
+    assert not Add(("a",), "cluster").for_runners(groups)
+
+
+@pytest.mark.parametrize(("send", "code"), [(lambda: 2, 2), (None, 7)])
+def test_scale_runs_locally_only_if_the_runners_decline(tmp_path, send, code):
+    plan = model.Plan((Add(("a",), "scale"),), (), "", "")
+    runners = SimpleNamespace(groups={}, prepare=lambda _work: send)
+    assert (
+        run.run(plan, [], tmp_path, lambda words: 7 * ("scale" in words[-1]), print, runners)
+        == code
+    )

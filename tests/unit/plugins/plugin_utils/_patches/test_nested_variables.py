@@ -1,0 +1,128 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Variables below a variable are evaluated once, and have the values that they have without that."""
+
+from __future__ import annotations
+
+import itertools
+from typing import Any
+
+import pytest
+from ansible import template
+from ansible.errors import AnsibleError
+from ansible.parsing.dataloader import DataLoader
+from ansible.playbook.task import Task
+from ansible.utils import unsafe_proxy
+from ansible.vars import hostvars
+from ansible_collections.k8n.cluster.plugins.plugin_utils._patches import (
+    compiled_templates,
+    nested_variables,
+)
+
+pytestmark = pytest.mark.skipif(
+    compiled_templates.HAS_ENGINE, reason="this ansible-core evaluates only what a template uses"
+)
+TWICE = ["{{ inner }}", "{{ inner }}"]
+
+
+def templar(**variables: Any) -> Any:
+    nested_variables.enable()
+    return template.Templar(DataLoader(), variables)
+
+
+def evaluated(its: Any, monkeypatch: pytest.MonkeyPatch) -> list[str]:
+    """The templates that it evaluates from now on."""
+    texts = []
+    evaluate = its.do_template
+
+    def noted(text: str, **options: Any) -> Any:
+        texts.append(text)
+        return evaluate(text, **options)
+
+    monkeypatch.setattr(its, "do_template", noted)
+    return texts
+
+
+@pytest.mark.parametrize("inner", ["{{ name | lower }}", "{{ lookup('vars', 'name') | lower }}"])
+def test_once_for_a_tasks_conditions_and_once_for_its_arguments(
+    inner: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    its = templar(inner=inner, name="A")
+    texts = evaluated(its, monkeypatch)
+    task = Task()
+    task.when, task.args = ["inner == 'a'", "inner != 'b'"], {"both": TWICE}
+    assert task.evaluate_conditional(its, its.available_variables)
+    its.available_variables["name"] = "B"
+    task.post_validate(its)
+    assert task.args == {"both": ["b", "b"]}
+    assert texts.count(inner) == 2
+    # As `until` does with each try's result.
+    assert not task.evaluate_conditional(its, its.available_variables)
+
+
+def test_what_the_lookup_vars_reads_may_differ() -> None:
+    its = templar(outer=TWICE, inner="{{ lookup('vars', 'below') }}", below="{{ next() }}")
+    its.environment.globals["next"] = itertools.count().__next__
+    assert its.template("{{ outer }}") == ["0", "1"]
+
+
+def test_each_reading_evaluates_it_once(monkeypatch: pytest.MonkeyPatch) -> None:
+    its = templar(outer=TWICE, inner="{{ name | lower }}", name="A")
+    texts = evaluated(its, monkeypatch)
+    assert its.template("{{ outer }}") == ["a", "a"]
+    # As a loop does with its item.
+    its.available_variables["name"] = "B"
+    assert its.template("{{ outer }}") == ["b", "b"]
+    assert texts.count("{{ name | lower }}") == 2
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "{{ lookup('next') }}",
+        "{{ name | next }}",
+        "{{ 'constant' | next }}",
+        "{{ name is next }}",
+        "{{ [name] | map('next') | first }}",
+        "{{ [name] | select('next') | length }}",
+    ],
+)
+def test_what_may_differ_is_evaluated_each_time(text: str) -> None:
+    its = templar(outer=TWICE, inner="{{ below }}", below=text, name="a")
+    numbers = itertools.count()
+    its.environment.globals["lookup"] = lambda _given: next(numbers)
+    its.environment.filters["next"] = its.environment.tests["next"] = lambda _given: next(numbers)
+    assert its.template("{{ outer }}") == ["0", "1"]
+
+
+def test_a_template_changes_its_own_copy() -> None:
+    changes = "{% set _ = inner.numbers.append(2) %}{{ inner.numbers }}"
+    its = templar(outer=[changes, changes, "{{ inner.numbers }}"], inner={"numbers": [1]})
+    assert its.template("{{ outer }}") == [[1, 2], [1, 2], [1]]
+
+
+def test_by_vars_a_template_changes_the_variable() -> None:
+    inner = [1]
+    outer = ["{{ inner }}", "{{ vars.inner.append(2) }}", "{{ inner }}"]
+    its = templar(outer=outer, inner=inner, vars={"inner": inner})
+    assert its.template("{{ outer }}") == [[1], "", [1, 2]]
+
+
+def test_another_host_has_its_own() -> None:
+    other = hostvars.HostVarsVars({"said": "{{ inner }}", "inner": "there"}, DataLoader())
+    its = templar(outer=["{{ inner }}", "{{ other.said }}", *TWICE], inner="here", other=other)
+    assert its.template("{{ outer }}") == ["here", "there", "here", "here"]
+
+
+@pytest.mark.parametrize("inner", ["-{{ fact }}", "-{{ lookup('vars', 'fact') }}"])
+def test_what_a_host_said_stays_data(inner: str) -> None:
+    its = templar(outer=TWICE, inner=inner, fact=unsafe_proxy.wrap_var("{{ 1 + 1 }}"))
+    assert its.template(its.template("{{ outer[1:] }}")) == ["-{{ 1 + 1 }}"]
+
+
+def test_what_is_undefined_stays_so() -> None:
+    its = templar(outer=["{{ inner | default(1) }}", "{{ inner }}"], inner="{{ nowhere }}")
+    with pytest.raises(AnsibleError, match="'nowhere' is undefined"):
+        its.template("{{ outer }}")
