@@ -2,7 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""apply with the real ansible-playbook and ansible-runner. Hosts, ssh, sudo, Kubernetes and Kubespray are mocks."""
+"""Test apply with the real ansible-playbook and ansible-runner.
+
+Hosts, ssh, sudo, Kubernetes and Kubespray are mocks.
+"""
 
 from __future__ import annotations
 
@@ -86,7 +89,7 @@ def search_path(root):
 
 
 def worker(root, name):
-    """In its own session, so that it keeps running when the control node ends its connection."""
+    """Return a worker command that runs in its own session, so that it survives a lost connection."""
     site = [each for each in sys.path if (Path(each) / "ansible_runner").is_dir()]
     return shlex.join(
         ["setsid", "-w", "env", "-i", f"HOME={root}/home", f"PATH={search_path(root)}", f"PYTHONPATH={site[0]}",
@@ -95,7 +98,7 @@ def worker(root, name):
 
 
 def cut_off(root, then):
-    """A runner that reaches the hosts, but whose output never arrives."""
+    """Return the command of a runner that reaches the hosts, but whose output never arrives."""
     script = f"exec 3<&0; {worker(root, 'r1')} <&3 >r1.out 2>&1 & {then}"
     return shlex.join(["sh", "-c", script])
 
@@ -123,7 +126,7 @@ def assert_fenced(root):
 ATTEMPT = ["begin", "end", "needed {{6*7}} ip-cp 5e"]
 
 
-def test_a_runner_that_is_cut_off_is_fenced_before_its_batch_runs_again(root):
+def test_disconnected_runner_is_fenced_before_its_batch_is_retried(root):
     lost = cut_off(root, "while [ -e nodes/w1/block ] && kill -0 $!; do sleep 0.2; done")
     code = start(root, lost, worker(root, "r2")).wait(SECONDS)
     output = (root / "output").read_text()

@@ -13,12 +13,13 @@ from ansible_collections.k8n.cluster.tests.unit import apart, plugin_files
 
 ROOT = apart.CHECKOUT
 NO_CONNECTION = {"assert", "debug", "fail", "meta", "set_fact", "import_tasks", "import_playbook"}
-# bundle_serve installs packages there. The others fall back to localhost only to fail in their first task.
+# bundle_serve installs packages on the control node. The others fall back to localhost only to fail in their first
+# task.
 EXEMPT = {"bundle_serve", "etcd_leave", "etcd_rejoin", "etcd_restore", "snapshot"}
 
 
 def walk(entries, directory, inherited=None):
-    """Each play and task with its variables, through blocks and static imports."""
+    """Yield each play and task with its variables, including those in blocks and static imports."""
     for entry in entries or ():
         variables = {**(inherited or {}), **entry.get("vars", {})}
         yield entry, variables
@@ -42,7 +43,7 @@ def connects(task):
     return bool(action) and name not in NO_CONNECTION
 
 
-def test_delegated_tasks_set_the_variable():
+def test_tasks_delegated_to_localhost_disable_become():
     found = [
         (task["name"], variables.get("ansible_become"))
         for path in (*ROOT.glob("playbooks/**/*.yml"), *ROOT.glob("roles/*/tasks/*.yml"))
@@ -56,7 +57,7 @@ def test_delegated_tasks_set_the_variable():
 @pytest.mark.parametrize(
     "name", sorted({path.stem for path in ROOT.glob("playbooks/*.yml")} - EXEMPT)
 )
-def test_plays_on_localhost_set_the_variable_or_run_no_module(name):
+def test_plays_on_localhost_disable_become_or_run_no_module(name):
     plays = yaml.safe_load((ROOT / f"playbooks/{name}.yml").read_text())
     local = [play for play in plays if "localhost" in play.get("hosts", "").split(":")]
     assert not [

@@ -35,7 +35,7 @@ def provide(folder, probed, addresses=ADDRESSES):
         members[host] |= {"main_ip": ip, "main_ips": [ip], "main_access_ips": [ip]}
     inventory = {"etcd": {"hosts": members}, "kube_node": {"hosts": {"c": {}}}}
     (folder / "hosts.yml").write_text(yaml.safe_dump(inventory))
-    # The template names this filter, and calls it only for etcd_access_address.
+    # The template needs this filter to exist, but calls it only for etcd_access_address.
     filters = folder / "collections/ansible_collections/ansible/utils/plugins/filter"
     filters.mkdir(parents=True)
     (filters / "ipaddr.py").write_text(
@@ -54,7 +54,7 @@ def provide(folder, probed, addresses=ADDRESSES):
     assert "...ignoring" not in done.stdout
 
 
-def test_kubesprays_script_signs_for_a_member_and_a_worker(tmp_path):
+def test_kubespray_script_signs_certificates_for_a_member_and_a_worker(tmp_path):
     provide(tmp_path, {"item": "a", "key_files": ["ca-key.pem"]})
     subprocess.run(
         [tmp_path / SCRIPT, "-f", tmp_path / CONFIG, "-d", tmp_path / "ssl"],
@@ -66,7 +66,7 @@ def test_kubesprays_script_signs_for_a_member_and_a_worker(tmp_path):
         assert subprocess.run(verify, cwd=tmp_path / "ssl", check=False).returncode == 0
 
 
-def test_an_existing_file_is_kept(tmp_path):
+def test_existing_openssl_config_is_kept(tmp_path):
     (tmp_path / CONFIG).write_text("edited")
     provide(tmp_path, {"item": "a", "key_files": ["ca-key.pem"]})
     assert (tmp_path / CONFIG).read_text() == "edited"
@@ -84,7 +84,9 @@ def test_an_existing_file_is_kept(tmp_path):
     ],
     ids=["no CA", "unreachable", "another host", "no cached facts", "not an address"],
 )
-def test_nothing_is_written(tmp_path, probed, addresses):
+def test_signing_files_are_not_written_without_the_ca_or_valid_addresses(
+    tmp_path, probed, addresses
+):
     provide(tmp_path, probed, addresses)
     assert not (tmp_path / CONFIG).exists()
     assert not (tmp_path / SCRIPT).parent.exists()

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Differential test: our groups, variables and addresses against those in Kubespray's own roles, on local hosts."""
+"""Compare our groups, variables and addresses with the results of Kubespray's own roles, on local hosts."""
 
 from __future__ import annotations
 
@@ -78,13 +78,13 @@ def ours(folder, layout):
     for group in GROUPS:
         values = {name: group for name, pair in PAIRS.items() if group in pair}
         (folder / f"group_vars/{group}.yml").write_text(yaml.safe_dump(values))
-    # Twice, as in most playbooks. The limit must not change what we see of the other hosts.
+    # Import the playbook twice, as most playbooks do. --limit must not change the variables of the other hosts.
     return seen(folder, "- import_playbook: k8n.cluster.dynamic_groups\n" * 2, "--limit", "b")
 
 
 @needs_kubespray
 @pytest.mark.parametrize("layout", LAYOUTS)
-def test_we_see_what_kubespray_sees(tmp_path, layout):
+def test_groups_variables_and_addresses_match_kubespray(tmp_path, layout):
     our = ours(tmp_path, layout)
     play = "- {hosts: all, gather_facts: false, roles: [dynamic_groups, network_facts]}"
     their = seen(tmp_path, play)
@@ -101,7 +101,7 @@ def test_we_see_what_kubespray_sees(tmp_path, layout):
 
 
 @needs_kubespray
-def test_the_mapping_is_kubesprays():
+def test_dynamic_group_mapping_matches_kubespray():
     (task,) = yaml.safe_load((ROOT / "roles/dynamic_groups/tasks/main.yml").read_text())
     assert task["vars"]["group_mappings"] == {key: [*each] for key, each in groups.DYNAMIC.items()}
 
@@ -111,5 +111,5 @@ def test_group_vars_apply_outside_the_limit(tmp_path):
     assert ours(tmp_path, "sample")["a"][name] == "k8s_cluster"
 
 
-def test_a_host_that_kubespray_would_leave_out_is_not_mapped():
+def test_host_that_kubespray_ignores_is_not_added_to_groups():
     assert not groups.missing({"all": ["a"], "kube-node": ["a"]})

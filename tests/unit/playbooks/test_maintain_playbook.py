@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""maintain and its child runs on local mock hosts. The probes, kubectl and the reboot are mocks."""
+"""Run maintain and its child runs on local mock hosts. The probes, kubectl and the reboot are mocks."""
 
 from __future__ import annotations
 
@@ -56,7 +56,7 @@ def mock_collection(root):
     )
 
 
-def test_an_imported_limited_roll_stops_and_resumes(tmp_path):
+def test_imported_maintain_with_limit_stops_on_failure_and_resumes(tmp_path):
     mock_collection(tmp_path)
     log = tmp_path / "log"
     variables = {

@@ -2,7 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The keys of Kubernetes beside a snapshot, where hosts of the control plane are ill; all hosts are this machine."""
+"""Test that a snapshot collects the Kubernetes keys although some control plane hosts are unhealthy.
+
+All hosts are the local machine.
+"""
 
 from __future__ import annotations
 
@@ -18,7 +21,7 @@ pytestmark = pytest.mark.kubespray_core
 
 
 def keep(folder: Path, *heads: str) -> str:
-    """What is said where a member keeps the keys of these hosts in the folder kept."""
+    """Copy the keys from these control plane hosts to the directory `kept`, and return Ansible's output."""
     (folder / "config/ssl").mkdir(parents=True)
     (folder / "config/ssl/sa.key").write_text("the key")
     here = {"ansible_connection": "local", "ansible_python_interpreter": sys.executable}
@@ -26,7 +29,7 @@ def keep(folder: Path, *heads: str) -> str:
         "member": here,
         "dead": {"ansible_host": "127.0.0.1", "ansible_port": 1},
         "ill": {**here, "ansible_python_interpreter": "/nowhere/python"},
-        # With a date among them, Ansible before 2.19 makes a text of all variables of a host.
+        # If one variable of a host is a date, ansible-core before 2.19 converts all of its variables to one string.
         "well": {**here, "kube_config_dir": f"{folder}/config", "until": date(2027, 1, 31)},
     }
     play = {
@@ -42,12 +45,12 @@ def keep(folder: Path, *heads: str) -> str:
     return done.stdout
 
 
-def test_they_come_from_the_first_host_that_answers(tmp_path: Path) -> None:
+def test_keys_come_from_the_first_healthy_host(tmp_path: Path) -> None:
     keep(tmp_path, "dead", "ill", "well")
     (key,) = (tmp_path / "kept").iterdir()
     assert key.read_text() == "the key"
 
 
-def test_the_snapshot_goes_on_where_none_does(tmp_path: Path) -> None:
+def test_snapshot_continues_without_keys_if_no_host_is_healthy(tmp_path: Path) -> None:
     keep(tmp_path, "ill", "dead")
     assert not (tmp_path / "kept").exists()

@@ -46,14 +46,14 @@ def run(directory, playbook, *arguments):
         ("deploy", "k8n_etcd=3", "deploy does not read k8n_etcd"),
     ],
 )
-def test_no_host_is_contacted(tmp_path, playbook, option, error):
+def test_invalid_option_fails_before_any_host_is_contacted(tmp_path, playbook, option, error):
     done = run(tmp_path, playbook, "-b", "-e", option)
     assert done.returncode == 2
     assert error in done.stdout
     assert not (tmp_path / "contacted").exists()
 
 
-def test_an_outage_with_the_options_of_other_playbooks(tmp_path):
+def test_options_of_other_playbooks_do_not_hide_an_outage(tmp_path):
     (tmp_path / "shared.yml").write_text("{k8n_etcd: 3, k8n_maintain_tasks: elsewhere.yml}")
     output = run(tmp_path, "verify", "-b", "-e", "@shared.yml", "-e", "k8n_repair=true").stdout
     assert (tmp_path / "contacted").exists()
@@ -64,7 +64,7 @@ def test_an_outage_with_the_options_of_other_playbooks(tmp_path):
     assert all(part in screen for part in ("FAILED after", "CAUSE\n", "TO GO ON")), screen
 
 
-def test_the_next_command_has_the_missing_become_option(tmp_path):
+def test_suggested_command_adds_the_missing_become_option(tmp_path):
     assert run(tmp_path, "plan", "-u", "admin").stdout.endswith("k8n.cluster.plan -u admin -b\n")
 
 
@@ -74,7 +74,7 @@ def test_the_help_lists_only_the_options_of_the_playbook(tmp_path):
     assert "k8n_nodes" not in output
 
 
-def test_the_declared_defaults_are_those_in_use():
+def test_declared_defaults_match_the_defaults_in_the_code():
     def read(given):
         store = Options({}, {"localhost": given})
         roll = options.read({"a": given.get}, given, [])
@@ -84,7 +84,7 @@ def test_the_declared_defaults_are_those_in_use():
     assert read(DEFAULTS) == read({})
 
 
-def test_a_misplaced_key_is_not_printed():
+def test_private_key_in_an_invalid_option_is_not_printed():
     (error,) = validation.values("restore", {"k8n_snapshot_identity": ["AGE-SECRET-KEY-1"]}.get, {})
     assert "SECRET" not in error
 

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The backup playbooks against real etcd binaries, from the e2e cache or PATH."""
+"""Test the backup playbooks against real etcd binaries, from the e2e cache or PATH."""
 
 from __future__ import annotations
 
@@ -71,7 +71,7 @@ def test_an_encrypted_snapshot_restores_three_members_and_one_rejoins(tmp_path):
         assert all(host.manifest.exists() for host in hosts)
 
         run(tmp_path, "etcd_restore", **given)
-        # As after a lost disk, the member is down and the others elect a leader.
+        # Simulate a lost disk: the member is down, and the others elect a leader.
         hosts[0].manifest.rename(hosts[0].root / "etcd.yaml.stopped")
         run(tmp_path, "etcd_rejoin", k8n_rejoin={"members": ["n1"]})
         for host in hosts:
@@ -81,7 +81,7 @@ def test_an_encrypted_snapshot_restores_three_members_and_one_rejoins(tmp_path):
     assert not [*tmp_path.rglob("etcd.tar.gz"), *tmp_path.rglob("upload")]
 
 
-def test_a_snapshot_without_quorum_replaces_damaged_data_and_its_nospace_alarm_is_cleared(tmp_path):
+def test_snapshot_taken_without_quorum_restores_data_and_clears_nospace_alarm(tmp_path):
     with static_etcd.cluster(tmp_path, Path(BINARIES), 2) as (first, second):
         for host in (first, second):
             host.stop()

@@ -2,7 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""An option that names another cluster or fewer hosts stops a change before it connects. ssh is a mock."""
+"""Test that an option that names another cluster, or only some hosts, stops a change before it connects.
+
+ssh is a mock.
+"""
 
 from __future__ import annotations
 
@@ -46,7 +49,7 @@ def test_k8n_hosts_is_refused_if_it_would_be_ignored(run, name):
 
 
 @pytest.mark.parametrize("value", ["192.0.2.12", "192.0.2.21"])
-def test_other_nodes_are_refused(run, value):
+def test_k8n_nodes_that_differs_from_the_inventory_is_refused(run, value):
     output, calls = run("reset", f"k8n_nodes={value}")
     assert "k8n_nodes leaves out node-192-0-2-11" in output
     assert not calls
@@ -63,7 +66,7 @@ def test_a_playbook_that_changes_no_host_only_warns(run, name):
     output, calls = run(name, "k8n_hosts=node-192-0-2-12 k8n_nodes=./missing.txt k8n_etcd=5")
     assert "[WARNING]: k8n_hosts leaves out node-192-0-2-11," in output
     assert "Remove the option" not in output
-    # The others stop, because Kubespray is not installed here.
+    # plan and audit stop before they connect, because Kubespray is not installed here.
     assert calls or name in ("plan", "audit")
 
 

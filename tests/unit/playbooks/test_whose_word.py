@@ -2,10 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""No fact of a host is read where our playbooks decide something.
+"""Check that no host fact can influence a decision of our playbooks.
 
-A fact of any name beats the inventory, and "default()" is no protection: it is the fact that counts. The variables of a
-play or a task beat facts, and so do the results of tasks that have run.
+A fact of any name takes precedence over the inventory, and "default()" does not help, because the fact defines the
+variable. Play variables, task variables and registered results take precedence over facts.
 """
 
 from __future__ import annotations
@@ -22,22 +22,22 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import coll
 from jinja2 import meta, nodes
 
 PLAYBOOKS = Path(collection.__file__).resolve().parents[3] / "playbooks"
-# Ansible's own, which it sets after all facts, or takes out of them.
+# Ansible's own variables. Ansible sets them after all facts, or removes them from the facts.
 ANSIBLES = re.compile(
     r"ansible_\w+|inventory_hostname|groups|group_names|hostvars|omit|lookup|query|now|playbook_dir"
 )
-# By which a host would decide what this machine does, even where it is the only one that a task is about.
+# Variables through which a host could control the control node, even in a task that affects only that host.
 DECIDES = re.compile(r"_*k8n_\w+|inventory_(dir|file)")
-# Of any host: localhost has none, so that it is asked of another one.
+# These also count if read through hostvars: localhost does not have them, so plays read them from another host.
 PLACE = re.compile(r"inventory_(dir|file)")
 CONDITIONS = {"when", "until", "changed_when", "failed_when", "that"}
-# What hands on no facts of an answer (_ssh/module_result.py), or asks no host.
+# Actions that drop the facts from a module result (_ssh/module_result.py), or that contact no host.
 OURS = re.compile(r"k8n\.cluster\.|ansible\.builtin\.(assert|debug|fail|set_fact)$")
 NO_TEMPLATES = {"name", "register", "vars", "tags"}
 
 
 class Anything(dict[str, Any]):
-    """Filters and tests by any name: a template is only parsed."""
+    """A mapping that contains every filter and test name. That is enough, because templates are only parsed."""
 
     def __contains__(self, name: object) -> bool:
         return True
@@ -54,7 +54,7 @@ JINJA.filters, JINJA.tests = Anything(), Anything()
 
 
 class Task(NamedTuple):
-    """A task as it runs: with the variables of what it is in, and whether it is about more than its own host."""
+    """A task with its inherited variables. `of_all` is true if it uses run_once or delegate_to."""
 
     task: Mapping[str, Any]
     variables: Mapping[str, Any]
@@ -68,7 +68,7 @@ def flat(
         own = {**variables, **task.get("vars", {})}
         more = of_all or "run_once" in task or "delegate_to" in task
         if name := task.get("ansible.builtin.import_tasks"):
-            # Where a template chooses one, each of them is in quotes.
+            # If a template selects the file, each candidate is a quoted name.
             for one in re.findall(r"'(\w+)'", name) or [Path(name).stem]:
                 path = PLAYBOOKS / "tasks" / f"{one}.yml"
                 yield from flat(yaml.safe_load(path.read_text()), own, more)
@@ -80,7 +80,7 @@ def flat(
 
 
 def names(value: object, condition: bool = False) -> set[str]:
-    """The variables that the templates of a value read."""
+    """Return the variables that the templates in `value` read."""
     if isinstance(value, Mapping):
         parts = [names(each, condition or key in CONDITIONS) for key, each in value.items()]
         return set().union(*parts)
@@ -94,7 +94,7 @@ def names(value: object, condition: bool = False) -> set[str]:
 
 
 def free(given: object, variables: Mapping[str, Any], known: Set[str]) -> set[str]:
-    """The variables that a host's facts could be, behind those of the play, too."""
+    """Return the variables that a host fact could set, including those that play variables refer to."""
     found: set[str] = set()
     left = names(given)
     seen = set(known)
@@ -111,21 +111,21 @@ def free(given: object, variables: Mapping[str, Any], known: Set[str]) -> set[st
 
 
 def wrong(entry: Mapping[str, Any]) -> Iterator[str]:
-    """What facts decide in a play, or in a playbook that is imported."""
+    """Yield each variable through which a fact could influence a play or a playbook import."""
     variables = entry.get("vars", {})
     if "tasks" not in entry:
         read = free({"when": entry.get("when", [])}, variables, set())
         read |= free(list(variables.values()), variables, set())
         yield from (f"{entry['name']}: {name}" for name in sorted(read))
         return
-    # localhost has no facts but this machine's own.
+    # The facts of localhost come from the control node, so they are trusted.
     here = entry.get("connection") == "local" or entry["hosts"] == "localhost"
     known: set[str] = set()
     for task, own, of_all in flat(entry["tasks"], variables):
-        # A role reads what it is given.
+        # A role reads the variables that are passed to it.
         role = {"ansible.builtin.import_role", "ansible.builtin.include_role"} & task.keys()
         asked = {key: task[key] for key in task if key not in NO_TEMPLATES or (role and key == "vars")}  # fmt: skip
-        # until reads the task's own result.
+        # The `until` condition reads the task's own result.
         result = {task["register"]} if "until" in task else set()
         for name in sorted(free(asked, own, known | result | {"item"})):
             if PLACE.fullmatch(name) or (not here and (of_all or DECIDES.fullmatch(name))):
@@ -134,14 +134,14 @@ def wrong(entry: Mapping[str, Any]) -> Iterator[str]:
 
 
 @pytest.mark.parametrize("playbook", sorted(path.stem for path in PLAYBOOKS.glob("*.yml")))
-def test_no_fact_decides(playbook: str) -> None:
-    """To fix it: the default in the play's vars, or a result of an action, which sees no such facts."""
+def test_no_host_fact_influences_a_decision(playbook: str) -> None:
+    """To fix a failure, put the default in the play's vars, or use an action plugin, which ignores such facts."""
     plays = yaml.safe_load((PLAYBOOKS / f"{playbook}.yml").read_text())
     assert [found for play in plays for found in wrong(play)] == []
 
 
 def handed_on(play: Mapping[str, Any]) -> Iterator[str]:
-    """Tasks of which one host's answer would give facts to all hosts of the play."""
+    """Yield the tasks in which one host's result would set facts on all hosts of the play."""
     for task, _variables, of_all in flat(play.get("tasks", ()), {}):
         module = next((key for key in task if "." in key), "")
         there = task.get("delegate_to") != "localhost" and not task.get("delegate_facts")
@@ -150,13 +150,13 @@ def handed_on(play: Mapping[str, Any]) -> Iterator[str]:
 
 
 @pytest.mark.parametrize("playbook", sorted(path.stem for path in PLAYBOOKS.glob("*.yml")))
-def test_no_host_says_facts_of_another(playbook: str) -> None:
-    """localhost is one of them in some plays, and decides where this machine writes and what it installs."""
+def test_no_host_can_set_the_facts_of_another_host(playbook: str) -> None:
+    """Some plays include localhost, whose variables control what the control node writes and installs."""
     plays = yaml.safe_load((PLAYBOOKS / f"{playbook}.yml").read_text())
     assert [found for play in plays for found in handed_on(play)] == []
 
 
-def test_a_fact_behind_a_variable_of_the_play_is_found() -> None:
+def test_fact_read_through_a_play_variable_is_detected() -> None:
     tasks = [
         {"name": "own", "debug": {"msg": "{{ bin_dir }} {{ _there }}"}},
         {"name": "all", "debug": {"msg": "{{ bin_dir }}"}, "run_once": True},

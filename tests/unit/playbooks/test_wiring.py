@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Which playbooks follow each other, and what stops a run: nothing that must not be skipped is left out."""
+"""Check the order of the playbooks and the conditions that stop a run, so that no required step is skipped."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ def entries(name: str) -> list[dict[str, Any]]:
 
 
 def imports(name: str) -> list[str]:
-    """What a playbook imports, in order."""
+    """Return the playbooks that a playbook imports, in order, with "" for each play."""
     return [
         str(entry.get("ansible.builtin.import_playbook", "")).strip() for entry in entries(name)
     ]
@@ -45,7 +45,7 @@ def tasks(name: str) -> Iterator[dict[str, Any]]:
     "name",
     sorted(
         {path.stem for path in PLAYBOOKS.glob("*.yml")}
-        # These read no variable of a node.
+        # These playbooks read no node variables.
         - {"controller", "dynamic_groups", "init", "unlock", "unpack", "up"}
     ),
 )
@@ -56,7 +56,7 @@ def test_kubesprays_groups_are_created_before_any_variable_is_read(name):
         name = first[1]
 
 
-def test_deploy_checks_before_and_after_prepare_strictly_and_verifies_in_the_end() -> None:
+def test_deploy_runs_preflight_before_and_after_prepare_and_verifies_last() -> None:
     first, *rest = imports("deploy")
     assert first == (
         "{{ 'k8n.cluster.audit' if ignore_assert_errors is defined else 'k8n.cluster.check_kubespray' }}"
@@ -84,7 +84,7 @@ def test_playbooks_that_change_the_cluster_require_the_lock_and_release_it(name:
     assert imports(name)[-1] == "k8n.cluster.unlock"
 
 
-def test_kubespray_runs_after_its_audit_and_with_what_that_has_decided() -> None:
+def test_kubespray_runs_after_the_audit_and_uses_its_result() -> None:
     first, *_between, last, _reset, _dns = imports("kubespray")
     assert first == "k8n.cluster.audit"
     assert "lookup('k8n.cluster.kubespray_playbook', k8n_playbook | default('cluster'))" in last
@@ -95,8 +95,8 @@ def test_kubespray_runs_after_its_audit_and_with_what_that_has_decided() -> None
     assert imports("audit")[0] == "k8n.cluster.check_kubespray"
 
 
-def test_only_the_preflight_before_prepare_lets_anything_pass() -> None:
-    """What a play tells the report in a variable of its own is what prepare will change."""
+def test_only_the_preflight_before_prepare_is_lenient() -> None:
+    """A play variable tells the report which problems prepare will fix."""
     both = ("preflight", "preflight_before_prepare")
     lenient = [name for name in both if any(entry.get("vars") for entry in entries(name))]
     assert lenient == ["preflight_before_prepare"]
@@ -109,7 +109,7 @@ def test_only_the_preflight_before_prepare_lets_anything_pass() -> None:
 
 
 @pytest.mark.parametrize("name", ["preflight", "preflight_before_prepare", "prepare", "renew"])
-def test_hosts_that_would_be_passed_over_end_what_works_on_all(name: str) -> None:
+def test_inventory_check_fails_the_run_if_hosts_would_be_skipped(name: str) -> None:
     inventory = entries(name)[1]
     assert (inventory["hosts"], inventory["any_errors_fatal"]) == ("all:localhost", True)
     check = inventory["tasks"][0]
@@ -127,21 +127,21 @@ def test_hosts_that_would_be_passed_over_end_what_works_on_all(name: str) -> Non
         ("tasks/judge", "__k8n_verified.blocking | int > 0"),
     ],
 )
-def test_what_blocks_ends_the_run(where: str, counted: str) -> None:
+def test_blocking_finding_fails_the_run(where: str, counted: str) -> None:
     stops = [task for task in tasks(where) if "ansible.builtin.fail" in task]
     last = stops[-1]
-    # After it there is only what a run says that ended well.
+    # Only the tasks that record and report a successful run follow the fail task.
     after = list(tasks(where))[list(tasks(where)).index(last) + 1 :]
     actions = [[key for key in task if "." in key] for task in after]
     told = [[f"k8n.cluster.{name}"] for name in ("host_drift", "cluster_record", "cluster_summary")]
     told.insert(1, ["ansible.builtin.import_tasks"])
     assert actions == told * (where == "tasks/judge")
     assert (last["when"], last["run_once"], last["any_errors_fatal"]) == (counted, True, True)
-    # The plays themselves go on where a host cannot be looked at.
+    # The enclosing plays ignore failed and unreachable hosts, so this task must override that.
     assert where == "tasks/judge" or (last["ignore_errors"], last["ignore_unreachable"]) == (False, False)  # fmt: skip
 
 
-def test_what_is_measured_is_what_is_judged_and_reported() -> None:
+def test_probe_results_are_passed_to_the_checks_and_the_report() -> None:
     given = {
         next(key for key in task if key.startswith("k8n.")): task for task in tasks("tasks/report")
         if any(key.startswith("k8n.") for key in task)
@@ -165,7 +165,7 @@ def test_what_is_measured_is_what_is_judged_and_reported() -> None:
         given["k8n.cluster.peer_probe"]["register"],
         given["k8n.cluster.mirror_check"]["register"],
     ]
-    # In deploy the second preflight takes over what the first one has proven.
+    # In deploy, the second preflight reuses the mirror results of the first.
     mirror = given["k8n.cluster.mirror_check"]
     assert mirror["k8n.cluster.mirror_check"]["before"] == mirror["register"]
     assert report["checks"] == "{{ __k8n_wanted.run.levels }}"
@@ -184,13 +184,15 @@ def test_what_is_measured_is_what_is_judged_and_reported() -> None:
     ("playbook", "probes", "fixed"),
     [
         ("preflight", "__k8n_probe", {}),
-        # For its whole play.
+        # This playbook sets _k8n_fixed_by_prepare for the whole play instead.
         ("preflight_before_prepare", "__k8n_probe", None),
         ("merge", "__k8n_parts.probes", {}),
     ],
 )
-def test_who_wants_a_report_says_of_what(playbook: str, probes: str, fixed: object) -> None:
-    """A fact of a host would say it otherwise."""
+def test_each_report_import_sets_its_input_variables(
+    playbook: str, probes: str, fixed: object
+) -> None:
+    """Otherwise a host fact could set them."""
     report = "tasks/report.yml"
     [told] = [
         task["vars"] for task in tasks(playbook) if task.get("ansible.builtin.import_tasks") == report
@@ -199,7 +201,7 @@ def test_who_wants_a_report_says_of_what(playbook: str, probes: str, fixed: obje
 
 
 def chosen(name: str) -> tuple[str, dict[str, Any]]:
-    """What a playbook imports by a template, and what it gives to that."""
+    """Return the template that selects a playbook's imported task file, and the variables of that import."""
     [task] = [each for each in tasks(name) if "k8n_batch" in each.get("ansible.builtin.import_tasks", "")]  # fmt: skip
     return task["ansible.builtin.import_tasks"], task["vars"]
 
@@ -208,7 +210,7 @@ def chosen(name: str) -> tuple[str, dict[str, Any]]:
     ("playbook", "judges", "merged"),
     [("verify", "judge", {"probes", "states", "workload"}), ("audit", "decide", {"commands"})],
 )
-def test_a_batch_leaves_what_merge_judges_as_a_single_run_does(
+def test_merge_evaluates_batch_results_with_the_same_tasks_as_a_single_run(
     playbook: str, judges: str, merged: set[str]
 ) -> None:
     template, given = chosen(playbook)
@@ -225,31 +227,31 @@ def test_a_batch_leaves_what_merge_judges_as_a_single_run_does(
     assert {f"__k8n_parts.{name}" for name in merged} <= {str(value) for value in read.values()}
 
 
-def test_a_batch_of_an_audit_decides_nothing() -> None:
+def test_audit_batch_skips_the_decision_play() -> None:
     assert entries("audit")[-1]["hosts"] == (
         "{{ 'all:!all' if k8n_batch | default(false) | bool else 'all' }}"
     )
 
 
 def arguments(name: str, module: str) -> dict[str, Any]:
-    """What a playbook gives a module."""
+    """Return the arguments that a playbook passes to a module."""
     (found,) = (
         task[f"k8n.cluster.{module}"] for task in tasks(name) if f"k8n.cluster.{module}" in task
     )
     return dict(found)
 
 
-def test_adopt_is_a_verify_that_does_not_believe_what_it_will_write() -> None:
+def test_adopt_runs_verify_without_trusting_the_recorded_state() -> None:
     (adopt,) = entries("adopt")
     assert adopt["ansible.builtin.import_playbook"] == "k8n.cluster.verify"
     assert adopt["vars"] == {"k8n_adopt": True}
     compared = arguments("tasks/judge", "deployed_check")
     assert compared["recorded"] == "{{ not k8n_adopt | bool }}"
-    # A step of apply adopts, too: not what somebody else has changed, nor settings that a later step brings.
+    # An apply step also adopts, but it must not adopt outside changes, or settings that a later step applies.
     (judged,) = (each["vars"] for each in entries("verify") if "k8n_adopt" in each.get("vars", {}))
     assert judged["_k8n_take_all"] == "{{ k8n_adopt | bool and not k8n_verify_after_step | bool }}"
     assert arguments("tasks/judge", "cluster_record")["adopt"] == "{{ _k8n_take_all | bool }}"
-    # Before it is known that nothing blocks, adopt writes nothing: what was changed by hand would be forgotten.
+    # adopt writes nothing until it knows that no finding blocks. Otherwise manual changes would go unreported.
     judges, takes = (task for task in tasks("tasks/judge") if "k8n.cluster.host_drift" in task)
     assert judges["k8n.cluster.host_drift"]["adopt"] == "{{ _k8n_take_all | bool }}"
     assert judges["check_mode"] == "{{ _k8n_take_all | bool or omit }}"
@@ -261,7 +263,7 @@ def test_adopt_is_a_verify_that_does_not_believe_what_it_will_write() -> None:
         assert "recorded" not in arguments(name, "deployed_check")
 
 
-def test_apply_plans_and_runs_its_steps_only_where_that_said_so() -> None:
+def test_apply_runs_its_steps_only_if_the_plan_allows_it() -> None:
     _check, _lock, plan, _required, steps, _unlock = entries("apply")
     assert plan["ansible.builtin.import_playbook"] == "k8n.cluster.plan"
     assert plan["vars"] == {"k8n_apply": True}
@@ -271,9 +273,7 @@ def test_apply_plans_and_runs_its_steps_only_where_that_said_so() -> None:
     assert not [task for task in tasks("plan") if task.get("ignore_errors")]
 
 
-def test_the_control_plane_is_renewed_one_host_after_another_and_stops_at_the_first_that_fails() -> (
-    None
-):
+def test_renew_handles_control_plane_hosts_serially_and_stops_on_failure() -> None:
     _groups, _inventory, _lock, _locked_out, heads, others, _unlock = entries("renew")
     assert (heads["hosts"], heads["serial"], heads["any_errors_fatal"]) == (
         "kube_control_plane", 1, True
@@ -283,7 +283,7 @@ def test_the_control_plane_is_renewed_one_host_after_another_and_stops_at_the_fi
         assert play["tasks"][0]["ansible.builtin.import_tasks"] == "tasks/renew.yml"
 
 
-def test_api_servers_are_told_one_after_another_and_none_after_one_that_fails() -> None:
+def test_etcd_servers_updates_api_servers_serially_and_stops_on_failure() -> None:
     _reach, heads = entries("etcd_servers")
     assert (heads["hosts"], heads["serial"], heads["any_errors_fatal"]) == (
         "kube_control_plane", 1, True
@@ -294,12 +294,12 @@ def test_api_servers_are_told_one_after_another_and_none_after_one_that_fails() 
     ("leave", "hosts"),
     [
         ({"member": "1f", "host": "b", "through": "a"}, [["a"], ["b"]]),
-        # Dead, or about to be reset.
+        # The leaving host is dead, or about to be reset.
         ({"member": "1f", "host": "", "through": "a"}, [["a"], []]),
         (None, [["localhost"], []]),
     ],
 )
-def test_a_member_leaves_by_another_one(
+def test_etcd_member_is_removed_through_another_member(
     tmp_path: Path, leave: dict[str, str] | None, hosts: list[list[str]]
 ) -> None:
     _reach, *plays = entries("etcd_leave")
@@ -310,14 +310,14 @@ def test_a_member_leaves_by_another_one(
     ran = apart.ansible(tmp_path, "playbook", "-i", "hosts", "play.yml", "--list-hosts", *extra)
     parts = re.split(r"hosts \(\d\):", ran.stdout)[1:]
     assert [part.split("play #")[0].split() for part in parts] == hosts, ran.stdout + ran.stderr
-    # Whoever starts it by hand learns what it is.
+    # If a user runs this playbook directly, the first task explains that it is a step of apply.
     assert plays[0]["tasks"][0]["ansible.builtin.import_tasks"] == "tasks/step.yml"
 
 
-def test_nothing_is_reset_unless_somebody_has_named_the_cluster() -> None:
+def test_reset_does_nothing_until_confirmed_with_the_cluster_name() -> None:
     confirmed = "__k8n_reset.confirmed | default(false)"
     _kubespray, ask, _lock, snapshot, audit, reset, dns, forget, _unlock = entries("reset")
-    # With --tags reset it would be passed over.
+    # Without this tag, --tags reset would skip the confirmation.
     assert ask["tags"] == ["always"]
     assert ask["tasks"][-1]["any_errors_fatal"] is True
     assert snapshot["when"] == confirmed.replace("confirmed", "snapshot")
@@ -325,17 +325,17 @@ def test_nothing_is_reset_unless_somebody_has_named_the_cluster() -> None:
     assert reset["when"] == [confirmed, entries("parts/kubespray_reset")[0]["when"]]
     assert dns["tasks"][0]["when"] == confirmed
     assert reset["vars"]["reset_confirmation"] is True
-    # While a host was not reached the inventory keeps to what was deployed.
+    # If a host was not reached, the state is kept, so that the inventory still matches what was deployed.
     assert forget["tasks"][0]["when"] == [
         confirmed, "ansible_play_hosts_all | difference(ansible_play_hosts) | length == 0"
     ]  # fmt: skip
 
 
 @pytest.mark.parametrize(("upgrade", "nodes"), [(False, "left"), (True, "a and left")])
-def test_a_drain_is_forecast_for_nodes_that_leave_and_before_an_upgrade_for_all(
+def test_drain_forecast_covers_leaving_nodes_and_all_nodes_before_an_upgrade(
     tmp_path: Path, upgrade: bool, nodes: str
 ) -> None:
-    """Whoever takes a host out of its groups often leaves it in the group all."""
+    """Users who remove a host from its groups often leave it in the group `all`."""
     assert arguments("plan", "drain_forecast")["nodes"] == "{{ _k8n_drained }}"
     known = {
         "_k8n_drained": entries("plan")[-1]["vars"]["_k8n_drained"],
@@ -350,7 +350,7 @@ def test_a_drain_is_forecast_for_nodes_that_leave_and_before_an_upgrade_for_all(
     assert f'"msg": "{nodes}"' in ran.stdout
 
 
-def test_what_a_failed_upgrade_had_cordoned_is_opened_by_the_host_that_kubespray_asks() -> None:
+def test_cordoned_nodes_are_uncordoned_from_the_first_control_plane_host() -> None:
     _reach, play = entries("uncordon")
     assert play["hosts"] == "kube_control_plane[0]"
     found, opened = (task["ansible.builtin.command"]["argv"] for task in play["tasks"])
@@ -376,10 +376,10 @@ def test_what_a_failed_upgrade_had_cordoned_is_opened_by_the_host_that_kubespray
         "a member in a file", "no member in a file",
     ],
 )  # fmt: skip
-def test_a_snapshot_that_is_not_taken_fails(
+def test_snapshot_play_always_matches_one_host(
     tmp_path: Path, inventory: str, limit: str, host: str
 ) -> None:
-    """Where no host matched, the play was passed over, and a reset went on without the snapshot that was wanted."""
+    """If no host matched, Ansible would skip the play, and a reset would continue without its snapshot."""
     play = entries("snapshot")[-1]
     (tmp_path / "hosts").write_text(inventory)
     (tmp_path / "only_b").write_text("b\n")
@@ -387,12 +387,12 @@ def test_a_snapshot_that_is_not_taken_fails(
     limited = ["--limit", limit] if limit else []
     ran = apart.ansible(tmp_path, "playbook", "-i", "hosts", "play.yml", "--list-hosts", *limited)
     assert ran.stdout.split("hosts (1):")[1].split() == [host]
-    # What fails on localhost, since no inventory has a control plane then.
+    # This task fails if the play falls back to localhost, because the inventory then has no control plane.
     assert "k8n.cluster.inventory_check" in play["tasks"][0]
 
 
-def test_a_snapshot_is_fetched_by_the_login_and_shown_to_nobody() -> None:
-    """Through sudo Ansible takes it into memory, and prints it with -vvv."""
+def test_snapshot_is_fetched_without_become_and_is_not_logged() -> None:
+    """With become, Ansible reads the whole file into memory, and prints it with -vvv."""
     (fetch,) = (task for task in tasks("snapshot") if "ansible.builtin.fetch" in task)
     assert fetch["no_log"] is True
     assert fetch["vars"] == {"ansible_become": False}
