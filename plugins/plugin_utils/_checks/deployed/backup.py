@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The newest etcd snapshot on the control node is recent, fits the cluster, and survives the loss of any one host."""
+"""Check that the newest etcd snapshot is recent, matches the cluster and survives the loss of any one host."""
 
 from __future__ import annotations
 
@@ -54,7 +54,7 @@ _REMOTE = ("nfs", "cifs", "smb", "ceph", "fuse.", "9p", "virtiofs")
 
 
 def evaluate(options: Options, now: float) -> Iterator[Finding]:
-    """The age comes from the file name, which survives a copy."""
+    """Check the age of the newest snapshot. The age comes from the file name, which a copy preserves."""
     try:
         if not (limit := options.max_age_hours):
             yield Skipped(_ID, f"{MAX_AGE} is not set.")
@@ -78,7 +78,10 @@ def evaluate(options: Options, now: float) -> Iterator[Finding]:
 
 
 def availability(options: Options, cluster: Cluster, expected: bool) -> Iterator[Finding]:
-    """expected is false while a cluster is being deployed, changed or adopted."""
+    """Check that a complete, current snapshot exists and is not stored only on one cluster host.
+
+    `expected` is false while the cluster is being deployed, changed or adopted; the checks are then skipped.
+    """
     if not (expected and cluster.api_versions):
         yield from (
             Skipped(each, "The cluster is new, changing or not running.")
@@ -120,7 +123,11 @@ def availability(options: Options, cluster: Cluster, expected: bool) -> Iterator
 
 
 def _copy_to(host: str, options: Options) -> list[Command]:
-    """A single copy is outdated after the next change. A new directory would hide a file group_vars/all.yml."""
+    """Return the commands that copy snapshots to `host`.
+
+    A permanent setting is preferred, because a single copy is outdated after the next change. It is offered only if
+    group_vars/all is already a directory: creating that directory would hide a file group_vars/all.yml.
+    """
     directory = options.inventory_dir / "group_vars/all"
     if options.is_set(HOSTS) or not directory.is_dir():
         return [playbook("snapshot", "-e", f"{HOSTS}={host}", purpose="To copy one now")]
@@ -138,7 +145,10 @@ def lacking(
     hosts: Collection[Installed],
     versions: Iterable[str] = (),
 ) -> list[str]:
-    """What the cluster has and a snapshot does not. versions are those of the API servers. Raises OSError."""
+    """Return the names of the live keys, versions and state files that the snapshot lacks.
+
+    `versions` are the API server versions. May raise OSError.
+    """
     servers = [each for each in hosts if each.control_plane]
     differs = {
         f"{name} CA": any(

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The services of the cluster start again after a reboot."""
+"""Check that the cluster's services will start again after a reboot."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ _ID, _MISSING = (check.id for check in HOST_CHECKS)
 
 
 def evaluate(cluster: Cluster) -> Iterator[tuple[str, Finding]]:
-    """Each finding with its host."""
+    """Yield (host, finding) pairs."""
     for host in cluster.hosts:
         installed = parse(cluster.part(host, "installed"))
         if installed is None:

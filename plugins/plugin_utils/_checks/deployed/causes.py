@@ -5,9 +5,9 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What follows from another finding is not said a second time: it is unknown until that one is gone.
+"""Report only root causes: a finding that another finding explains becomes unknown.
 
-Only something at least as severe hides something, so what blocks goes on to block.
+A finding is hidden only by a cause that is at least as severe, so a blocked run stays blocked.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ from ..isolation import level
 from ..model import Judged, Unknown
 from .model import CLUSTER
 
-# The user's k8n_checks at a place.
+# Returns the user's k8n_checks overrides for a place (a host name or CLUSTER).
 LevelsAt = Callable[[str], Mapping[str, str]]
 
 _HERE, _ANYWHERE, _EVERYWHERE = "here", "anywhere", "on all of its nodes"
@@ -30,7 +30,7 @@ _NODE_DOWN = (
 )  # fmt: skip
 _API_DOWN = ("control_plane_missing", "api_server_silent", "api_server_not_ready", *_ETCD_DOWN)
 _COMPONENT_DOWN = ("control_plane_component_missing", "control_plane_component_unhealthy")
-# The CNI plugin or kube-proxy cannot do its work.
+# Findings which show that the CNI plugin or kube-proxy is not working.
 _NETWORK_DOWN = (
     "daemonset_incomplete", "system_pod_not_running", "system_image_not_pulled", "pod_range_differs",
     "node_not_in_flannel", "sysctl_not_loaded",
@@ -39,12 +39,12 @@ _ON_POD_NETWORK = (
     "pod_mtu_wrong", "host_to_pod_blocked", "service_unreachable", "pod_to_api_blocked", "pod_dns_failed",
     "node_port_unreachable",
 )  # fmt: skip
-# A check; others that explain its finding; and where their findings must be.
+# Each row: (check id, ids of the checks that can explain its finding, where those checks must have failed).
 _CAUSES = (
-    # An API server that cannot write does not come up.
+    # An API server that cannot write to etcd does not start.
     ("api_server_silent", ("etcd_no_leader", "etcd_alarm"), _ANYWHERE),
     ("api_server_silent", ("etcd_member_unhealthy",), _EVERYWHERE),
-    # A kubelet whom the API server refuses does not come up.
+    # A kubelet that the API server rejects does not start.
     (
         "kubelet_not_running",
         ("container_engine_not_running", "kubelet_refused", "kubelet_without_api_server"),
@@ -70,7 +70,7 @@ _CAUSES = (
         ),
         _HERE,
     ),
-    # Flannel writes it when it starts, as it does after the cure of each of these.
+    # Flannel annotates its node at startup, and fixing any of these causes restarts flannel.
     (
         "node_not_in_flannel",
         ("pod_range_differs", "container_engine_not_running", "daemonset_incomplete", "system_pod_not_running"),
@@ -100,7 +100,7 @@ _CAUSES = (
     ("system_pod_not_placed", _COMPONENT_DOWN, _EVERYWHERE),
     ("service_not_enabled", ("kubelet_not_running", "container_engine_not_running", "etcd_member_unhealthy"), _HERE),
     ("check_timed_out", ("container_engine_not_running",), _HERE),
-    # The workload test, from its lowest layer up.
+    # The checks of the workload test, from the lowest layer up.
     ("workload_not_tested", (*_API_DOWN, "unreachable", "probe_failed"), _ANYWHERE),
     (
         "workload_not_created",
@@ -132,12 +132,15 @@ _CAUSES = (
 
 
 def explain(places: Mapping[str, Judged], levels_at: LevelsAt = lambda _place: {}) -> None:
-    """Move each problem that another one explains to what is unknown; places are all hosts and the cluster."""
-    # Of what was found, not of what is left: a cause may itself have one.
+    """Replace each problem that another problem explains with an Unknown, in place.
+
+    `places` holds the results of every host and of the cluster.
+    """
+    # Index all problems before removing any: a cause may itself be explained by another one.
     found: dict[str, dict[str, str]] = {}
     for place, judged in places.items():
         for each in judged.problems:
-            # At the user's level: a cause that is switched off must not hide a blocking consequence.
+            # Use the severity from k8n_checks: a disabled cause must not hide a blocking consequence.
             found.setdefault(each["id"], {})[place] = level(each, levels_at(place))
     for place, judged in places.items():
         for problem in list(judged.problems):
@@ -162,13 +165,13 @@ def _causes(
     found: Mapping[str, Mapping[str, str]],
     places: Mapping[str, Judged],
 ) -> Iterator[tuple[str, str]]:
-    """What explains a finding of the check at this place, with its severity."""
+    """Yield (description, severity) for each finding that can explain a failure of `check` at `place`."""
     for effect, causes, where in _CAUSES:
         if effect != check:
             continue
         for cause in causes:
             at: Collection[str] = found.get(cause, {})
-            # A finding about all tested nodes, such as the only two, can have its cause on any of them.
+            # A cluster-level finding (such as one about the only two nodes) can be caused by any host.
             if where == _HERE and place != CLUSTER:
                 at = [place] if place in at else []
             elif where == _EVERYWHERE and any(cause in judged.passed for judged in places.values()):

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""No certificate ends soon."""
+"""Check that no certificate has expired or expires soon."""
 
 from __future__ import annotations
 
@@ -59,9 +59,9 @@ _FIXES = {
         "your copies of /etc/kubernetes/admin.conf.",
         _RENEW,
     ),
-    # Self-signed for a year. The kubelet makes it where it is missing, and no part of Kubernetes verifies it.
+    # Self-signed, valid for a year. The kubelet recreates it if it is missing; no Kubernetes component verifies it.
     KUBELET: Fix("Renew the kubelet's serving certificate. This restarts the kubelet.", _RENEW),
-    # The kubelet's, which renews them long before their end.
+    # The kubelet normally rotates these certificates long before they expire.
     ROTATED: Fix(
         "The kubelet should have rotated this certificate. Correct the error in its log, approve its pending "
         "certificate signing requests, and restart it.",
@@ -82,7 +82,7 @@ _FIXES = {
             restart("kubelet"),
         ],
     ),
-    # Neither kubeadm nor Kubespray renews an authority: all that it has signed must follow.
+    # Neither kubeadm nor Kubespray renews a CA: every certificate that it signed would have to be reissued.
     AUTHORITY: "Rotate the CA manually, because kubeadm does not renew it. See "
     "https://kubernetes.io/docs/tasks/tls/manual-rotation-of-ca-certificates for the steps.",
     ETCD: Fix(
@@ -95,7 +95,7 @@ _FIXES = {
 
 @dataclass(frozen=True)
 class Ending:
-    """Certificates of one maker on a host that have ended, or end soon, and what is said of them."""
+    """A group of expired or soon-expiring certificates from one issuer on one host, with its message."""
 
     maker: str
     ended: bool
@@ -107,12 +107,15 @@ class Ending:
 
     @property
     def blocks(self) -> bool:
-        """Whether the cluster no longer works as it should."""
+        """Whether the expiry breaks the cluster. An expired kubelet serving certificate does not."""
         return self.ended and self.maker != KUBELET
 
 
 def ending(cluster: Cluster, host: str) -> list[Ending]:
-    """By maker, and whether they have ended; CLIENT stands for the maker where a kubelet is locked out."""
+    """Return the host's expiring certificates, grouped by issuer and by whether they have already expired.
+
+    An expired kubelet client certificate, which locks the kubelet out, is grouped under CLIENT.
+    """
     days = cluster.thresholds["certificate_days"]
     found: dict[tuple[str, bool], list[str]] = {}
     for each in (cluster.part(host, "certificates") or {"first": ()})["first"]:
@@ -128,7 +131,7 @@ def ending(cluster: Cluster, host: str) -> list[Ending]:
 
 
 def judge(cluster: Cluster) -> Iterator[tuple[str, Finding]]:
-    """Each finding with its host."""
+    """Yield (host, finding) pairs."""
     for host in cluster.hosts:
         part = cluster.part(host, "certificates")
         if part is None:

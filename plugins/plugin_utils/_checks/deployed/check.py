@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""All checks of a deployed cluster, for every host of the inventory and for the cluster as a whole."""
+"""Run all checks of a deployed cluster, for each inventory host and for the cluster as a whole."""
 
 from __future__ import annotations
 
@@ -42,15 +42,16 @@ def judge(
     workload: Mapping[str, Judged] | None = None,
     levels_at: causes.LevelsAt = lambda _place: {},
 ) -> tuple[dict[str, Judged], Judged]:
-    """What is to be said of each host, and of the cluster.
+    """Return the check results of each host, and those of the cluster.
 
-    lost is why a host could not be looked at, where that is a problem. workload has the results of that test.
+    `lost` maps each host that could not be probed to the problem to report. `workload` holds the results of the
+    workload test.
     """
     hosts = {host: Judged() for host in cluster.hosts}
     places = {**hosts, CLUSTER: Judged()}
     for host, problem in lost.items():
         hosts[host].problems.append(problem)
-    # Each with the hosts that its HOST_CHECKS are about, and the part of the probe that it reads there.
+    # Each row: (module, its check function, the hosts that its HOST_CHECKS apply to, the probe part that it reads).
     for each, evaluate, about, part in (
         (etcd, etcd.judge, cluster.etcd, "etcd"),
         (control_plane, control_plane.judge, cluster.control_plane, "kubernetes"),
@@ -74,7 +75,7 @@ def judge(
             said[host] = _failure(cluster, host, part, each.HOST_CHECKS) or said.get(host, [])
         for place, own in checks.items():
             places[place].add(own, said.get(place, ()))
-    # host_drift evaluates this part, and passes over a host without it.
+    # host_drift evaluates the "settings" part but skips hosts that lack it, so report a failed collector here.
     for host, judged in hosts.items():
         judged.add((), _failure(cluster, host, "settings", "host_changed"))
     for place, judged in (workload or {}).items():
@@ -86,7 +87,7 @@ def judge(
 def _failure(
     cluster: Cluster, host: str, part: str | None, checks: isolation.Checks
 ) -> list[Finding]:
-    """What becomes of these checks if the collector of their part crashed or timed out."""
+    """Return the findings for `checks` if the collector of `part` crashed or timed out, else an empty list."""
     for failure in cluster.part(host, "failures") or ():
         if failure["part"] == part:
             return isolation.not_collected(checks, failure["reason"])

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The hosts' clocks agree: certificates, tokens and leases go by them."""
+"""Check that the hosts' clocks agree, because certificates, tokens and leases depend on them."""
 
 from __future__ import annotations
 
@@ -22,15 +22,15 @@ CLUSTER_CHECKS = ()
 CHECKS = HOST_CHECKS
 
 _ID = HOST_CHECKS[0].id
-# Beyond the time in which all hosts were asked, since they are asked one after another.
+# Allowed offset, in addition to the duration of the probe: the hosts do not all read their clocks at once.
 _ALLOWED_SECONDS = 60.0
 
 
 def judge(cluster: Cluster) -> Iterator[tuple[str, Finding]]:
-    """Each finding with its host.
+    """Yield (host, finding) pairs.
 
-    All hosts were asked between the start of the run and now. The control node's own clock is one among the others, so
-    that a wrong one there does not make all hosts wrong.
+    Every host was probed between the start of the run and now. The reference time is the median of all clocks,
+    including the control node's, so that a wrong clock on the control node does not fail every host.
     """
     clocks = {
         host: float(clock)

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Every control plane host has all of its components, each is healthy, and the aggregated APIs are available."""
+"""Check that the control plane components exist and are healthy, and that aggregated APIs are available."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ _READY, _MISSING, _HEALTHY, _API_SERVICE = (check.id for check in CHECKS)
 
 
 def evaluate(cluster: Cluster) -> Iterator[tuple[str, Finding]]:
-    """Each finding with its place, a host or the cluster."""
+    """Yield (place, finding) pairs; the place is a host name or CLUSTER."""
     for host in cluster.control_plane:
         part = cluster.part(host, "control_plane")
         if part is None:

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The control plane is on the hosts that the inventory says, and each of its API servers answers."""
+"""Check that each control plane host in the inventory has Kubernetes installed and a responding API server."""
 
 from __future__ import annotations
 
@@ -41,7 +41,7 @@ _VERSION = re.compile(r"v?(\d+)\.(\d+)\.")
 
 
 def judge(cluster: Cluster) -> Iterator[tuple[str, Finding]]:
-    """Each finding with its place, a host or the cluster."""
+    """Yield (place, finding) pairs; the place is a host name or CLUSTER."""
     for host in cluster.control_plane:
         for finding in isolated(HOST_CHECKS, _host, cluster, host):
             yield host, finding
@@ -90,7 +90,7 @@ def _host(cluster: Cluster, host: str) -> Iterator[Finding]:
 
 
 def releases(cluster: Cluster) -> list[str]:
-    """The versions of the API servers, such as v1.35.4."""
+    """Return the distinct API server versions, such as v1.35.4."""
     found = (
         (cluster.part(host, "kubernetes") or {}).get("version") for host in cluster.control_plane
     )
@@ -98,7 +98,7 @@ def releases(cluster: Cluster) -> list[str]:
 
 
 def versions(cluster: Cluster) -> dict[str, tuple[int, int]]:
-    """Major and minor release of each API server that has told it."""
+    """Return the API server's (major, minor) version for each host that reported one."""
     found = {}
     for host in cluster.control_plane:
         part = cluster.part(host, "kubernetes") or {}
@@ -108,13 +108,13 @@ def versions(cluster: Cluster) -> dict[str, tuple[int, int]]:
 
 
 def minor(version: str) -> tuple[int, int] | None:
-    """Major and minor number of a version such as v1.35.4."""
+    """Parse a version such as v1.35.4 into (major, minor). Return None if it is invalid."""
     found = _VERSION.match(version)
     return (int(found.group(1)), int(found.group(2))) if found else None
 
 
 def no_view(cluster: Cluster) -> str:
-    """Why no API server could be asked."""
+    """Return the reason why no API server could list the nodes."""
     reasons = {
         host: (cluster.part(host, "kubernetes") or {}).get("errors", {}).get("nodes")
         for host in cluster.control_plane

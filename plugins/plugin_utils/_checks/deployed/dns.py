@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The name servers that pods are given know the cluster's own names."""
+"""Check that the DNS servers configured for pods resolve cluster-internal names."""
 
 from __future__ import annotations
 
@@ -33,14 +33,14 @@ CHECKS = (*HOST_CHECKS, *CLUSTER_CHECKS)
 
 _ID = HOST_CHECKS[0].id
 _DOWN = CLUSTER_CHECKS[0].id
-# As many as Kubespray makes where nobody says another number.
+# Kubespray's default number of CoreDNS replicas.
 _REPLICAS = 2
-# With these Kubespray makes no CoreDNS, and scales the one that kubeadm has made to 0.
+# With these dns_mode values, Kubespray does not install CoreDNS and scales kubeadm's CoreDNS to 0.
 _NOT_MADE = ("manual", "none")
 
 
 def judge(cluster: Cluster) -> Iterator[tuple[str, Finding]]:
-    """Each finding with its place, a host or the cluster."""
+    """Yield (place, finding) pairs; the place is a host name or CLUSTER."""
     yield from isolated_by_place({CLUSTER: _DOWN}, _down, cluster)
     for host in cluster.kubelets:
         part = cluster.part(host, "dns")
@@ -60,7 +60,7 @@ def judge(cluster: Cluster) -> Iterator[tuple[str, Finding]]:
 
 
 def _is_made(cluster: Cluster, host: str) -> bool:
-    """Whether the cluster's DNS is one that Kubespray makes."""
+    """Return whether Kubespray installs the cluster DNS, according to the host's dns_mode."""
     return cluster.hosts[host].variables.get("dns_mode") not in _NOT_MADE
 
 
@@ -123,7 +123,8 @@ def _answers(part: Mapping[str, Any], is_made: bool) -> Iterator[Finding]:
     silent = [answer for answer in part["answers"] if answer["error"] is not None]
     if silent:
         each = ", ".join(f"{answer['server']} ({answer['error']})" for answer in silent)
-        # A resolver asks the next one, after some seconds. What Kubespray does not make comes after it.
+        # Only warn if another server responds (resolvers fall back to it after a few seconds), or if the user installs
+        # the DNS server, which happens after Kubespray has run.
         make = block if is_made and len(silent) == len(part["answers"]) else warn
         yield make(
             _ID,

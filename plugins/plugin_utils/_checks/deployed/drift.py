@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Each host still has the programs and settings that were deployed, by .k8n/hosts.json beside the inventory."""
+"""Detect drift: compare each host's binaries and settings with those recorded in .k8n/hosts.json."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ CHECKS = HOST_CHECKS
 FILE = Path(".k8n") / "hosts.json"
 
 _ID = HOST_CHECKS[0].id
-# Otherwise Kubespray's cluster.yml leaves the pods of a control plane that is there as they are.
+# Without this variable, Kubespray's cluster.yml leaves the static pods of an existing control plane unchanged.
 _PODS = ("-e", '{"upgrade_cluster_setup": true}')
 
 # The phase of kubeadm init that writes each manifest.
@@ -42,7 +42,7 @@ KUBEADM_PHASES = {
     "etcd.yaml": "etcd local",
 }
 NEW, GONE = "is new", "is gone"
-# The values by their names, by the file that they are in.
+# {file path: {setting name: value}}
 Settings = Mapping[str, Mapping[str, str]]
 
 
@@ -57,7 +57,7 @@ STATE: StateFile[dict[str, Settings]] = StateFile(
 
 
 class Difference(NamedTuple):
-    """One drifted setting of a file. name is empty if the whole file is new or gone."""
+    """One drifted setting in the file `place`. `name` is empty if the whole file was added or removed."""
 
     place: str
     name: str
@@ -65,12 +65,12 @@ class Difference(NamedTuple):
 
     @property
     def file(self) -> str:
-        """The last part of its place."""
+        """The file name, without its directory."""
         return self.place.rpartition("/")[2]
 
     @property
     def is_lost_component(self) -> bool:
-        """Kubespray cannot restore such a manifest: kubeadm upgrade refuses to run without it."""
+        """Whether a static pod manifest was deleted. Kubespray cannot restore it: kubeadm upgrade needs it."""
         return self.file in KUBEADM_PHASES and not self.name and self.change == GONE
 
     def __str__(self) -> str:
@@ -78,7 +78,7 @@ class Difference(NamedTuple):
 
 
 def by_place(rows: Iterable[Mapping[str, str]]) -> Settings:
-    """What cluster_probe has returned as settings."""
+    """Group the setting rows that cluster_probe returned by file path."""
     found: dict[str, dict[str, str]] = {}
     for row in rows:
         found.setdefault(row["place"], {})[row["name"]] = row["value"]
@@ -86,7 +86,7 @@ def by_place(rows: Iterable[Mapping[str, str]]) -> Settings:
 
 
 def said(probes: Mapping[str, object]) -> dict[str, Settings]:
-    """What each host has, by the registered results of cluster_probe."""
+    """Return each host's current settings from the registered results of cluster_probe."""
     return {
         host: by_place(probe["settings"])
         for host, probe in probes.items()
@@ -95,7 +95,7 @@ def said(probes: Mapping[str, object]) -> dict[str, Settings]:
 
 
 def judge(before: Settings | None, now: Settings, is_applying: bool = False) -> Iterator[Finding]:
-    """What is to be said of one host; before is None where nothing was written down of it."""
+    """Yield the drift finding for one host. `before` is None if no state was recorded for the host."""
     if before is None:
         yield Skipped(_ID, "no deployed state is recorded for this host yet.")
     elif differ := list(_differences(before, now)):
@@ -103,7 +103,7 @@ def judge(before: Settings | None, now: Settings, is_applying: bool = False) -> 
 
 
 def problem(differences: Sequence[Difference], is_applying: bool = False) -> Problem:
-    """The finding for a drifted host. is_applying: an apply has begun and is unfinished."""
+    """Return the finding for a drifted host. `is_applying` is true if an apply is unfinished."""
     pods = any("/manifests/" in each.place for each in differences)
     message = f"This host has drifted from its deployed state: {listed(map(str, differences))}."
     if lost := [each for each in differences if each.is_lost_component]:
@@ -136,7 +136,7 @@ def problem(differences: Sequence[Difference], is_applying: bool = False) -> Pro
 
 
 def finished(recorded: Mapping[str, Settings], record: Deployed | None) -> dict[str, Settings]:
-    """Leave out hosts that deployed.json does not have yet: Kubespray has not finished with them."""
+    """Return `recorded` without the hosts that deployed.json lacks: Kubespray has not finished deploying them."""
     names = {member.name for member in record.hosts} if record and record.hosts else {*recorded}
     return {host: each for host, each in recorded.items() if host in names}
 
@@ -144,7 +144,7 @@ def finished(recorded: Mapping[str, Settings], record: Deployed | None) -> dict[
 def changed(
     before: Mapping[str, Settings], probes: Mapping[str, object]
 ) -> dict[str, list[Difference]]:
-    """The differences of each drifted host."""
+    """Return the differences of each drifted host."""
     return {
         host: found
         for host, now in said(probes).items()
@@ -153,17 +153,17 @@ def changed(
 
 
 def _differences(before: Settings, now: Settings) -> Iterator[Difference]:
-    """Each place with what is another there."""
+    """Yield each file or setting that was added, removed or changed."""
     for place in sorted({*before, *now}):
         was, has = before.get(place), now.get(place)
         if was is None or has is None:
-            # Records of 0.3.0 lack it, and it comes and goes with the member.
+            # State files written by 0.3.0 lack etcd.env, and the file comes and goes with etcd membership.
             if place != ETCD_ENV:
                 yield Difference(place, "", _change(was, has))
             continue
         for name in sorted({*was, *has}):
             old, new = was.get(name), has.get(name)
-            # A program that has not answered in time says nothing.
+            # An empty value means that the binary timed out, which is not drift.
             if old == new or "" in (old, new):
                 continue
             yield Difference(place, name, _change(old, new))

@@ -5,10 +5,10 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The etcd members are the hosts that the inventory says, and each of them does its work.
+"""Check that the etcd members match the inventory and that each member is healthy.
 
-Kubespray's own test of etcd's health does not ask a member that has never started, and its task that starts the members
-may let one fail. So the members are counted here.
+Kubespray's own health check ignores a member that has never started, and its task that starts the members tolerates a
+failed one. These checks therefore count the members.
 """
 
 from __future__ import annotations
@@ -57,7 +57,7 @@ CLUSTER_CHECKS = (
 CHECKS = (*HOST_CHECKS, *CLUSTER_CHECKS)
 THRESHOLDS = {"etcd_database_percent": 80.0}
 
-# By the state of etcd.service; without one, etcd is a pod of kubeadm's.
+# The fix for each state of etcd.service. None means that there is no unit: etcd is a kubeadm static pod.
 _RESTART = {
     "inactive": Fix("Start etcd.", [on_host("systemctl start etcd")]),
     "masked": Fix(
@@ -79,7 +79,7 @@ _EMPTY = Fix(
 
 
 def judge(cluster: Cluster) -> Iterator[tuple[str, Finding]]:
-    """Each finding with its place, a host or the cluster."""
+    """Yield (place, finding) pairs; the place is a host name or CLUSTER."""
     view = cluster.etcd_state
     for host in cluster.etcd:
         for finding in isolated(HOST_CHECKS, _host, cluster, view, host):
@@ -153,7 +153,7 @@ def _membership(cluster: Cluster, view: EtcdState, host: str) -> Iterator[Findin
 
 
 def _service(cluster: Cluster, host: str) -> str:
-    """What systemd says of the member, in brackets."""
+    """Return the state of etcd.service in parentheses, or "" if it is unknown."""
     service = (cluster.part(host, "etcd") or {}).get("service")
     return f" (etcd.service is {service})" if service else ""
 

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The database of an etcd member: its size, and the alarms that end all writing."""
+"""Check an etcd member's database size, and the alarms that make etcd reject writes."""
 
 from __future__ import annotations
 
@@ -19,12 +19,12 @@ from ..commands import journal
 from ..model import Finding, Unknown
 from .model import Cluster
 
-# etcd's own, where nothing else is configured.
+# etcd's default backend quota.
 _DEFAULT_QUOTA = 2 * 1024**3
 _NO_LEADER = "no leader"
-# Where Kubespray says how a member leaves and joins.
+# Kubespray's instructions for removing and adding an etcd member.
 NODES = "Kubespray's docs/operations/nodes.md"
-# As etcd writes an alarm into a member's errors.
+# The format of an alarm in the `errors` of a member's status.
 _ALARM = re.compile(r"memberID:(?P<member>\d{1,20}) alarm:(?P<kind>[A-Z]+)")
 _REVISION = (
     'etcdctl.sh endpoint status -w json | grep -oE "revision.:[0-9]+" | head -1 | cut -d: -f2'
@@ -37,7 +37,7 @@ _OTHER_ALARM = (
         [journal("etcd"), on_host(_DISARM, purpose="Then")],
     ),
 )
-# What an alarm says, and what ends it.
+# The meaning of each alarm, and its fix.
 _ALARMS = {
     "NOSPACE": (
         "its database has reached its quota, and etcd refuses every write",
@@ -84,7 +84,11 @@ def judge(cluster: Cluster, host: str, part: Mapping[str, Any]) -> Iterator[Find
 
 
 def _alarms(cluster: Cluster, host: str, status: Mapping[str, Any]) -> Iterator[Finding]:
-    """Each member reports the alarms of all; so each host is told of its own, and the first one of a stranger's."""
+    """Yield the alarms to report on `host`.
+
+    Every member lists the alarms of all members. Each alarm is reported once: on the host of its member, or on the
+    first responding host if the member belongs to none of them.
+    """
     statuses = {
         each: part["status"]
         for each in cluster.etcd

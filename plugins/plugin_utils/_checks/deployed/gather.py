@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""From Ansible's variables and registered results to a cluster that can be judged, and back."""
+"""Build the Cluster that the checks evaluate from Ansible's variables and registered results."""
 
 from __future__ import annotations
 
@@ -43,10 +43,10 @@ def gather(
     started: float,
     now: float,
 ) -> tuple[Cluster, dict[str, Problem]]:
-    """The cluster of the inventory, and why hosts could not be looked at, where that is a problem.
+    """Return the Cluster, and a problem for each host that should have been probed but could not be.
 
-    probes are registered results of cluster_probe. A host without one has failed earlier in this run, unless it is
-    among those left out.
+    `probes` holds the registered results of cluster_probe. A host without a result failed earlier in this run, unless
+    it is in `left_out`.
     """
     found: dict[str, Mapping[str, Any]] = {}
     unseen: dict[str, str] = {}
@@ -72,7 +72,7 @@ def gather(
 
 
 def started(text: str, now: float) -> float:
-    """When the hosts began to be asked, in seconds since 1970, of ISO 8601 in UTC; now where it is no such text."""
+    """Convert the probe's start time from ISO 8601 (UTC) to Unix time. Return `now` if `text` is invalid."""
     try:
         return float(calendar.timegm(time.strptime(text, "%Y-%m-%dT%H:%M:%SZ")))
     except ValueError:
@@ -93,7 +93,7 @@ def _why_lost(result: object, host: str, address: str) -> Problem:
 
 
 def api_server(cluster: Cluster) -> dict[str, str] | None:
-    """The first control plane host whose API server answers, and the address at which others reach it."""
+    """Return the first control plane host with a responding API server, and its address for clients."""
     for host in cluster.control_plane:
         if host in cluster.api_versions:
             variables = cluster.hosts[host].variables

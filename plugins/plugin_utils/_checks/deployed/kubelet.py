@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Each node's kubelet and container engine run, the API server knows the kubelet, its pods fit the node."""
+"""Check each node's kubelet and container runtime, the kubelet's API access, and the pod CIDR in use."""
 
 from __future__ import annotations
 
@@ -58,9 +58,9 @@ _BALANCER = Fix(
 
 
 def judge(cluster: Cluster) -> Iterator[tuple[str, Finding]]:
-    """Each finding with its host."""
+    """Yield (host, finding) pairs."""
     node_of = cluster.node_of
-    # Flannel's file alone may be left from before another network plugin.
+    # Detect flannel by its node annotations: its subnet file may be a leftover from before a change of CNI plugin.
     has_flannel = any(node.in_flannel for node in node_of.values())
     for host in cluster.kubelets:
         part = cluster.part(host, "kubelet")
@@ -154,7 +154,7 @@ def _login(cluster: Cluster, part: Mapping[str, Any], host: str) -> Iterator[Fin
     elif not login["known"]:
         variables = cluster.hosts[host].variables
         node = word(str(variables.get("kube_override_hostname") or host).lower())
-        # kubeadm writes the address of the control plane host that it runs on.
+        # kubeadm writes the address of the control plane host that it runs on, so sed puts this kubelet's back.
         make = (
             f"kubeadm kubeconfig user --org system:nodes --client-name system:node:{node} | sed "
             f'"s,server: .*,server: {word(login["server"])},"'
@@ -182,7 +182,7 @@ def _range(part: Mapping[str, Any], node: Node | None) -> Iterator[Finding]:
     wanted = [found for text in node.pod_ranges if (found := _network(text)) is not None]
     other = [each for each in part["ranges"] if _is_another(each["address"], wanted)]
     if other:
-        # Else a new pod takes the old range from flannel's file before flannel itself has started again.
+        # Remove flannel's subnet file too, or a new pod gets the old CIDR before flannel has restarted.
         remove = dict.fromkeys(
             f"rm -f {FLANNEL}"
             if each["name"] == FLANNEL
@@ -214,7 +214,7 @@ def _flannel(part: Mapping[str, Any], node: Node | None) -> Iterator[Finding]:
 
 
 def _is_another(address: str, wanted: list[Any]) -> bool:
-    """Whether it is in none of the ranges of its own version."""
+    """Return whether `address` is outside all `wanted` networks of the same IP version."""
     network = _network(address)
     same = [each for each in wanted if network is not None and each.version == network.version]
     return bool(same) and not any(network.subnet_of(each) for each in same)

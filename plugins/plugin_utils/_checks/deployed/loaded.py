@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Every component has loaded its current configuration."""
+"""Check that every component has loaded its current configuration."""
 
 from __future__ import annotations
 
@@ -30,7 +30,10 @@ ID = HOST_CHECKS[0].id
 
 
 def stale(cluster: Cluster, host: str) -> list[str]:
-    """Each component with what has changed. DaemonSets count for the first control plane host."""
+    """Return "component (source)" for each component whose configuration changed after it started.
+
+    DaemonSets are reported on the first control plane host.
+    """
     found = [
         f"{word(each['component'])} ({word(each['source'])})"
         for each in cluster.part(host, "not_loaded") or ()
@@ -43,7 +46,7 @@ def stale(cluster: Cluster, host: str) -> list[str]:
 
 
 def evaluate(cluster: Cluster) -> Iterator[tuple[str, Finding]]:
-    """Each finding with its host."""
+    """Yield (host, finding) pairs."""
     for host in cluster.hosts:
         if found := stale(cluster, host):
             message = f"The configuration changed after these components started: {some(found)}."

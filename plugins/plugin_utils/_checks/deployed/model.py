@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What the checks of a deployed cluster share."""
+"""Constants and helpers shared by the checks of a deployed cluster."""
 
 from __future__ import annotations
 
@@ -18,9 +18,9 @@ from ..model import DEPLOYED, Check, Stage
 
 __all__ = ["ADDRESSES", "Cluster", "addresses", "hosts_of", "normal"]
 
-# The place of what is no one host's.
+# Used instead of a host name for findings about the whole cluster.
 CLUSTER = "(cluster)"
-# What writes down what there is, as what is to be.
+# The command that records the live state as the expected state.
 ADOPT = "ansible-playbook k8n.cluster.adopt -b"
 PLAN, APPLY = "ansible-playbook k8n.cluster.plan -b", "ansible-playbook k8n.cluster.apply -b"
 
@@ -28,10 +28,10 @@ PLAN, APPLY = "ansible-playbook k8n.cluster.plan -b", "ansible-playbook k8n.clus
 def deployed(
     check_id: str, title: str, severity: str, stage: Stage = Stage.NODES, escalates: bool = False
 ) -> Check:
-    """The declaration of a check of a deployed cluster."""
+    """Declare a check of a deployed cluster."""
     return Check(check_id, title, severity, stage, DEPLOYED, escalates=escalates)
 
 
 def listed(names: Iterable[str], most: int = 5) -> str:
-    """The first names of a list that may have thousands."""
+    """Join at most `most` names for a message; the full list may have thousands."""
     return some(names, most)

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The nodes are the hosts that the inventory says, each Ready, in its role and open to pods."""
+"""Check that the nodes match the inventory, and that each is Ready, schedulable and has the right role."""
 
 from __future__ import annotations
 
@@ -43,15 +43,15 @@ CHECKS = (*HOST_CHECKS, *CLUSTER_CHECKS)
 
 _ROLE = "control-plane"
 _TAINT = "node-role.kubernetes.io/control-plane:NoSchedule"
-# A kubelet may be older than its API server by so many minor releases (kubernetes.io/releases/version-skew-policy).
+# How many minor releases a kubelet may lag behind the API server (kubernetes.io/releases/version-skew-policy).
 _OLDER_MINORS = 3
-# Taints that Kubernetes and network plugins set and take away themselves.
+# Taints that Kubernetes and CNI plugins add and remove automatically.
 _OF_ITSELF = ("node.kubernetes.io/", "node.cloudprovider.kubernetes.io/", "node.cilium.io/", _TAINT)
-# Kubespray's role node-taint sets it for nvidia_gpu_nodes.
+# Kubespray's node-taint role sets this taint on nvidia_gpu_nodes.
 _OF_KUBESPRAY = ("nvidia.com/gpu:NoSchedule",)
 _UNINITIALIZED = "node.cloudprovider.kubernetes.io/uninitialized:NoSchedule"
 _KEEPS_AWAY = ("NoSchedule", "NoExecute")
-# Conditions of a node that are well when they are False, and what helps.
+# Node conditions that indicate a problem when True, and the fix for each.
 _PRESSURE = {
     "DiskPressure": Fix(
         "Free disk space in /var/lib/kubelet, /var/log and the container runtime's directory, or lower "
@@ -87,7 +87,7 @@ _RUN_AGAIN = Fix(
 
 
 def judge(cluster: Cluster) -> Iterator[tuple[str, Finding]]:
-    """Each finding with its place, a host or the cluster."""
+    """Yield (place, finding) pairs; the place is a host name or CLUSTER."""
     nodes = cluster.nodes
     if nodes is None:
         why = control_plane.no_view(cluster)
@@ -167,7 +167,7 @@ def _closed(cluster: Cluster, host: str, node: Node) -> Iterator[Finding]:
 
 
 def _wanted_taints(variable: object) -> Iterator[str]:
-    """Kubespray's variable node_taints, a list of key=value:effect, as key:effect."""
+    """Convert the entries of Kubespray's node_taints from key=value:effect to key:effect."""
     for taint in variable if isinstance(variable, (list, tuple)) else ():
         key, _colon, effect = str(taint).rpartition(":")
         yield f"{key.partition('=')[0]}:{effect}"

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The pods of the system run, each where it is to run."""
+"""Check that the pods in kube-system are running, and that each DaemonSet has its pod on every node."""
 
 from __future__ import annotations
 
@@ -41,7 +41,7 @@ CHECKS = (*HOST_CHECKS, *CLUSTER_CHECKS)
 
 _RUNS, _PULLED, _DAEMONSETS = (check.id for check in HOST_CHECKS)
 _PLACED = CLUSTER_CHECKS[0].id
-# Without these there is no cluster; other pods in kube-system are worth knowing of.
+# Name prefixes of the pods that the cluster depends on. Other unhealthy pods in kube-system only cause a warning.
 _ESSENTIAL = (
     "kube-apiserver", "kube-controller-manager", "kube-scheduler", "kube-proxy", "etcd-", "coredns", "nodelocaldns",
     "calico-", "cilium", "kube-flannel", "kube-router", "kube-ovn-c", "ovn-central", "ovs-ovn", "kube-multus",
@@ -51,7 +51,7 @@ _WAIT = "ansible-playbook k8n.cluster.verify -b -e k8n_verify_wait_seconds=120"
 
 
 def judge(cluster: Cluster) -> Iterator[tuple[str, Finding]]:
-    """Each finding with its place, a host or the cluster."""
+    """Yield (place, finding) pairs; the place is a host name or CLUSTER."""
     host_of = cluster.host_of
     of_pods = {**dict.fromkeys(cluster.kubelets, (_RUNS, _PULLED)), CLUSTER: (_PLACED,)}
     yield from isolated_by_place(of_pods, _pods, cluster, host_of)
@@ -75,7 +75,7 @@ def _pods(cluster: Cluster, host_of: Mapping[str, str]) -> Iterator[tuple[str, F
         place = host_of.get(pod["node"], CLUSTER)
         at.setdefault((place, place != CLUSTER and pod["state"] in PULL_STATES), []).append(pod)
     for (place, pulls), there in at.items():
-        # Essential pods first: a message names only a few.
+        # Sort essential pods first, because the message names only the first few.
         there.sort(
             key=lambda pod: (not pod["name"].startswith(_ESSENTIAL), bool(pod.get("starting")))
         )
@@ -92,7 +92,7 @@ def _make(there: list[Mapping[str, str]]) -> Any:
 def _not_running(
     cluster: Cluster, place: str, there: list[Mapping[str, str]], more: str
 ) -> Finding:
-    # Those of the same name that wait for a node all say the same.
+    # Show only the first reason: unscheduled replicas of one workload all have the same one.
     why = next((f" {pod['name']}: {pod['why'].rstrip('.')}." for pod in there if pod["why"]), "")
     states = listed(f"{pod['name']} ({_state(pod)})" for pod in there)
     advice = "Correct the error in the pod's events or log."
@@ -115,7 +115,7 @@ def _state(pod: Mapping[str, str]) -> str:
 
 def _describe(pod: Mapping[str, str]) -> tuple[str, str]:
     name = word(pod["name"])
-    # Where it has never ended there is no previous log, and kubectl fails.
+    # A container that has never exited has no previous log, and `kubectl logs --previous` would fail.
     previous = "" if pod["state"] == NOT_READY else " --previous"
     if pod.get("container"):
         previous = f" -c {word(pod['container'])}" + (" --previous" if pod.get("previous") else "")

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""State that could not be read fails the run, because the checks that need it cannot."""
+"""Fail the run if cluster state cannot be read: the checks that need that state only report unknown."""
 
 from __future__ import annotations
 
@@ -57,7 +57,7 @@ def _fix(name: str, host: str) -> Fix:
 
 
 def evaluate(cluster: Cluster) -> Iterator[tuple[str, Finding]]:
-    """Each finding, all of them about the cluster."""
+    """Yield (CLUSTER, finding) pairs."""
     yield from _unread(cluster, "etcd_unreadable", cluster.etcd, "etcd", _ETCD)
     yield from _unread(
         cluster, "cluster_unreadable", cluster.control_plane, "kubernetes", _KUBERNETES

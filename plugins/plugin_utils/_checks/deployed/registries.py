@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The registries from which each host has its images answer it."""
+"""Check that each host can reach the registries that its images come from."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ _ID = HOST_CHECKS[0].id
 
 
 def judge(cluster: Cluster) -> Iterator[tuple[str, Finding]]:
-    """Each finding with its host."""
+    """Yield (host, finding) pairs."""
     for host in cluster.kubelets:
         part = cluster.part(host, "registries")
         if part is not None:

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""No rule that somebody made stands in the way: webhooks, disruption budgets, network policies before the DNS."""
+"""Check for admission webhooks, PodDisruptionBudgets and NetworkPolicies that block requests, drains or DNS."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ _WEBHOOK, _BUDGET, _POLICY = (check.id for check in CLUSTER_CHECKS)
 
 
 def judge(cluster: Cluster) -> Iterator[tuple[str, Finding]]:
-    """Each finding, all of them of the cluster."""
+    """Yield (CLUSTER, finding) pairs."""
     for check, what, said in (
         (_WEBHOOK, "webhooks", _webhooks),
         (_BUDGET, "budgets", _budgets),

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The form that the result of cluster_probe must have before it is judged: a host may send anything."""
+"""The schema of cluster_probe's result, which is validated because a host can return arbitrary data."""
 
 from __future__ import annotations
 
@@ -50,11 +50,11 @@ _WEBHOOKS = {
     "found": [{"kind": str, "configuration": str, "target": str, "error": str, "rules": _TEXTS}],
     "more": int,
 }
-# What drain_forecast says of a node.
+# The schema of drain_forecast's result for one node.
 DRAIN = {
     "pods": int, "single": _TEXTS, "lost": _TEXTS, "data": _TEXTS, "bound": _TEXTS, "forbidden": _TEXTS
 }  # fmt: skip
-# A list of one shape is a list of any number of it; a dictionary may have more keys.
+# In a schema, [x] matches a list of any number of x, and a dictionary allows additional keys.
 PROBE = {
     "etcd": Maybe(
         {

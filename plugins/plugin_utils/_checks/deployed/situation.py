@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The diagnosis of a run: its inputs from the cluster directory, and its text."""
+"""Diagnose whether the cluster needs recovery, using the hosts and the state files, and advise the next step."""
 
 from __future__ import annotations
 
@@ -51,7 +51,7 @@ CHECKS = (
         INVENTORY,
     ),
 )
-# An extra variable of the runs that carry out the action.
+# An extra variable that is set in the runs that perform the recovery.
 RECOVERING = "_k8n_recovering"
 _UPGRADE = "upgrade_unfinished"
 KEEP_DATA = ("-e", "k8n_restore_data=false")
@@ -59,7 +59,7 @@ _KEYS_LOST = "The Kubernetes CA key, the service account key and any encryption 
 
 
 class Situation(NamedTuple):
-    """fix describes the action of the diagnosis."""
+    """A diagnosis with its inputs. `fix` tells the user how to carry out the recommended action."""
 
     hosts: Hosts
     diagnosis: Diagnosis
@@ -88,12 +88,12 @@ class Situation(NamedTuple):
 
     @property
     def text(self) -> str:
-        """What is printed before any finding; empty if there is nothing to do."""
+        """The text that is printed before the findings; empty if no action is needed."""
         return f"DIAGNOSIS: {self.message}\nNEXT: {self.fix}" if self.fix else ""
 
 
 def add_to(result: dict[str, Any], situation: Situation) -> dict[str, Any]:
-    """The result of a check action, with the finding and with what preflight_report prints first."""
+    """Add the situation's finding and its diagnosis, which preflight_report prints first, to a check result."""
     result["cluster"]["problems"] += situation.problems
     if {*situation.diagnosis.states.values()} == {State.HEALTHY} and not situation.problems:
         result["cluster"]["passed"].append(ID)
@@ -108,7 +108,10 @@ def add_to(result: dict[str, Any], situation: Situation) -> dict[str, Any]:
 
 
 def installed(probes: Mapping[str, Any]) -> dict[str, Any]:
-    """That part of the results of cluster_probe or node_probe. Without root, an installed host would look blank."""
+    """Return each host's "installed" part from the results of cluster_probe or node_probe.
+
+    A node_probe result counts only if the probe ran as root: otherwise an installed host would look empty.
+    """
     return {
         host: found(probe, "host", "installed")
         if found(probe, "root")
@@ -123,7 +126,10 @@ def of_run(
     results: Mapping[str, Any],
     cluster: Cluster | None = None,
 ) -> Situation:
-    """results are those of restore_probe, by host. cluster adds what the API knows."""
+    """Diagnose the cluster of this run.
+
+    `results` maps each host to its restore_probe result. `cluster`, if given, adds the state from the API server.
+    """
     hosts = Hosts.of(groups, hostvars, results)
     if not any(hosts.found.values()):
         return Situation(hosts, NOTHING, "")
@@ -173,7 +179,10 @@ def _unfinished(
     cluster: Cluster | None,
     operations: operation.Record,
 ) -> Action:
-    """A record counts only while the live nodes agree with it."""
+    """Return the action that resumes an unfinished maintenance or upgrade, or Action.NONE.
+
+    An operation in the state files counts only if the live nodes are consistent with it.
+    """
     nodes = cluster.nodes or () if cluster and STEP not in os.environ else ()
     if (directory / DIRECTORY / "maintain.json").exists() and any(node.cordoned for node in nodes):
         return Action.RESUME_MAINTENANCE
@@ -203,7 +212,7 @@ def _start_api(hosts: Hosts, hostvars: Mapping[str, Any]) -> Fix:
 
 
 def advice(diagnosis: Diagnosis, snapshot: Path | None) -> str:
-    """The text and the command of an action, except START_API."""
+    """Return the advice and the command for the diagnosed action. START_API is handled by _start_api()."""
     name = snapshot.name if snapshot else store.LATEST
     restore = ("restore", "-e", f"k8n_snapshot={name}")
     elsewhere = "If you have a complete snapshot elsewhere, copy it to the snapshot directory and verify again."

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What there is when a cluster was verified: its nodes, the way in, and what to do next."""
+"""The summary printed after verification: the node table and how to access the cluster."""
 
 from __future__ import annotations
 
@@ -18,12 +18,12 @@ from .model import Cluster
 
 _HEAD = ("NAME", "STATUS", "ROLES", "VERSION", "ADDRESS")
 _STATES = {"True": "Ready", "False": "NotReady"}
-# More nodes make a list that nobody reads; those that are not as they should be come first.
+# The maximum number of nodes in the table. Nodes that are not Ready or are cordoned are listed first.
 _SHOWN = 40
 
 
 def nodes(cluster: Cluster) -> list[dict[str, Any]]:
-    """Each node as it is shown; none where no API server has said."""
+    """Return one table row per node, or an empty list if no API server listed the nodes."""
     return [
         {
             "name": node.name,
@@ -44,9 +44,10 @@ def text(
     kubectl: bool,
     workload: str = "",
 ) -> str:
-    """The last words; host is one with an API server, kubeconfig the file on this machine or "" where there is none.
+    """Return the text of the final summary.
 
-    kubectl tells whether this machine has one.
+    `host` is a host that runs an API server. `kubeconfig` is the path of the fetched kubeconfig, or "" if there is
+    none. `kubectl` is true if kubectl is installed on the control node.
     """
     lines = ["NODES", *_table(found), "", *([workload, ""] if workload else [])]
     if not kubeconfig:

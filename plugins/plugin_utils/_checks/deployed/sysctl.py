@@ -5,9 +5,9 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The kernel settings that Kubespray has written are in force.
+"""Check that the sysctl settings that Kubespray wrote are applied in the running kernel.
 
-A task that could not load one has written it first, so the next run finds nothing to do and passes.
+Kubespray's task writes a setting before loading it. If loading fails, the next run sees no change and succeeds.
 """
 
 from __future__ import annotations
@@ -34,7 +34,8 @@ CLUSTER_CHECKS = ()
 CHECKS = HOST_CHECKS
 
 _ID = HOST_CHECKS[0].id
-# Pods reach no other host without these, and the kubelet does not start without the others (protectKernelDefaults).
+# The net/* keys are needed for pod traffic between hosts. The kubelet needs the others to start
+# (protectKernelDefaults).
 _NEEDED = frozenset(
     {
         "net/ipv4/ip_forward",
@@ -52,7 +53,7 @@ _NEEDED = frozenset(
 
 
 def judge(cluster: Cluster) -> Iterator[tuple[str, Finding]]:
-    """Each finding with its host."""
+    """Yield (host, finding) pairs."""
     for host in cluster.hosts:
         part = cluster.part(host, "sysctl")
         if part is not None:

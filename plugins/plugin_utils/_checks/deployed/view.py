@@ -20,9 +20,10 @@ from .model import Cluster
 
 
 def on_admin(cluster: Cluster, command: str, purpose: str = "") -> Command:
-    """A kubectl command, on a host where it works.
+    """Return a kubectl command for a control plane host whose API server responds.
 
-    Without a load balancer root's kubeconfig leads to the first control plane host, also on the others.
+    Without a load balancer, root's kubeconfig on every host points to the first control plane host. If any API server
+    is down, the command therefore targets localhost.
     """
     hosts = [*cluster.api_versions]
     if not hosts:
@@ -34,5 +35,5 @@ def on_admin(cluster: Cluster, command: str, purpose: str = "") -> Command:
 
 
 def capital(text: str) -> str:
-    """The same as the beginning of a sentence."""
+    """Capitalize the first letter and leave the rest unchanged."""
     return text[:1].upper() + text[1:]

@@ -5,10 +5,10 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""No host is further than this Kubespray: an upgrade that stopped half way has no way back.
+"""Check that no host runs newer versions than this Kubespray installs: a partial upgrade cannot be rolled back.
 
-An upgrade replaces etcd and the first kubelet before any API server, and is written down only at its end. Until then
-the older Kubespray looks like the right one, and its playbooks would put their own programs back.
+An upgrade replaces etcd and the first kubelet before any API server, and is recorded only when it finishes. Until then
+the older Kubespray appears to be the right one, and its playbooks would downgrade those binaries.
 """
 
 from __future__ import annotations
@@ -43,7 +43,7 @@ _HARM = {
 
 
 def programs(state: Mapping[str, Any]) -> dict[str, str | None]:
-    """The versions that a host said, by program; state is what kubeadm_state returned."""
+    """Return the host's etcd and kubelet versions, by name. `state` is the result of kubeadm_state."""
     said = state.get("versions")
     if not isinstance(said, Mapping):
         return {}
@@ -51,14 +51,14 @@ def programs(state: Mapping[str, Any]) -> dict[str, str | None]:
 
 
 def judge(wanted: Wanted, state: Mapping[str, Any]) -> Iterator[Finding]:
-    """One finding for all that is of a later minor release on this host."""
+    """Yield one finding that lists the host's binaries with a newer minor version than Kubespray installs."""
     return isolated([CHECK], _evaluate, wanted, state)
 
 
 def _evaluate(wanted: Wanted, state: Mapping[str, Any]) -> Iterator[Finding]:
     found, installs = programs(state), {"etcd": wanted.etcd, "kubelet": wanted.kubernetes}
     server = (live.control_plane(state) or {}).get("version") or ""
-    # Its API server has followed it: kubernetes_version_differs says that.
+    # The API server is newer too, which kubernetes_version_differs already reports.
     if wanted.kubernetes and minor(server) > minor(wanted.kubernetes):
         found.pop("kubelet", None)
     newer = {

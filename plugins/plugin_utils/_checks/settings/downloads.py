@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Download settings that fail on every host: proxies, versions, checksums and image tags."""
+"""Detect download settings that would fail on every host: proxies, versions, checksums and image tags."""
 
 from __future__ import annotations
 
@@ -43,7 +43,7 @@ _PROXY = re.compile(
 
 
 def judge(values: Values, downloads: Mapping[str, Any]) -> Iterator[Finding]:
-    """downloads is that of kubespray_settings."""
+    """Yield the findings. `downloads` is the value of that name in the result of kubespray_settings."""
     yield from isolated("proxy_invalid", _proxies, values)
     yield from isolated("checksum_missing", missing_checksums, values)
     yield from isolated("checksum_missing", _algorithms, downloads)
@@ -53,7 +53,7 @@ def judge(values: Values, downloads: Mapping[str, Any]) -> Iterator[Finding]:
 def _proxies(values: Values) -> Iterator[Problem]:
     proxies = {name: url for name in ("http_proxy", "https_proxy") if (url := values.text(name))}
     for name, url in proxies.items():
-        # The value may contain a password.
+        # Never put the URL in a message: it may contain a password.
         if "://" not in url:
             yield block(
                 "proxy_invalid",

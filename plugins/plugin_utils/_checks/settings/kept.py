@@ -5,9 +5,10 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What the inventory wants is what the live cluster was made with, by its hosts and by .k8n/deployed.json.
+"""Check that the inventory matches the live cluster, as reported by its hosts and .k8n/deployed.json.
 
-Kubespray compares nothing: its cluster.yml would make a second cluster, move members, or change half of a network.
+Kubespray does not compare them: its cluster.yml would create a second cluster, move members, or apply a network change
+only partially.
 """
 
 from __future__ import annotations
@@ -43,7 +44,7 @@ LEFT = "control_plane_left"
 _MOVED, _SETTING = "cluster_member_moved", "cluster_setting_changed"
 _KUBESPRAY, _VERSION = "kubespray_changed", "kubernetes_version_differs"
 _UNREADABLE = "state_unreadable"
-# What an upgrade settles.
+# The checks whose findings an upgrade resolves.
 BY_UPGRADE = frozenset({_KUBESPRAY, _VERSION})
 _RUNS = Check(
     _VERSION,
@@ -95,7 +96,7 @@ _CHANGE = {
     "after another host has joined the control plane.",
     ETCD: "Changing the etcd members requires a plan.",
 }
-# What Kubespray would make of a live cluster without a word.
+# The damage if Kubespray changed one of these settings on a live cluster, which it would do silently.
 _LOSES = {
     "etcd_data_dir": "etcd would start without its data",
     "containerd_storage_dir": "containerd would lose track of the running containers",
@@ -112,10 +113,11 @@ def check(
     folder: Path | None,
     planned: Mapping[str, Sequence[str]] = MappingProxyType({}),
 ) -> dict[str, Any]:
-    """What deployed_check returns; folder is that of the inventory, None where its record does not count.
+    """Return the result of deployed_check.
 
-    planned has the hosts that some groups are about to get, in their order: that is no difference. With the key
-    upgrade, neither are the versions. The rest is as for wanted_by() and judge().
+    `folder` is the inventory directory, or None to ignore its state files. `planned` maps a group to the ordered hosts
+    that a plan is about to give it; that change is not reported. If `planned` has the key "upgrade", version
+    differences are not reported either. For the other arguments, see wanted_by() and judge().
     """
     unreadable = dict(_unreadable(folder)) if folder else {}
     record = STATE.read(folder) if folder and FILE not in unreadable else None
@@ -149,7 +151,10 @@ def check(
 
 
 def _unreadable(folder: Path) -> Iterator[tuple[Path, Finding]]:
-    """A deploy must stop before Kubespray runs if it could not record the result."""
+    """Yield (path, finding) for each unreadable state file.
+
+    A deploy must stop before Kubespray runs if it would be unable to record the result.
+    """
     for file in (STATE, drift.STATE, recorded.STATE, recorded.KEY):
         try:
             file.read(folder)
@@ -158,7 +163,7 @@ def _unreadable(folder: Path) -> Iterator[tuple[Path, Finding]]:
 
 
 def controller(release: str) -> str:
-    """The command that puts this release of Kubespray in the place of the present one."""
+    """Return the command that replaces the installed Kubespray with the given release."""
     return f"ansible-playbook k8n.cluster.controller -e k8n_dir=. -e kubespray_version=v{release}"
 
 
@@ -168,11 +173,11 @@ def judge(
     states: Mapping[str, Mapping[str, Any]],
     planned: Mapping[str, Sequence[str]],
 ) -> Iterator[tuple[str, Finding]]:
-    """Each finding with its place, a host or the cluster; states are what kubeadm_state returned of hosts.
+    """Yield (place, finding) pairs; the place is a host name or CLUSTER.
 
-    planned is as for check().
+    `states` maps each host to its kubeadm_state result. For `planned`, see check().
     """
-    # One that cannot be reached has a result, too.
+    # Unreachable hosts have a registered result too; leave them out.
     answers = {host: state for host, state in states.items() if "control_plane" in state}
     runs = {host: found for host, state in answers.items() if (found := live.control_plane(state))}
     yield from (
@@ -185,7 +190,8 @@ def judge(
         return
     sources = {host: live.settings_of(answers[host], plugin) for host in runs}
     moved = dict(_moved(wanted, runs, answers))
-    # The wanted values are those of these two hosts. Other hosts may have their own.
+    # Compare only the first control plane host and the first etcd host: the expected values come from their variables,
+    # and other hosts may override them.
     members = wanted.groups.get(ETCD) or heads
     for hosts, prefix in ((heads, "containerd_"), (members, "etcd_")) if runs else ():
         for host in hosts[:1]:
@@ -212,7 +218,7 @@ def judge(
 
 
 def _old_peers(wanted: Wanted, answers: Mapping[str, Mapping[str, Any]]) -> Iterator[Finding]:
-    """After a first deployment that failed at etcd."""
+    """Report unused etcd data with outdated peer addresses, left by a first deployment that failed at etcd."""
     members = wanted.groups.get(ETCD, ())
     peers = {
         host: hosts_of(urls or ())
@@ -253,7 +259,7 @@ def _version(
             f"{wanted.kubernetes}. deploy runs Kubespray's cluster.yml, which does not upgrade a cluster: it would "
             "install kubelets that do not match the control plane.",
             f"To keep the cluster at {runs}, set kube_version: {runs}, or use the Kubespray that installed it.",
-            # There is a plan only for a cluster that is written down.
+            # The plan playbook works only for a cluster that has a state file.
             [
                 on_control_node(
                     PLAN if record else UPGRADE,
@@ -264,9 +270,9 @@ def _version(
 
 
 def _recorded(wanted: Wanted, record: Deployed) -> Iterator[tuple[str, Finding]]:
-    """Each group of which the inventory has others than were deployed, or in another order.
+    """Yield (group, finding) for each group whose hosts or host order differ from the state file.
 
-    Kubespray's cluster.yml adds hosts to the end of the control plane if they are new to the cluster.
+    New hosts at the end of the control plane group are accepted, because Kubespray's cluster.yml can add them.
     """
     there = {member.name for member in record.hosts}
     inventory = {name for names in wanted.groups.values() for name in names}
@@ -285,7 +291,10 @@ def _recorded(wanted: Wanted, record: Deployed) -> Iterator[tuple[str, Finding]]
 def _moved(
     wanted: Wanted, runs: Mapping[str, Mapping[str, Any]], asked: Collection[str]
 ) -> Iterator[tuple[str, Finding]]:
-    """Likewise by what the hosts say. After a first run that was interrupted only the first one has an API server."""
+    """Yield (group, finding) for each group that differs from the live state that the hosts report.
+
+    After an interrupted first deployment, only the first control plane host has an API server; that is accepted.
+    """
     heads = list(wanted.groups.get(CONTROL_PLANE, ()))
     strange = [host for host in runs if host not in heads]
     if heads and (strange or (runs and heads[0] in asked and heads[0] not in runs)):
@@ -295,7 +304,7 @@ def _moved(
     for host, found in runs.items():
         urls = [each for url in found["etcd"] for each in hosts_of([url])]
         was = [wanted.hosts.get(each) or word(each) for each in urls]
-        # kubeadm's etcd is asked on the host itself.
+        # With kubeadm-managed etcd, the API server connects to localhost, which does not identify the members.
         known = not _LOCAL & set(urls) and (wanted.settled or wanted.hosts.keys() >= set(urls))
         if names and was and was != names and known:
             yield ETCD, _other(ETCD, names, was, f"according to the API server on {host}")
@@ -304,7 +313,11 @@ def _moved(
 def _kubespray(
     wanted: Wanted, record: Deployed | None, runs: Collection[str | None]
 ) -> Iterator[Finding]:
-    """Another Kubespray than the recorded one; after its upgrade another Kubernetes runs, which is the wanted one."""
+    """Report an installed Kubespray release that differs from the recorded one.
+
+    Nothing is reported if the cluster was already upgraded: it runs the Kubernetes version that this Kubespray
+    installs, and no longer the recorded one.
+    """
     versions = record.versions if record else {}
     made, installed = versions.get("kubespray"), wanted.kubespray
     upgraded = set(runs) == {wanted.kubernetes} and versions.get("kubernetes") not in runs

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What control plane hosts say of the cluster that runs there: what kubelet is told to start."""
+"""Read the live cluster's settings from the configuration that the control plane hosts report."""
 
 from __future__ import annotations
 
@@ -17,12 +17,12 @@ from ..._inventory.deployed import Settings, settings
 from ..._text.outside import is_word, word
 from ..deployed.shape import Maybe, fits
 
-# What module_utils/_host/control_plane.py returns, and the names of the network plugins' files.
+# The schema of the result of module_utils/_host/control_plane.py.
 _LIVE = {
     "version": Maybe(str), "cluster_name": Maybe(str), "services": [str], "pods": [str], "etcd": [str],
     "runtime": Maybe(str),
 }  # fmt: skip
-# A part of the name of a network plugin's file, or of kubelet's socket, and Kubespray's word for it.
+# Map a substring of a CNI configuration file name, or of the kubelet's CRI socket, to Kubespray's name.
 _PLUGINS = {
     "calico": "calico", "cilium": "cilium", "flannel": "flannel", "kube-ovn": "kube-ovn", "kuberouter": "kube-router",
     "macvlan": "macvlan",
@@ -31,19 +31,19 @@ _ENGINES = {"containerd": "containerd", "crio": "crio", "dockerd": "docker"}
 
 
 def control_plane(state: Mapping[str, Any]) -> Mapping[str, Any] | None:
-    """What a host said of its control plane; None where it has none, or where that is no answer."""
+    """Return the host's control plane configuration, or None if the host has none or the data is invalid."""
     found = state.get("control_plane")
     if found is None or not fits(found, _LIVE):
         return None
-    # A person is told to set them.
+    # Sanitize these two values: fixes tell the user to copy them into the inventory.
     return {**found, **{key: word(found[key]) for key in ("version", "cluster_name") if found[key]}}
 
 
 def settings_of(state: Mapping[str, Any], plugin: object) -> Settings:
-    """The settings of a control plane, by what its host said; none where they cannot be.
+    """Return the live cluster settings that a control plane host reported, or {} if they are invalid.
 
-    plugin is the wanted one. Where it is not one that is known by its files, or has some there, no other is named:
-    custom_cni may install any, and files of one that was tried stay.
+    `plugin` is the CNI plugin in the inventory. A different plugin is reported only if `plugin` is recognizable by its
+    files and has none on the host: custom_cni can install any plugin, and a plugin tried earlier leaves files.
     """
     found, networks = control_plane(state) or {}, state.get("networks")
     names = " ".join(map(str, networks)) if isinstance(networks, list) else ""
@@ -62,7 +62,10 @@ def settings_of(state: Mapping[str, Any], plugin: object) -> Settings:
 
 
 def storage(state: object, wanted: Mapping[str, object]) -> dict[str, str]:
-    """The host's values of these variables. The same path keeps the wanted spelling."""
+    """Return the host's actual storage settings for the variables in `wanted`.
+
+    A path that is equivalent to the expected one is returned as spelled in `wanted`, so that the two compare equal.
+    """
     found = state.get("storage") if isinstance(state, Mapping) else None
     return {
         name: str(wanted[name])

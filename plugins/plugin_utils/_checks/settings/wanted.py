@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What the inventory and the installed Kubespray want of a cluster, in the terms of its record."""
+"""The desired cluster state from the inventory and the installed Kubespray, in the state file's terms."""
 
 from __future__ import annotations
 
@@ -15,15 +15,16 @@ from typing import Any, NamedTuple
 from ..._inventory.deployed import Deployed, Settings, settings
 from ..deployed.model import addresses as addresses_in
 
-# The variables that say by which address Kubespray makes a host a member; without them it takes that of its facts.
+# The variables that set a host's member address. If none is set, Kubespray takes the address from the host's facts.
 _MEMBERS_BY = ("access_ip", "ip", "access_ip6", "ip6")
 
 
 class Wanted(NamedTuple):
-    """groups are those of the inventory, in their order; hosts has the name of each host by each of its addresses.
+    """The desired state of a cluster.
 
-    settled is whether the inventory says by which address each host is a member; else its facts do. settings,
-    kubernetes, etcd and kubespray are those of the installed Kubespray, empty where that is not known.
+    `groups` has the inventory groups, with their hosts in order. `hosts` maps each address to its host name. `settled`
+    is true if the inventory sets every host's member address, and false if some come from facts. `settings`,
+    `kubernetes`, `etcd` and `kubespray` come from the installed Kubespray, and are empty if unknown.
     """
 
     groups: Mapping[str, Sequence[str]]
@@ -40,7 +41,10 @@ def wanted_by(
     addresses: Mapping[str, Mapping[str, Any]],
     found: Mapping[str, Any],
 ) -> Wanted:
-    """addresses are each host's own variables of addresses; found is what kubespray_settings returned."""
+    """Build the desired state.
+
+    `addresses` maps each host to its address variables. `found` is the result of kubespray_settings.
+    """
     network = found.get("network") or {}
     try:
         made = settings(
@@ -51,7 +55,7 @@ def wanted_by(
             network.get("pods") or (),
         )
     except ValueError:
-        # Kubespray's own assertion says which network is none.
+        # Kubespray's own assertion reports the invalid subnet.
         made = {}
     folders = found.get("directories") or {}
     etcd = found.get("etcd") or {}
@@ -75,9 +79,9 @@ def wanted_by(
 
 
 def is_upgrade(record: Deployed | None, wanted: Wanted) -> bool:
-    """Whether other releases are wanted than those that the cluster was deployed with.
+    """Return whether the desired Kubespray or Kubernetes version differs from the recorded one.
 
-    Until the upgrade has ended and was written down, whatever runs meanwhile.
+    This stays true until the finished upgrade is recorded, whichever versions are running in the meantime.
     """
     versions = record.versions if record else {}
     now = {"kubespray": wanted.kubespray, "kubernetes": wanted.kubernetes}

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Settings of the user that Kubespray takes as they are written and cannot use."""
+"""Detect user settings that Kubespray does not validate and cannot use."""
 
 from __future__ import annotations
 
@@ -69,10 +69,11 @@ def judge(
     nobody_reads: Sequence[unread.Unread] | Unknown = (),
     as_text: Sequence[booleans.AsText] | Unknown = (),
 ) -> Judged:
-    """wrong_urls maps a variable that names a download to its value, which is no address.
+    """Evaluate the checks of this module.
 
-    mirrors says what is wrong with the form of containerd_registries_mirrors; nobody_reads are variables that have no
-    effect and as_text booleans that are texts, or why that is not known.
+    `wrong_urls` maps each download variable with an invalid URL to its value. `mirrors` describes a structural error in
+    containerd_registries_mirrors. `nobody_reads` lists variables that have no effect, and `as_text` lists booleans
+    written as strings; either is an Unknown if it could not be determined.
     """
     return Judged().add(
         CHECKS,
