@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A terminal, and a person at it, for commands that behave differently there."""
+"""A pseudo-terminal with scripted input, for commands that behave differently on a terminal."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ SILENT_SECONDS = 5
 
 @dataclass
 class Ended:
-    """A command that ended: its exit status, the last screen with what scrolled off it, and each bottom line before."""
+    """A finished command: exit status, final screen with scrollback, and every bottom line seen while it ran."""
 
     code: int
     screen: list[str]
@@ -41,15 +41,15 @@ def at_terminal(
     columns: int = 90,
     seconds: float = SECONDS,
 ) -> Ended:
-    """Run a command on a terminal; each of answers is typed once its text is on the screen.
+    """Run a command on a pseudo-terminal. Each of `answers` is a prompt and the keys to type when it appears.
 
-    One that ends with Return is typed again where a question of a task stays unanswered: Ansible throws away what comes
-    between the question and the moment when it starts to listen. Until it has its answer it reads single keys, which
-    tells a question from a command that is only slow. Ctrl-C is typed once.
+    An answer that ends with Return is typed again if a task's prompt stays unanswered, because Ansible discards input
+    that arrives after it prints the prompt but before it starts reading. While Ansible waits for an answer the terminal
+    is in raw mode, which distinguishes a prompt from a slow command. Ctrl-C is typed only once.
     """
     child, terminal = pty.fork()
     if child == 0:
-        # A shell starts what it runs in the background with these two ignored, and its children inherit that.
+        # A shell starts background jobs with these two signals ignored, and child processes inherit that.
         signal.signal(signal.SIGINT, signal.SIG_DFL)
         signal.signal(signal.SIGQUIT, signal.SIG_DFL)
         os.chdir(cwd)
@@ -67,7 +67,7 @@ def at_terminal(
             try:
                 stream.feed(os.read(terminal, 65536))
             except OSError:
-                break  # how Linux tells that the other side is closed
+                break  # Linux raises EIO when the other end is closed.
             heard = time.monotonic()
         elif again and _reads_keys(terminal) and time.monotonic() - heard > SILENT_SECONDS:
             os.write(terminal, again.encode())
@@ -90,12 +90,12 @@ def at_terminal(
 
 
 def _reads_keys(terminal: int) -> bool:
-    """Whether the command has switched off the lines that a terminal gathers by itself."""
+    """Return True if the command has turned off the terminal's canonical (line-buffered) mode."""
     return not termios.tcgetattr(terminal)[3] & termios.ICANON
 
 
 def _environment(more: Mapping[str, str] | None) -> dict[str, str]:
     environment = {**os.environ, "TERM": "xterm", "ANSIBLE_NOCOLOR": "1", **(more or {})}
     if not more or "CI" not in more:
-        environment.pop("CI", None)  # this test may run in one
+        environment.pop("CI", None)  # The test itself may be running in CI.
     return environment

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Real hosts and the real Kubespray for the tests; started by `make test`, or by nox -s integration."""
+"""Fixtures that provide lab hosts and the real Kubespray. Run with `make test` or `nox -s integration`."""
 
 from __future__ import annotations
 
@@ -22,18 +22,18 @@ from ansible_collections.k8n.cluster.tests.sessions import _environment
 
 ROOT = Path(__file__).resolve().parent.parent.parent
 LAB = [sys.executable, str(ROOT / "tests" / "lab" / "lab.py")]
-# Of hosts without a way out, on purpose: what preflight says of that is right.
+# These lab hosts deliberately have no internet access, so turn off the checks that report it.
 NO_WAY_OUT = 'k8n_checks: {name_server_missing: "off", download_unreachable: "off", registry_unreachable: "off"}\n'
 BUSY = ROOT / "tests" / "lab" / "busy.yml"
 KUBESPRAY = _environment.KUBESPRAY
-# Not so in nox -s integration-core.
+# False in `nox -s integration-core`.
 TESTED_CORE_RUNS = CORE.startswith(f"{TESTED_CORE}.")
 REPOSITORY = ROOT / ".cache" / "kubespray.git"
 
 
 @dataclass(frozen=True)
 class Ran:
-    """An ended command."""
+    """The exit status and output of a finished command."""
 
     code: int
     output: str
@@ -44,7 +44,7 @@ class Ran:
 
 
 def run(*argv: str, cwd: Path = ROOT, env: Mapping[str, str] | None = None) -> Ran:
-    """Run a command of the venv with all its output in one text, wrapped nowhere."""
+    """Run a command from the venv, with stdout and stderr merged and line wrapping disabled."""
     done = subprocess.run(
         argv,
         cwd=cwd,
@@ -58,7 +58,7 @@ def run(*argv: str, cwd: Path = ROOT, env: Mapping[str, str] | None = None) -> R
 
 
 def play(folder: Path, site: str, hosts: str, env: Mapping[str, str], witness: str = "") -> str:
-    """Play a playbook's text in a folder, with a callback plugin of the test's own; what it printed."""
+    """Run the playbook text `site` and return its output. `witness` is the source of a callback plugin."""
     (folder / "site.yml").write_text(site)
     (folder / "hosts").write_text(hosts)
     if witness:
@@ -70,7 +70,7 @@ def play(folder: Path, site: str, hosts: str, env: Mapping[str, str], witness: s
 
 
 def left_out(what: str) -> NoReturn:
-    """Skip the test; `nox -s integration` says at its end how many of them, and this."""
+    """Skip the test. `nox -s integration` prints this reason and the number of skipped tests at the end."""
     pytest.skip(
         f"{what} is not on this machine and could not be fetched. From a git checkout of Kubespray: "
         "K8N_KUBESPRAY_CHECKOUT=/path/to/kubespray make test"
@@ -78,13 +78,13 @@ def left_out(what: str) -> NoReturn:
 
 
 def installed_kubespray() -> Path | None:
-    """Where Kubespray is installed, if it is."""
+    """Return the path of the installed Kubespray collection, or None."""
     return _environment.installed_kubespray(os.environ["ANSIBLE_COLLECTIONS_PATH"])
 
 
 @pytest.fixture(scope="session")
 def kubespray() -> Path:
-    """Where Kubespray is installed; the test skips where it is not."""
+    """The path of the installed Kubespray collection. Skips the test if it is not installed."""
     # nox -s gates installs other releases, each with its own ansible-core.
     core = _environment.wanted_core(os.environ["ANSIBLE_COLLECTIONS_PATH"])
     if not CORE.startswith(f"{core}."):
@@ -95,7 +95,7 @@ def kubespray() -> Path:
 
 @pytest.fixture(scope="session")
 def repository() -> Path:
-    """Kubespray's git repository, as tests/setup.sh found or fetched it; the test skips where there is none."""
+    """Kubespray's git repository, as provided by tests/setup.sh. Skips the test if it is missing."""
     if not REPOSITORY.is_dir():
         left_out("Kubespray's git repository")
     return REPOSITORY.resolve()
@@ -103,7 +103,7 @@ def repository() -> Path:
 
 @pytest.fixture(scope="session")
 def boot(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Callable[[str], Path]]:
-    """A function that boots the lab of a spec's text and returns its state folder; all are removed at the end."""
+    """A function that boots a lab from spec text and returns its state directory. Teardown removes the labs."""
     specs: list[Path] = []
 
     def start(text: str) -> Path:

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""How the tests run the playbook controller, and the shell of a user who sourced what it made."""
+"""Helpers to run the `controller` playbook, and commands in a shell that has sourced its `activate` file."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ def changed(ran: Ran) -> int:
 
 
 def activated(directory: Path, command: str, shell: str = "sh") -> str:
-    """The output of a command in a shell that sourced the file; the text is this file's own."""
+    """Return the output of `command` in a shell that has sourced the `activate` file."""
     done = subprocess.run(
         [shell, "-euc", f"PS1='$ '\n. '{directory}/activate'\n{command}"],
         capture_output=True,
@@ -47,12 +47,12 @@ def activated(directory: Path, command: str, shell: str = "sh") -> str:
 
 
 def tasks_of_kubespray(directory: Path, playbook: str) -> str:
-    """Check the syntax of a playbook of ours, and list its tasks; those of Kubespray have to be among them."""
+    """Syntax-check one of our playbooks and return its task list, which must include Kubespray's tasks."""
     (directory.parent / "three.k8n.yml").write_text(
         "plugin: k8n.cluster.ip_list\nnodes: 10.0.0.1-3\n"
     )
     call = f"ansible-playbook -i three.k8n.yml k8n.cluster.{playbook}"
     said = activated(directory, f"{call} --syntax-check > /dev/null\n{call} --list-tasks")
-    # Of Kubespray, and not only of what explains a Kubespray that cannot be used.
+    # Kubespray's own tasks must be listed, not only our task that reports an unusable Kubespray.
     assert "preinstall : " in said
     return said

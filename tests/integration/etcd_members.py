@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Real etcd members over TLS on the lab's hosts, with files and names as Kubespray's role etcd has them."""
+"""Real etcd members with TLS on lab hosts, using the file layout and names of Kubespray's etcd role."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ QUOTA_BYTES = 67108864
 _PACKAGES = ROOT / ".cache" / "etcd"
 _PROGRAMS = ("etcd", "etcdctl")
 _KEY = ("-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256")
-# As roles/etcd/templates/etcd-host.service.j2, with a shorter RestartSec.
+# Based on roles/etcd/templates/etcd-host.service.j2, with a shorter RestartSec.
 _SERVICE = """\
 [Service]
 Type=notify
@@ -35,7 +35,7 @@ LimitNOFILE=40000
 
 
 def programs() -> Path:
-    """The folder with etcd and etcdctl, from the packages of the Debian that this machine runs."""
+    """Return the directory with etcd and etcdctl, extracted from this machine's Debian packages."""
     folder = _PACKAGES / "usr" / "bin"
     if not all((folder / name).exists() for name in _PROGRAMS):
         _PACKAGES.mkdir(parents=True, exist_ok=True)
@@ -48,7 +48,7 @@ def programs() -> Path:
 
 
 class Members:
-    """etcd on hosts of a lab: hosts are names and addresses, state is the lab's folder."""
+    """An etcd cluster on lab hosts. `hosts` maps names to addresses; `state` is the lab's state directory."""
 
     def __init__(self, hosts: Mapping[str, str], state: Path, scratch: Path) -> None:
         self.hosts = hosts
@@ -62,12 +62,12 @@ class Members:
                       "-subj", "/CN=etcd-ca")  # fmt: skip
 
     def on(self, host: str, command: str, stdin: bytes = b"") -> str:
-        """Run a command as root on a host and return what it prints."""
+        """Run a command as root on a host and return its output."""
         argv = ["ssh", "-F", str(self._state / "ssh_config"), "-l", "root", host, command]
         return subprocess.run(argv, input=stdin, check=True, stdout=subprocess.PIPE).stdout.decode()
 
     def install(self, host: str, more: Mapping[str, str]) -> None:
-        """Put everything there, and more files with their text."""
+        """Install etcd with its certificates and unit on a host. `more` maps extra file paths to their content."""
         for kind in ("member", "admin"):
             self._certificate(f"{kind}-{host}")
         files = {f"usr/local/bin/{name}": programs() / name for name in _PROGRAMS}
@@ -88,7 +88,7 @@ class Members:
     def start(self, *hosts: str) -> None:
         """Start members together, and wait until they are ready."""
         for host in hosts:
-            # One that could not start has used up its tries, and is refused another.
+            # A unit that failed to start has hit systemd's start limit, so reset it first.
             self.on(
                 host,
                 "systemctl daemon-reload; systemctl reset-failed etcd 2> /dev/null; systemctl start --no-block etcd",
@@ -100,7 +100,7 @@ class Members:
                 time.sleep(0.3)
 
     def wait_until_without_leader(self, host: str) -> None:
-        """A member believes in its leader until an election timeout has passed."""
+        """Wait until the member reports no leader, which happens only after an election timeout."""
         status = "set -a; . /etc/etcd.env; /usr/local/bin/etcdctl endpoint status -w json"
         deadline = time.monotonic() + 120
         while "no leader" not in (said := self.on(host, status)):
@@ -119,7 +119,7 @@ class Members:
         subprocess.run(["openssl", *argv], cwd=self._scratch, check=True, capture_output=True)
 
     def _env(self, host: str) -> str:
-        """As roles/etcd/templates/etcd.env.j2 of Kubespray v2.31.0, with a shorter election."""
+        """Return etcd.env, based on the template of Kubespray v2.31.0, with a shorter election timeout."""
         address = self.hosts[host]
         number = [*self.hosts].index(host) + 1
         files = f"/{CERTIFICATES}"

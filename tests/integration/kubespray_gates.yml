@@ -1,12 +1,12 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Kubespray's own checks, unchanged: of the inventory, and those of preinstall on every host of it. Run with
-# --tags asserts, which is preinstall's own tag for its checks and leaves out what changes hosts.
+# Runs Kubespray's unmodified checks: validate_inventory, then those of preinstall on every host. Use --tags asserts,
+# which selects preinstall's checks and skips the tasks that change hosts.
 - name: Kubespray's version check, groups and validate_inventory
   ansible.builtin.import_playbook: kubernetes_sigs.kubespray.boilerplate
 
-# All hosts of the test are addresses of one real host, so that one gathering of facts is true of all of them.
+# All inventory hosts are addresses of one real host, so the facts are gathered only once.
 - name: Facts
   hosts: k8s_cluster:etcd:calico_rr
   gather_facts: false
@@ -15,7 +15,7 @@
     - name: Gather facts once
       ansible.builtin.setup:
         gather_subset: [min, network, hardware]
-        # Those that the checks read: 200 copies of all facts cost minutes.
+        # Only the facts that the checks read: copying all facts to 200 hosts takes minutes.
         filter: [ansible_all_ipv*, ansible_default_ipv*, ansible_distribution, ansible_kernel, ansible_memtotal_mb,
                  ansible_os_family, ansible_service_mgr]
       run_once: true

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The workflow of docs/automation.md, made by AWX's own modules on a server that keeps what they send."""
+"""Create the workflow of docs/automation.md with AWX's real modules against a mock AWX server."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ n2
 
 
 class Awx(BaseHTTPRequestHandler):
-    """Its API as far as the modules go: each path has a list, which a query filters."""
+    """The part of the AWX API that the modules use: each path holds a list, which a query can filter."""
 
     lists: ClassVar[dict[str, list[dict[str, Any]]]]
 
@@ -48,7 +48,7 @@ class Awx(BaseHTTPRequestHandler):
     def do_POST(self) -> None:
         item = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
         items = self.lists.setdefault(urlsplit(self.path).path, [])
-        if "id" in item:  # one that is there already
+        if "id" in item:  # associates an existing object
             items.append(item)
             self.send_response(204)
             self.end_headers()
@@ -63,12 +63,12 @@ class Awx(BaseHTTPRequestHandler):
         self.wfile.write(json.dumps(data).encode())
 
     def log_message(self, *_arguments: object) -> None:
-        """Say nothing."""
+        """Suppress the request log."""
 
 
 @pytest.fixture
 def awx() -> Iterator[str]:
-    """The address of an AWX with an inventory and the two job templates."""
+    """The URL of a mock AWX that has an inventory and the two job templates."""
     there = {
         "organizations": ["Default"], "inventories": ["prod"], "unified_job_templates": ["preflight", "merge"]
     }  # fmt: skip
@@ -87,7 +87,7 @@ def awx() -> Iterator[str]:
     not any(Path(folder, "ansible_collections/awx/awx").is_dir() for folder in sys.path),
     reason="it takes the collection awx.awx, which the package ansible has up to version 13",
 )
-def test_a_node_for_each_batch_and_the_merge_after_them(awx: str, tmp_path: Path) -> None:
+def test_workflow_has_one_node_per_batch_followed_by_the_merge(awx: str, tmp_path: Path) -> None:
     [play] = re.findall(
         r"^```yaml\n(- name: Run preflight as.+?)^```", (ROOT / "docs/automation.md").read_text(), re.M | re.S
     )  # fmt: skip

@@ -57,12 +57,12 @@ OFF = {**ENABLED, "K8N_CLEANED_FACTS": "false"}
         ({}, "jsonfile", 0),
         (OFF, "jsonfile", 0),
         (ENABLED, "jsonfile", 2),
-        # From ansible-core 2.19 on it gives what it has, which others may change.
+        # Since ansible-core 2.19 the memory cache returns its own mutable objects, so the patch is off.
         (ENABLED, "memory", 2 if LooseVersion(__version__) < LooseVersion("2.19") else 0),
     ],
     ids=["without", "switched off", "with", "with, in memory"],
 )
-def test_tasks_see_the_same(
+def test_tasks_see_the_same_facts_with_and_without_the_callback(
     settings: dict[str, str], cache: str, ours: int, tmp_path: Path
 ) -> None:
     output = play(

@@ -39,7 +39,7 @@ QUICK = {"compiled": 1, "collects": True, "searches_basic": False}
 
 
 def seen(folder: Path, settings: dict[str, str], python: str = "/usr/bin/python3") -> Any:
-    """What a module sees of its Python."""
+    """Run the witness module and return what it observed about its Python interpreter."""
     (folder / "library").mkdir()
     (folder / "library" / "witness.py").write_text(WITNESS)
     hosts = f"node1 ansible_connection=local ansible_python_interpreter={python}\n"
@@ -57,20 +57,20 @@ def seen(folder: Path, settings: dict[str, str], python: str = "/usr/bin/python3
     ],
     ids=["without", "switched off", "as a file", "pipelining"],
 )
-def test_a_host_compiles_each_file_once(
+def test_host_compiles_each_file_once(
     settings: dict[str, str], wanted: Any, tmp_path: Path
 ) -> None:
     assert seen(tmp_path, settings) == wanted
 
 
-def test_it_imports_nothing_from_the_directory_of_the_login(tmp_path: Path) -> None:
-    """With pipelining that is on Python's path at first; the connection local starts beside the playbook."""
+def test_nothing_is_imported_from_the_working_directory(tmp_path: Path) -> None:
+    """Pipelining puts the working directory on sys.path; the local connection uses the playbook's directory."""
     (tmp_path / "functools.py").write_text("raise SystemExit('planted')")
     assert seen(tmp_path, {**ENABLED, "ANSIBLE_PIPELINING": "true"}) == QUICK
 
 
-def test_a_python_without_freeze_runs_the_module(tmp_path: Path) -> None:
-    """This one stands in for PyPy."""
+def test_module_runs_on_a_python_without_gc_freeze(tmp_path: Path) -> None:
+    """Simulates PyPy, which has no gc.freeze."""
     python = tmp_path / "python"
     python.write_text(
         "#!/bin/sh\nexec /usr/bin/python3 -c 'import gc, sys; del gc.freeze; exec(sys.stdin.read())'\n"

@@ -31,7 +31,7 @@ SITE = """\
     - name: Nothing to compile
       ansible.builtin.debug: {msg: plain}
 """
-# What the main process does not have that workers have left.
+# Counts the compiled templates that workers saved, and how many of them the main process has not loaded.
 WITNESS = """\
 import os
 
@@ -64,7 +64,7 @@ HOSTS = "node[1:3] ansible_connection=local ansible_python_interpreter=/usr/bin/
     ],
     ids=["without", "switched off", "with"],
 )
-def test_what_is_compiled_is_kept_for_the_run(
+def test_compiled_templates_are_cached_until_the_run_ends(
     settings: dict[str, str], files: str, left: str, tmp_path: Path
 ) -> None:
     local = tmp_path / "local"
@@ -97,7 +97,7 @@ ROLES = """\
     - name: The role's
       ansible.builtin.include_role: {name: chosen}
 """
-# Jinja2's own is called with the context before the value, which stands in the code that calls it.
+# Jinja2's own `select` takes the context as its first argument, and that is baked into the compiled code.
 FILTER = """\
 class FilterModule:
     def filters(self):
@@ -106,7 +106,9 @@ class FilterModule:
 
 
 @pytest.mark.parametrize("settings", [{}, ENABLED], ids=["without", "with"])
-def test_a_roles_filter_is_called_as_it_wants(settings: dict[str, str], tmp_path: Path) -> None:
+def test_role_filter_that_shadows_a_builtin_gets_the_right_arguments(
+    settings: dict[str, str], tmp_path: Path
+) -> None:
     role = tmp_path / "roles" / "chosen"
     for part, name, text in (
         ("tasks", "main.yml", '- ansible.builtin.debug: {msg: "{{ numbers | select }}"}\n'),

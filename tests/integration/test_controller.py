@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The role controller, run for real: from git and PyPI, through a proxy, and whole or not at all."""
+"""Real runs of the `controller` role: installation from git and PyPI, through a proxy, and atomically."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ BEHIND_A_PROXY = bool(os.environ.get("https_proxy") or os.environ.get("HTTPS_PRO
 
 
 class Proxy(threading.Thread):
-    """A forward proxy that asks for a login and remembers which hosts were reached through it."""
+    """A forward proxy that requires credentials and records the hosts reached through it."""
 
     def __init__(self) -> None:
         super().__init__(daemon=True)
@@ -40,7 +40,7 @@ class Proxy(threading.Thread):
             try:
                 client, _address = self.server.accept()
             except OSError:
-                return  # closed
+                return  # the server socket was closed
             threading.Thread(target=self.serve, args=(client,), daemon=True).start()
 
     def serve(self, client: socket.socket) -> None:
@@ -69,7 +69,7 @@ class Proxy(threading.Thread):
                 other.sendall(data)
             other.shutdown(socket.SHUT_WR)
         except OSError:
-            pass  # the other side went away, which ends the connection
+            pass  # the peer closed the connection
 
 
 @pytest.fixture(scope="module")
@@ -81,7 +81,7 @@ def proxy() -> Iterator[Proxy]:
 
 
 def tree(directory: Path) -> dict[str, str]:
-    """Every name in a folder, with its target where it is a link, and the time of change of a file."""
+    """Snapshot a directory tree: each path with its link target or modification time."""
     return {
         str(path): os.readlink(path)
         if path.is_symlink()
@@ -94,33 +94,31 @@ def tree(directory: Path) -> dict[str, str]:
 def prod(
     proxy: Proxy, repository: Path, tmp_path_factory: pytest.TempPathFactory
 ) -> Iterator[tuple[Path, Ran]]:
-    """The newest Kubespray, with all that it wants."""
+    """A cluster directory with the newest Kubespray and its dependencies, and the run that installed them."""
     directory = tmp_path_factory.mktemp("controller") / "my prod"
     ran = controller(
         directory, "-vvv",
         kubespray_version=VERSION, k8n_kubespray_source=str(repository),
-        # A machine that is itself behind a proxy is left with that.
+        # If this machine is behind a proxy already, keep using that one.
         **({} if BEHIND_A_PROXY else {"controller_proxy": proxy.url}),
     )  # fmt: skip
     assert ran.code == 0, ran.output[-9000:]
     yield directory, ran
-    # Half a gigabyte, of which pytest would keep three.
+    # The directory takes half a gigabyte, and pytest would keep the last three.
     shutil.rmtree(directory)
 
 
-def test_it_says_how_to_use_it(prod: tuple[Path, Ran]) -> None:
+def test_output_shows_the_activate_command(prod: tuple[Path, Ran]) -> None:
     directory, ran = prod
     assert f"\n. '{directory}/activate'\n" in ran.output
 
 
-def test_the_proxy_was_used_and_its_password_is_nowhere(
-    prod: tuple[Path, Ran], proxy: Proxy
-) -> None:
+def test_proxy_is_used_and_its_password_does_not_leak(prod: tuple[Path, Ran], proxy: Proxy) -> None:
     directory, ran = prod
     if BEHIND_A_PROXY:
         pytest.skip("this machine is behind a proxy itself, through which pip went")
     assert index_host() in proxy.reached
-    # With -vvv: neither in a result nor in the command line of a process.
+    # The run used -vvv, so this covers task results and process command lines.
     assert "s3cr" not in ran.output
     for path in (directory / ".k8n").rglob("*.json"):
         if "site-packages" not in path.parts:
@@ -128,7 +126,7 @@ def test_the_proxy_was_used_and_its_password_is_nowhere(
 
 
 def index_host() -> str:
-    """The host of the package index that pip uses on this machine: its help names what it is set up for."""
+    """Return the host of pip's configured package index, which `pip install --help` shows as the default."""
     said = run(sys.executable, "-m", "pip", "install", "--help")
     found = re.search(r"Python Package Index\s+\(default\s+(\S+?)\)", said.output)
     assert found, said.output
@@ -137,9 +135,9 @@ def index_host() -> str:
     return host
 
 
-def test_ansible_is_compiled_and_its_collections_are_not(prod: tuple[Path, Ran]) -> None:
+def test_ansible_is_byte_compiled_but_its_collections_are_not(prod: tuple[Path, Ran]) -> None:
     (packages,) = (prod[0] / ".k8n/controller/current").glob("venv/lib/python*/site-packages")
-    # No run imports this one.
+    # No run imports this module, so only the installation can have compiled it.
     assert list(packages.glob("ansible/cli/__pycache__/pull.*.pyc"))
     assert not list(packages.glob("ansible_collections/community/**/*.pyc"))
 
@@ -147,7 +145,7 @@ def test_ansible_is_compiled_and_its_collections_are_not(prod: tuple[Path, Ran])
 def test_a_second_run_changes_nothing(prod: tuple[Path, Ran]) -> None:
     directory, _ran = prod
     before = tree(directory)
-    # Without the proxy, which only said where from, and without the repository.
+    # Omit the proxy and the repository, which only affect where files are downloaded from.
     again = controller(directory, kubespray_version=VERSION)
     assert changed(again) == 0
     assert "Install the packages" not in again.tasks()
@@ -155,7 +153,7 @@ def test_a_second_run_changes_nothing(prod: tuple[Path, Ran]) -> None:
 
 
 @pytest.mark.parametrize("playbook", ["kubespray", "deploy"])
-def test_kubespray_loads_through_ours(prod: tuple[Path, Ran], playbook: str) -> None:
+def test_our_playbooks_import_kubespray(prod: tuple[Path, Ran], playbook: str) -> None:
     directory, _ran = prod
     said = tasks_of_kubespray(directory, playbook)
     release = re.escape(str(directory / ".k8n" / "controller" / VERSION.replace("/", "-")))
@@ -195,10 +193,10 @@ def test_activate_and_deactivate(prod: tuple[Path, Ran], shell: str) -> None:
     ]
 
 
-def test_activate_runs_no_program_that_is_named_deactivate(
+def test_activate_does_not_run_an_executable_named_deactivate(
     prod: tuple[Path, Ran], tmp_path: Path
 ) -> None:
-    """As pyenv has one; a script that is started from a venv has its VIRTUAL_ENV, and not its function."""
+    """pyenv ships such an executable, and a script run from a venv inherits VIRTUAL_ENV but not the function."""
     directory, _ran = prod
     (tmp_path / "deactivate").write_text("#!/bin/sh\necho must be sourced; exit 1\n")
     (tmp_path / "deactivate").chmod(0o755)
@@ -208,7 +206,7 @@ def test_activate_runs_no_program_that_is_named_deactivate(
     assert ran == Ran(0, f"{release / 'venv'}\n")
 
 
-def test_check_mode_shows_an_upgrade_and_makes_none(
+def test_check_mode_shows_an_upgrade_without_changing_anything(
     prod: tuple[Path, Ran], repository: Path
 ) -> None:
     directory, _ran = prod
@@ -226,7 +224,7 @@ def test_check_mode_shows_an_upgrade_and_makes_none(
 
 @pytest.fixture
 def small(tmp_path: Path) -> Path:
-    """A folder with the least that is a Kubespray, which installs in seconds."""
+    """A minimal fake Kubespray that installs in seconds."""
     root = tmp_path / "small"
     for name, text in {
         "galaxy.yml": "{namespace: kubernetes_sigs, name: kubespray, version: 9.1.0, readme: README.md, authors: []}",
@@ -242,7 +240,7 @@ def small(tmp_path: Path) -> Path:
     return root
 
 
-def test_a_failure_in_the_middle_leaves_everything_as_it_was(
+def test_failed_installation_leaves_the_directory_unchanged(
     prod: tuple[Path, Ran], small: Path, tmp_path: Path
 ) -> None:
     directory, _ran = prod
@@ -259,7 +257,7 @@ def test_a_failure_in_the_middle_leaves_everything_as_it_was(
     assert tree(directory) == before
 
 
-def test_a_failure_in_an_empty_place_leaves_it_empty(small: Path, tmp_path: Path) -> None:
+def test_failed_first_installation_leaves_no_files(small: Path, tmp_path: Path) -> None:
     new = tmp_path / "new"
     new.mkdir()
     (small / "meta" / "runtime.yml").write_text("requires_ansible: '>=2.16.4,<2.17.0'")
@@ -278,11 +276,11 @@ def current(directory: Path) -> str:
 
 
 @pytest.mark.slow
-def test_an_upgrade_in_place_and_the_way_back(
+def test_upgrade_in_place_and_rollback(
     small: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    # What a user may have: a collection whose installation was interrupted, pip set to install into HOME, and a package
-    # that is wanted in a folder of PYTHONPATH.
+    # Simulate a messy user environment: a half-installed collection, PIP_USER, and a required package that is already
+    # on PYTHONPATH.
     broken = tmp_path / "theirs" / "ansible_collections" / "some" / "thing" / "MANIFEST.json"
     broken.parent.mkdir(parents=True)
     broken.write_text("{")
@@ -303,9 +301,9 @@ def test_an_upgrade_in_place_and_the_way_back(
 
     shutil.copytree(small, new)
     (Path(new) / "galaxy.yml").write_text((small / "galaxy.yml").read_text().replace("9.1", "9.2"))
-    # What a killed run leaves.
+    # Leftovers of a killed run.
     (home / "9.2.0-00000000" / "venv").mkdir(parents=True)
-    # From the first release, as a user has it who activated it, and with more in it.
+    # Upgrade from a shell that has activated the first release, and add ARA.
     said = activated(
         directory,
         "ansible-playbook k8n.cluster.controller -e k8n_dir=prod -e k8n_ara=true "
@@ -327,7 +325,7 @@ def test_an_upgrade_in_place_and_the_way_back(
     assert "Create the virtual environment" not in back.tasks()
     assert changed(controller(directory, kubespray_version=old)) == 0
 
-    # The installed collection is the one that Ansible finds now.
+    # `installed` refers to the Kubespray collection that Ansible currently finds.
     said = activated(
         directory,
         "ansible-playbook k8n.cluster.controller -e k8n_dir=copy -e kubespray_version=installed -C",
@@ -336,7 +334,7 @@ def test_an_upgrade_in_place_and_the_way_back(
     assert not (tmp_path / "copy").exists()
 
 
-def test_bad_input_is_named_all_at_once_and_nothing_is_made(
+def test_all_input_errors_are_reported_at_once_and_nothing_is_created(
     tmp_path: Path, repository: Path
 ) -> None:
     ran = controller(

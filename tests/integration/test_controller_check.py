@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""preflight against one real host, with a good ansible.cfg and with one that has the mistakes of real ones."""
+"""preflight against one real host, with a good ansible.cfg and with one that has common mistakes."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from pathlib import Path
 import pytest
 from conftest import BUSY, NO_WAY_OUT, run
 
-# That of the ansible-playbook in the path.
+# The interpreter of the ansible-playbook on PATH.
 PYTHON = Path(sys.executable).with_name("python3")
 
 INVENTORY = """\
@@ -57,13 +57,13 @@ become = false
 
 @pytest.fixture(scope="module")
 def state(boot: Callable[[str], Path]) -> Path:
-    """The state folder of a lab of one host."""
+    """The state directory of a lab with one host."""
     return boot("name: ctl\nhosts:\n  - {name: ctl, address: 10.92.1.2}\n")
 
 
 @pytest.fixture
 def cluster(state: Path, tmp_path: Path) -> Path:
-    """A folder as a user has it: an inventory and the login's variables."""
+    """A user's directory with an inventory and the SSH variables."""
     (tmp_path / "hosts.yml").write_text(INVENTORY)
     (tmp_path / "group_vars" / "all").mkdir(parents=True)
     shutil.copy(state / "vars.yml", tmp_path / "group_vars" / "all")
@@ -74,14 +74,14 @@ def cluster(state: Path, tmp_path: Path) -> Path:
 
 
 def report(output: str) -> str:
-    """What the task that reports has printed."""
+    """Extract the preflight report from the playbook's output."""
     found = re.search(r"^PREFLIGHT: .*?(?=^(?:ok|fatal): )", output, re.M | re.S)
     assert found, output[-3000:]
     return found.group().rstrip()
 
 
 def rows_of(text: str) -> tuple[str, list[str]]:
-    """The headline, and each row, which are all of the control node, with its fix as one line."""
+    """Return the report's headline, and each control node finding joined with its fix on one line."""
     head, table, ready, listed, _footer = text.split("\n\n")
     assert ready == "No findings on: ctl."
     fixes = [
@@ -97,7 +97,7 @@ def rows_of(text: str) -> tuple[str, list[str]]:
 
 
 @pytest.mark.usefixtures("kubespray")
-def test_a_good_configuration_is_not_worth_a_word(cluster: Path) -> None:
+def test_good_configuration_has_no_findings(cluster: Path) -> None:
     (cluster / "ansible.cfg").write_text(GOOD)
     ran = run("ansible-playbook", "k8n.cluster.preflight", cwd=cluster)
     assert ran.code == 0, ran.output[-3000:]
@@ -112,11 +112,11 @@ def test_a_good_configuration_is_not_worth_a_word(cluster: Path) -> None:
     assert not (cluster / "reports").exists()
 
 
-def test_the_hosts_sshd_says_its_limits(cluster: Path) -> None:
+def test_probe_reports_the_sshd_limits(cluster: Path) -> None:
     (cluster / "ansible.cfg").write_text(GOOD)
     ran = run("ansible", "ctl", "-m", "k8n.cluster.node_probe", cwd=cluster)
     probe = json.loads(ran.output.partition("=> ")[2])
-    # As the lab's image sets them; MaxSessions is sshd's own default.
+    # MaxStartups comes from the lab's image; MaxSessions is sshd's default.
     assert probe["sshd"] == {
         "max_sessions": 10,
         "max_startups": {"start": 200, "rate": 30, "full": 400},
@@ -124,7 +124,7 @@ def test_the_hosts_sshd_says_its_limits(cluster: Path) -> None:
 
 
 @pytest.mark.usefixtures("kubespray")
-def test_each_mistake_is_a_row_with_its_cure(cluster: Path) -> None:
+def test_each_configuration_mistake_is_reported_with_its_fix(cluster: Path) -> None:
     config, facts = cluster / "ansible.cfg", cluster / "facts"
     facts.mkdir()
     facts.chmod(0o777)
@@ -132,7 +132,7 @@ def test_each_mistake_is_a_row_with_its_cure(cluster: Path) -> None:
     ran = run(
         "ansible-playbook", "k8n.cluster.preflight", cwd=cluster, env={"ANSIBLE_TIMEOUT": "9"}
     )
-    # Nothing of this stops Kubespray.
+    # These findings are only warnings.
     assert ran.code == 0, ran.output[-3000:]
     head, rows = rows_of(report(ran.output))
     assert head.startswith("PREFLIGHT: 1 of 1 host without findings. Found: 9 warnings.")
@@ -168,9 +168,9 @@ def test_each_mistake_is_a_row_with_its_cure(cluster: Path) -> None:
 
 
 @pytest.mark.usefixtures("kubespray")
-def test_what_the_playbook_itself_says(cluster: Path) -> None:
+def test_failed_preflight_tasks_become_blocking_findings(cluster: Path) -> None:
     (cluster / "ansible.cfg").write_text(GOOD)
-    # What tasks return that have failed.
+    # Simulate the registered results of failed tasks.
     given = {
         "__k8n_controller": {"msg": "no controller"},
         "__k8n_quorum": {"msg": "no members"},

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The role controller installs a Kubespray with each Python of this machine; nox -s controller has all versions."""
+"""Install Kubespray with each Python on this machine. `nox -s controller` runs this for every version."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ def table() -> Iterator[list[str]]:
 
 
 @pytest.mark.parametrize("python", PYTHONS, ids=lambda python: python.path)
-def test_installed_into_an_empty_directory(
+def test_installation_into_an_empty_directory(
     python: pythons.Python, table: list[str], tmp_path: Path, repository: Path
 ) -> None:
     directory = tmp_path / "prod"
@@ -41,7 +41,7 @@ def test_installed_into_an_empty_directory(
     ran = controller(directory, **variables)
     row = f"{python.text:8} {python.path:45} "
     if ran.code:
-        # What it says then, and that it is so, is of test_installation_pythons.py.
+        # test_installation_pythons.py covers the exact message and whether the refusal is correct.
         assert "runs on Python 3." in ran.output, ran.output[-5000:]
         assert f"found {python.text} ({python.path}" in ran.output
         assert list(tmp_path.iterdir()) == []
@@ -56,7 +56,7 @@ def test_installed_into_an_empty_directory(
     assert high is not None
     assert low <= python.version[1] <= high
     assert changed(controller(directory, **variables)) == 0
-    # Half a gigabyte, of which pytest would keep many.
+    # The directory takes half a gigabyte, and pytest would keep many of them.
     shutil.rmtree(directory)
     said = next(line for line in ran.output.splitlines() if "To use them in this shell" in line)
     table.append(f"{row}{said.partition(' To use')[0]} {tasks} tasks")

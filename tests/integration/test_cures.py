@@ -2,10 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Each fault of the control node, the inventory and the settings: its cure, done to the letter, is one.
+"""Test that the fixes for control node, inventory and settings findings work when followed literally.
 
-A scene has faults that do not disturb each other. preflight finds them and nothing else; then what their fixes say is
-done, and the same command finds nothing of them, and nothing new.
+A scenario has several independent faults. preflight must find exactly those. After the reported fixes are applied, the
+same command must find nothing.
 """
 
 from __future__ import annotations
@@ -24,7 +24,7 @@ from cures.scene import Scene
 
 SCENES = {**config.SCENES, **load.SCENES, **inventory.SCENES, **settings.SCENES}
 
-# Of those that the tests below bring, one of its own each.
+# Checks that are covered by the dedicated tests below instead of by a scenario.
 OF_KUBESPRAY = {
     "kubespray_missing", "kubespray_unreadable", "library_missing", "library_version", "collection_missing",
     "collection_version",
@@ -44,7 +44,7 @@ NOT_SHOWN = {
 }
 
 
-def test_every_check_of_these_places_is_cured_here_or_says_why_not() -> None:
+def test_every_check_has_a_tested_fix_or_a_listed_exemption() -> None:
     scenes = [*SCENES.values(), load.LITTLE_MEMORY]
     cured = {check for scene in scenes for way in scene.ways for check in way} | OF_KUBESPRAY
     assert cured & NOT_SHOWN.keys() == set()
@@ -52,7 +52,7 @@ def test_every_check_of_these_places_is_cured_here_or_says_why_not() -> None:
 
 
 def play(scene: Scene, folder: Path) -> None:
-    """Every fault of a scene is found and nothing else is; cured in each of the ways, none of them is."""
+    """Assert that preflight finds exactly the scenario's faults, and none after each alternative set of fixes."""
     found = scene.make(folder).look()
     for way in scene.ways:
         assert set(found) - scene.more == set(way), found
@@ -66,7 +66,7 @@ def play(scene: Scene, folder: Path) -> None:
 @pytest.mark.usefixtures("kubespray")
 @pytest.mark.parametrize("name", SCENES)
 @pytest.mark.slow
-def test_the_cure_is_one(name: str, tmp_path: Path) -> None:
+def test_reported_fixes_resolve_the_findings(name: str, tmp_path: Path) -> None:
     play(SCENES[name], tmp_path / "my cluster")
 
 
@@ -75,37 +75,37 @@ def test_the_cure_is_one(name: str, tmp_path: Path) -> None:
     reason="it takes root and mount namespaces to have another /proc/meminfo",
 )
 @pytest.mark.usefixtures("kubespray")
-def test_memory_that_is_not_free(tmp_path: Path) -> None:
+def test_fixes_for_low_memory_resolve_the_finding(tmp_path: Path) -> None:
     play(load.LITTLE_MEMORY, tmp_path / "my cluster")
 
 
-def test_the_playbook_that_remembers_facts_is_there(kubespray: Path) -> None:
+def test_facts_playbook_named_in_a_fix_exists(kubespray: Path) -> None:
     assert (kubespray / "playbooks" / "facts.yml").is_file()
 
 
-def test_kubespray_is_installed_and_repaired_by_the_command(
-    tmp_path: Path, repository: Path
-) -> None:
+def test_suggested_commands_install_and_repair_kubespray(tmp_path: Path, repository: Path) -> None:
     cluster = needs.without_kubespray(tmp_path / "my cluster", repository)
     found = cluster.look()
     assert set(found) == {"kubespray_missing"}
     command(cluster, found["kubespray_missing"][0])
     assert cluster.look() == {}
 
-    # Beside another ansible-core than Kubespray's, the command makes a venv in the folder NAME.
+    # If the running ansible-core is not the one Kubespray needs, the command creates a venv in the directory NAME.
     own = cluster.folder if TESTED_CORE_RUNS else cluster.folder / "NAME/.k8n/controller/current"
     installed = own / "collections" / needs.INSTALLED
     (installed / "meta" / "runtime.yml").write_text("requires_ansible: [")
     found = cluster.look()
     assert set(found) == {"kubespray_unreadable"}
     (broken,) = found["kubespray_unreadable"]
-    # What is put aside stays: in this test's folder, not in the home of whoever runs it.
+    # The fix moves the broken copy into the home directory; redirect it to this test's directory.
     command(cluster, broken._replace(fix=broken.fix.replace("~/", f"{tmp_path}/")))
     assert len([*tmp_path.glob("kubespray.*/kubespray")]) == 1
     assert cluster.look() == {}
 
 
-def test_an_installation_is_used_once_its_file_is_sourced(tmp_path: Path, kubespray: Path) -> None:
+def test_installed_kubespray_is_found_after_sourcing_activate(
+    tmp_path: Path, kubespray: Path
+) -> None:
     cluster = needs.with_installation(tmp_path / "my cluster", kubespray)
     found = cluster.look()
     assert set(found) == {"kubespray_missing"}
@@ -114,11 +114,11 @@ def test_an_installation_is_used_once_its_file_is_sourced(tmp_path: Path, kubesp
 
 
 def galaxy_command(cluster: Cluster, found: Found) -> None:
-    """The alternative that installs only the collection."""
+    """Run the fix's last command, which installs only the missing collection."""
     cluster.type(printed(found.fix)[-1].line)
 
 
-def test_what_kubespray_asks_for_is_installed_by_the_commands(
+def test_suggested_commands_install_kubesprays_dependencies(
     tmp_path: Path, kubespray: Path
 ) -> None:
     cluster = needs.with_needs(

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""From a list of addresses to Kubespray's own plays: the demo, and what deploy refuses, on the same real hosts."""
+"""On the demo's lab hosts: the demo up to Kubespray's own plays, and the input that deploy rejects."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ def demo() -> Iterator[None]:
     ran = run(sys.executable, str(DEMO), "--prepare-only")
     assert ran.code == 0, ran.output[-3000:]
     yield
-    # Not --down, which would remove the image that other tests boot from.
+    # Do not use the demo's --down, which also removes the image that other tests boot from.
     subprocess.run([*LAB, "down", str(DEMO.parent / "lab.yml")], check=True)
     shutil.rmtree(WORK)
 
@@ -38,17 +38,17 @@ def deploy(*arguments: str, env: dict[str, str] | None = None) -> Ran:
 
 
 def on_host(host: str, command: str) -> str:
-    """What the lab's login sees."""
+    """Run a command on a host as the lab's SSH user, and return its output."""
     config = ROOT / ".lab" / "demo" / "ssh_config"
     return run("ssh", "-F", str(config), host, command).output.strip()
 
 
 @pytest.mark.parametrize("host", HOSTS)
-def test_prepare_left_every_host_with_its_name_and_a_quick_sudo(demo: None, host: str) -> None:
+def test_prepare_sets_the_hostname_and_makes_sudo_fast(demo: None, host: str) -> None:
     address = host.removeprefix("node-").replace("-", ".")
     assert on_host(host, "hostname") == host
     assert on_host(host, f"getent hosts {host}").split()[0] == address
-    # The name server cost twenty seconds; a busy machine costs some, too.
+    # Before prepare, the DNS timeout took 20 seconds. The limit leaves room for a busy machine.
     assert on_host(host, "timeout 10 sudo -k -n id -u") == "0"
 
 
@@ -63,7 +63,7 @@ def test_without_a_mirror_the_demo_runs_up_to_the_first_download() -> None:
         "That is its first download: the lab's hosts deliberately have no internet access."
         in demo.output
     )
-    # Its checks were on, and passed.
+    # Kubespray's checks were enabled, and passed.
     assert "validate_inventory : Stop if even number of etcd hosts" in demo.output
     assert "Kubespray runs with all of its checks enabled." in demo.output
 
@@ -103,7 +103,7 @@ def test_ignore_assert_errors_stops_before_any_host_is_changed(given: str, said:
 
 
 def even(*arguments: str) -> Ran:
-    """The demo's hosts with two etcd members; of Kubespray's tasks only those tagged always."""
+    """Run a playbook on the inventory with two etcd members, limited to tasks tagged `always`."""
     return run(
         "ansible-playbook", "-i", "even.yml", "-b", "--tags", "always", *arguments, cwd=WORK
     )  # fmt: skip
@@ -111,7 +111,7 @@ def even(*arguments: str) -> Ran:
 
 @pytest.fixture(scope="module")
 def even_inventory(demo: None) -> None:
-    """Two etcd members on the demo's hosts, without a word of the inventory that allows it."""
+    """An inventory of the demo's hosts with two etcd members and no waiver."""
     hosts = "\n".join(
         f"    {host}: {{ip: {address}, ansible_host: {address}}}"
         for host in HOSTS
@@ -133,7 +133,7 @@ def even_inventory(demo: None) -> None:
     "playbook",
     [
         ["k8n.cluster.kubespray"],
-        # As Kubespray's docs/operations/nodes.md has it for a member more, and for one less.
+        # The commands of Kubespray's docs/operations/nodes.md for adding and for removing an etcd member.
         pytest.param(
             [
                 "k8n.cluster.kubespray",
@@ -148,7 +148,7 @@ def even_inventory(demo: None) -> None:
     ],
     ids=["cluster", "upgrade_cluster", "remove_node"],
 )
-def test_an_even_etcd_is_refused_and_accepted_by_a_waiver_for_this_run(playbook: list[str]) -> None:
+def test_even_etcd_is_rejected_unless_waived(playbook: list[str]) -> None:
     refused = even(*playbook)
     assert refused.code == 2
     assert refused.tasks()[-1] == AUDIT[-1]
@@ -163,14 +163,14 @@ def test_an_even_etcd_is_refused_and_accepted_by_a_waiver_for_this_run(playbook:
         in accepted.output
     )
     assert "Kubespray runs with ignore_assert_errors: true" in accepted.output
-    # Kubespray's own check, reached and let pass.
+    # Kubespray's own check is reached and does not stop the run.
     name = "kubernetes_sigs.kubespray.validate_inventory : Stop if even number of etcd hosts"
     assert f"TASK [{name}] " in accepted.output
     assert accepted.code == 0, accepted.output[-3000:]
 
 
 @pytest.mark.usefixtures("even_inventory", "kubespray")
-def test_a_waiver_that_is_wrong_stops_before_any_host() -> None:
+def test_expired_waiver_stops_the_run_before_any_host_is_contacted() -> None:
     ran = even(
         "k8n.cluster.kubespray",
         "-e",
@@ -194,7 +194,7 @@ def test_a_waiver_of_an_unknown_check_is_refused() -> None:
 
 
 @pytest.mark.usefixtures("demo", "kubespray")
-def test_without_become_it_stops_before_any_host() -> None:
+def test_missing_become_stops_the_run_before_any_host_is_contacted() -> None:
     ran = deploy()
     assert ran.code == 2
     assert ran.tasks() == [CHECK]
@@ -205,7 +205,7 @@ def test_without_become_it_stops_before_any_host() -> None:
 
 
 @pytest.mark.usefixtures("demo")
-def test_a_missing_kubespray_is_explained_before_any_host(tmp_path: Path) -> None:
+def test_missing_kubespray_is_reported_before_any_host_is_contacted(tmp_path: Path) -> None:
     place = tmp_path / "ansible_collections" / "k8n"
     place.mkdir(parents=True)
     (place / "cluster").symlink_to(ROOT)
@@ -224,10 +224,10 @@ def test_a_missing_kubespray_is_explained_before_any_host(tmp_path: Path) -> Non
 
 
 @pytest.mark.usefixtures("demo")
-def test_another_core_than_kubespray_wants_is_explained_before_any_host(
+def test_wrong_ansible_core_is_reported_before_any_host_is_contacted(
     kubespray: Path, tmp_path: Path
 ) -> None:
-    """The real Kubespray, made to want another core in the file from which that is read."""
+    """Uses a copy of the real Kubespray whose meta/runtime.yml requires another ansible-core."""
     vendor = tmp_path / "ansible_collections" / "kubernetes_sigs"
     vendor.mkdir(parents=True)
     subprocess.run(["cp", "-r", str(kubespray), str(vendor / "kubespray")], check=True)
@@ -242,7 +242,7 @@ def test_another_core_than_kubespray_wants_is_explained_before_any_host(
 
 
 @pytest.mark.usefixtures("demo", "kubespray")
-def test_an_unreachable_host_is_a_row_and_the_others_are_checked(tmp_path: Path) -> None:
+def test_unreachable_host_is_reported_and_the_others_are_checked(tmp_path: Path) -> None:
     source = (WORK / "cluster.k8n.yml").read_text().replace("10.77.3.11", "10.77.3.11 10.77.3.99")
     (WORK / "bigger.k8n.yml").write_text(source)
     ran = run("ansible-playbook", "-i", "bigger.k8n.yml", "k8n.cluster.preflight", cwd=WORK)
@@ -256,7 +256,7 @@ def test_an_unreachable_host_is_a_row_and_the_others_are_checked(tmp_path: Path)
 
 
 @pytest.mark.usefixtures("demo", "kubespray")
-def test_kubespray_does_not_start_without_a_host_on_which_prepare_failed() -> None:
+def test_kubespray_does_not_start_if_prepare_failed_on_a_host() -> None:
     refused = WORK / "host_vars" / "node-10-77-1-13"
     refused.mkdir(parents=True)
     (refused / "refused.yml").write_text("prepare_sshd_max_sessions: 0\n")
@@ -271,7 +271,7 @@ def test_kubespray_does_not_start_without_a_host_on_which_prepare_failed() -> No
 
 
 @pytest.mark.usefixtures("demo")
-def test_hosts_that_are_nowhere_are_no_success() -> None:
+def test_unknown_k8n_hosts_fails_the_run() -> None:
     ran = run("ansible-playbook", "k8n.cluster.preflight", "-e", "k8n_hosts=typo", cwd=WORK)
     assert ran.code == 2
     assert (
@@ -280,7 +280,7 @@ def test_hosts_that_are_nowhere_are_no_success() -> None:
 
 
 @pytest.mark.usefixtures("demo")
-def test_an_inventory_that_cannot_be_read_is_no_success(tmp_path: Path) -> None:
+def test_invalid_inventory_fails_the_run(tmp_path: Path) -> None:
     (tmp_path / "typo.k8n.yml").write_text("plugin: k8n.cluster.ip_list\nnodes: 10.77.1.300\n")
     ran = run("ansible-playbook", "-i", str(tmp_path / "typo.k8n.yml"), "k8n.cluster.preflight")
     assert ran.code != 0
@@ -289,7 +289,7 @@ def test_an_inventory_that_cannot_be_read_is_no_success(tmp_path: Path) -> None:
 
 
 @pytest.mark.usefixtures("demo", "kubespray")
-def test_an_existing_playbook_imports_ours(tmp_path: Path) -> None:
+def test_user_playbook_can_import_our_playbooks(tmp_path: Path) -> None:
     site = tmp_path / "site.yml"
     site.write_text(
         "- hosts: kube_control_plane\n  gather_facts: false\n  tasks:\n"
@@ -300,5 +300,5 @@ def test_an_existing_playbook_imports_ours(tmp_path: Path) -> None:
     )
     ran = run("ansible-playbook", "-b", str(site), "--list-tasks", cwd=WORK)
     assert ran.code == 0, ran.output[-2000:]
-    # Kubespray's own tasks are in there, behind ours.
+    # The list includes Kubespray's own tasks.
     assert "Stop if even number of etcd hosts" in ran.output

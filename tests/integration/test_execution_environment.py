@@ -2,7 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The execution environment, built as its page says, and preflight and deploy in it: nox -s execution-environment."""
+"""Build the execution environment as documented, and run preflight and deploy in it.
+
+Run with `nox -s execution-environment`.
+"""
 
 from __future__ import annotations
 
@@ -44,11 +47,11 @@ GATEWAY = "10.98.1.1"
 
 
 def as_here(folder: Path, repository: Path) -> str:
-    """Options of the build by which apt, pip and git ask where those of this machine do; none of it is in the image."""
+    """Return build options that mount this machine's apt, pip and git sources without adding them to the image."""
     pip: dict[str, str] = {}
     for line in run("pip", "config", "list").output.splitlines():
         name, value = line.split("=", 1)
-        # The environment comes first, and wins.
+        # pip lists values from the environment first, and they take precedence.
         pip.setdefault(name.rpartition(".")[2], value.strip("'"))
     if "cert" in pip:
         shutil.copy(pip["cert"], folder / "ca.crt")
@@ -74,9 +77,9 @@ def lab(boot: Callable[[str], Path]) -> Path:
 
 @pytest.fixture(scope="module")
 def environment(lab: Path) -> dict[str, str]:
-    """What podman needs on this machine, as the lab has found out."""
+    """The environment variables that podman needs on this machine, as detected by the lab."""
     conf = lab.parent / "containers.conf"
-    # Of the machine's IPC, which the containers share; a small kernel has none.
+    # The containers share the machine's IPC namespace, and a minimal kernel has no /dev/mqueue.
     Path("/dev/mqueue").mkdir(exist_ok=True)
     return {"CONTAINERS_CONF": str(conf)} if conf.is_file() else {}
 
@@ -104,7 +107,7 @@ def prod(
     repository: Path,
     tmp_path_factory: pytest.TempPathFactory,
 ) -> Path:
-    """A cluster directory, made in the execution environment."""
+    """A cluster directory created by `init` inside the execution environment."""
     folder = tmp_path_factory.mktemp("ee") / "prod"
     folder.mkdir()
     (folder / "ansible-navigator.yml").write_text(NAVIGATOR)
@@ -124,9 +127,9 @@ def prod(
 
 
 def navigator(folder: Path, environment: dict[str, str], playbook: str, *options: str) -> Ran:
-    # It would hand them on to the container.
+    # ansible-navigator would pass these variables into the container.
     without = [f"--unset={name}" for name in os.environ if name.startswith("ANSIBLE_")]
-    # The lab is closed to podman's own networks.
+    # The lab is not reachable from podman's own networks.
     return run(
         "env", *without, "ansible-navigator", "run", playbook, "--container-options=--network=host", *options,
         cwd=folder, env=environment,
@@ -145,13 +148,15 @@ def runner(prod: Path, lab: Path, environment: dict[str, str], folder: Path, *op
 
 
 def findings(prod: Path) -> object:
-    """What the last preflight found, of which nothing is left for the next."""
+    """Return the findings of the last preflight, and delete its report."""
     report = json.loads((prod / "reports/preflight.json").read_text())
     shutil.rmtree(prod / "reports")
     return report["findings"]
 
 
-def test_with_ansible_navigator(prod: Path, lab: Path, environment: dict[str, str]) -> None:
+def test_preflight_runs_with_ansible_navigator(
+    prod: Path, lab: Path, environment: dict[str, str]
+) -> None:
     ran = navigator(
         prod, environment, "k8n.cluster.preflight", "--private-key", str(lab / "id_ed25519")
     )
@@ -159,7 +164,7 @@ def test_with_ansible_navigator(prod: Path, lab: Path, environment: dict[str, st
     assert findings(prod) == [], ran.output
 
 
-def test_with_ansible_runner(
+def test_preflight_runs_with_ansible_runner(
     prod: Path, lab: Path, environment: dict[str, str], tmp_path: Path
 ) -> None:
     ran = runner(prod, lab, environment, tmp_path, "-p", "k8n.cluster.preflight")
@@ -169,11 +174,11 @@ def test_with_ansible_runner(
 
 @pytest.fixture(scope="module")
 def served(prod: Path, kubespray: Path) -> Iterator[Path]:
-    """The same directory, with the files and images of tests/e2e in reach."""
+    """The `prod` directory, configured to download from a running mirror with the files and images of tests/e2e."""
     if missing := _programs.missing_toolchain():
         pytest.skip(missing)
     place = _place.make(print)
-    # The kubelet pulls its images itself, which takes a minute less.
+    # Letting the kubelet pull the images saves a minute.
     files = {**place.group_vars(GATEWAY), "z-pull.yml": "download_container: false\n"}
     for name, text in files.items():
         (prod / "group_vars/k8s_cluster" / name).write_text(text)

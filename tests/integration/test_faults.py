@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Each fault on a real host of its own: one preflight over all of them names each, on its host, and nothing else."""
+"""Give each fault its own lab host. One preflight run must report every fault on its host, and nothing else."""
 
 from __future__ import annotations
 
@@ -31,13 +31,13 @@ SPEC = table.lab(FAULTS, "faults")
 
 @pytest.fixture(scope="module")
 def state(boot: Callable[[str], Path]) -> Path:
-    """The folder with the logins of the table's hosts, which are up."""
+    """Boot the hosts of the fault table, and return the lab's state directory."""
     return boot(SPEC)
 
 
 @pytest.fixture(scope="module")
 def lab(state: Path, tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """A working directory with the inventory and the settings for them."""
+    """A working directory with the inventory and settings for those hosts."""
     folder = tmp_path_factory.mktemp("faults")
     (folder / "lab.yml").write_text(SPEC)
     write_settings(folder, table.inventory(FAULTS), (state / "vars.yml").read_text() + VARIABLES)
@@ -46,13 +46,13 @@ def lab(state: Path, tmp_path_factory: pytest.TempPathFactory) -> Path:
 
 @pytest.fixture(scope="module")
 def looked(kubespray: Path, lab: Path) -> Looked:
-    """One preflight over all hosts; without Kubespray nobody knows what they need."""
+    """One preflight run over all hosts. Needs Kubespray, which defines the hosts' requirements."""
     del kubespray
     return look(lab, "reports")
 
 
 @pytest.mark.parametrize("host", HOSTS)
-def test_a_fault_is_found_on_its_host_and_nothing_else(looked: Looked, host: str) -> None:
+def test_faulty_host_has_exactly_the_expected_findings(looked: Looked, host: str) -> None:
     expected = {find.id: find for find in HOSTS[host].finds if find.at is None}
     found = {problem["id"]: problem for problem in looked.problems(host)}
     assert sorted(found) == sorted(expected), found
@@ -64,9 +64,11 @@ HOSTILE = [host for host, fault in HOSTS.items() if fault.unknown is not None]
 
 
 @pytest.mark.parametrize("host", HOSTILE)
-def test_what_a_hostile_host_does_not_say_is_unknown(looked: Looked, host: str) -> None:
+def test_checks_are_unknown_if_a_hostile_host_returns_no_valid_data(
+    looked: Looked, host: str
+) -> None:
     wanted = HOSTS[host].unknown or {}
-    # What no host of the lab says is not its doing.
+    # Ignore the checks that are unknown on every lab host.
     found = {
         name: reason
         for name, reason in looked.unknown(host).items()
@@ -78,18 +80,18 @@ def test_what_a_hostile_host_does_not_say_is_unknown(looked: Looked, host: str) 
 
 
 @pytest.mark.parametrize("host", table.HEALTHY)
-def test_a_healthy_host_reports_nothing(looked: Looked, host: str) -> None:
+def test_healthy_host_has_no_findings(looked: Looked, host: str) -> None:
     assert looked.problems(host) == []
     assert set(looked.unknown(host)) <= set(table.IN_CONTAINERS)
 
 
-def test_nothing_is_found_of_healthy_hosts_when_prepare_has_been_there(looked: Looked) -> None:
+def test_healthy_hosts_have_no_findings_after_prepare(looked: Looked) -> None:
     (looked.folder / "healthy.yml").write_text(table.inventory([]))
     prepared = run(
         "ansible-playbook", "-i", "healthy.yml", "k8n.cluster.prepare", cwd=looked.folder
     )
     assert prepared.code == 0, prepared.output[-3000:]
-    # Of these few hosts only what their mirror has need not be looked at.
+    # With only the healthy hosts, just the mirror content checks have to be turned off.
     mirror = json.dumps({"k8n_checks": {"mirror_file_wrong": "off", "mirror_image_missing": "off"}})
     again = look(looked.folder, "prepared", "-i", "healthy.yml", "-e", mirror)
     assert again.report["findings"] == []
@@ -99,7 +101,7 @@ def test_nothing_is_found_of_healthy_hosts_when_prepare_has_been_there(looked: L
 
 
 @pytest.mark.parametrize("place", ["(controller)", "(inventory)", "(cluster)"])
-def test_what_is_not_of_one_host_is_found_there(looked: Looked, place: str) -> None:
+def test_findings_that_belong_to_no_host_are_as_expected(looked: Looked, place: str) -> None:
     expected = {find.id: find for fault in FAULTS for find in fault.finds if find.at == place}
     found = {problem["id"]: problem for problem in looked.problems(place)}
     assert sorted(found) == sorted(expected), found
@@ -107,7 +109,7 @@ def test_what_is_not_of_one_host_is_found_there(looked: Looked, place: str) -> N
         assert expected[name].differences(problem) == []
 
 
-def test_no_host_holds_up_the_others(looked: Looked) -> None:
+def test_faulty_hosts_do_not_prevent_checks_on_the_others(looked: Looked) -> None:
     assert looked.ran.code == 2
     judged = {
         host
@@ -119,7 +121,7 @@ def test_no_host_holds_up_the_others(looked: Looked) -> None:
     assert judged == {*HOSTS, *table.HEALTHY} - lost
 
 
-def test_nothing_that_a_host_sent_reaches_the_terminal_or_the_page_as_it_is(looked: Looked) -> None:
+def test_host_output_is_sanitized_in_the_terminal_and_the_html_report(looked: Looked) -> None:
     page = (looked.folder / "reports" / "preflight.html").read_text()
     for text in (looked.ran.output, page, json.dumps(looked.report)):
         assert "\x1b]0;owned" not in text
@@ -131,16 +133,16 @@ def test_nothing_that_a_host_sent_reaches_the_terminal_or_the_page_as_it_is(look
     ("task", "pipelining"),
     [
         ("Inspect the host", "true"),
-        # As it is by default.
+        # Ansible's default.
         ("Inspect the host", "false"),
         ("Test the network between the hosts", "true"),
     ],
 )
-def test_nothing_remains_on_the_hosts_of_a_run_that_is_killed(
+def test_killed_run_leaves_nothing_on_the_hosts(
     lab: Path, task: str, pipelining: str, request: pytest.FixtureRequest
 ) -> None:
     if task == "Test the network between the hosts":
-        # Without it there are no ports that hosts are measured with.
+        # The ports to test come from Kubespray's settings.
         request.getfixturevalue("kubespray")
     hosts = list(table.HEALTHY)
     for host in hosts:
@@ -156,7 +158,7 @@ def test_nothing_remains_on_the_hosts_of_a_run_that_is_killed(
             return runs_python(namespace)
         return listens(f"{table.SUBNET}.11", KUBELET)
 
-    # Either is over in a second, which is not longer than asking the host itself, so that a busy machine may miss it.
+    # Each of these tasks takes only about a second, so a busy machine may miss it. Retry if so.
     for _attempt in range(5):
         with (lab / "killed").open("w") as log:
             process = subprocess.Popen(
@@ -183,14 +185,14 @@ def test_nothing_remains_on_the_hosts_of_a_run_that_is_killed(
 
 
 def traces(lab: Path, host: str) -> set[str]:
-    """What a run may have left on the host; what was there before it may end meanwhile."""
+    """Return the processes, listening sockets and new files that a run may have left on the host."""
     return set(on(lab, host, TRACES).splitlines())
 
 
 def runs_python(namespace: str) -> bool:
-    """Whether a process of the host with this PID namespace is Python, seen from this machine, whose kernel it has."""
+    """Return True if Python runs in this PID namespace. Reads the local /proc, as lab hosts are containers."""
     for process in Path("/proc").glob("[0-9]*"):
-        with contextlib.suppress(OSError):  # it has ended meanwhile
+        with contextlib.suppress(OSError):  # the process has exited
             if (
                 os.readlink(process / "ns" / "pid") == namespace
                 and b"python" in (process / "cmdline").read_bytes().split(b"\0")[0]
@@ -205,30 +207,28 @@ def listens(address: str, port: int) -> bool:
         return probe.connect_ex((address, port)) == 0
 
 
-# A port that the hosts try with each other.
+# One of the ports that the hosts test between each other.
 KUBELET = 10250
-# Processes but for what is asked with, listeners, and files that are newer than the stamp but for the one that sudo
-# itself makes when a login uses it for the first time.
+# Lists processes (except those of this query), listening sockets, and files newer than the stamp (except the marker
+# that sudo creates on first use).
 TRACES = (
     "ps -eo user=,args= | grep -vE '^root +(sh -c|ps |grep |sort|\\[|.*sshd)|sshd' | sort; ss -Hlntu | sort; "
     "find /etc /home /root /tmp /var/tmp /var/lib /opt /usr/local /dev/shm /run/user -newer /run/stamp -type f "
     "-not -path '/var/lib/systemd/*' -not -name .sudo_as_admin_successful 2> /dev/null; true"
 )
-# What runs on a host ends with its connection, or by its own bounds, the longest of which are the 16 s of an etcd
-# member's checks (docs/checks.md); the rest is for a machine that is busy. No line is cut here.
+# A process on a host exits with its SSH connection or at its own timeout. The longest timeout is 16 s, for the checks
+# of an etcd member (docs/checks.md); the rest is margin for a busy machine. No network link is cut here.
 REMAINS_SECONDS = 60.0
 
 
 @pytest.fixture(scope="module")
 def cured(looked: Looked, lab: Path, state: Path) -> cures.Cured:
-    """The same hosts when each fix was carried out to the letter. Last: no fault is left to the other tests."""
+    """A second preflight, after all fixes are applied. Use it only in the last tests: it removes the faults."""
     return cures.carry_out(FAULTS, looked, state)
 
 
 @pytest.mark.parametrize("host", HOSTS)
-def test_where_the_fixes_are_carried_out_nothing_is_found_any_more(
-    cured: cures.Cured, host: str
-) -> None:
+def test_host_findings_are_gone_after_applying_the_fixes(cured: cures.Cured, host: str) -> None:
     assert cured.failures.get(host, "") == ""
     name = cured.names[host]
     if name is None:
@@ -241,14 +241,14 @@ def test_where_the_fixes_are_carried_out_nothing_is_found_any_more(
     assert set(left) <= not_cured, left
     checks = cured.looked.checks(name)
     for each in set(done) - not_cured:
-        # A setting may be one with which the check is not made.
+        # A fix that changes a setting may cause the check to be skipped.
         assert checks[each]["status"] in ("passed", "skipped" if done[each].settings else ""), (
             checks[each]
         )
 
 
 @pytest.mark.parametrize("place", ["(controller)", "(inventory)", "(cluster)"])
-def test_what_is_not_of_one_host_is_not_found_there_any_more(
+def test_findings_that_belong_to_no_host_are_gone_after_the_fixes(
     cured: cures.Cured, place: str
 ) -> None:
     assert cured.looked.problems(place) == []

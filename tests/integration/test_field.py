@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Synthetic cases modelled on public reports, played by the real playbooks on this machine or a stand-in."""
+"""Synthetic cases modelled on public bug reports, run with the real playbooks on localhost or a mock host."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ PLAIN = {"ANSIBLE_STDOUT_CALLBACK": "default"}
 
 @pytest.fixture(scope="module")
 def small_kubespray(tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """As much of a checkout of Kubespray as init looks at."""
+    """A fake Kubespray checkout with only the files that init reads."""
     root = tmp_path_factory.mktemp("kubespray")
     files = {
         "meta/runtime.yml": 'requires_ansible: ">=2.17.0"\n',
@@ -38,14 +38,16 @@ def small_kubespray(tmp_path_factory: pytest.TempPathFactory) -> Path:
 
 
 def init(folder: Path, kubespray: Path, *more: str, env: dict[str, str] | None = None) -> Ran:
-    """Make the cluster directory prod in the folder."""
+    """Run init to create the cluster directory `prod` in `folder`."""
     return run(
         "ansible-playbook", "k8n.cluster.init", "-e", "k8n_dir=prod", "-e", f"kubespray_version={kubespray}", *more,
         cwd=folder, env={**PLAIN, **(env or {})},
     )  # fmt: skip
 
 
-def test_the_cluster_directory_is_an_inventory(tmp_path: Path, small_kubespray: Path) -> None:
+def test_cluster_directory_works_as_an_inventory_source(
+    tmp_path: Path, small_kubespray: Path
+) -> None:
     made = init(tmp_path, small_kubespray, "-e", "k8n_nodes=192.0.2.2-4")
     assert made.code == 0, made.output
     prod = tmp_path / "prod"
@@ -54,7 +56,7 @@ def test_the_cluster_directory_is_an_inventory(tmp_path: Path, small_kubespray: 
 
     assert run("ansible-inventory", "-i", ".", "--graph", cwd=prod, env=PLAIN).output == wanted
 
-    # What Kubespray, this collection, ssh-keygen and editors leave there.
+    # Files that Kubespray, this collection, ssh-keygen and editors leave in the directory.
     left = {
         "artifacts/admin.conf": "apiVersion: v1\nkind: Config\n",
         "artifacts/kubectl.sh": "#!/bin/bash\n",
@@ -73,19 +75,19 @@ def test_the_cluster_directory_is_an_inventory(tmp_path: Path, small_kubespray: 
         (prod / name).write_text(text)
 
     assert run("ansible-inventory", "-i", ".", "--graph", cwd=prod, env=PLAIN).output == wanted
-    # A mistake in a file that does hold hosts is said as before.
+    # An error in a real inventory file is still reported.
     (prod / "more.k8n.yml").write_text("plugin: k8n.cluster.ip_list\nnodes: 1.2.3.400\n")
     broken = run("ansible-inventory", "-i", ".", "--graph", cwd=prod, env=PLAIN)
     assert broken.code != 0
     assert "1.2.3.400" in broken.output
 
 
-# What says nothing here: the way out of this machine, and what it is.
+# Turn off the checks that depend on the test machine's internet access and init system.
 OFF = '{"k8n_checks": {"download_unreachable": "off", "registry_unreachable": "off", "systemd_missing": "off"}}'
 
 
 def preflight(folder: Path, inventory: str, *more: str, env: dict[str, str] | None = None) -> Ran:
-    """Look at the hosts of an inventory's text."""
+    """Write the inventory text to a file and run preflight on it."""
     (folder / "hosts.yaml").write_text(inventory)
     return run(
         "ansible-playbook", "-i", "hosts.yaml", "-b", "k8n.cluster.preflight",
@@ -97,7 +99,9 @@ def preflight(folder: Path, inventory: str, *more: str, env: dict[str, str] | No
 LOCAL = "ansible_connection: local, ansible_python_interpreter: /usr/bin/python3"
 
 
-def test_kubeadm_makes_the_members_of_etcd(tmp_path: Path, kubespray: Path) -> None:
+def test_etcd_members_are_the_control_plane_hosts_with_kubeadm_etcd(
+    tmp_path: Path, kubespray: Path
+) -> None:
     ran = preflight(
         tmp_path,
         f"""\
@@ -123,7 +127,7 @@ all:
     document = json.loads((tmp_path / "preflight.json").read_text())
     even = [each for each in document["findings"] if each.get("check") == "even_etcd"]
     assert [each["severity"] for each in even] == ["block"]
-    # The cure is an option that moves the members.
+    # The fix must name the group that really determines the members.
     made = "List only node1, node2 and node3 in the inventory group kube_control_plane"
     assert any(made in str(each) for each in document["fixes"])
 
@@ -132,7 +136,7 @@ all:
     os.getuid() != 0, reason="the host is this machine, and prepare must be root on it"
 )
 @pytest.mark.parametrize("keeps", [False, True])
-def test_a_host_keeps_its_name_if_kubespray_lets_it(
+def test_hostname_follows_override_system_hostname(
     keeps: bool, tmp_path: Path, kubespray: Path
 ) -> None:
     own = os.uname().nodename
@@ -155,11 +159,11 @@ all:
     )  # fmt: skip
     assert prepared.code == 0, prepared.output
     assert ("+hostname = kube-1" in prepared.output) is not keeps
-    # The first name of the line is the host's full name: its own, as long as it keeps that.
+    # The first name in the /etc/hosts line is the canonical name, so a kept hostname comes first.
     assert f"+192.0.2.2 {f'{own} kube-1' if keeps else 'kube-1'}\n" in prepared.output
 
 
-def test_a_registry_that_is_a_url(tmp_path: Path, kubespray: Path) -> None:
+def test_url_as_registry_host_is_rejected(tmp_path: Path, kubespray: Path) -> None:
     ran = preflight(
         tmp_path,
         """\
@@ -188,7 +192,7 @@ all:
     found = {each["check"]: each["message"] for each in document["findings"]}
     assert ran.code != 0
     assert found["registry_invalid"].startswith("registry_host is 'http://127.0.0.1:1/home/', ")
-    # No TLS was tried with it, and no other host either.
+    # The invalid registry was not contacted, and neither was any other.
     assert "registry_unreachable" not in found
     assert "etcd_download_url" in str(document["fixes"])
 
@@ -208,7 +212,7 @@ all:
     ],
 )
 @pytest.mark.parametrize("playbook", ["preflight", "check_kubespray", "prepare", "renew", "verify"])
-def test_hosts_in_groups_with_an_old_name_are_not_left_out(
+def test_outdated_group_names_are_reported_with_their_hosts(
     playbook: str, inventory: str, named: tuple[str, ...], tmp_path: Path, kubespray: Path
 ) -> None:
     (tmp_path / "hosts.ini").write_text(f"{inventory}[all:vars]\nansible_connection=local\n")
@@ -224,8 +228,10 @@ def test_hosts_in_groups_with_an_old_name_are_not_left_out(
 AUDIT = ROOT / "tests/unit/plugins/plugin_utils/_kubespray/assertions/audit_tree.py"
 
 
-def test_what_kubespray_refuses_whatever_is_waived(tmp_path: Path, kubespray: Path) -> None:
-    # What is made once is made with the first host's variables.
+def test_audit_reports_failing_checks_that_cannot_be_waived(
+    tmp_path: Path, kubespray: Path
+) -> None:
+    # run_once checks use the variables of the first host.
     hosts = {
         "first": {
             "kubelet_static_pod_path": "/etc/k8s",
@@ -291,7 +297,7 @@ def test_what_kubespray_refuses_whatever_is_waived(tmp_path: Path, kubespray: Pa
         ),
     ],
 )
-def test_a_variable_that_nothing_reads_is_an_error(
+def test_unknown_variable_or_space_separated_list_is_rejected(
     playbook: str, given: tuple[str, ...], said: str, tmp_path: Path, kubespray: Path
 ) -> None:
     (tmp_path / "hosts.ini").write_text(
@@ -330,7 +336,7 @@ def can_say_that_it_is_rocky() -> bool:
 @pytest.mark.skipif(
     not can_say_that_it_is_rocky(), reason="it takes root and mount namespaces to be another system"
 )
-def test_prepare_goes_on_with_a_system_that_it_does_not_know(tmp_path: Path) -> None:
+def test_prepare_runs_on_a_distribution_it_has_no_tasks_for(tmp_path: Path) -> None:
     (tmp_path / "os-release").write_text(ROCKY)
     (tmp_path / "hosts.ini").write_text(
         "[kube_control_plane]\nb2 ip=192.0.2.2 ansible_connection=local ansible_python_interpreter=/usr/bin/python3\n"
@@ -362,7 +368,7 @@ exit 1
         'ansible_port: "{{ our_port }}"\nour_port: 2222\n',
     ],
 )
-def test_init_asks_the_port_that_ansible_connects_to(
+def test_init_scans_host_keys_on_the_configured_ssh_port(
     variables: str, tmp_path: Path, small_kubespray: Path
 ) -> None:
     run("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-C", "", "-f", str(tmp_path / "key"))
@@ -415,7 +421,7 @@ AS_USER = ", ansible_user: user"
 
 
 def ways(folder: Path, *words: str) -> set[str]:
-    """How ansible-playbook tries to reach the hosts of the folder's hosts.yaml."""
+    """Run a playbook with a fake ssh, and return the routes it tried: "directly", "bastion" or "ours"."""
     (folder / "ssh").write_text(FAKE_SSH)
     (folder / "ssh").chmod(0o755)
     log = folder / "ssh.log"
@@ -437,17 +443,17 @@ def ways(folder: Path, *words: str) -> set[str]:
         ("audit", "", AS_USER, "bastion"),
     ],
 )
-def test_hosts_behind_a_bastion_are_reached_as_kubespray_reaches_them(
+def test_hosts_behind_a_bastion_are_reached_as_in_kubespray(
     playbook: str, own: str, user: str, way: str, tmp_path: Path, kubespray: Path
 ) -> None:
     (tmp_path / "hosts.yaml").write_text(BEHIND % (own, user))
     assert ways(tmp_path, f"k8n.cluster.{playbook}", "-e", "k8n_between=false") == {way}
 
 
-def test_so_is_a_control_plane_host_that_a_limit_leaves_out(
+def test_delegate_outside_the_limit_is_reached_through_the_bastion(
     tmp_path: Path, kubespray: Path
 ) -> None:
-    """As snapshot and renew ask one."""
+    """snapshot and renew delegate to a control plane host in this way."""
     inventory = yaml.safe_load(BEHIND % ("", AS_USER))
     inventory["all"]["children"]["kube_node"]["hosts"]["node2"] = {"ansible_host": "127.0.1.12"}
     (tmp_path / "hosts.yaml").write_text(yaml.safe_dump(inventory))
@@ -462,9 +468,7 @@ def test_so_is_a_control_plane_host_that_a_limit_leaves_out(
     assert ways(tmp_path, "site.yml", "--limit", "node2") == {"bastion"}
 
 
-def test_a_bastion_of_which_kubespray_does_not_know_the_login(
-    tmp_path: Path, kubespray: Path
-) -> None:
+def test_bastion_without_ansible_user_is_rejected(tmp_path: Path, kubespray: Path) -> None:
     (tmp_path / "hosts.yaml").write_text(BEHIND % ("", ""))
     ran = run(
         "ansible-playbook", "-i", "hosts.yaml", "-b", "k8n.cluster.preflight", "-e", "k8n_between=false",

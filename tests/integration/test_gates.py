@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The audit and the real Kubespray agree on every check that both come to, and each check is made to fail."""
+"""Make each of Kubespray's checks fail, and assert that the audit and the real Kubespray agree on the result."""
 
 from __future__ import annotations
 
@@ -26,13 +26,13 @@ HERE = Path(__file__).parent / "gates"
 TRIPS: dict[str, Any] = yaml.safe_load((HERE / "trips.yml").read_text())
 ADDRESSES = [f"10.95.1.{last}" for last in range(11, 40)]
 TABLE = ROOT / ".cache" / "gates"
-# Guest-wide faults, each with what undoes it.
+# Faults that affect the whole lab host, as pairs of commands: inject and undo.
 FAULTS = {
     "cgroups": (
         "printf '#!/bin/sh\\nexit 1\\n' | sudo tee /usr/local/bin/stat; sudo chmod 755 /usr/local/bin/stat",
         "sudo rm /usr/local/bin/stat",
     ),
-    # In place of calico's own program on a running cluster: its pool has another block size than the inventory.
+    # A fake calicoctl of a running cluster, whose IP pool has a different block size than the inventory.
     "calico_pool": (
         "printf '#!/bin/sh\\n[ \"$2\" = ipPool ] && echo %s\\n' "
         '\'{\\"spec\\":{\\"blockSize\\":20,\\"cidr\\":\\"10.233.64.0/18\\"}}\' '
@@ -43,7 +43,7 @@ FAULTS = {
 
 
 class Lab:
-    """One real host with the addresses of all hosts of the tests."""
+    """One real host that has the addresses of all inventory hosts."""
 
     def __init__(self, state: Path) -> None:
         self.state = state
@@ -55,7 +55,7 @@ class Lab:
         )
 
     def sh(self, command: str) -> None:
-        """Run a shell text of this file's own on the host."""
+        """Run a shell command on the host. The commands are constants of this file."""
         subprocess.run(
             ["ssh", "-F", str(self.state / "ssh_config"), "c1", command],
             check=True,
@@ -75,7 +75,7 @@ def version(kubespray: Path) -> str:
 
 
 class Both:
-    """One run: what the audit said, and then what Kubespray did."""
+    """One run of gates.yml: the audit's predictions and Kubespray's actual results."""
 
     def __init__(
         self, lab: Lab, kubespray: Path, folder: Path, inventory: dict[str, Any], *arguments: str
@@ -108,7 +108,7 @@ class Both:
             self.states[(place, line["host"])] = line["state"]
 
     def stopped_at(self) -> dict[str, list[str]]:
-        """The checks at which Kubespray stopped, with the hosts."""
+        """Return the checks that failed in Kubespray, each with its hosts."""
         found: dict[str, list[str]] = {}
         for gate in self.gates:
             for (place, host), state in self.states.items():
@@ -117,7 +117,7 @@ class Both:
         return found
 
     def disagreements(self) -> tuple[list[str], int]:
-        """Where Kubespray did something else than the audit said, and how many were compared."""
+        """Return the differences between Kubespray and the audit, and the number of results compared."""
         wrong, compared = [], 0
         stopped = {host for (_place, host), state in self.states.items() if state == "fails"}
         for gate in self.gates:
@@ -141,7 +141,7 @@ class Both:
                 wrong.append(
                     f"{gate['id']}: Kubespray ran it, the audit says that it does not apply"
                 )
-            # A host that another check had stopped before may be the one on which this one passes.
+            # The audit's "passes" may refer to a host that an earlier check has stopped in Kubespray.
             complete = not stopped - there.keys()
             if gate["state"] == "passes" and complete and set(counted) == {"not_run"}:
                 wrong.append(f"{gate['id']}: Kubespray skipped it, the audit says that it passes")
@@ -149,7 +149,7 @@ class Both:
 
 
 def inventory(hosts: dict[str, dict[str, Any]], members: int = 1, drop: str = "") -> dict[str, Any]:
-    """Hosts of which the first is the control plane, and the first few are etcd members."""
+    """Return an inventory with the first host as control plane and the first `members` hosts in etcd."""
     names = list(hosts)
     groups = {
         "kube_control_plane": [
@@ -180,7 +180,7 @@ def node(number: int, **variables: Any) -> dict[str, Any]:
 
 
 def note(version: str, rows: dict[str, str]) -> None:
-    """Add to this version's column of the table that is the tests' output."""
+    """Add rows to this Kubespray version's column of the result table."""
     TABLE.mkdir(parents=True, exist_ok=True)
     column = TABLE / f"{version}.json"
     known = json.loads(column.read_text()) if column.is_file() else {}
@@ -188,7 +188,7 @@ def note(version: str, rows: dict[str, str]) -> None:
 
 
 @pytest.mark.slow
-def test_checks_that_each_host_has_for_itself(
+def test_audit_predicts_failures_of_per_host_checks(
     lab: Lab, kubespray: Path, version: str, tmp_path: Path
 ) -> None:
     hosts = {"h0": node(0)}
@@ -214,7 +214,7 @@ def test_checks_that_each_host_has_for_itself(
     note(version, dict.fromkeys(expected, "stops there, as said"))
 
 
-# A run takes 20 seconds: `nox -s gates` makes all of them, the slow integration tests make those of the inventory.
+# Each run takes 20 seconds. `nox -s gates` does all of them; the slow integration tests do only the first six.
 RUNS = list(TRIPS["runs"])
 if os.environ.get("K8N_GATES") != "all":
     RUNS = RUNS[:6]
@@ -222,7 +222,7 @@ if os.environ.get("K8N_GATES") != "all":
 
 @pytest.mark.parametrize("gate", RUNS)
 @pytest.mark.slow
-def test_checks_that_are_made_once(
+def test_audit_predicts_failures_of_run_once_checks(
     gate: str, lab: Lab, kubespray: Path, version: str, tmp_path: Path
 ) -> None:
     given = TRIPS["runs"][gate]
@@ -250,7 +250,7 @@ def test_checks_that_are_made_once(
     note(version, {gate: "stops there, as said"})
 
 
-def test_nothing_fails_on_hosts_as_they_should_be(
+def test_no_check_fails_on_healthy_hosts(
     lab: Lab, kubespray: Path, version: str, tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     both = Both(
@@ -267,7 +267,7 @@ def test_nothing_fails_on_hosts_as_they_should_be(
     switched = [gate for gate in both.gates if not gate["fixed"]]
     assert [gate["id"] for gate in switched if gate["state"] == "unknown"] == []
     ids = [gate["id"] for gate in switched]
-    # Each that can be switched off is either made to fail by a test of this file, or named as one that cannot be.
+    # trips.yml must list every check that can be disabled, either with a way to fail it or as unreachable.
     assert [gate for gate in ids if not any(gate in part for part in TRIPS.values())] == []
     note(
         version, {gate: TRIPS["unreachable"][gate] for gate in ids if gate in TRIPS["unreachable"]}
@@ -276,11 +276,13 @@ def test_nothing_fails_on_hosts_as_they_should_be(
         print(f"\n\n{table()}")
 
 
-# Kubespray had it until its dashboard went.
+# Only in older Kubespray releases, which still have the dashboard.
 _OLDER = {"stop_if_rbac_is_not_enabled_when_dashboard_is_enabled"}
 
 
-def test_a_check_stands_for_assertions_that_kubespray_has(kubespray: Path, version: str) -> None:
+def test_assertions_that_our_checks_refer_to_exist_in_kubespray(
+    kubespray: Path, version: str
+) -> None:
     if f"v{version}" != TESTED_VERSION:
         pytest.skip("the names are those of the newest Kubespray that is supported")
     ids = {gate.id for gate in catalog.read(kubespray).gates.values()}
@@ -288,7 +290,7 @@ def test_a_check_stands_for_assertions_that_kubespray_has(kubespray: Path, versi
 
 
 def table() -> str:
-    """All versions tested so far on this machine, as a table of checks and versions."""
+    """Return a Markdown table of results by check, for all versions tested so far on this machine."""
     columns = {path.stem: json.loads(path.read_text()) for path in sorted(TABLE.glob("*.json"))}
     gates = list(dict.fromkeys(gate for column in columns.values() for gate in column))
     lines = [f"| check | {' | '.join(columns)} |", "|---|" + "---|" * len(columns)]

@@ -15,7 +15,7 @@ from conftest import play, run
 HOSTS = "node[1:5] ansible_connection=local ansible_python_interpreter=/usr/bin/python3\n"
 ENABLED = {"ANSIBLE_CALLBACKS_ENABLED": "k8n.cluster.grouped_forks"}
 SWITCHED_OFF = {**ENABLED, "K8N_GROUPED_FORKS": "false"}
-# Says of each task what the main process did in turn: a host's number where it has its variables, F for a fork.
+# Logs the main process's steps in order: a host's number when its variables are ready, and F for a fork.
 WITNESS = """\
 import os
 
@@ -51,12 +51,12 @@ ONE_BY_ONE = "1F2F3F4F5F"
         (ENABLED, "", "throttle: 2,", ONE_BY_ONE),
         (ENABLED, "strategy: free,", "", ONE_BY_ONE),
         ({**ENABLED, "ANSIBLE_FORKS": "1"}, "", "", ONE_BY_ONE),
-        # Whether the last two go together depends on when the first ones end.
+        # Whether the last two hosts are grouped depends on when the first workers exit.
         ({**ENABLED, "ANSIBLE_FORKS": "3"}, "", "", "123FFF(45FF|4F5F)"),
     ],
     ids=["without", "switched off", "with", "serial", "once", "throttle", "free", "1 fork", "3 forks"],
 )  # fmt: skip
-def test_the_processes_of_a_task_start_together(
+def test_workers_of_a_task_are_forked_as_a_group(
     settings: dict[str, str], of_play: str, of_task: str, did: str, tmp_path: Path
 ) -> None:
     site = f"[{{hosts: all, gather_facts: false, {of_play} tasks: [{{{of_task} debug: {{}}}}]}}]"
@@ -69,7 +69,7 @@ def test_the_processes_of_a_task_start_together(
     ("loop", "did"),
     [("", "12345FFFFF"), ("loop: [a],", ONE_BY_ONE), ("with_items: [a],", ONE_BY_ONE)],
 )
-def test_an_include_in_a_loop_starts_host_by_host(loop: str, did: str, tmp_path: Path) -> None:
+def test_include_in_a_loop_is_forked_host_by_host(loop: str, did: str, tmp_path: Path) -> None:
     (tmp_path / "a.yml").write_text("- debug: {}")
     site = f"[{{hosts: all, gather_facts: false, tasks: [{{{loop} include_tasks: a.yml}}]}}]"
     assert f"did {did}12345FFFFF\n" in play(tmp_path, site, HOSTS, ENABLED, WITNESS)
@@ -96,7 +96,9 @@ WAYS = """\
 
 
 @pytest.mark.parametrize("forks", ["2", "5"])
-def test_each_task_comes_to_the_same_on_each_host(forks: str, tmp_path: Path) -> None:
+def test_task_results_are_the_same_with_and_without_the_callback(
+    forks: str, tmp_path: Path
+) -> None:
     for name in "01":
         (tmp_path / f"{name}.yml").write_text(f"- debug: {{msg: included {name}}}")
     one_line = {"ANSIBLE_FORKS": forks, "ANSIBLE_STDOUT_CALLBACK": "oneline"}
@@ -144,7 +146,7 @@ class CallbackModule(CallbackBase):
 """
 
 
-def test_a_worker_starts_from_the_state_in_which_it_was_queued(tmp_path: Path) -> None:
+def test_worker_sees_the_variables_from_when_it_was_queued(tmp_path: Path) -> None:
     output = play(tmp_path, EXCHANGE, HOSTS, {**ENABLED, "ANSIBLE_FORKS": "1"}, SIGNAL)
     assert re.findall(r'"msg": "(.*)"', output) == ["node1=node2", "node2=node1"]
 
@@ -155,13 +157,13 @@ def test_the_debugger_can_redo_a_task(tmp_path: Path) -> None:
     site = f"[{{hosts: all, gather_facts: false, debugger: on_failed, tasks: [{task}]}}]"
     (tmp_path / "site.yml").write_text(site)
     (tmp_path / "typed").write_text("task_vars['fixed'] = 1\nredo\n")
-    # Ansible would wait for ever for a worker that is held.
+    # Ansible would wait forever for a worker whose fork is still deferred.
     command = "timeout 300 ansible-playbook -i hosts site.yml < typed"
     ran = run("sh", "-c", command, cwd=tmp_path, env=ENABLED)
     assert (ran.code, ran.output.count("All assertions passed")) == (0, 5), ran.output
 
 
-def test_an_error_in_a_hosts_variables_ends_the_run_before_its_group_starts(tmp_path: Path) -> None:
+def test_template_error_on_one_host_fails_the_run_before_its_group_starts(tmp_path: Path) -> None:
     (tmp_path / "hosts").write_text(HOSTS)
     module = "{{ 1 / (inventory_hostname != 'node3') and 'command' }}"
     task = f'{{action: {{module: "{module}", cmd: touch begun}}}}'
@@ -191,7 +193,7 @@ class FilterModule:
     [({}, True), (ENABLED, False), (SWITCHED_OFF, True)],
     ids=["without", "with", "switched off"],
 )
-def test_a_workers_garbage_collector_leaves_alone_what_is_from_the_main_process(
+def test_garbage_collector_of_a_worker_skips_inherited_objects(
     settings: dict[str, str], collected: bool, tmp_path: Path
 ) -> None:
     (tmp_path / "filter_plugins").mkdir()

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The cluster directory, made by the real playbook from the real Kubespray, used by Ansible, with a real sshd's key."""
+"""Run the real `init` playbook with the real Kubespray and sshd, and use the cluster directory with Ansible."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from pathlib import Path
 import pytest
 from conftest import Ran, run
 
-# What stands in ansible.cfg for a person at a terminal.
+# Overrides the generated ansible.cfg, whose stdout callback is meant for interactive use.
 PLAIN = {"ANSIBLE_STDOUT_CALLBACK": "default"}
 LAB = """\
 name: init
@@ -27,7 +27,7 @@ hosts:
 
 
 def init(directory: Path, *arguments: str, **variables: object) -> Ran:
-    """Run the playbook from another directory than the cluster's; nothing that it fetched is left."""
+    """Run init from outside the cluster directory, and assert that it leaves no temporary files."""
     given = json.dumps({"k8n_dir": str(directory), **variables})
     with tempfile.TemporaryDirectory() as scratch:
         ran = run(
@@ -48,7 +48,7 @@ def contents(directory: Path) -> dict[str, bytes]:
 
 @pytest.fixture(scope="module")
 def made(repository: Path, tmp_path_factory: pytest.TempPathFactory) -> tuple[Path, Ran]:
-    """A directory of Kubespray v2.31.0 for a host that is there and one that is not; its name has a blank in it."""
+    """A cluster directory for Kubespray v2.31.0, with a space in its name, one lab host and one absent host."""
     directory = tmp_path_factory.mktemp("init") / "my prod"
     ran = init(
         directory,
@@ -59,7 +59,9 @@ def made(repository: Path, tmp_path_factory: pytest.TempPathFactory) -> tuple[Pa
     return directory, ran
 
 
-def test_what_it_makes_and_says(made: tuple[Path, Ran], repository: Path) -> None:
+def test_init_creates_the_files_and_prints_the_next_steps(
+    made: tuple[Path, Ran], repository: Path
+) -> None:
     directory, ran = made
     assert ran.code == 0, ran.output
     assert (
@@ -81,7 +83,9 @@ def test_what_it_makes_and_says(made: tuple[Path, Ran], repository: Path) -> Non
     }
 
 
-def test_group_vars_are_kubesprays_own(made: tuple[Path, Ran], repository: Path) -> None:
+def test_group_vars_are_copied_from_kubesprays_sample(
+    made: tuple[Path, Ran], repository: Path
+) -> None:
     sample = "v2.31.0:inventory/sample/group_vars/all/all.yml"
     text = subprocess.run(
         ["git", "-C", str(repository), "show", sample], check=True, capture_output=True
@@ -89,11 +93,11 @@ def test_group_vars_are_kubesprays_own(made: tuple[Path, Ran], repository: Path)
     assert (made[0] / "group_vars" / "all" / "all.yml").read_bytes() == text
 
 
-def test_ansible_reads_it(made: tuple[Path, Ran]) -> None:
+def test_ansible_reads_the_generated_inventory_and_config(made: tuple[Path, Ran]) -> None:
     directory = made[0]
     graph = run("ansible-inventory", "--graph", "kube_node", cwd=directory, env=PLAIN)
     assert graph.output == "@kube_node:\n  |--node-10-91-1-2\n  |--node-10-91-1-3\n"
-    # From another directory too: the paths in it start at the file.
+    # This also works from another directory, because paths in ansible.cfg are relative to the file.
     dump = run(
         "ansible-config", "dump", "--only-changed", "--type", "all", "--format", "json",
         cwd=Path("/"), env={**PLAIN, "ANSIBLE_CONFIG": str(directory / "ansible.cfg")},
@@ -112,7 +116,7 @@ def test_ansible_reads_it(made: tuple[Path, Ran]) -> None:
         assert setting in dump.output, (setting, dump.output)
 
 
-def test_many_forks_look_for_results_less_often(
+def test_poll_interval_is_longer_with_many_forks(
     made: tuple[Path, Ran], repository: Path, tmp_path: Path
 ) -> None:
     assert "\ninternal_poll_interval = 0.005\n" in (made[0] / "ansible.cfg").read_text()
@@ -128,7 +132,7 @@ def test_many_forks_look_for_results_less_often(
     assert "\ninternal_poll_interval = 0.02\n" in text
 
 
-def test_every_setting_is_one_that_ansible_knows(made: tuple[Path, Ran]) -> None:
+def test_ansible_knows_every_generated_setting(made: tuple[Path, Ran]) -> None:
     listed = run("ansible-config", "list", "--type", "all", env=PLAIN).output
     text = (made[0] / "ansible.cfg").read_text()
     for key in re.findall(r"^(\w+) = ", text, re.M):
@@ -136,7 +140,7 @@ def test_every_setting_is_one_that_ansible_knows(made: tuple[Path, Ran]) -> None
 
 
 @pytest.mark.usefixtures("kubespray")
-def test_site_yml_is_the_whole_way(made: tuple[Path, Ran]) -> None:
+def test_site_yml_includes_our_checks_and_kubespray(made: tuple[Path, Ran]) -> None:
     ran = run("ansible-playbook", "site.yml", "-b", "--list-tasks", cwd=made[0], env=PLAIN)
     assert ran.code == 0, ran.output
     assert "Check that Kubespray can run and the waivers are valid" in ran.output
@@ -153,7 +157,9 @@ def test_a_second_run_changes_nothing(made: tuple[Path, Ran]) -> None:
     assert contents(made[0]) == before
 
 
-def test_host_keys_on_first_use(made: tuple[Path, Ran], boot: Callable[[str], Path]) -> None:
+def test_host_keys_are_trusted_on_first_use_and_a_changed_key_is_rejected(
+    made: tuple[Path, Ran], boot: Callable[[str], Path]
+) -> None:
     directory, state = made[0], boot(LAB)
     known_hosts = directory / "known_hosts"
     key = next(
@@ -195,7 +201,7 @@ def test_host_keys_on_first_use(made: tuple[Path, Ran], boot: Callable[[str], Pa
     assert f"  ssh-keygen -R 10.91.1.2 -f '{known_hosts}'\n" in ran.output
     assert contents(directory) == before
 
-    # Given instead: the lab's own file.
+    # Alternatively, supply the lab's known_hosts file.
     known_hosts.write_text("")
     ran = init(directory, kubespray_version="v2.31.0", k8n_known_hosts=str(state / "known_hosts"))
     assert ran.code == 0, ran.output
@@ -203,14 +209,14 @@ def test_host_keys_on_first_use(made: tuple[Path, Ran], boot: Callable[[str], Pa
 
 
 def tmp_key(directory: Path) -> str:
-    """Another public key."""
+    """Generate a new SSH key and return its public part."""
     path = directory.parent / "other"
     subprocess.run(["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", path], check=True)
     return path.with_suffix(".pub").read_text().split()[1]
 
 
 def checkout(repository: Path, version: str, where: Path) -> str:
-    """The source of a version, as a user's checkout."""
+    """Extract a Kubespray version into a directory, like a user's checkout, and return the path."""
     path = where / version
     path.mkdir()
     git = ("git", "-C", str(repository), "archive", version)
@@ -219,7 +225,9 @@ def checkout(repository: Path, version: str, where: Path) -> str:
     return str(path)
 
 
-def test_another_kubespray(repository: Path, tmp_path: Path) -> None:
+def test_new_kubespray_version_updates_only_unmodified_files(
+    repository: Path, tmp_path: Path
+) -> None:
     prod = tmp_path / "prod"
     old, new = (checkout(repository, version, tmp_path) for version in ("v2.29.0", "v2.31.0"))
     assert init(prod, k8n_nodes="10.91.1.2", kubespray_version=old).code == 0
@@ -252,7 +260,7 @@ def test_another_kubespray(repository: Path, tmp_path: Path) -> None:
     assert "+# kube_vip_bgp_sourceip:" in checked.output
     assert addons.read_text() == text
 
-    # Nothing to fetch: only what is wrong still is said again.
+    # The version is unchanged, so nothing is fetched and only the remaining problems are reported.
     again = init(prod, kubespray_version="v2.31.0", k8n_kubespray_source="/")
     assert "changed=0" in again.output
     assert "ingress_nginx_enabled " in again.output
@@ -265,13 +273,13 @@ def test_another_kubespray(repository: Path, tmp_path: Path) -> None:
     assert "ingress_nginx" not in addons.read_text()
     (backup,) = addons.parent.glob("addons.yml.*~")
     assert backup.read_text() == text
-    # Ansible reads no backup.
+    # Ansible ignores the backup file.
     shown = run("ansible-inventory", "--host", "node-10-91-1-2", cwd=prod, env=PLAIN)
     assert "helm_enabled" in shown.output
     assert "ingress_nginx_enabled" not in shown.output
 
 
-def test_settings_of_all_hosts_are_not_those_of_this_machine(
+def test_become_settings_of_the_group_all_do_not_apply_to_localhost(
     repository: Path, tmp_path: Path
 ) -> None:
     directory = tmp_path / "prod"
@@ -288,7 +296,7 @@ def test_settings_of_all_hosts_are_not_those_of_this_machine(
     assert f"CLUSTER DIRECTORY {directory}, for Kubespray 2.31.0. Files: 30 made.\n" in ran.output
 
 
-def test_bad_input_names_everything_and_makes_nothing(tmp_path: Path) -> None:
+def test_all_input_errors_are_reported_and_nothing_is_written(tmp_path: Path) -> None:
     ran = init(
         tmp_path / "prod",
         k8n_nodes="10.91.1.2,10.91.1.2,10.91.1.999",
@@ -302,7 +310,7 @@ def test_bad_input_names_everything_and_makes_nothing(tmp_path: Path) -> None:
     assert list(tmp_path.iterdir()) == []
 
 
-def test_nothing_given(tmp_path: Path) -> None:
+def test_missing_required_variables_are_reported(tmp_path: Path) -> None:
     ran = run("ansible-playbook", "k8n.cluster.init", cwd=tmp_path)
     assert ran.code == 2
     assert (
@@ -313,7 +321,7 @@ def test_nothing_given(tmp_path: Path) -> None:
     assert list(tmp_path.iterdir()) == []
 
 
-def test_a_version_that_cannot_be_fetched(repository: Path, tmp_path: Path) -> None:
+def test_unknown_kubespray_version_is_reported(repository: Path, tmp_path: Path) -> None:
     ran = init(
         tmp_path / "prod",
         k8n_nodes="10.91.1.2",
@@ -321,7 +329,7 @@ def test_a_version_that_cannot_be_fetched(repository: Path, tmp_path: Path) -> N
         k8n_kubespray_source=str(repository),
     )
     assert ran.code == 2
-    # Not the whole history first.
+    # The run fails before it fetches the whole repository.
     assert "TASK [k8n.cluster.init : Fetch Kubespray v0.0.0]" not in ran.output
     assert (
         f"Kubespray v0.0.0 could not be fetched from file://{repository}. Nothing was written."
@@ -330,7 +338,7 @@ def test_a_version_that_cannot_be_fetched(repository: Path, tmp_path: Path) -> N
     assert list(tmp_path.iterdir()) == []
 
 
-def test_an_inventory_with_a_mistake_is_named(repository: Path, tmp_path: Path) -> None:
+def test_invalid_inventory_file_is_reported(repository: Path, tmp_path: Path) -> None:
     (tmp_path / "cluster.k8n.yml").write_text("plugin: k8n.cluster.ip_list\nnodes: 10.91.1.999\n")
     ran = init(tmp_path, kubespray_version="v2.31.0", k8n_kubespray_source=str(repository))
     assert ran.code == 2

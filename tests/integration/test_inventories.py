@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Kubespray's own validate_inventory and preinstall checks accept the inventories that ip_list makes."""
+"""Kubespray's own validate_inventory and preinstall checks accept the inventories that ip_list generates."""
 
 from __future__ import annotations
 
@@ -21,10 +21,10 @@ ADDRESS = "10.96.1.2"
 
 @pytest.fixture(scope="module")
 def many_addresses(boot: Callable[[str], Path]) -> Path:
-    """One real host that has the addresses of all nodes, so that each is local to it and answers a ping."""
+    """One real host with the addresses of all nodes, so that each address is local and answers pings."""
     state = boot(f"name: gates\nhosts:\n  - {{name: g1, address: {ADDRESS}}}\n")
     addresses = " ".join(f"10.96.1.{last}" for last in range(3, 253))
-    # Through one connection, which sshd limits to ten sessions; the shell text is this file's own.
+    # All nodes share one SSH connection, which sshd limits to ten sessions by default.
     command = (
         f"for a in {addresses}; do sudo ip addr add $a/24 dev eth0; done; "
         "echo MaxSessions 100 | sudo tee /etc/ssh/sshd_config.d/05-gates.conf; sudo systemctl reload ssh"
@@ -33,13 +33,14 @@ def many_addresses(boot: Callable[[str], Path]) -> Path:
     return state
 
 
-# Below 50 nodes auto is the same as stacked; then three etcd members and, from 200 on, the control plane leave.
+# Below 50 nodes, `auto` equals `stacked`. From 50 nodes the three etcd members are no longer workers, and from 200
+# nodes neither is the control plane.
 LAYOUTS = [
     *((nodes, "stacked", nodes) for nodes in (1, 2, 3, 4, 8)),
     pytest.param(50, "auto", 47, marks=pytest.mark.slow),
 ]
 if os.environ.get("K8N_GATES") == "all":
-    # Five minutes of two cores.
+    # Takes five minutes on two cores.
     LAYOUTS.append((200, "auto", 196))
 
 
@@ -53,7 +54,7 @@ def test_kubespray_accepts_the_inventory(
     variables = tmp_path / "group_vars" / "all"
     variables.mkdir(parents=True)
     login = (many_addresses / "vars.yml").read_text()
-    # preinstall asks for name servers, which the lab's hosts do not have.
+    # preinstall requires name servers, which the lab's hosts do not have.
     (variables / "login.yml").write_text(login + "upstream_dns_servers: [192.0.2.53]\n")
     ran = run(
         "ansible-playbook", "-i", "nodes.k8n.yml", str(GATES), "--tags", "asserts", "-f", "8",
@@ -76,7 +77,7 @@ def test_kubespray_accepts_the_inventory(
 
 
 def hosts_ok_by_task(output: str) -> dict[str, int]:
-    """On how many hosts each task was ok, by the end of the task's name (`role : task`)."""
+    """Count the hosts on which each task succeeded, keyed by `role : task` without the collection prefix."""
     _head, *parts = re.split(r"^TASK \[(?:\S*[./])?(.+?)\] \*+$", output, flags=re.M)
     return {
         name: len(re.findall(r"^(?:ok|changed): \[", block, re.M))

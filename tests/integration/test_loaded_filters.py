@@ -45,12 +45,12 @@ def write(path: Path, text: str = PLUGIN) -> None:
 
 
 def collection(root: Path, name: str) -> None:
-    """A mock of that collection, which takes precedence over an installed one."""
+    """Create a mock collection, which takes precedence over an installed one of that name."""
     write(root / "collections/ansible_collections" / name / "plugins/filter/mock.py")
 
 
 def messages(root: Path, tasks: str, **settings: str) -> list[str]:
-    """The message of each debug task, which both hosts must agree on."""
+    """Run the tasks and return each debug message, asserting that both hosts print the same."""
     site = f"- hosts: all\n  gather_facts: false\n  vars: {{x: A}}\n  tasks:{tasks}"
     found = re.findall(r'"msg": "(.*)"', play(root, site, HOSTS, {**ENABLED, **settings}))
     assert found[::2] == found[1::2]

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The checks between hosts, on real hosts in two subnets, well and with faults of the network and of hosts."""
+"""The checks between hosts, on lab hosts in two subnets: healthy, and with network and host faults."""
 
 from __future__ import annotations
 
@@ -66,7 +66,7 @@ CHECKS = ["clock_offset", "port_blocked", "mtu_path"]
 
 
 def on(host: str, *command: str) -> str:
-    """What a command prints that root runs on a host."""
+    """Run a command as root on a host and return its output."""
     done = subprocess.run(
         ["podman", "exec", f"k8n-peers-{host}", *command],
         capture_output=True,
@@ -77,7 +77,7 @@ def on(host: str, *command: str) -> str:
 
 
 def remains() -> list[str]:
-    """What still listens or runs on any host that is of an agent."""
+    """Return the agent processes and listening sockets that are left on any host."""
     command = "ss -Hlntup | grep python; pgrep -a python3; true"
     return [
         f"{host}: {line}" for host in HOSTS for line in on(host, "sh", "-c", command).splitlines()
@@ -86,7 +86,7 @@ def remains() -> list[str]:
 
 @pytest.fixture(scope="module")
 def work(boot: Callable[[str], Path], tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """A folder with an inventory of the lab's hosts and a playbook."""
+    """A working directory with an inventory of the lab's hosts."""
     state = boot(LAB)
     folder = tmp_path_factory.mktemp("peers")
     (folder / "group_vars").mkdir()
@@ -134,7 +134,7 @@ def messages(found: dict[str, Any], host: str) -> list[str]:
     return [problem["message"] for problem in found["hosts"][host]["problems"]]
 
 
-def test_hosts_that_are_well(work: Path) -> None:
+def test_healthy_hosts_pass_all_checks(work: Path) -> None:
     found = measure(work)
 
     well = {"problems": [], "passed": CHECKS, "unknown": [], "skipped": []}
@@ -144,7 +144,7 @@ def test_hosts_that_are_well(work: Path) -> None:
     assert {name: set(row) for name, row in found["rtt_ms"].items()} == {
         "m1": {"m2", "m3"}, "m2": {"m1", "m3"}, "m3": {"m1", "m2"},
     }  # fmt: skip
-    # One machine, one clock.
+    # All lab hosts share this machine's clock.
     assert all(abs(each["offset_s"]) <= each["error_s"] for each in found["clock"].values())
     assert found["sample"] == {
         "hubs": 3, "workers": 3, "neighbours": 3, "pairs": 30, "possible_pairs": 30,
@@ -154,7 +154,7 @@ def test_hosts_that_are_well(work: Path) -> None:
 
 @pytest.fixture
 def faults(work: Path) -> Iterator[None]:
-    """Rules of the kind that people forget, each on one host, and hosts that are broken."""
+    """Add typical forgotten firewall rules to three hosts, and break two other hosts."""
     table = (
         "add table inet peers; add chain inet peers input { type filter hook input priority 0; }; "
     )
@@ -179,18 +179,18 @@ def faults(work: Path) -> Iterator[None]:
 
 
 @pytest.mark.usefixtures("faults")
-def test_faults_are_found_where_they_are(work: Path) -> None:
+def test_each_fault_is_reported_on_the_right_host(work: Path) -> None:
     started = time.monotonic()
 
     found = measure(work, timeout=30, w3={"python": {"path": "/usr/local/bin/garbage"}})
 
-    # The silent host costs its own thirty seconds, the dropped packets two and a half; the rest is for a busy machine.
+    # The paused host takes 30 s and the dropped packets 2.5 s; the rest is margin for a busy machine.
     assert time.monotonic() - started < 150
     assert messages(found, "m2") == [
         "TCP 2380 (etcd peers) on this host (10.104.1.12) cannot be reached from m3: no response, possibly because a "
         "firewall drops the packets."
     ]
-    # Nobody has told peer_probe of the rules.
+    # The fix is generic, because peer_probe was not given the host's firewall rules.
     assert found["hosts"]["m2"]["problems"][0]["fix"] == (
         "Allow 2380/tcp from 10.104.2.11 to 10.104.1.12 in security groups, in routers and firewalls on the path, "
         "and in the firewall of m2. To find where, capture these ports on m2 with tcpdump during "
@@ -223,8 +223,8 @@ def workers_of(process: int) -> list[int]:
 
 
 @pytest.mark.parametrize("also_the_worker", [False, True])
-def test_nothing_remains_of_a_run_that_is_killed(work: Path, also_the_worker: bool) -> None:
-    """While it waits for a silent host, and the others listen."""
+def test_killed_run_leaves_no_agent_running(work: Path, also_the_worker: bool) -> None:
+    """The run is killed while it waits for a paused host and the agents on the other hosts are listening."""
     write(work, timeout=300)
     subprocess.run(["podman", "pause", "k8n-peers-w2"], check=True, stdout=subprocess.DEVNULL)
     try:
@@ -234,7 +234,7 @@ def test_nothing_remains_of_a_run_that_is_killed(work: Path, also_the_worker: bo
             stdout=subprocess.DEVNULL,
             stderr=subprocess.DEVNULL,
         )
-        # As long as it waits for the silent host, which is longer than it takes to get there on a busy machine.
+        # No deadline is needed: the run's own timeout for the paused host ends this loop, even on a busy machine.
         while "2380" not in on("m1", "ss", "-Hlnt"):
             assert process.poll() is None, "it ended before"
             time.sleep(0.1)
@@ -245,7 +245,7 @@ def test_nothing_remains_of_a_run_that_is_killed(work: Path, also_the_worker: bo
         process.wait()
     finally:
         subprocess.run(["podman", "unpause", "k8n-peers-w2"], check=True, stdout=subprocess.DEVNULL)
-    # Far below the time after which an agent ends that nobody asks anything more (_IDLE_SECONDS).
+    # Well below the agent's idle timeout, so that the timeout cannot be the reason why the agents exit.
     deadline = time.monotonic() + IDLE_SECONDS / 2
     while (left := remains()) and time.monotonic() < deadline:
         time.sleep(0.5)
@@ -253,7 +253,7 @@ def test_nothing_remains_of_a_run_that_is_killed(work: Path, also_the_worker: bo
 
 
 def preflight(work: Path, folder: Path, *arguments: str) -> tuple[Ran, dict[str, Any]]:
-    """What the playbook prints and reports, over connections of its own."""
+    """Run preflight over new SSH connections, and return its output and report."""
     ran = run(
         "ansible-playbook", "-i", "hosts.yml", "k8n.cluster.preflight", "-e", f"k8n_report_dir={folder}", *arguments,
         cwd=work, env={"ANSIBLE_SSH_CONTROL_PATH_DIR": str(folder / "cp")},
@@ -264,15 +264,13 @@ def preflight(work: Path, folder: Path, *arguments: str) -> tuple[Ran, dict[str,
 
 
 def logins(host: str) -> int:
-    """How often anybody has logged in to a host since its start."""
+    """Count the SSH logins on a host since it booted."""
     return on(host, "journalctl", "--no-pager", "-t", "sshd", "-t", "sshd-session").count(
         "Accepted "
     )
 
 
-def test_a_limit_looks_at_its_host_only_and_says_which_were_left_out(
-    work: Path, tmp_path: Path
-) -> None:
+def test_limit_contacts_only_its_hosts_and_lists_the_others(work: Path, tmp_path: Path) -> None:
     before = {host: logins(host) for host in HOSTS}
 
     ran, report = preflight(work, tmp_path, "--limit", "w1")
@@ -285,15 +283,15 @@ def test_a_limit_looks_at_its_host_only_and_says_which_were_left_out(
     )
     assert left_out in ran.output
     assert {host for host in HOSTS if logins(host) > before[host]} == {"w1"}
-    # It is near: the opposite is below.
+    # The latency is low here; the next test covers high latency.
     assert report["hosts"][0]["checks"]["ssh_high_rtt"]["status"] == "passed"
-    # Of what lies between hosts nothing is said to be well.
+    # A check between hosts must not pass when only one host was tested.
     assert report["hosts"][0]["checks"]["port_blocked"]["status"] in ("skipped", "unknown")
 
 
 @pytest.fixture
 def far_away() -> Iterator[None]:
-    """SSH to the lab's hosts takes a round trip of more than 300 ms; what they say to each other does not."""
+    """Add more than 300 ms to SSH round trips to the lab's hosts, but not to traffic between the hosts."""
     command = [sys.executable, str(ROOT / "tests" / "lab" / "delay.py"), "10.104.0.0/16", "320"]
     with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as process:
         assert process.stdout
@@ -303,8 +301,8 @@ def far_away() -> Iterator[None]:
 
 
 @pytest.mark.usefixtures("far_away", "kubespray")
-def test_hosts_that_are_far_away(work: Path, tmp_path: Path) -> None:
-    """ssh_high_rtt is found, and a round trip here is none between etcd's members."""
+def test_high_ssh_latency_is_reported(work: Path, tmp_path: Path) -> None:
+    """Latency between the control node and the hosts must not count as latency between etcd members."""
     _ran, report = preflight(work, tmp_path, "--limit", "etcd")
 
     assert len(report["hosts"]) == 3
@@ -320,5 +318,5 @@ def test_hosts_that_are_far_away(work: Path, tmp_path: Path) -> None:
         check: found for place in report["others"] for check, found in place["checks"].items()
     }
     assert others["etcd_rtt_high"]["status"] == "passed"
-    # A clock that is read over a long way is still one clock.
+    # The latency must not be mistaken for a clock offset.
     assert {host["checks"]["clock_offset"]["status"] for host in report["hosts"]} == {"passed"}

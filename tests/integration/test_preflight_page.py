@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""preflight.html in headless Chromium: filters, keyboard, nothing loaded, nothing foreign run."""
+"""preflight.html in headless Chromium: filters, keyboard use, no external requests, no injected scripts."""
 
 from __future__ import annotations
 
@@ -18,17 +18,17 @@ from playwright.sync_api import Browser, Page, sync_playwright
 
 ROOT = Path(__file__).resolve().parents[2]
 SAMPLE = runpy.run_path(str(ROOT / "tests/unit/plugins/plugin_utils/_report/preflight_sample.py"))
-# As root there is no sandbox; the rest keeps Chromium from asking the web for itself.
+# Chromium's sandbox does not work as root. The other flags disable its background network requests.
 ARGUMENTS = [
     "--no-sandbox", "--disable-gpu", "--no-first-run", "--disable-background-networking",
     "--disable-component-update", "--disable-sync",
 ]  # fmt: skip
 Open = Callable[..., Page]
-# Of a pair that nobody measured.
+# Shown for a pair of hosts that was not measured.
 GAP = "\u2013"
-# Rows of the grid that exist at a time on a screen of 720 pixels, whatever the number of hosts.
+# Upper bound for the grid rows in the DOM on a screen 720 pixels high, for any number of hosts.
 MOST_ROWS = 80
-# Elements that are made in the page from now on.
+# Counts the elements that are added to the page from now on.
 COUNT_WHAT_IS_MADE = """() => {
   window.made = { grid: 0, elsewhere: 0 };
   new MutationObserver((changes) => changes.forEach(({ target, addedNodes }) => {
@@ -48,7 +48,7 @@ def browser() -> Iterator[Browser]:
 
 @pytest.fixture
 def opened(browser: Browser, tmp_path: Path) -> Iterator[Open]:
-    """Opens a report; in the end nothing was complained of, loaded or popped up."""
+    """A function that opens a report. Teardown asserts that there were no errors, dialogs or extra requests."""
     complaints: list[str] = []
     loaded: list[str] = []
     contexts = []
@@ -73,7 +73,7 @@ def opened(browser: Browser, tmp_path: Path) -> Iterator[Open]:
 
 
 def shown(page: Page) -> list[str]:
-    """The checks and severities of the findings in sight."""
+    """Return the severity and check id of each visible finding."""
     return [
         f"{row.locator('.tag').inner_text()} {row.locator('.id').inner_text()}"
         for row in page.locator(".findings tbody tr:visible").all()
@@ -81,7 +81,7 @@ def shown(page: Page) -> list[str]:
 
 
 def some() -> Any:
-    """Three hosts with three findings, and one without."""
+    """Return a sample report: three findings across three hosts, and one host without findings."""
     block, warn, probed = SAMPLE["block"], SAMPLE["warn"], SAMPLE["probed"]
     slow = warn("name_server_slow", "10.0.0.53 takes 400 ms.", "Put a nearer one first.")
     passed = ["swap_on", "memory_low"]
@@ -123,14 +123,14 @@ def test_the_filters_narrow_findings_and_grid(opened: Open) -> None:
     assert count.inner_text() == "0 of 3 findings; the grid shows 4 of 4 places and 1 check."
 
 
-def test_a_host_of_the_topology_filters(opened: Open) -> None:
+def test_clicking_a_host_in_the_topology_filters_by_that_host(opened: Open) -> None:
     page = opened(some())
     page.get_by_role("button", name="node-1, no role: prepare fixes").click()
     assert shown(page) == ["prepare hostname_mismatch"]
     assert page.evaluate("document.activeElement.id") == "by-host"
 
 
-def test_only_checks_with_something_to_say(opened: Open) -> None:
+def test_attention_filter_hides_checks_that_passed_everywhere(opened: Open) -> None:
     page = opened(some())
     page.get_by_label("only checks that need attention").check()
     assert page.locator("#grid thead span").all_inner_texts() == [
@@ -138,7 +138,7 @@ def test_only_checks_with_something_to_say(opened: Open) -> None:
     ]  # fmt: skip
 
 
-def test_it_can_be_used_with_the_keyboard_alone(opened: Open) -> None:
+def test_page_is_usable_with_only_the_keyboard(opened: Open) -> None:
     page = opened(some())
     page.keyboard.press("Tab")
     assert page.evaluate("document.activeElement.className") == "skip"
@@ -160,7 +160,7 @@ def test_it_can_be_used_with_the_keyboard_alone(opened: Open) -> None:
     ]  # fmt: skip
 
 
-def test_it_is_light_and_dark(opened: Open) -> None:
+def test_page_has_light_and_dark_themes(opened: Open) -> None:
     page = opened(some(), color_scheme="dark")
     paper = "getComputedStyle(document.body).backgroundColor"
     dark = page.evaluate(paper)
@@ -172,7 +172,7 @@ def test_it_is_light_and_dark(opened: Open) -> None:
     assert page.evaluate(paper) == light
 
 
-def test_without_script_everything_but_the_grid_is_there(opened: Open) -> None:
+def test_everything_but_the_grid_is_shown_without_javascript(opened: Open) -> None:
     page = opened(some(), java_script_enabled=False)
     assert len(shown(page)) == 3
     assert not page.locator("#filters").is_visible()
@@ -180,7 +180,7 @@ def test_without_script_everything_but_the_grid_is_there(opened: Open) -> None:
     assert page.locator(".fixes li").count() == 2
 
 
-def test_the_zones_have_their_hosts_with_the_control_plane_first(opened: Open) -> None:
+def test_zones_list_their_hosts_with_the_control_plane_first(opened: Open) -> None:
     page = opened(SAMPLE["cluster"]())
     zones = [
         (zone.locator("h3").inner_text(), zone.locator("button").all_inner_texts())
@@ -194,7 +194,7 @@ def test_the_zones_have_their_hosts_with_the_control_plane_first(opened: Open) -
     assert page.locator(".host.block .name").all_inner_texts() == ["node-1"]
 
 
-def test_the_quorum_says_what_each_zone_takes_with_it(opened: Open) -> None:
+def test_quorum_section_shows_the_effect_of_losing_each_zone(opened: Open) -> None:
     page = opened(SAMPLE["cluster"]())
     section = page.locator("#quorum")
     assert section.locator("p").all_inner_texts() == [
@@ -210,7 +210,7 @@ def test_the_quorum_says_what_each_zone_takes_with_it(opened: Open) -> None:
     assert section.locator(".good").all_inner_texts() == ["keeps quorum"]
 
 
-def test_the_heatmaps_have_each_pair_and_are_warmer_where_it_is_worse(opened: Open) -> None:
+def test_heatmaps_show_each_pair_with_warmer_colors_for_worse_values(opened: Open) -> None:
     page = opened(SAMPLE["cluster"]())
     assert page.locator("#between > p").inner_text() == (
         "11 of 12 tested ports are open across all 6 pairs of hosts. The clocks are at most 2.0 ms apart."
@@ -242,7 +242,7 @@ def test_the_heatmaps_have_each_pair_and_are_warmer_where_it_is_worse(opened: Op
     assert len({cell.evaluate(colour) for cell in values}) == 3
 
 
-def test_filters_of_five_hundred_hosts_make_no_more_rows_than_are_in_sight(opened: Open) -> None:
+def test_filtering_500_hosts_renders_only_the_visible_rows(opened: Open) -> None:
     page = opened(SAMPLE["large"](500, 90))
     page.evaluate(COUNT_WHAT_IS_MADE)
     host = page.get_by_label("Host", exact=True)
@@ -261,12 +261,12 @@ def test_filters_of_five_hundred_hosts_make_no_more_rows_than_are_in_sight(opene
     page.locator("#by-check").select_option("check_7")
     assert page.locator("#grid thead span").all_inner_texts() == ["check_7"]
     made = page.evaluate("window.made")
-    # Four times: a head, the rows, and what holds the place of those that are not in sight.
+    # The grid is rendered four times, each with a header, the visible rows, and spacers for the hidden rows.
     assert 4 < made["grid"] < 4 * (MOST_ROWS + 3)
     assert made["elsewhere"] == 0
 
 
-def test_five_hundred_hosts_are_quick_since_few_rows_exist(opened: Open) -> None:
+def test_grid_of_500_hosts_renders_all_rows_only_for_printing(opened: Open) -> None:
     page = opened(SAMPLE["large"](500, 90))
     assert page.locator("#grid thead th").count() == 91
     assert page.locator("#grid tbody th").count() < MOST_ROWS
@@ -280,12 +280,12 @@ def test_five_hundred_hosts_are_quick_since_few_rows_exist(opened: Open) -> None
     assert page.locator("#grid tbody th").count() == 500
 
 
-def test_on_a_telephone_nothing_is_wider_than_the_screen(opened: Open) -> None:
+def test_page_fits_a_phone_screen(opened: Open) -> None:
     page = opened(SAMPLE["large"](30, 90), viewport={"width": 390, "height": 800})
     assert page.evaluate("document.documentElement.scrollWidth") <= 390
 
 
-def test_what_hostile_hosts_say_is_only_text(opened: Open) -> None:
+def test_markup_from_hostile_hosts_is_shown_as_text(opened: Open) -> None:
     page = opened(SAMPLE["hostile"]())
     assert page.locator("img").count() == 0
     assert page.locator("script").count() == 2

@@ -16,7 +16,7 @@ from _terminal import at_terminal
 from ansible.release import __version__
 from conftest import run
 
-# The words of the module command are those of the ansible-core that runs.
+# The messages of the `command` module depend on the ansible-core version.
 CORE = tuple(int(part) for part in __version__.split(".")[:2])
 NOT_STARTED = "Error executing command. " if CORE >= (2, 19) else ""
 NOT_ZERO = (
@@ -114,21 +114,21 @@ def folder(tmp_path: Path) -> Path:
 
 
 def stable(text: str, folder: Path) -> str:
-    """A run's output without what differs from run to run: the folder, the time and what took a second."""
+    """Normalize the parts of the output that vary between runs: the directory, timestamps and durations."""
     text = text.replace(str(folder), "DIR")
     text = re.sub(r"\d{4}-\d\d-\d\dT\d\d-\d\d-\d\d(-\d)?", "TIME", text)
     return re.sub(r"\b\d+:\d\d\b", "0:00", text)
 
 
-def test_in_a_pipe(folder: Path) -> None:
+def test_output_and_log_of_a_failing_run_in_a_pipe(folder: Path) -> None:
     (folder / "site.yml").write_text(FAILS)
     (folder / "more.yml").write_text(MORE)
-    # One fork: the hosts come in their order.
+    # One fork keeps the hosts in order.
     ran = run("ansible-playbook", "site.yml", "-f", "1", "-e", "db_password=hunter2", cwd=folder)
     output = ran.output.replace(
         "[WARNING]: Could not match supplied host pattern, ignoring: nothing_here\n", ""
     )
-    # Every 30 s it says where it is, which a busy machine comes to.
+    # Remove the status line that is printed every 30 s, which a run on a busy machine can reach.
     assert re.sub(r"(?m)^\d+/\d+ \| .*\n", "", stable(output, folder)) == PLAIN
     assert ran.code == 2
 
@@ -138,7 +138,7 @@ def test_in_a_pipe(folder: Path) -> None:
     text = log.read_text()
     assert text.startswith("ansible-playbook site.yml -f 1 -e db_password=HIDDEN\nin ")
     assert "hunter2" not in text
-    # What is not on the screen, as the default callback prints it.
+    # The log also has the details that the screen omits, in the default callback's format.
     for wanted in (
         "\nTASK [Included] ****",
         "\nchanged: [node1]\n",
@@ -153,7 +153,7 @@ def test_in_a_pipe(folder: Path) -> None:
         "\nTO GO ON, fix",
     ):
         assert wanted in text
-    assert not (folder / "logs" / "timings.json").exists()  # a run that failed tells no time
+    assert not (folder / "logs" / "timings.json").exists()  # a failed run saves no timings
 
 
 GOES_ON = """\
@@ -170,7 +170,7 @@ GOES_ON = """\
 """
 
 
-def test_the_command_that_goes_on_does(folder: Path) -> None:
+def test_suggested_resume_command_finishes_the_run(folder: Path) -> None:
     (folder / "site.yml").write_text(GOES_ON)
     for host in ("node1", "node3"):
         (folder / f"{host}.ok").write_text("")
@@ -187,12 +187,12 @@ def test_the_command_that_goes_on_does(folder: Path) -> None:
     assert again.code == 0
 
 
-def test_all_hosts_unreachable(folder: Path) -> None:
+def test_run_reports_that_all_hosts_are_unreachable(folder: Path) -> None:
     (folder / "hosts").write_text("node[1:2] ansible_host=127.0.0.1 ansible_port=1\n")
     (folder / "site.yml").write_text(
         "- name: One\n  hosts: all\n  tasks: []\n- name: Two\n  hosts: all\n  tasks:\n    - ansible.builtin.ping:\n"
     )
-    # One after the other, so that the first to fail is the first.
+    # One fork, so that node1 fails first.
     ran = run("ansible-playbook", "site.yml", "-v", "--forks=1", cwd=folder)
     assert stable(ran.output, folder).startswith(
         "Using DIR/ansible.cfg as config file\nPLAY 1 of 2: One  "
@@ -210,7 +210,7 @@ def test_all_hosts_unreachable(folder: Path) -> None:
     assert ran.code == 4
 
 
-def test_a_host_that_is_asked_for_another_is_the_one_that_is_unreachable(folder: Path) -> None:
+def test_unreachable_delegate_is_reported_instead_of_the_delegating_host(folder: Path) -> None:
     (folder / "hosts").write_text(
         "node1 ansible_connection=local\nnode2 ansible_host=127.0.0.1 ansible_port=1\n"
     )
@@ -265,7 +265,7 @@ EVERYTHING = """\
 """
 
 
-def test_on_a_terminal(folder: Path) -> None:
+def test_live_status_line_and_time_estimate_on_a_terminal(folder: Path) -> None:
     role = folder / "roles" / "web"
     for part in ("tasks", "handlers"):
         (role / part).mkdir(parents=True)
@@ -279,7 +279,7 @@ def test_on_a_terminal(folder: Path) -> None:
     ran = at_terminal(["ansible-playbook", "site.yml", "--diff"], folder)
     assert ran.code == 0
     lines = ran.screen
-    # What several hosts say alike is shown once, for whichever of the two came first.
+    # Identical messages are shown once, under the host that finished first.
     assert [re.sub("node[12]:", "first:", line) for line in lines[:2]] == [
         "first: item 1",
         "first: item 2",
@@ -290,7 +290,7 @@ def test_on_a_terminal(folder: Path) -> None:
     assert re.fullmatch(
         r"DONE in \d+:\d\d: 14 tasks on 3 hosts, \d+ changes on 3 hosts\.", lines[done]
     )
-    # The live line came and is gone; it never promised more than all, and never wrapped.
+    # The live status line appeared, never exceeded the total, never wrapped, and was erased at the end.
     positions = [re.match(r"(\d+)/(\d+) \| \d+:\d\d", line) for line in ran.bottoms]
     live = [match for match in positions if match]
     assert len(live) > 5
@@ -300,7 +300,7 @@ def test_on_a_terminal(folder: Path) -> None:
     shown = "\n".join(ran.bottoms)
     assert " | In batches > handler web : Restart" in shown
     assert " | try 1 of 2 on node" in shown
-    assert "left" not in shown  # nothing is known of an earlier run
+    assert "left" not in shown  # no estimate without an earlier run
 
     again = at_terminal(["ansible-playbook", "site.yml"], folder)
     assert re.search(r"^\d+/14 \| \d+:\d\d ~\d+:\d\d left \| ", "\n".join(again.bottoms), re.M)
@@ -326,7 +326,7 @@ ASKS = """\
 """
 
 
-def test_questions_and_ctrl_c(folder: Path) -> None:
+def test_prompts_and_ctrl_c_work_on_a_terminal(folder: Path) -> None:
     (folder / "site.yml").write_text(ASKS)
     for _attempt in range(5):
         ran = at_terminal(
@@ -335,12 +335,12 @@ def test_questions_and_ctrl_c(folder: Path) -> None:
             [("Your name:", "Ann\r"), ("Go on?:", "\r"), ("3 busy | Ask > Sleep", "\x03")],
             columns=200,
         )
-        # Ctrl-C reaches Ansible's workers, too: on a busy machine it may see one dead before it hears of that itself.
+        # Ctrl-C also reaches the workers. On a busy machine Ansible may see a dead worker before its own signal.
         if "A worker was found in a dead state" not in "\n".join(ran.screen):
             break
     assert ran.code == 99
     text = stable("\n".join(ran.screen), folder)
-    # Nothing came between a question and its answer.
+    # Nothing was printed between a prompt and its answer.
     assert text.startswith("Your name: Ann\n[Stop here]\nGo on?:\n")
     assert text.endswith(
         "[ERROR]: User interrupted execution\n\n"
@@ -362,7 +362,7 @@ def test_a_ci_job_gets_no_live_line(folder: Path) -> None:
     )
 
 
-def test_without_a_run_it_is_silent_and_keeps_nothing(folder: Path) -> None:
+def test_syntax_check_and_list_tasks_print_no_progress_and_write_no_log(folder: Path) -> None:
     (folder / "site.yml").write_text(GOES_ON)
     assert run("ansible-playbook", "site.yml", "--syntax-check", cwd=folder).output == (
         "\nplaybook: site.yml\n"
@@ -372,7 +372,7 @@ def test_without_a_run_it_is_silent_and_keeps_nothing(folder: Path) -> None:
     assert not (folder / "logs").exists()
 
 
-def test_verbose_and_a_folder_of_ones_own(folder: Path) -> None:
+def test_verbose_check_mode_with_a_custom_log_directory(folder: Path) -> None:
     (folder / "site.yml").write_text(GOES_ON.replace("test -e", "echo"))
     ran = run(
         "ansible-playbook", "site.yml", "-v", "-l", "node1", "--check",
@@ -387,7 +387,7 @@ def test_verbose_and_a_folder_of_ones_own(folder: Path) -> None:
     assert f"\nFull log: {folder}/own/logs/" in ran.output
 
 
-def test_a_folder_that_cannot_be_written_to(folder: Path) -> None:
+def test_unwritable_log_directory_only_causes_a_warning(folder: Path) -> None:
     (folder / "site.yml").write_text(GOES_ON.replace("test -e", "echo"))
     (folder / "logs").write_text("a file")
     ran = run("ansible-playbook", "site.yml", cwd=folder)
@@ -399,12 +399,12 @@ def test_a_folder_that_cannot_be_written_to(folder: Path) -> None:
     assert ran.code == 0
 
 
-def test_kubesprays_own_playbook(folder: Path, kubespray: Path) -> None:
+def test_progress_output_of_kubesprays_own_playbook(folder: Path, kubespray: Path) -> None:
     (folder / "hosts").write_text(
         "node[1:3] ansible_host=127.0.0.1 ansible_port=1\n[kube_control_plane]\nnode1\n[etcd]\nnode[1:3]\n"
         "[kube_node]\nnode[1:3]\n[k8s_cluster:children]\nkube_control_plane\nkube_node\n"
     )
-    # One after the other, so that the first to fail is the first.
+    # One fork, so that node1 fails first.
     command = "ansible-playbook -b -f 1 kubernetes_sigs.kubespray.cluster"
     ran = run(*command.split(), cwd=folder)
     assert ran.code == 4

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Batches on two other machines, one of which is lost in the middle of its batch."""
+"""Batches on two remote runners, one of which dies in the middle of its batch."""
 
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ LIBRARIES = "/opt/runner"
 
 
 def on(host: str, *command: str) -> str:
-    """What a command prints that root runs on a host."""
+    """Run a command as root on a host and return its output."""
     done = subprocess.run(
         ["podman", "exec", f"k8n-runners-{host}", *command],
         capture_output=True,
@@ -51,7 +51,7 @@ def on(host: str, *command: str) -> str:
 
 
 def install(host: str, site: Path, playbook: str) -> None:
-    """Put Ansible and ansible-runner there; playbook is what ansible-playbook does, as a shell script."""
+    """Install Ansible and ansible-runner on a host. `playbook` is the shell script to use as ansible-playbook."""
     subprocess.run(["podman", "cp", str(site), f"k8n-runners-{host}:{LIBRARIES}"], check=True)
     on(host, "chmod", "-R", "a+rX", LIBRARIES)
     module = f"PYTHONPATH={LIBRARIES} exec python3 -m"
@@ -62,7 +62,7 @@ def install(host: str, site: Path, playbook: str) -> None:
 
 
 def site_packages(folder: Path, python: str) -> Path:
-    """What those machines need of PyPI, for their Python, as new as here."""
+    """Install the local versions of ansible-core and ansible-runner into `folder`, for the runners' Python."""
     wanted = [f"{name}=={version(name)}" for name in ("ansible-core", "ansible-runner")]
     done = run(
         sys.executable, "-m", "pip", "install", "-q", "--target", str(folder), "--python-version", python,
@@ -76,16 +76,18 @@ def findings(path: Path) -> list[Any]:
     return [(each["check"], each["hosts"]) for each in json.loads(path.read_text())["findings"]]
 
 
-def test_the_report_is_that_of_one_run(boot: Callable[[str], Path], tmp_path: Path) -> None:
+def test_merged_report_equals_that_of_a_single_run_despite_a_lost_runner(
+    boot: Callable[[str], Path], tmp_path: Path
+) -> None:
     state = boot(LAB)
     python = on("r1", "python3", "-c", "import sys; print('%d.%d' % sys.version_info[:2])")
     site = site_packages(tmp_path / "site", python)
-    # As without power: at any other signal ansible-runner still sends what there is.
+    # SIGKILL simulates a power loss: after any other signal, ansible-runner still sends its partial results.
     install("r1", site, "pkill -KILL -f ansible_runner")
     module = f"PYTHONPATH={LIBRARIES} exec python3 -m"
     install("r2", site, f'echo "$*" >> /tmp/argv; {module} ansible playbook "$@"')
 
-    # A cluster directory, as init makes it.
+    # A cluster directory like the one that init creates.
     here = tmp_path / "prod"
     (here / ".k8n").mkdir(parents=True)
     (here / ".k8n" / "init.json").write_text("{}")
@@ -96,7 +98,7 @@ def test_the_report_is_that_of_one_run(boot: Callable[[str], Path], tmp_path: Pa
         f"-o UserKnownHostsFile={here}/known_hosts -o GlobalKnownHostsFile=/dev/null\n"
     )
     (here / "secret.yml").write_text(f"token: {SECRET}\n")
-    # No Kubespray, which wants more of a machine than Ansible.
+    # Hide Kubespray, because the runners have only Ansible and not Kubespray's other dependencies.
     alone = {"ANSIBLE_COLLECTIONS_PATH": os.environ["PYTHONPATH"]}
 
     def play(playbook: str, *options: str) -> str:
@@ -119,5 +121,5 @@ def test_the_report_is_that_of_one_run(boot: Callable[[str], Path], tmp_path: Pa
     argv = on("r2", "cat", "/tmp/argv")
     assert argv.count("k8n.cluster.preflight") == 2
     assert SECRET not in argv
-    # What was sent is gone with its batch.
+    # The files sent to the runner are deleted after the batch.
     assert on("r2", "find", "/tmp", "-name", "hosts.yml") == ""

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""How Kubespray gets onto a new machine, and what the last lines say where it does not."""
+"""Test how tests/setup.sh installs Kubespray on a new machine, and the summary of skipped tests."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ HINT = (
 
 @pytest.fixture
 def machine(tmp_path: Path) -> Path:
-    """A checkout of this collection with its venv, beside an empty HOME."""
+    """A directory with a minimal checkout of this collection, its venv, and an empty HOME."""
     if (EVERYWHERE / KUBESPRAY).is_dir():
         pytest.skip(f"Kubespray is in {EVERYWHERE}, so setup installs none")
     version = "plugins/plugin_utils/_kubespray/collection.py"
@@ -39,7 +39,7 @@ def machine(tmp_path: Path) -> Path:
 
 @pytest.fixture
 def checkout(tmp_path: Path) -> Callable[[str, str], Path]:
-    """A function that makes a git checkout with the least that is a Kubespray, and a tag."""
+    """A function that creates a tagged git checkout of a minimal fake Kubespray."""
 
     def make(name: str, tag: str) -> Path:
         folder = tmp_path / name
@@ -57,7 +57,7 @@ def checkout(tmp_path: Path) -> Callable[[str, str], Path]:
 
 
 def setup(machine: Path, web: str = "/nowhere", **environment: str) -> Ran:
-    """Run it; what it wants from the web comes from a folder."""
+    """Run tests/setup.sh, with Kubespray's GitHub URL redirected to the directory `web`."""
     return run(
         "tests/setup.sh", cwd=machine / "k8n",
         env={
@@ -72,28 +72,28 @@ def setup(machine: Path, web: str = "/nowhere", **environment: str) -> Ran:
 
 
 def found(machine: Path) -> tuple[str, Path]:
-    """Of which checkout the installed Kubespray is, and which repository the tests use."""
+    """Return the name of the checkout that Kubespray was installed from, and the repository that the tests use."""
     cache = machine / "k8n" / ".cache"
     readme = cache / "collections" / KUBESPRAY / "README.md"
     return readme.read_text(), (cache / "kubespray.git").resolve()
 
 
-def test_from_a_checkout_that_a_variable_names(
+def test_kubespray_is_installed_from_k8n_kubespray_checkout(
     machine: Path, checkout: Callable[[str, str], Path]
 ) -> None:
     mine, other = checkout("mine", VERSION), checkout("other", VERSION)
     first = setup(machine, K8N_KUBESPRAY_CHECKOUT=str(mine))
     assert first == Ran(0, f"setup: installing Kubespray {VERSION} from {mine}\n")
     assert found(machine) == ("mine", mine)
-    # It stays for whoever does not name it again.
+    # The choice persists in later runs without the variable.
     assert setup(machine) == Ran(0, "")
     assert found(machine) == ("mine", mine)
-    # What is installed stays; the tests take what is named.
+    # The installed collection is kept, but the tests use the newly named repository.
     assert setup(machine, K8N_KUBESPRAY_CHECKOUT=str(other)) == Ran(0, "")
     assert found(machine) == ("mine", other)
 
 
-def test_a_variable_that_names_no_checkout(
+def test_invalid_k8n_kubespray_checkout_is_rejected(
     machine: Path, checkout: Callable[[str, str], Path]
 ) -> None:
     old = checkout("old", "v2.26.0")
@@ -110,7 +110,7 @@ def test_a_variable_that_names_no_checkout(
     assert not (machine / "k8n" / ".cache" / "kubespray.git").exists()
 
 
-def test_from_the_repository_of_the_user(
+def test_kubespray_is_installed_from_the_repository_in_home(
     machine: Path, checkout: Callable[[str, str], Path]
 ) -> None:
     mine = checkout("home/.ansible/kubespray/git", VERSION)
@@ -118,36 +118,40 @@ def test_from_the_repository_of_the_user(
     assert found(machine) == ("home/.ansible/kubespray/git", mine)
 
 
-def test_from_the_web(machine: Path, checkout: Callable[[str, str], Path]) -> None:
+def test_kubespray_is_fetched_from_github(
+    machine: Path, checkout: Callable[[str, str], Path]
+) -> None:
     ran = setup(machine, web=str(checkout("web", VERSION)))
     assert ran.code == 0, ran.output
     assert found(machine) == ("web", machine / "k8n" / ".cache" / "kubespray.git")
-    # And from there alone.
+    # Later runs need only the cached copy.
     shutil.rmtree(machine / "web")
     assert setup(machine) == Ran(0, "")
 
 
-def test_without_the_web(machine: Path, checkout: Callable[[str, str], Path]) -> None:
+def test_failed_fetch_prints_a_hint_that_works(
+    machine: Path, checkout: Callable[[str, str], Path]
+) -> None:
     ran = setup(machine)
     assert ran.code == 0
     assert "\nsetup: Kubespray's repository could not be fetched: " in ran.output
     assert ran.output.endswith(HINT)
-    # As the hint says.
+    # Follow the hint.
     mine = checkout("mine", VERSION)
     assert setup(machine, K8N_KUBESPRAY_CHECKOUT=str(mine)).code == 0
     assert found(machine) == ("mine", mine)
 
 
-def test_the_collection_of_the_user_is_not_installed_again(machine: Path) -> None:
+def test_kubespray_in_the_users_collections_is_not_installed_again(machine: Path) -> None:
     (machine / "home" / ".ansible" / "collections" / KUBESPRAY).mkdir(parents=True)
     ran = setup(machine)
     assert ran.code == 0
-    # Its repository is another thing, which some tests need.
+    # The hint is still printed, because some tests also need Kubespray's git repository.
     assert ran.output.endswith(HINT)
     assert not (machine / "k8n" / ".cache" / "collections" / KUBESPRAY).exists()
 
 
-# As `make test` does it: the session runs in a nox that another nox has started.
+# As in `make test`, the session runs in a nested nox.
 NOXFILE = """\
 import sys
 from pathlib import Path
@@ -172,13 +176,13 @@ def quiet(session):
 
 def nox_says(folder: Path) -> str:
     (folder / "noxfile.py").write_text(NOXFILE.format(sessions=str(ROOT / "tests" / "sessions")))
-    # Not into the notes of the nox that runs this test.
+    # Unset K8N_NOT_RUN, so that the skips are not added to the summary of the nox that runs this test.
     ran = run("env", "-u", "K8N_NOT_RUN", sys.executable, "-m", "nox", "-s", "outer", cwd=folder)
     assert ran.code == 0, ran.output
     return ran.output
 
 
-def test_the_last_lines_say_what_was_not_run_and_why(tmp_path: Path) -> None:
+def test_summary_lists_skipped_tests_with_their_reasons(tmp_path: Path) -> None:
     (tmp_path / "test_it.py").write_text(
         "import pytest\n"
         "@pytest.mark.parametrize('number', range(3))\n"
@@ -204,5 +208,5 @@ def test_the_last_lines_say_what_was_not_run_and_why(tmp_path: Path) -> None:
     )
 
 
-def test_a_session_without_a_report_has_left_nothing_out(tmp_path: Path) -> None:
+def test_session_without_a_junit_report_prints_no_summary(tmp_path: Path) -> None:
     assert "NOT RUN" not in nox_says(tmp_path)

@@ -2,10 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""An audit in batches on workers of ansible-runner, whose facts come to the merge by redis or by a shared folder.
+"""Run an audit in batches on ansible-runner workers that share facts through Redis or a shared directory.
 
-The workers are processes of this machine that have nothing but what they are sent; one is reached over receptor.
-Kubespray's own batches share their facts, too.
+The workers are local processes with only the files that they are sent; one is reached over Receptor. Batches of
+Kubespray itself also share their facts.
 """
 
 from __future__ import annotations
@@ -33,7 +33,7 @@ hosts:
   - {name: n1, address: 10.97.3.11}
   - {name: n2, address: 10.97.3.12}
 """
-# Only the facts of n2 show that it does not have this address.
+# The `ip` of n2 is wrong, which only the facts of n2 can reveal.
 INVENTORY = """\
 [kube_control_plane]
 n1 ansible_host=10.97.3.11
@@ -61,7 +61,7 @@ def prod(boot: Callable[[str], Path], tmp_path_factory: pytest.TempPathFactory) 
 
 @pytest.fixture(scope="module")
 def whole(prod: Path) -> str:
-    """What a single run decides."""
+    """The audit's verdict from a single run without batches."""
     said = decided(run("ansible-playbook", "k8n.cluster.audit", "-b", cwd=prod).output)
     assert "Stop if ip var does not match local ips" in said, said
     return said
@@ -74,14 +74,14 @@ def decided(output: str) -> str:
 
 
 def worker(prod: Path) -> list[str]:
-    # Short, for the sockets of ssh: in a test's own folder they are too long, and no host is reached.
+    # Use a short path: SSH control sockets under the test's own directory would exceed the length limit.
     home = prod.parent / "home"
     home.mkdir(exist_ok=True)
     return ["env", "-i", f"HOME={home}", f"PATH={BIN}:{os.defpath}", "ansible-runner", "worker"]
 
 
 def in_batches(prod: Path, runner: list[str], plugin: str, connection: str) -> str:
-    """What the batches and their merge say with this fact cache."""
+    """Run the audit in batches with this fact cache, and return the output, including that of the merge."""
     cache = {"ANSIBLE_CACHE_PLUGIN": plugin, "ANSIBLE_CACHE_PLUGIN_CONNECTION": connection}
     given = {
         "k8n_batch_playbook": "k8n.cluster.audit",
@@ -101,7 +101,7 @@ def free_port() -> int:
 
 @contextmanager
 def started(*argv: str, ready: list[str]) -> Iterator[None]:
-    """A server, from when that command succeeds."""
+    """Run a server for the duration of the block, which starts once the command `ready` succeeds."""
     with subprocess.Popen(argv, stdout=subprocess.DEVNULL) as process:
         try:
             until = time.monotonic() + 120
@@ -114,11 +114,11 @@ def started(*argv: str, ready: list[str]) -> Iterator[None]:
 
 
 @pytest.mark.slow
-def test_by_redis(prod: Path, whole: str, tmp_path: Path) -> None:
+def test_facts_are_shared_through_redis(prod: Path, whole: str, tmp_path: Path) -> None:
     port = str(free_port())
     client = ["redis-cli", "-p", port, "--no-auth-warning", "-a", SECRET]
     server = ["--bind", "127.0.0.1", "--port", port, "--requirepass", SECRET, "--save", ""]
-    # Debian's server is this program by another name; its own package would start a service on this machine.
+    # Debian's redis-server is a link to this binary. The redis-server package would start a service on this machine.
     program = tmp_path / "redis-server"
     program.symlink_to("/usr/bin/redis-check-rdb")
     with started(str(program), *server, ready=[*client, "ping"]):
@@ -132,18 +132,18 @@ def test_by_redis(prod: Path, whole: str, tmp_path: Path) -> None:
 
 
 @pytest.mark.slow
-def test_by_a_folder(prod: Path, whole: str, tmp_path: Path) -> None:
+def test_facts_are_shared_through_a_directory(prod: Path, whole: str, tmp_path: Path) -> None:
     assert decided(in_batches(prod, worker(prod), "jsonfile", str(tmp_path / "share"))) == whole
 
 
 @pytest.mark.slow
-def test_kubespray_in_batches_has_the_facts_of_the_others(prod: Path) -> None:
-    # As ip_list makes it: Kubespray looks for the hosts that are left out in this group.
+def test_kubespray_batch_sees_the_facts_of_other_batches(prod: Path) -> None:
+    # Add k8s_cluster, as ip_list does: Kubespray looks in this group for hosts outside the limit.
     group = "[k8s_cluster:children]\nkube_control_plane\nkube_node\n"
     (prod / "right").write_text(INVENTORY.replace(" ip=10.97.3.99", "") + group)
     given = ("-e", "k8n_batch_playbook=k8n.cluster.kubespray k8n_batches_dir=limited")
     assert run("ansible-playbook", "-i", "right", "k8n.cluster.batches", *given, cwd=prod).code == 0
-    # Its checks alone: these hosts have nothing to download from. That of resolv.conf needs tasks with other tags.
+    # Run only the checks, since these hosts cannot download. Disable the resolv.conf check, which needs other tags.
     checks = ("-b", "--tags", "asserts", "-e", '{"disable_host_nameservers": true}')
     first = json.loads((prod / "limited/batches.json").read_text())["batches"][0]["command"]
     alone = run(*first, *checks, cwd=prod)
@@ -156,7 +156,9 @@ def test_kubespray_in_batches_has_the_facts_of_the_others(prod: Path) -> None:
 
 
 @pytest.mark.slow
-def test_old_facts_do_not_count_where_a_worker_lacks_the_share(prod: Path, tmp_path: Path) -> None:
+def test_stale_facts_are_rejected_if_a_worker_lacks_the_shared_cache(
+    prod: Path, tmp_path: Path
+) -> None:
     share = tmp_path / "share"
     share.mkdir()
     cache = {"ANSIBLE_CACHE_PLUGIN": "jsonfile", "ANSIBLE_CACHE_PLUGIN_CONNECTION": str(share)}
@@ -181,7 +183,7 @@ def test_old_facts_do_not_count_where_a_worker_lacks_the_share(prod: Path, tmp_p
     not (shutil.which("receptor") and shutil.which("receptorctl")),
     reason="receptor and receptorctl are not in the PATH: github.com/ansible/receptor",
 )
-def test_over_receptor(prod: Path, whole: str, tmp_path: Path) -> None:
+def test_batches_run_over_receptor(prod: Path, whole: str, tmp_path: Path) -> None:
     port, control = free_port(), ["receptorctl", "--socket", f"{tmp_path}/sock"]
     program, *words = worker(prod)
     here = started(

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The early plays of the real Kubespray come to the same with the speed-ups and without them."""
+"""The early plays of the real Kubespray give the same results with and without the speed-up callbacks."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from conftest import ROOT, run
 
 
 @pytest.mark.usefixtures("kubespray")
-def test_each_task_comes_to_the_same_on_each_host() -> None:
+def test_task_results_are_the_same_with_and_without_the_speed_ups() -> None:
     bench = ROOT / "tests" / "bench" / "control_node" / "bench.py"
     ran = run(
         sys.executable, str(bench), "--only", "none,all", "--rounds", "1",

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""One command for the whole, at a terminal, on real hosts that Kubespray has nothing to download on."""
+"""The `up` playbook on a terminal, with lab hosts that cannot download anything."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ hosts:
 
 
 @pytest.mark.usefixtures("kubespray")
-def test_it_asks_once_and_stops_where_the_hosts_are_not_ready(
+def test_up_prompts_only_on_the_first_run_and_stops_at_preflight(
     boot: Callable[[str], Path], repository: Path, tmp_path: Path
 ) -> None:
     state = boot(LAB)
@@ -55,14 +55,14 @@ def test_it_asks_once_and_stops_where_the_hosts_are_not_ready(
     assert written["vars"] == {"all": {"ansible_user": "server", "ansible_port": 22}}
     assert "10.94.1.3 ssh-ed25519 " in (directory / "known_hosts").read_text()
     assert stat.S_IMODE(directory.stat().st_mode) == 0o700
-    # The second run has its own callback, and ends this one.
+    # `up` starts a second ansible-playbook with its own callback, whose exit status ends the first run.
     assert "Continuing with: ansible-playbook" in screen
     assert "FAILED after " in screen
     assert "download_unreachable" in screen
     assert ran.code == 2
     assert (directory / "reports" / "preflight.html").is_file()
 
-    # From now on nothing is asked.
+    # Later runs do not prompt.
     again = run(*command, *source, cwd=directory, env={"CI": "1"})
     assert again.code == 2
     assert f"Full log: {directory}/logs/" in again.output

@@ -2,10 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""verify against a real etcd over TLS on three real hosts, with what Kubespray lets pass in silence.
+"""verify against a real etcd with TLS on three lab hosts, with faults that Kubespray does not notice.
 
-There is no Kubernetes here: kubectl on the control plane host is a PLACEHOLDER that prints synthetic answers
-modelled on the reference of the API, and the cluster's DNS is a script.
+There is no Kubernetes here: kubectl on the control plane host is a PLACEHOLDER that prints synthetic responses modelled
+on the API reference, and the cluster's DNS is a script.
 """
 
 from __future__ import annotations
@@ -47,7 +47,7 @@ interpreter_python = auto_silent
 pipelining = true
 """
 SECRET = "LS0tLS1CRUdJTiBTRUNSRVQ="
-# As kubeadm writes it.
+# In the format that kubeadm writes.
 ADMIN_CONF = f"""\
 apiVersion: v1
 clusters:
@@ -76,7 +76,7 @@ for last; do :; done
 last=${last%%[?]*}
 cat "/opt/answers/${last##*/}"
 """
-# Answers every question with no more than a count of one.
+# A fake DNS server that echoes every query with an answer count of one, but no record.
 DNS = """\
 import socket
 asked = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
@@ -85,18 +85,18 @@ while True:
     question, address = asked.recvfrom(512)
     asked.sendto(question[:2] + bytes([129, 128, 0, 1, 0, 1, 0, 0, 0, 0]) + question[12:], address)
 """
-# What is unknown of each host, where no kubelet has joined.
+# The checks that are unknown on every host, because no kubelet has joined.
 NO_KUBELET = dict.fromkeys(
     ("kubelet_without_api_server", "kubelet_refused"),
     "there is no kubelet.conf on this host.",
 )
-# These tests run with Kubespray and without it.
+# These tests must pass whether or not Kubespray is installed.
 NO_KUBESPRAY = (
     {}
     if installed_kubespray()
     else {"upgrade_unfinished": "The requirements of this Kubespray configuration are unknown."}
 )
-# What Kubespray's task 'Configure | Wait for etcd cluster to be healthy' runs.
+# The command of Kubespray's task 'Configure | Wait for etcd cluster to be healthy'.
 KUBESPRAYS_TEST = (
     "set -o pipefail && /usr/local/bin/etcdctl endpoint --cluster status && /usr/local/bin/etcdctl endpoint --cluster "
     "health 2>&1 | grep -v 'Error: unhealthy cluster' >/dev/null"
@@ -104,7 +104,7 @@ KUBESPRAYS_TEST = (
 
 
 def answers() -> dict[str, object]:
-    """What the API server of a whole cluster of these hosts would answer, by the reference of its API."""
+    """Return the API server's responses for a healthy cluster of these hosts, based on the API reference."""
 
     def node(name: str) -> dict[str, object]:
         control_plane = {"node-role.kubernetes.io/control-plane": ""} if name == "ver1" else {}
@@ -153,7 +153,7 @@ def state(boot: Callable[[str], Path]) -> Path:
 
 @pytest.fixture(scope="module")
 def members(state: Path, tmp_path_factory: pytest.TempPathFactory) -> Members:
-    """The hosts after Kubespray, except that etcd of ver3 has never been able to start."""
+    """The hosts as Kubespray leaves them, except that etcd on ver3 has never been able to start."""
     made = Members(HOSTS, state, tmp_path_factory.mktemp("certificates"))
     everywhere = {
         "etc/kubernetes/kubelet-config.yaml": "clusterDomain: cluster.local\nclusterDNS:\n- 127.0.0.1\n"
@@ -164,7 +164,7 @@ def members(state: Path, tmp_path_factory: pytest.TempPathFactory) -> Members:
     control_plane = {
         "etc/kubernetes/admin.conf": ADMIN_CONF,
         "usr/local/bin/kubectl": KUBECTL,
-        # Without a health endpoint.
+        # Port 0 disables the health endpoint.
         "etc/kubernetes/manifests/kube-scheduler.yaml": "    - --secure-port=0\n",
         "etc/kubernetes/manifests/kube-controller-manager.yaml": "    - --secure-port=0\n",
         **{f"opt/answers/{name}": json.dumps(answer) for name, answer in answers().items()},
@@ -184,7 +184,7 @@ def members(state: Path, tmp_path_factory: pytest.TempPathFactory) -> Members:
 
 @pytest.fixture(scope="module")
 def whole(members: Members) -> Members:
-    """The same after that has been fixed."""
+    """The same hosts with etcd on ver3 repaired, so that the cluster is healthy."""
     members.on("ver3", "mv /etc/etcd.env.good /etc/etcd.env")
     members.start("ver3")
     return members
@@ -192,7 +192,7 @@ def whole(members: Members) -> Members:
 
 @pytest.fixture
 def cluster(state: Path, tmp_path: Path) -> Path:
-    """A folder as a user has it: an inventory and the login's variables."""
+    """A user's directory with an inventory and the SSH variables."""
     write_inventory(tmp_path, "ver1: , ver2: , ver3: ")
     (tmp_path / "ansible.cfg").write_text(CONFIG)
     (tmp_path / "group_vars" / "all").mkdir(parents=True)
@@ -225,7 +225,7 @@ def verify(cluster: Path, *arguments: str) -> Ran:
 
 
 def said(cluster: Path, status: str) -> dict[str, dict[str, str]]:
-    """By place and check what the report says of the checks with this status."""
+    """Return the messages of the checks with this status in the report, keyed by place and check."""
     document = json.loads((cluster / "reports" / "verify.json").read_text())
     found: dict[str, dict[str, str]] = {}
     for place in [*document["others"], *document["hosts"]]:
@@ -240,7 +240,7 @@ def said(cluster: Path, status: str) -> dict[str, dict[str, str]]:
     return found
 
 
-def test_a_member_that_never_started_passes_kubesprays_own_test_and_is_named(
+def test_member_that_never_started_is_reported_although_kubespray_accepts_it(
     members: Members, cluster: Path
 ) -> None:
     tls = (
@@ -248,7 +248,7 @@ def test_a_member_that_never_started_passes_kubesprays_own_test_and_is_named(
         f"ETCDCTL_KEY=/{CERTIFICATES}/admin-ver1-key.pem ETCDCTL_ENDPOINTS="
         + ",".join(f"https://{address}:2379" for address in HOSTS.values())
     )
-    # It does not raise: two of three are healthy for Kubespray.
+    # This does not raise: Kubespray considers two of three members healthy.
     members.on("ver1", f"env {tls} bash -c {shlex.quote(KUBESPRAYS_TEST)}")
 
     ran = verify(cluster)
@@ -273,12 +273,12 @@ def test_a_member_that_never_started_passes_kubesprays_own_test_and_is_named(
     }
 
 
-def test_a_whole_cluster_is_not_worth_a_word(whole: Members, cluster: Path) -> None:
+def test_healthy_cluster_has_no_findings(whole: Members, cluster: Path) -> None:
     ran = verify(cluster)
 
     assert ran.code == 0, ran.output[-3000:]
     assert "\nVERIFY: 3 of 3 hosts without findings.\n" in ran.output
-    # No kubelet has joined here, no engine has an image, and nothing was written down of what was deployed.
+    # No kubelet has joined, no container runtime has an image, and there is no state file.
     assert said(cluster, "unknown") == dict.fromkeys(HOSTS, NO_KUBELET | NO_KUBESPRAY)
     off = "k8n_verify_workload is false."
     assert f"\nTraffic was not tested: {off}\n" in ran.output
@@ -289,20 +289,20 @@ def test_a_whole_cluster_is_not_worth_a_word(whole: Members, cluster: Path) -> N
         "(cluster)": ["snapshot_outdated"],
         **{host: ["image_registry_silent", "host_changed"] for host in HOSTS},
     }
-    # Every other check was made: the control plane's five only on ver1.
+    # All other checks passed; the five control plane checks run only on ver1.
     passed = {place: len(checks) for place, checks in said(cluster, "passed").items()}
     of_a_host = 28 - len(NO_KUBESPRAY)
     assert passed == {"(cluster)": 21, "ver1": of_a_host + 5, "ver2": of_a_host, "ver3": of_a_host}
     assert SECRET not in ran.output
     assert not (cluster / "artifacts").exists()
-    # kubectl kept nothing, and nothing of ours is left.
+    # Neither kubectl nor verify left files on the host.
     assert whole.on("ver1", "ls -A /root; ls -A /root/.ansible/tmp 2> /dev/null || true").split() == [
         ".bashrc", ".profile", ".ssh",
     ]  # fmt: skip
 
 
 @pytest.mark.usefixtures("whole")
-def test_the_kubeconfig_is_fetched_where_it_is_asked_for(cluster: Path) -> None:
+def test_kubeconfig_is_fetched_on_request(cluster: Path) -> None:
     ran = verify(cluster, "-e", "k8n_fetch_kubeconfig=true", "-vvv", "--diff")
 
     assert ran.code == 0, ran.output[-3000:]
@@ -314,9 +314,7 @@ def test_the_kubeconfig_is_fetched_where_it_is_asked_for(cluster: Path) -> None:
     assert yaml.safe_load(kubeconfig.read_text()) == wanted
 
 
-def test_two_members_lost_and_a_kernel_setting_that_was_only_written(
-    whole: Members, cluster: Path
-) -> None:
+def test_lost_quorum_and_unapplied_sysctl_are_reported(whole: Members, cluster: Path) -> None:
     whole.on("ver1", "sysctl -qw net.ipv4.ip_forward=0")
     for host in ("ver2", "ver3"):
         whole.on(host, "systemctl stop etcd")
@@ -347,7 +345,7 @@ def test_two_members_lost_and_a_kernel_setting_that_was_only_written(
 
 
 @pytest.mark.usefixtures("whole")
-def test_members_that_the_inventory_does_not_know(cluster: Path) -> None:
+def test_etcd_member_missing_from_the_inventory_is_reported(cluster: Path) -> None:
     write_inventory(cluster, "ver1: , ver2: ")
 
     ran = verify(cluster)
@@ -359,8 +357,8 @@ def test_members_that_the_inventory_does_not_know(cluster: Path) -> None:
 
 
 @pytest.mark.usefixtures("whole")
-def test_hosts_that_were_lost_one_after_another_are_no_success(cluster: Path) -> None:
-    """Ansible then goes on to empty plays, and its recap says failed=0."""
+def test_verify_fails_if_all_hosts_became_unreachable_in_earlier_plays(cluster: Path) -> None:
+    """In this case Ansible continues with empty plays, and its recap shows failed=0."""
     (cluster / "site.yml").write_text(
         "- hosts: k8s_cluster\n  gather_facts: false\n  tasks:\n"
         "    - ansible.builtin.ping:\n"
@@ -385,7 +383,7 @@ def test_hosts_that_were_lost_one_after_another_are_no_success(cluster: Path) ->
 
 
 @pytest.mark.usefixtures("whole")
-def test_a_host_that_is_down_is_named_and_the_others_tell_of_it(cluster: Path) -> None:
+def test_unreachable_host_is_reported_and_checked_through_the_others(cluster: Path) -> None:
     ran = verify(
         cluster, "-e", '{"ansible_port": "{{ 9 if inventory_hostname == \'ver3\' else 22 }}"}'
     )
@@ -395,11 +393,11 @@ def test_a_host_that_is_down_is_named_and_the_others_tell_of_it(cluster: Path) -
         "ver3": ["unreachable"]
     }
     assert "sysctl_not_loaded" in said(cluster, "unknown")["ver3"]
-    # Its member answers the others, and it is a node that is Ready.
+    # The other hosts report that its etcd member responds and that its node is Ready.
     assert {"etcd_member_unhealthy", "node_not_ready"} <= said(cluster, "passed")["ver3"].keys()
 
 
-def test_a_host_that_hangs_after_the_login_does_not_hold_up_the_others(
+def test_host_that_hangs_after_login_does_not_block_the_others(
     whole: Members, cluster: Path
 ) -> None:
     whole.on(
@@ -419,7 +417,7 @@ def test_a_host_that_hangs_after_the_login_does_not_hold_up_the_others(
         whole.on("ver3", "kill $(cat /run/hangs); rm /usr/local/bin/hangs /run/hangs")
 
     assert ran.code == 2
-    # The host that hangs would do so for an hour.
+    # Without the timeout, the host would hang for an hour.
     assert time.monotonic() - started < 300
     found = said(cluster, "block")
     assert {place: [*checks] for place, checks in found.items()} == {"ver3": ["probe_failed"]}
@@ -427,10 +425,10 @@ def test_a_host_that_hangs_after_the_login_does_not_hold_up_the_others(
     assert "etcd_member_missing" in said(cluster, "passed")["ver1"]
 
 
-def test_preflight_leaves_a_running_etcd_alone_and_takes_it_for_no_fault(
+def test_preflight_neither_disturbs_nor_reports_a_running_etcd(
     whole: Members, cluster: Path, kubespray: Path
 ) -> None:
-    """Its ports are its own, its data is no remains, and other members reach it as it is."""
+    """etcd's ports do not count as taken, nor its data as leftovers, and the port test uses its real listeners."""
     state = "systemctl show etcd -p MainPID -p ExecMainStartTimestampMonotonic -p NRestarts"
     before = {host: whole.on(host, state) for host in HOSTS}
 
@@ -445,7 +443,7 @@ def test_preflight_leaves_a_running_etcd_alone_and_takes_it_for_no_fault(
     assert list(checks) == [*HOSTS], ran.output[-3000:]
     for each in checks.values():
         assert each["port_taken"]["status"] == "skipped"
-        # In the order in which the kernel lists them.
+        # The ports can appear in either order.
         assert re.fullmatch(
             r"The existing cluster on this host uses these ports: "
             r"etcd \((2379|2380)/tcp\), etcd \((?!\1)23[78][09]/tcp\)\.",
@@ -461,7 +459,7 @@ def test_preflight_leaves_a_running_etcd_alone_and_takes_it_for_no_fault(
 
 
 @pytest.mark.usefixtures("whole", "kubespray")
-def test_deploy_refuses_localhost_among_the_hosts_before_any_host(cluster: Path) -> None:
+def test_deploy_rejects_localhost_in_the_inventory_before_contacting_hosts(cluster: Path) -> None:
     write_inventory(
         cluster, "ver1: , ver2: , ver3: ", "\n    localhost: {ansible_connection: local}"
     )

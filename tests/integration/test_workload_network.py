@@ -44,7 +44,7 @@ def pods():
                 f"ip address add 2001:db8::{number}/64 dev eth0 nodad",
             )
         start = f"from {listener.__name__} import start; start({made[1].pid}, {[*TARGETS.values()]}, {NONCE}, 600)"
-        # With pipes, as over SSH: the listener must not keep them open.
+        # Capture the output through pipes, as SSH does: the listener must not keep them open.
         subprocess.run([sys.executable, "-c", start], check=True, capture_output=True, timeout=300)
         yield made
 
@@ -71,7 +71,7 @@ def test_both_families_pass_and_the_listener_exits_with_its_pod(pods):
         time.sleep(0.2)
 
 
-def test_faults_of_one_family_fail_only_their_probes(pods):
+def test_fault_in_one_ip_family_fails_only_its_own_probes(pods):
     source, target = pods
     inside(
         target,

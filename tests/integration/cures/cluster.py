@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A cluster that preflight looks at, and how its user does to the letter what a finding's fix says."""
+"""A cluster directory to run preflight in, and functions that apply the fix of a finding literally."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.model import C
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.registry import REGISTRY
 from ansible_collections.k8n.cluster.tests.e2e._fixes import printed
 
-# Those that no host decides: of the control node, the inventory and the settings.
+# The checks that do not depend on a host: those of the control node, the inventory and the settings.
 CHECKS = {check.id for check in REGISTRY.values() if check.place in (CONTROLLER, INVENTORY)} | {
     check.id for check in sizes.CHECKS
 }
@@ -38,7 +38,7 @@ HOSTS = {"ansible_python_interpreter": "/usr/bin/python3", "ansible_become": Fal
 
 
 class Found(NamedTuple):
-    """What preflight says of a check, and what to do."""
+    """The message and fix of a preflight finding."""
 
     message: str
     fix: str
@@ -46,9 +46,9 @@ class Found(NamedTuple):
 
 @dataclass
 class Cluster:
-    """A user's folder with an inventory, and the shell and the command line that preflight is run from.
+    """A user's directory with an inventory, plus the shell state and command line used to run preflight.
 
-    Every path has a blank in it, since a command in a fix is one for any path.
+    Every path contains a space, because the commands in a fix must work for any path.
     """
 
     folder: Path
@@ -56,7 +56,7 @@ class Cluster:
     inventory: str = "hosts.yml"
     config: str = "ansible.cfg"
     variables: dict[str, Any] = field(default_factory=dict)
-    # What was typed before, and what comes behind the playbook.
+    # Shell commands that run before preflight, and options that follow the playbook name.
     shell: list[str] = field(default_factory=list)
     options: list[str] = field(default_factory=list)
     cwd: Path = field(init=False)
@@ -72,11 +72,11 @@ class Cluster:
 
     @property
     def file(self) -> Path:
-        """Its ansible.cfg."""
+        """The path of the cluster's ansible.cfg."""
         return self.folder / self.config
 
     def look(self) -> dict[str, list[Found]]:
-        """Run preflight; what it finds that is no host's, by the check."""
+        """Run preflight and return the findings that do not depend on a host, keyed by check id."""
         self.folder.joinpath(self.inventory).write_text(yaml.safe_dump(self.hosts))
         (self.folder / "group_vars").mkdir(exist_ok=True)
         self.folder.joinpath("group_vars", "all.yml").write_text(yaml.safe_dump(self.variables))
@@ -98,7 +98,7 @@ class Cluster:
         return found
 
     def type(self, typed: str) -> None:
-        """What the user types into the shell; what changes that is typed once more before each command."""
+        """Run a shell command. A command that changes the shell's state is replayed before every later command."""
         if typed.startswith(("export ", "unset ", "ulimit ", ". ")):
             self.shell.append(typed)
         else:
@@ -124,11 +124,11 @@ class Cluster:
         )
 
     def write(self, text: str) -> None:
-        """The ansible.cfg."""
+        """Write the ansible.cfg."""
         self.file.write_text(text)
 
     def set(self, section: str, key: str, value: str, file: Path | None = None) -> None:
-        """Give a key of an ansible.cfg this value, and leave all else as it is."""
+        """Set one key in an ansible.cfg, leaving the rest of the file unchanged."""
         file = file or self.file
         text = file.read_text() if file.is_file() else ""
         line = f"{key} = {value}"
@@ -143,7 +143,7 @@ class Cluster:
         file.write_text(text)
 
     def drop(self, section: str, key: str) -> str:
-        """Take a key out of the ansible.cfg; the value that it had."""
+        """Remove a key from the ansible.cfg and return its value."""
         before, header, rest = self.file.read_text().partition(f"[{section}]\n")
         own, bracket, others = rest.partition("\n[")
         line = re.search(rf"^{key}\s*=(.*)$\n?", own, re.M)
@@ -152,7 +152,7 @@ class Cluster:
         return line[1].strip()
 
 
-# Of the machine that runs the tests, and not of this cluster.
+# Environment variables of the test machine that must not leak into the cluster under test.
 _OURS = {
     name
     for name in os.environ
@@ -165,18 +165,18 @@ _KEY = re.compile(r"\[([\w.]+)\] (\w+)")
 
 
 def key(cluster: Cluster, found: Found) -> None:
-    """Set key = value in the section [section] of FILE."""
+    """Apply a fix of the form "Set key = value in the section [section] of FILE"."""
     name, value, section, file = parts(_SET, found.fix)
     cluster.set(section, name, value, Path(file))
 
 
 def option(cluster: Cluster, found: Found) -> None:
-    """run with --option=value"""
+    """Apply a fix of the form "run with --option=value"."""
     cluster.options.append(parts(_OPTION, found.fix)[0])
 
 
 def command(cluster: Cluster, found: Found) -> None:
-    """The first command, as it is printed."""
+    """Run the first command of the fix exactly as printed."""
     typed, sources, file = printed(found.fix)[0].line.partition(" && . ")
     cluster.type(typed)
     if sources:
@@ -184,7 +184,7 @@ def command(cluster: Cluster, found: Found) -> None:
 
 
 def line(cluster: Cluster, found: Found) -> None:
-    """Write [section] key, or remove the line, that the message names."""
+    """Move or remove the ansible.cfg line that the message names, as the fix instructs."""
     section, name = parts(_KEY, found.message.partition(", line ")[2])
     value = cluster.drop(section, name)
     if not found.fix.startswith("Remove the line"):
@@ -193,7 +193,7 @@ def line(cluster: Cluster, found: Found) -> None:
 
 
 def section(cluster: Cluster, found: Found) -> None:
-    """Name the section [right], and what else of its keys is to move or to go."""
+    """Rename a misspelled section, and move or remove its keys as the fix instructs."""
     (wrong,) = parts(re.compile(r"uses the section \[(\w+)\]"), found.message)
     for name, there, new in re.findall(r"(\w+) as \[(\w+)\] (\w+)", found.fix):
         cluster.set(there, new, cluster.drop(wrong, name))
@@ -204,19 +204,19 @@ def section(cluster: Cluster, found: Found) -> None:
 
 
 def variable(cluster: Cluster, found: Found) -> None:
-    """Set the variable NAME to VALUE in the inventory; or `name: value`"""
+    """Apply a fix of the form "Set the variable NAME to VALUE where it is defined"."""
     name, value = parts(re.compile(r"the variable (\w+) to (\S+) where it is defined"), found.fix)
     cluster.variables[name] = yaml.safe_load(value)
 
 
 def assignment(cluster: Cluster, found: Found) -> None:
-    """Set or write name: value, as a variable of all"""
+    """Apply a fix that contains `name: value` by setting that variable for the group `all`."""
     name, value = parts(re.compile(r"\b(\w+): ([\w./:-]*\w)(?=[,. ]|$)"), found.fix)
     cluster.variables[name] = value
 
 
 def to_the_letter(*words: str) -> Callable[[Cure], Cure]:
-    """A cure that does what these words of the fix say; they have to be in it."""
+    """Decorate a hard-coded fix function to assert that the reported fix contains all of `words`."""
 
     def wrapped(cure: Cure) -> Cure:
         def checked(cluster: Cluster, found: Found) -> None:

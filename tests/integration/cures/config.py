@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The ansible.cfg, and the same settings in the environment."""
+"""Scenarios with bad Ansible settings, in ansible.cfg or in environment variables."""
 
 from __future__ import annotations
 
@@ -112,7 +112,7 @@ def keep_host_keys(cluster: Cluster, found: Found) -> None:
 
 @to_the_letter("Set ansible_ssh_common_args as a variable of all hosts in the inventory.")
 def common_args_of_the_inventory(cluster: Cluster, found: Found) -> None:
-    # The same words, which a user who copies them has.
+    # Copy the value unchanged, as a user would.
     text = cluster.file.read_text()
     given = re.search(r"^ssh_common_args = (.*)$", text, re.M)
     assert given
@@ -137,7 +137,7 @@ BAD_FILE: dict[str, Cure] = {
 
 
 def by_environment(folder: Path) -> Cluster:
-    """The same settings, of which the ansible.cfg says nothing: what is written there would be no cure."""
+    """Put the bad settings in environment variables, so that editing ansible.cfg cannot fix them."""
     cluster = Cluster(folder, hosts())
     (folder / "facts").mkdir()
     (folder / "facts").chmod(0o777)
@@ -219,7 +219,7 @@ def moved(cluster: Cluster, found: Found) -> None:
 
 
 def beside_the_inventory(folder: Path) -> Cluster:
-    """Run from a folder that has one as well."""
+    """Put ansible.cfg next to the inventory, but run from a directory that has its own ansible.cfg."""
     cluster = Cluster(folder, hosts())
     cluster.write("[defaults]\ntimeout = 60\n")
     cluster.cwd = folder / "elsewhere"

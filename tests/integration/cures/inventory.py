@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Hosts, groups and the members of etcd."""
+"""Scenarios with mistakes in hosts, groups and etcd members."""
 
 from __future__ import annotations
 
@@ -133,7 +133,7 @@ def not_pinned(folder: Path) -> Cluster:
 
 
 def another_than_runs(folder: Path) -> Cluster:
-    """The inventory of a cluster that runs, and was changed since."""
+    """Build an inventory that has drifted from the state file of the deployed cluster."""
     cluster = Cluster(folder, hosts(3))
     groups = {
         "kube_control_plane": ["node1"],

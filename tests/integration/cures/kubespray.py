@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Kubespray, what it asks for, and this machine as the place where those commands find it: no web is asked."""
+"""Scenarios with Kubespray or its dependencies missing. Local mocks replace GitHub, PyPI and Galaxy."""
 
 from __future__ import annotations
 
@@ -34,9 +34,9 @@ INSTALLED = Path("ansible_collections") / "kubernetes_sigs" / "kubespray"
 
 
 def without_kubespray(folder: Path, repository: Path | None = None) -> Cluster:
-    """A user whose collections are this one alone, and whose git finds Kubespray's repository here."""
+    """Build a cluster with only this collection installed, and redirect Kubespray's git URL to `repository`."""
     cluster = Cluster(folder, hosts(1))
-    # Not one of the paths that there are: setup puts Kubespray beside this collection.
+    # Use a new collections path, because `setup` installs Kubespray next to this collection.
     ours = folder / "ours"
     (ours / "ansible_collections" / "k8n").mkdir(parents=True)
     (ours / "ansible_collections" / "k8n" / "cluster").symlink_to(ROOT)
@@ -50,7 +50,7 @@ def without_kubespray(folder: Path, repository: Path | None = None) -> Cluster:
 
 
 def with_installation(folder: Path, kubespray: Path) -> Cluster:
-    """A cluster directory as the playbook controller leaves it, and a shell that has not sourced its file."""
+    """Build a cluster directory as the `controller` playbook leaves it, with `activate` not yet sourced."""
     cluster = without_kubespray(folder)
     (folder / ".k8n" / "controller" / "current").mkdir(parents=True)
     path = f"{kubespray.parents[2]}{os.pathsep}$ANSIBLE_COLLECTIONS_PATH"
@@ -61,7 +61,7 @@ def with_installation(folder: Path, kubespray: Path) -> Cluster:
 def with_needs(
     folder: Path, kubespray: Path, libraries: str, collections: Mapping[str, str]
 ) -> Cluster:
-    """A Kubespray that asks for these, a venv of its own for Ansible, and the versions that are found there first."""
+    """Build a cluster with its own venv, and a Kubespray that requires `libraries` and `collections`."""
     cluster = without_kubespray(folder)
     copy = folder / "collections" / INSTALLED
     copy.mkdir(parents=True)
@@ -90,7 +90,7 @@ def with_needs(
 
 
 def wheel(folder: Path, name: str, version: str) -> None:
-    """A library that pip can install."""
+    """Write a minimal wheel that pip can install."""
     info = f"{name}-{version}.dist-info"
     files = {
         f"{name}.py": "",
@@ -105,7 +105,7 @@ def wheel(folder: Path, name: str, version: str) -> None:
 
 @functools.cache
 def collection(namespace: str, name: str, version: str) -> bytes:
-    """A collection as ansible-galaxy builds it, with nothing in it; the same bytes each time, whatever the time is."""
+    """Return an empty collection in ansible-galaxy's tarball format, cached so that its checksum is stable."""
     listed = json.dumps({"files": [{"name": ".", "ftype": "dir"}], "format": 1}).encode()
     manifest = {
         "collection_info": {
@@ -144,7 +144,7 @@ def collection(namespace: str, name: str, version: str) -> bytes:
 
 @contextlib.contextmanager
 def galaxy(versions: Mapping[str, list[str]]) -> Iterator[str]:
-    """The address of a Galaxy that has these versions of these collections."""
+    """Serve these collection versions from a mock Galaxy server, and yield its URL."""
 
     class Galaxy(BaseHTTPRequestHandler):
         def do_GET(self) -> None:
@@ -168,7 +168,7 @@ def galaxy(versions: Mapping[str, list[str]]) -> Iterator[str]:
             self.wfile.write(data)
 
         def log_message(self, *_words: Any) -> None:
-            """Nothing: the output is the test's."""
+            """Suppress the request log."""
 
     def _answer(words: list[str], host: str) -> dict[str, Any] | None:
         namespace, name, *rest = words

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""How many hosts at a time, how long, and by which sockets."""
+"""Scenarios with bad forks, timeouts and SSH control paths."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ from .cluster import (
 )
 from .scene import Scene, hosts
 
-# What no probe has to be made for: as many hosts as this machine has room for.
+# Runs only the control node checks. No host is probed, so the inventory can have any number of hosts.
 COUNTED = """\
 - hosts: node1
   gather_facts: false
@@ -42,7 +42,7 @@ def counted(folder: Path, count: int, forks: int) -> Cluster:
     (folder / "counted.yml").write_text(COUNTED)
     cluster.playbook = "counted.yml"
     cluster.write(f"[defaults]\ntimeout = 60\nforks = {forks}\n")
-    # Under another name than that which a user might look for.
+    # The file is not named ansible.cfg, so the fix must name the file that is really in use.
     cluster.shell.append("export ANSIBLE_CONFIG=k8s.cfg")
     return cluster
 
@@ -59,7 +59,7 @@ def few_forks_of_the_environment(folder: Path) -> Cluster:
 
 
 def few_forks_and_few_files(folder: Path) -> Cluster:
-    """There is room for five workers."""
+    """Set an open-file limit that allows only five workers."""
     cluster = few_forks(folder)
     cluster.shell.append("ulimit -Sn 60")
     return cluster
@@ -89,7 +89,7 @@ def free_memory(cluster: Cluster, found: Found) -> None:
     (cluster.folder / "meminfo").write_text("MemAvailable:     5000000 kB\n")
 
 
-# How long, and with what.
+# Timeouts and control paths.
 
 
 def short_timeout(folder: Path) -> Cluster:
@@ -142,7 +142,7 @@ def limited(folder: Path) -> Cluster:
 
 @to_the_letter("ansible-playbook kubernetes_sigs.kubespray.facts")
 def remember_facts(cluster: Cluster, found: Found) -> None:
-    """That playbook changes its hosts, which are none here: only its name is looked up, by a test of its own."""
+    """Enable the fact cache, but skip the playbook, which needs real hosts. Another test checks its name."""
     name, value, there, file, place = parts(REMEMBER, found.fix)
     cluster.write("")
     assert file == place == "ansible.cfg"

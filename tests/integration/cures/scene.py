@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What is played: faults that do not disturb each other, and the cure of each."""
+"""The scenario type: a set of independent faults, and a fix for each."""
 
 from __future__ import annotations
 
@@ -18,16 +18,16 @@ from .cluster import (
 
 
 class Scene(NamedTuple):
-    """make brings the faults; each of ways is the cure of every check that finds one, as another user chooses it."""
+    """`make` sets up the faults. Each item of `ways` is an alternative that maps every check id to a fix."""
 
     make: Callable[[Path], Cluster]
     ways: tuple[Mapping[str, Cure], ...]
-    # What the same fault may bring as well, by the size of the machine.
+    # Checks that the same fault may also trigger, depending on the size of the machine.
     more: frozenset[str] = frozenset()
 
 
 def hosts(count: int = 3) -> dict[str, Any]:
-    """A sound inventory, with each host in a zone of its own."""
+    """Return a valid inventory, with each host in its own zone."""
     names = [f"node{number}" for number in range(1, count + 1)]
     first, every = {names[0]: None}, dict.fromkeys(names)
     return {

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""How the fix of one finding is carried out, as the table of faults says it. Needs no lab."""
+"""Parse the `cure` entries of faults.yml, which describe how to apply a finding's fix. Needs no lab."""
 
 from __future__ import annotations
 
@@ -15,14 +15,14 @@ import yaml
 
 
 class CureError(Exception):
-    """A cure that the table cannot have, or that does not fit the fix that was reported."""
+    """A `cure` entry is invalid, or does not match the reported fix."""
 
 
 @dataclass(frozen=True)
 class Cure:
-    r"""What somebody does who reads a fix; docs of each part are at the head of faults.yml.
+    r"""The steps that apply a fix. The fields are documented at the top of faults.yml.
 
-    take is a regular expression in the fix; what its groups find stands in the other parts as \1, \2.
+    `take` is a regular expression to search for in the fix. The other fields refer to its groups as \1, \2.
     """
 
     none: str | None = None
@@ -40,7 +40,7 @@ class Cure:
     leave_out: bool = False
 
     def of(self, fix: str) -> Cure:
-        """This cure with what it takes out of the fix that was reported."""
+        """Return a copy with the groups that `take` captures from the reported fix substituted."""
         if self.take is None:
             return self
         found = re.search(self.take, fix)
@@ -51,7 +51,7 @@ class Cure:
 
 
 def parsed(row: Mapping[str, Any] | None, where: str) -> Cure:
-    """The cure of a row of the table; raises CureError where it says nothing that can be done, or too much."""
+    """Parse a `cure` entry. Raise CureError if it has no action, or unknown or conflicting keys."""
     if row is None:
         raise CureError(f"{where} has no cure")
     unknown = set(row) - {each.name for each in fields(Cure)}
@@ -74,7 +74,7 @@ def parsed(row: Mapping[str, Any] | None, where: str) -> Cure:
 
 
 def _filled(value: Any, found: re.Match[str]) -> Any:
-    """A part of a cure with \\1, \\2 replaced; a number that stands alone is one again."""
+    """Substitute the captured groups into a field. A result that is all digits becomes an int."""
     if isinstance(value, str):
         text = re.sub(r"\\(\d)", lambda number: found[int(number[1])], value)
         return int(text) if text != value and text.isdecimal() else text

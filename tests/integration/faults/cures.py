@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Carry out on the lab's hosts what the fixes of a preflight say, and look again."""
+"""Apply the fixes that preflight reported on the lab hosts, then run preflight again."""
 
 from __future__ import annotations
 
@@ -23,8 +23,11 @@ from .looked import VARIABLES, Looked, look, write_settings
 
 @dataclass(frozen=True)
 class Cured:
-    """The preflight after the cures. names: what each host is called there, None if it was taken out; failures: what
-    was said on the hosts where a cure ended with an error."""
+    """The result of the preflight that follows the fixes.
+
+    `names` maps each host to its new name, or to None if it was removed from the inventory. `failures` maps each host
+    on which a fix failed to the error output.
+    """
 
     looked: Looked
     names: Mapping[str, str | None]
@@ -32,12 +35,12 @@ class Cured:
 
 
 def cure_of(fault: table.Fault, find: table.Expected) -> Cure:
-    """The cure that the table has for a finding."""
+    """Return the parsed `cure` entry of an expected finding."""
     return parsed(find.cure, f"{fault.name}, {find.id}")
 
 
 def carry_out(faults: Sequence[table.Fault], before: Looked, state: Path) -> Cured:
-    """Carry out every cure of these faults; state is the lab's folder, where its known_hosts lies."""
+    """Apply the fixes of these faults and rerun preflight. `state` is the lab directory with known_hosts."""
     todo, failures = _todo(faults, before)
     addresses = {host: address for fault in faults for host, address in fault.hosts.items()}
     lab = before.folder
@@ -61,7 +64,7 @@ def carry_out(faults: Sequence[table.Fault], before: Looked, state: Path) -> Cur
 def _todo(
     faults: Sequence[table.Fault], before: Looked
 ) -> tuple[dict[str, list[Cure]], dict[str, str]]:
-    """The cures of each host, with what they take out of the fixes that were reported."""
+    """Return the steps for each host, filled in from the reported fixes, and the errors by host."""
     todo: dict[str, list[Cure]] = {host: [] for fault in faults for host in fault.hosts}
     failures: dict[str, str] = {}
     for fault in faults:
@@ -82,7 +85,7 @@ def _note(failures: dict[str, str], host: str, said: str) -> None:
 
 
 def _on_host(lab: Path, host: str, cures: Sequence[Cure]) -> str:
-    """Run what the cures run there, as its root and not through SSH: what was said where that failed."""
+    """Run the `run` scripts and reboots on a host, as root and without SSH. Return the output of failures."""
     spec = str(lab / "lab.yml")
     said = ""
     for script in (cure.run for cure in cures if cure.run is not None):
@@ -96,7 +99,7 @@ def _on_host(lab: Path, host: str, cures: Sequence[Cure]) -> str:
 
 
 def _name(host: str, cures: Sequence[Cure]) -> str | None:
-    """What a host is called after its cures, None if it was taken out of the inventory."""
+    """Return the host's name after the fixes, or None if it was removed from the inventory."""
     if any(cure.leave_out for cure in cures):
         return None
     return next((cure.rename for cure in cures if cure.rename), host)
@@ -124,7 +127,7 @@ def _write_settings(
         folder,
         yaml.safe_dump({"all": inventory}, sort_keys=False),
         yaml.safe_dump({**yaml.safe_load(variables), **everywhere}),
-        # One line counts for all hosts: the longest.
+        # ansible.cfg has one timeout for all hosts, so use the longest.
         max((cure.timeout for cure in every if cure.timeout), default="timeout = 30"),
     )
 
@@ -132,7 +135,7 @@ def _write_settings(
 def _prepared(
     folder: Path, todo: Mapping[str, list[Cure]], names: Mapping[str, str | None]
 ) -> dict[str, str]:
-    """Run the playbook prepare once for all hosts with the same options: what it said, by the hosts where it failed."""
+    """Run `prepare` once per distinct set of options. Return its output for each host on which it failed."""
     runs: dict[str, list[str]] = {}
     for host, cures in todo.items():
         for options in dict.fromkeys(cure.prepare for cure in cures if cure.prepare is not None):
@@ -144,7 +147,7 @@ def _prepared(
             "ansible-playbook", "k8n.cluster.prepare", "--limit", limit, "-e", options, cwd=folder
         )
         for host in hosts:
-            # The recap's line of the host.
+            # The host's line in the play recap.
             line = rf"^{re.escape(names[host] or host)} +: .*unreachable=0 +failed=0 "
             if not re.search(line, ran.output, re.MULTILINE):
                 failures[host] = ran.output

@@ -1,19 +1,19 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# A row: the script in tests/lab/faults, or a text and the variables that make the fault, and all that preflight finds
-# (of another place than the fault's own hosts where `at` names one), with `...` for what differs from run to run. Where
-# nothing but that is to be said, the script has it itself, in a comment that begins with `# finds:`.
-# cure: how the fix of a finding is carried out before a second preflight, which then finds nothing.
-#   take: a regular expression; what its groups find in the reported fix stands in all that follows as \1, \2, so that
-#     what is run is what a user reads.
-#   run: what the host's root runs in its shell; reboot: true after that; but_one: true, on all hosts but the first.
-#   here: what is run on this machine; $LAB is the folder with known_hosts, $ADDRESS the host's.
-#   prepare: what k8n.cluster.prepare is given with -e. variables: of the host, settings: of all hosts. timeout: a line
-#     of ansible.cfg. rename: the host's new name in the inventory. leave_out: true, it is no longer in there.
-#   by: the other finding whose cure helps here. none: why it is not carried out.
-# unknown: of a hostile host, each check that can say nothing of it, and why.
-# python docs/generate.py writes README.md from this file.
+# Each row names a script in tests/lab/faults, or has a `text` and the `variables` that cause the fault. `finds` lists
+# every finding that preflight must report: on the fault's own hosts, unless `at` names another place. `...` matches
+# text that varies between runs. A fault that needs only `finds` may define them in its script, in a `# finds:` comment.
+# cure: how to apply a finding's fix. A second preflight must then find nothing.
+#   take: a regular expression to search for in the reported fix. The other keys refer to its groups as \1, \2, so
+#     that the test runs exactly the command that a user reads.
+#   run: a shell script to run as root on the host. reboot: reboot afterwards. but_one: skip the first host.
+#   here: a shell script to run on this machine. $LAB is the directory with known_hosts, $ADDRESS the host's address.
+#   prepare: extra variables (-e) for k8n.cluster.prepare. variables: host variables. settings: variables of all hosts.
+#   timeout: a line for ansible.cfg. rename: the host's new inventory name. leave_out: remove it from the inventory.
+#   by: another finding whose fix also resolves this one. none: the reason why the fix is not applied.
+# unknown: for a hostile host, the checks that must be unknown, each with its reason.
+# `python docs/generate.py` generates README.md from this file.
 faults:
   - fault: link_down
     finds:
@@ -116,7 +116,7 @@ faults:
           Set timeout = ... in the section [defaults] of ..., or run with --timeout=....
         cure: {take: Set (timeout = \d+) in, timeout: \1}
   - fault: slow_command
-    # A busy machine must not make the timeout too short as well.
+    # Raise the timeout, so that a busy machine does not also trigger ssh_timeout_short.
     variables: {<<: *quick_login, ansible_ssh_timeout: 180}
     finds:
       - id: ssh_slow_connect
@@ -598,7 +598,7 @@ faults:
             kept=$(grep -v attempts /etc/resolv.conf)
             echo "$kept" > /etc/resolv.conf
   - fault: name_server_slow
-    # Less than what is wanted of the hosts whose name server is another one.
+    # Lower than the threshold of the other hosts, which use a different name server.
     variables: {k8n_thresholds: {name_server_ms: 300}}
     finds:
       - id: name_server_slow
@@ -643,7 +643,7 @@ faults:
           PID 1 on this host is runit, not systemd. Kubespray needs systemd to run etcd, containerd and kubelet.
         fix: >-
           Install an operating system with systemd on the host.
-        # Lazily: a login that is just ending may still have it open.
+        # Unmount lazily, because an SSH session that is closing may still hold the mount open.
         cure: {run: umount -l /proc/1/comm /run/systemd}
   - fault: shutting_down
     variables: {ansible_user: root}
@@ -680,7 +680,7 @@ faults:
           take: 'kubeadm_ignore_preflight_errors: \[(NumCPU)\]'
           settings: {kubeadm_ignore_preflight_errors: [\1, SystemVerification]}
   - fault: locale_absent
-    # Any host will do: with it the members of etcd are an odd number.
+    # In etcd only to make the number of members odd; any host would do.
     groups: [kube_node, etcd]
     finds:
       - id: locale_missing
@@ -770,7 +770,7 @@ faults:
             dmesg
           Then run on this host as root:
             mount -o remount,rw /
-        # A container's root is an overlay, of which only the mount can be changed.
+        # A container's root is an overlay, so only the bind mount's flags can be changed.
         cure: {take: '\n  (mount -o remount,rw) /$', run: '\1,bind /'}
   - fault: etcd_disk_full
     groups: [etcd]
@@ -1219,8 +1219,8 @@ faults:
       swap_on: The host did not report this information.
       mac_duplicate: The host did not report the MAC address.
       mtu_path: The MTU test received no UDP replies from ....
-# Checks that no lab host can be made to fail, why, and where they are tested instead: with values that were written by
-# hand, or with what a real system said where recorded names the test of that.
+# Checks that cannot be made to fail on a lab host. `why` gives the reason, and `test` names the test that covers the
+# check with made-up values. `recorded` names a test that uses output recorded from a real system.
 seams:
   - check: cluster_needs_recovery
     why: It needs a cluster that has lost a host.

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A preflight over the hosts of the table, and what it said."""
+"""Run preflight on the hosts of faults.yml, and read its report."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from conftest import LAB, Ran, run
 
 from . import table
 
-# Its hosts have no way out.
+# The lab hosts have no internet access, so all downloads point to the lab's mirror.
 VARIABLES = f"""\
 files_repo: http://{table.MIRROR}:8080
 registry_host: {table.MIRROR}:5000
@@ -56,19 +56,19 @@ control_path_dir = {folder}/cp
 
 @dataclass(frozen=True)
 class Looked:
-    """A preflight that has ended."""
+    """The output and report of a finished preflight run."""
 
     folder: Path
     ran: Ran
     report: Mapping[str, Any]
 
     def checks(self, place: str) -> dict[str, Any]:
-        """What each check said of a host, or of (controller), (inventory) or (cluster)."""
+        """Return the check results of a host, or of "(controller)", "(inventory)" or "(cluster)"."""
         places = {each["name"]: each for each in [*self.report["hosts"], *self.report["others"]]}
         return dict(places[place]["checks"]) if place in places else {}
 
     def problems(self, place: str) -> list[dict[str, str]]:
-        """What was found there."""
+        """Return the findings for `place`."""
         return [
             {"id": name, **problem}
             for name, check in self.checks(place).items()
@@ -76,7 +76,7 @@ class Looked:
         ]
 
     def unknown(self, place: str) -> dict[str, str]:
-        """The checks that could say nothing of it, and why not."""
+        """Return the checks whose status is unknown for `place`, each with its reason."""
         return {
             name: check["reason"]
             for name, check in self.checks(place).items()
@@ -87,7 +87,7 @@ class Looked:
 def write_settings(
     folder: Path, inventory: str, variables: str, timeout: str = "timeout = 30"
 ) -> None:
-    """What ansible-playbook reads in a folder; variables are for all hosts, timeout is a line of ansible.cfg."""
+    """Write the inventory, ansible.cfg and group_vars/all.yml. `timeout` is a line for ansible.cfg."""
     (folder / "hosts.yml").write_text(inventory)
     (folder / "ansible.cfg").write_text(CONFIG.format(folder=folder, timeout=timeout))
     (folder / "group_vars").mkdir(parents=True)
@@ -95,7 +95,7 @@ def write_settings(
 
 
 def look(lab: Path, reports: str, *options: str) -> Looked:
-    """Run preflight with its report in this folder of the lab's."""
+    """Run preflight in `lab`, writing its report to the subdirectory `reports`."""
     ran = run(
         "ansible-playbook", "k8n.cluster.preflight", "-e", f"k8n_report_dir={reports}", *options,
         cwd=lab,
@@ -107,5 +107,5 @@ def look(lab: Path, reports: str, *options: str) -> Looked:
 
 
 def on(lab: Path, host: str, script: str) -> str:
-    """What a shell of the host's root says, not through SSH."""
+    """Run a script as root on a host, without SSH, and return its output."""
     return run(*LAB, "exec", str(lab / "lab.yml"), host, "sh", "-c", script).output

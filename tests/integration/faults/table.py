@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The table of faults: what is wrong on which lab host, and what preflight has to say of it. Needs no lab."""
+"""The fault table: which lab host has which fault, and what preflight must report. Needs no lab."""
 
 from __future__ import annotations
 
@@ -18,20 +18,20 @@ import yaml
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parent.parent.parent
 SCRIPTS = ROOT / "tests" / "lab" / "faults"
-# What differs from run to run stands in the table as three dots.
+# The wildcard in the table for text that varies between runs.
 ANYTHING = "..."
 SUBNET = "10.106.1"
 MIRROR = f"{SUBNET}.10"
-# Without a fault, and the release that each has.
+# The hosts without a fault, and their Debian releases.
 HEALTHY = {"healthy-1": "trixie", "healthy-2": "trixie", "healthy-3": "bookworm"}
-# What a container of the lab does not say of itself: its machine's kernel, clock and hardware.
+# Checks that are unknown in a container, which shares the machine's kernel, clock and hardware.
 IN_CONTAINERS = (
     "kernel_module_missing",
     "product_uuid_duplicate",
     "time_not_synchronised",
 )
 THRESHOLDS = (ROOT / "tests" / "lab" / "busy.yml").read_text(encoding="utf-8").splitlines()[-1]
-# Settings of the lab's run without which healthy hosts of it would be reported; part of the page.
+# Settings that keep preflight from reporting the lab's healthy hosts. README.md quotes them.
 RELAXED = f"""\
 # How long the one disk, a name server, a sudo and a login take depends on what else the machine does.
 # The hosts whose fault is a slow login have a limit of 8 s.
@@ -42,7 +42,7 @@ k8n_checks: {{forks_low: 'off', mirror_file_wrong: 'off', mirror_image_missing: 
 """
 
 PAGE = HERE / "README.md"
-# In two parts, so that it is not taken for this file's own.
+# Split in two so that license tools do not read it as this file's own tag.
 LICENSE = "SPDX-License-" + "Identifier: GPL-3.0-or-later"
 HEAD = f"""\
 <!--
@@ -87,9 +87,9 @@ These are tested in a separate live run, with data recorded from real systems, o
 
 @dataclass(frozen=True)
 class Expected:
-    """One problem that a fault has to bring up: of its own hosts, unless `at` names another place.
+    """A finding that a fault must trigger, on the fault's own hosts unless `at` names another place.
 
-    cure is how its fix is carried out, as faults.yml has it; cure.py reads it.
+    `cure` is the raw entry from faults.yml that describes how to apply the fix; cure.py parses it.
     """
 
     id: str
@@ -100,7 +100,7 @@ class Expected:
     cure: Mapping[str, Any] | None = None
 
     def differences(self, problem: Mapping[str, Any]) -> list[str]:
-        """What of a problem is not as wanted, in sentences."""
+        """Describe each field in which the reported `problem` differs from this expectation."""
         wrong = []
         if problem["severity"] != self.severity:
             wrong.append(f"severity is {problem['severity']}, wanted {self.severity}")
@@ -112,10 +112,10 @@ class Expected:
 
 @dataclass(frozen=True)
 class Fault:
-    """One row: a fault, made by a script of the lab or by variables, and the hosts that have it.
+    """One row of the table: a fault, injected by a lab script or by variables, and the hosts that have it.
 
-    unknown are the checks that can say nothing because of it, which healthy hosts pass, and the reason of each; None
-    where that is not held against the report.
+    `unknown` maps each check that the fault makes unknown to the expected reason. If it is None, unknown checks are not
+    compared.
     """
 
     name: str
@@ -129,13 +129,13 @@ class Fault:
 
 
 def matches(wanted: str, text: str) -> bool:
-    """Whether a text is the one that the table wants, with anything where that has three dots."""
+    """Return True if `text` matches `wanted`, in which "..." is a wildcard."""
     pattern = ".*?".join(map(re.escape, wanted.split(ANYTHING)))
     return re.fullmatch(pattern, text, re.DOTALL) is not None
 
 
 def load() -> list[Fault]:
-    """Every row of the table, in its order."""
+    """Return all rows of the table, in order."""
     faults, free = [], 20
     for row in [*_read()["faults"], *_in_scripts()]:
         name = row["fault"]
@@ -161,7 +161,7 @@ def load() -> list[Fault]:
 
 
 def seams() -> list[dict[str, str]]:
-    """The checks that no fault brings up, why, and the file that tests each."""
+    """Return the checks that have no lab fault, each with the reason and the file that tests it."""
     listed: list[dict[str, str]] = _read()["seams"]
     return listed
 
@@ -172,7 +172,7 @@ def _read() -> dict[str, Any]:
 
 
 def _in_scripts() -> list[dict[str, Any]]:
-    """The rows of those scripts that have theirs in a comment, which begins with `# finds:`."""
+    """Return the rows that fault scripts define themselves, in a `# finds:` comment."""
     rows = []
     for path in sorted(SCRIPTS.glob("*.sh")):
         _before, mark, after = path.read_text(encoding="utf-8").partition("\n# finds:\n")
@@ -184,13 +184,13 @@ def _in_scripts() -> list[dict[str, Any]]:
 
 
 def description(script: str) -> str:
-    """What a fault script says that it does."""
+    """Return a fault script's description, which is its first comment line after the header."""
     lines = (SCRIPTS / f"{script}.sh").read_text(encoding="utf-8").splitlines()
     return next(line[2:] for line in lines[1:] if line.startswith("# ") and "SPDX" not in line)
 
 
 def page(faults: Sequence[Fault], seams: Sequence[Mapping[str, str]]) -> str:
-    """The text of README.md, which docs/generate.py writes."""
+    """Render README.md, for docs/generate.py."""
     lines = [HEAD]
     for fault in faults:
         found = [_found(find) for find in fault.finds]
@@ -221,21 +221,21 @@ def _link(path: str) -> str:
 
 
 def _source(seam: Mapping[str, str]) -> str:
-    """Where the values are from that stand in for a host's."""
+    """Return the "Data" cell: where the test of a check gets its input from."""
     if "recorded" in seam:
         return f"recorded: {_link(seam['recorded'])}"
     return "live run" if seam["test"].startswith("tests/integration/") else "synthetic"
 
 
 def _cell(text: str) -> str:
-    """A text in a table, where markup of a hostile host must not be any."""
+    """Escape text for a Markdown table cell, including any markup that a hostile host sent."""
     for special in "\\|<>*_":
         text = text.replace(special, f"\\{special}")
     return text
 
 
 def lab(faults: Sequence[Fault], name: str) -> str:
-    """The spec of the lab with all of these hosts, and healthy ones."""
+    """Return the lab spec with the faulty hosts, the healthy hosts and a mirror."""
     hosts: list[dict[str, Any]] = [{"name": "mirror", "address": MIRROR, "services": ["mirror"]}]
     hosts += [
         {"name": host, "address": f"{SUBNET}.{11 + number}", "release": release}
@@ -250,7 +250,7 @@ def lab(faults: Sequence[Fault], name: str) -> str:
 
 
 def inventory(faults: Sequence[Fault]) -> str:
-    """A static inventory with the groups that Kubespray knows."""
+    """Return a static inventory with Kubespray's groups."""
     hosts: dict[str, dict[str, Any]] = {}
     groups: dict[str, dict[str, None]] = {"kube_control_plane": {}, "etcd": {}, "kube_node": {}}
     for fault in faults:
@@ -264,5 +264,5 @@ def inventory(faults: Sequence[Fault]) -> str:
             members[name] = None
     children: dict[str, Any] = {group: {"hosts": members} for group, members in groups.items()}
     children["k8s_cluster"] = {"children": {"kube_control_plane": {}, "kube_node": {}}}
-    # As they stand in the table: Kubespray delegates to the first of a group.
+    # Keep the table's order, because Kubespray delegates to the first host of a group.
     return yaml.safe_dump({"all": {"hosts": hosts, "children": children}}, sort_keys=False)

@@ -1,13 +1,13 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Our audit, and then Kubespray's own files with these checks in them, unchanged, on the same hosts with the same
-# variables. The roles are called directly, since between the checks Kubespray's run installs things and is long.
+# Runs our audit and then Kubespray's own, unmodified checks on the same hosts with the same variables. The roles are
+# called directly, because a full Kubespray run spends a long time installing software between its checks.
 - name: One connection
   hosts: all[0]
   gather_facts: false
   tasks:
-    # All hosts are one, and use this connection. Several made at the same time are now and then refused.
+    # All inventory hosts are the same machine and share this connection. Opening several at once is sometimes refused.
     - name: Make it
       ansible.builtin.ping:
 
@@ -20,7 +20,7 @@
       ansible.builtin.setup:
         gather_subset: ["!all", network, hardware]
 
-    # What the one lab host cannot be is said by its facts; cacheable ones are in ansible_facts, too.
+    # Fake the facts that the single lab host cannot have. Cacheable facts also appear in ansible_facts.
     - name: Facts of a host that the lab cannot have
       ansible.builtin.set_fact:
         "{{ item.key }}": "{{ item.value }}"
@@ -56,7 +56,8 @@
 - name: Kubespray's version check, groups and validate_inventory
   ansible.builtin.import_playbook: kubernetes_sigs.kubespray.boilerplate
 
-# preinstall has the role adduser for a dependency, and all hosts are one: several would lock /etc/passwd at once.
+# preinstall depends on the role adduser. Run it once here: all inventory hosts are the same machine, so parallel runs
+# would compete for the lock on /etc/passwd.
 - name: The user that Kubespray makes on each host
   hosts: all[0]
   gather_facts: false
@@ -96,7 +97,7 @@
         tasks_from: check
       when: kube_network_plugin == 'cilium'
 
-    # Only its file: the role depends on another, which installs first.
+    # Include only the task file, because the role has a dependency that installs software first.
     - name: Checks of flannel
       ansible.builtin.include_tasks: "{{ gate_kubespray }}/roles/network_plugin/flannel/tasks/main.yml"
       when: kube_network_plugin == 'flannel'

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A callback that writes for each task and host one line: play, task, its place, the host, how and when it ended."""
+"""A callback that writes one JSON line per task and host: play, task, location, host, result and time."""
 
 from __future__ import annotations
 
@@ -21,12 +21,12 @@ description: Appends JSON lines to the file that the environment variable K8N_RE
 
 
 class CallbackModule(CallbackBase):
-    """Notes every result."""
+    """Append every task result to the file $K8N_RECORD."""
 
     CALLBACK_VERSION = 2.0
     CALLBACK_TYPE = "notification"
     CALLBACK_NAME = "record"
-    # Found by its folder, so that callbacks_enabled stays what the ansible.cfg says.
+    # Loaded from its directory, so that callbacks_enabled in ansible.cfg needs no change.
     CALLBACK_NEEDS_ENABLED = False
 
     def __init__(self):
@@ -59,5 +59,5 @@ class CallbackModule(CallbackBase):
         self._note(result, "passes" if ignore_errors else "fails")
 
     def v2_runner_on_unreachable(self, result):
-        # Of a task that is delegated, the host that was asked.
+        # For a delegated task, record the delegate as the unreachable host.
         self._note(result, "unreachable", result._task.delegate_to)

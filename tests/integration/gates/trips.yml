@@ -1,8 +1,8 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# What makes each of Kubespray's checks fail. `hosts` share one run, each stopping at its own check; of `runs` each
-# needs a run, since Kubespray makes these checks once for all hosts.
+# How to make each of Kubespray's checks fail. The entries of `hosts` share one run, in which each host stops at its own
+# check. Each entry of `runs` needs its own run, because Kubespray runs these checks once for all hosts.
 hosts:
   stop_if_non_systemd_os_type: {gate_facts: {ansible_service_mgr: sysvinit}}
   stop_if_the_os_does_not_support: {gate_facts: {ansible_distribution: BeOS}}
@@ -61,7 +61,7 @@ runs:
     extra: {calico_apiserver_enabled: true, calico_datastore: etcd}
   check_kdd_calico_datastore_if_typha_enabled: {extra: {typha_enabled: true, calico_datastore: etcd}}
   check_ipip_mode_is_never_for_calico_ipv6: {extra: {ipv6_stack: true, calico_ipip_mode_ipv6: Always}}
-# What cannot be made to fail here, and why.
+# Checks that cannot be made to fail here, and why.
 unreachable:
   check_ipip_and_vxlan_mode_if_simultaneously_enabled_2: the same condition as the check before it, which stops first
   check_that_calico_rr_nodes_are_in_k8s_cluster_group: Kubespray itself puts calico_rr into k8s_cluster
