@@ -24,6 +24,7 @@ import yaml
 
 ROOT = Path(__file__).resolve().parent.parent
 REFERENCE = ROOT / "docs" / "reference.md"
+PLAYBOOK_INDEX = ROOT / "playbooks" / "README.md"
 SCHEMA = ROOT / "docs" / "preflight.schema.json"
 # All other modules, and all lookups, are building blocks.
 USER_MODULES = ("hostname_check", "node_probe", "quorum", "ssh_latency", "sudo_check")
@@ -31,7 +32,7 @@ _PLACES = re.compile(r'(?<="place": \{"enum": )\[.*?\]')
 
 
 def _imported(name: str) -> ModuleType:
-    """Import on first use: main() has to make the collection importable before."""
+    """Import on first use, because main() must first make the collection importable."""
     return importlib.import_module(f"ansible_collections.k8n.cluster.{name}")
 
 
@@ -44,7 +45,7 @@ def _table(header: Sequence[str], rows: Iterable[Sequence[str]]) -> str:
 
 
 def checks() -> str:
-    """One table for each place, in the order in which findings should be fixed."""
+    """One table for each group of checks, sorted in the order in which findings should be fixed."""
     model = _imported("plugins.plugin_utils._checks.model")
     registry = _imported("plugins.plugin_utils._checks.registry").REGISTRY
     headings = {
@@ -92,7 +93,7 @@ def variables() -> str:
 
 
 def plugins() -> str:
-    """The plugins for users, then the building blocks."""
+    """The plugins for users, then the building blocks that have a released name."""
     public: list[Sequence[str]] = []
     blocks: dict[str, list[str]] = {}
     for kind in ("inventory", "callback", "lookup", "modules"):
@@ -101,12 +102,27 @@ def plugins() -> str:
                 public.append((f"`{path.stem}`", kind.rstrip("s"), _short_description(path)))
             else:
                 blocks.setdefault(kind.rstrip("s"), []).append(f"`{path.stem}`")
+    routes = yaml.safe_load((ROOT / "meta" / "runtime.yml").read_bytes())["plugin_routing"]
+    blocks["module"] = [f"`{name}`" for name in sorted(routes["modules"])]
     rows = [(kind, ", ".join(names)) for kind, names in blocks.items()]
     header = ("Name", "Type", "Purpose")
     return (
         f"{_table(header, public)}\n\n### Building blocks\n\n"
         "The playbooks call these, and supply their inputs and safety checks. You should not need to call them.\n\n"
         f"{_table(('Type', 'Names'), rows)}"
+    )
+
+
+def playbook_index() -> str:
+    """The reference's section on playbooks, as a page of its own in playbooks/."""
+    reference = REFERENCE.read_text(encoding="utf-8")
+    license_header = reference.partition("\n# ")[0]
+    section = reference.partition("\n## Playbooks\n")[2].partition("\n## ")[0]
+    section = re.sub(r"\]\((?=#)", "](reference.md", section)
+    section = re.sub(r"\]\((?!\.\./|https:)", "](../docs/", section)
+    return (
+        f"{license_header}\n<!-- Generated from docs/reference.md by `make docs`. -->\n\n"
+        f"# Playbooks\n{section}"
     )
 
 
@@ -122,7 +138,7 @@ def _short_description(path: Path) -> str:
 
 
 def filled(path: Path, parts: dict[re.Pattern[str], str]) -> str:
-    """The file's text with each generated part replaced. A lost marker must not leave a stale table."""
+    """Return the file's text with each generated part replaced. Fail if a marker is missing."""
     text = path.read_text(encoding="utf-8")
     for pattern, content in parts.items():
         text, count = pattern.subn(content.replace("\\", r"\\"), text)
@@ -153,6 +169,7 @@ def documents() -> dict[Path, str]:
         REFERENCE: filled(
             REFERENCE, {between_markers(name): f"\n{text}\n\n" for name, text in tables.items()}
         ),
+        PLAYBOOK_INDEX: playbook_index(),
         SCHEMA: filled(SCHEMA, {_PLACES: json.dumps([*places, None])}),
         faults.PAGE: faults.page(faults.load(), faults.seams()),
         packages["PICTURE"]: packages["picture"](),

@@ -34,7 +34,15 @@ def test_generated_documents_are_current():
 
 
 def test_a_new_verify_check_is_documented_without_any_setup(tmp_path):
-    for name in ("docs", "plugins", "roles", "tests/lab", "tests/integration/faults"):
+    for name in (
+        "docs",
+        "meta",
+        "playbooks",
+        "plugins",
+        "roles",
+        "tests/lab",
+        "tests/integration/faults",
+    ):
         shutil.copytree(ROOT / name, tmp_path / name)
     shutil.copy(ROOT / "CONTRIBUTING.md", tmp_path)
     with (tmp_path / "plugins/plugin_utils/_checks/deployed/certificates.py").open("a") as source:
@@ -55,7 +63,7 @@ def test_ansible_doc_marks_exactly_the_building_blocks():
             assert (mark in text) == expected, f"{path.name}: see Rules in CONTRIBUTING.md"
 
 
-def test_a_lost_marker_is_an_error(tmp_path):
+def test_a_missing_marker_is_an_error(tmp_path):
     page = tmp_path / "page.md"
     page.write_text("<!-- checks -->\nstale\n")
     with pytest.raises(SystemExit, match=r"page\.md: found 0 matches"):

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The pages say the same, name everything there is, and their links are right on the site, too."""
+"""The READMEs agree, the reference is complete, and links are converted correctly for the site."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ def test_the_korean_readme_has_the_commands_and_links_of_the_english_one() -> No
 @pytest.mark.parametrize(
     "folder", ["playbooks", *(f"plugins/{kind}" for kind in ("callback", "inventory", "lookup", "modules"))]
 )  # fmt: skip
-def test_everything_there_is_stands_in_the_list_of_contents(folder: str) -> None:
+def test_the_reference_lists_every_playbook_and_plugin_outside_internal(folder: str) -> None:
     text = read("docs/reference.md")
     files = (ROOT / folder).glob("*.yml" if folder == "playbooks" else "*.py")
     names = {file.stem for file in files} - {"__init__"}
@@ -60,7 +60,7 @@ def test_every_page_that_the_product_names_exists() -> None:
 
 @pytest.fixture
 def site(tmp_path: Path) -> Path:
-    """What is laid out for Sphinx: two pages and a picture."""
+    """A Sphinx source directory with two pages and an image."""
     (tmp_path / "docs" / "images").mkdir(parents=True)
     for name in ("README.md", "docs/checks.md", "docs/images/flow.svg"):
         (tmp_path / name).touch()
@@ -68,7 +68,7 @@ def site(tmp_path: Path) -> Path:
 
 
 @pytest.mark.parametrize(
-    ("page", "written", "there"),
+    ("page", "source", "converted"),
     [
         ("README", "[v](docs/checks.md)", "[v](/docs/checks.md)"),
         ("docs/checks", "[r](../README.md#limits)", "[r](/README.md#limits)"),
@@ -77,11 +77,13 @@ def site(tmp_path: Path) -> Path:
             "docs/checks", "[p](../playbooks/verify.yml)",
             "[p](https://github.com/k8n/cluster/blob/main/playbooks/verify.yml)",
         ),
-        # What is nowhere stays a link to a page, which Sphinx then misses.
+        # A link to a missing file stays a link to a page, so that Sphinx reports it.
         ("docs/checks", "[n](../plugins/nothing.py)", "[n](/plugins/nothing.py)"),
         ("docs/checks", "[a](#variables) [w](https://kubespray.io)", "[a](#variables) [w](https://kubespray.io)"),
         ("collections/k8n/cluster/index", "[v](docs/checks.md)", "[v](docs/checks.md)"),
     ],
 )  # fmt: skip
-def test_links(site: Path, page: str, written: str, there: str) -> None:
-    assert SITE["for_the_site"](page, written, site, ROOT) == there
+def test_repository_links_are_converted_for_the_site(
+    site: Path, page: str, source: str, converted: str
+) -> None:
+    assert SITE["for_the_site"](page, source, site, ROOT) == converted

@@ -191,7 +191,7 @@ def test_the_guard_tells_a_sentence_from_a_command():
 
 
 def test_no_message_has_a_command_inside_a_sentence():
-    patterns = ("module_utils/**/*.py", "plugin_utils/**/*.py", "action/*.py")
+    patterns = ("module_utils/**/*.py", "plugin_utils/**/*.py", "action/**/*.py")
     files = [path for pattern in patterns for path in (ROOT / "plugins").glob(pattern)]
     assert files
     assert [

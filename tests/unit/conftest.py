@@ -1,0 +1,18 @@
+# Copyright (c) 2026 k8n contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Fixtures for all unit tests."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.k8n.cluster.tests.unit import apart
+
+
+@pytest.fixture(autouse=True)
+def _allow_ansible_in_quick_tests(
+    request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    if request.node.get_closest_marker("quick"):
+        monkeypatch.setattr(apart, "QUICK", False)
