@@ -26,7 +26,7 @@ PLAYBOOK = "ansible-playbook k8n.cluster.controller -e k8n_dir=NAME && . NAME/ac
 
 @pytest.fixture
 def installed(tmp_path: Path) -> Path:
-    """A folder with the files that are read, as Kubespray v2.31.0 has them."""
+    """Return a directory with the metadata files of Kubespray v2.31.0."""
     (tmp_path / "meta").mkdir()
     (tmp_path / "playbooks").mkdir()
     (tmp_path / "meta" / "runtime.yml").write_text('---\nrequires_ansible: ">=2.18.0,<2.19.0"\n')
@@ -40,24 +40,26 @@ def installed(tmp_path: Path) -> Path:
     return tmp_path
 
 
-def test_reads_version_and_window_from_its_files(installed: Path) -> None:
+def test_reads_kubespray_version_and_ansible_core_range(installed: Path) -> None:
     kubespray = collection.read(installed)
     assert (kubespray.version, kubespray.window) == ("2.31.0", ">=2.18.0,<2.19.0")
 
 
-def test_the_playbooks_window_counts_where_runtime_yml_is_wider(installed: Path) -> None:
-    """Up to Kubespray 2.28 runtime.yml has no upper bound, but the playbook refuses it."""
+def test_version_playbook_narrows_the_range_in_runtime_yml(installed: Path) -> None:
+    """Up to Kubespray 2.28, runtime.yml has no upper bound, but ansible_version.yml enforces one."""
     (installed / "meta" / "runtime.yml").write_text("requires_ansible: '>=2.18.0'\n")
     assert collection.read(installed).window == ">=2.18.0,<2.19.0"
 
 
 @pytest.mark.parametrize("core", ["2.18.0", "2.18.19", "2.18.1rc1"])
-def test_a_core_inside_the_window_is_usable(installed: Path, core: str) -> None:
+def test_ansible_core_inside_the_supported_range_is_accepted(installed: Path, core: str) -> None:
     assert needs.usable(installed, core).version == "2.31.0"
 
 
 @pytest.mark.parametrize("core", ["2.17.14", "2.19.0", "2.21.5"])
-def test_a_core_outside_the_window_names_both_and_the_commands(installed: Path, core: str) -> None:
+def test_unsupported_ansible_core_error_names_versions_and_commands(
+    installed: Path, core: str
+) -> None:
     with pytest.raises(collection.KubesprayError) as caught:
         needs.usable(installed, core)
     assert str(caught.value) == (
@@ -70,7 +72,7 @@ def test_a_core_outside_the_window_names_both_and_the_commands(installed: Path, 
 
 
 @pytest.mark.usefixtures("tested_core")
-def test_a_missing_kubespray_names_the_commands() -> None:
+def test_missing_kubespray_error_includes_the_install_command() -> None:
     with pytest.raises(collection.KubesprayError) as caught:
         needs.usable(None, "2.18.0")
     assert str(caught.value) == (
@@ -81,16 +83,16 @@ def test_a_missing_kubespray_names_the_commands() -> None:
 
 @pytest.mark.parametrize("made_by", ["the system", "uv"])
 @pytest.mark.usefixtures("tested_core")
-def test_where_pip_cannot_install_a_playbook_does(
+def test_controller_playbook_is_suggested_if_pip_cannot_install(
     made_by: str, installed: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """Into Debian's own Python (PEP 668), and into one without pip."""
+    """pip cannot install into Debian's system Python (PEP 668), and a uv environment has no pip."""
     if made_by == "uv":
         monkeypatch.setattr(importlib.util, "find_spec", lambda _name: None)
     else:
         (tmp_path / "EXTERNALLY-MANAGED").touch()
         monkeypatch.setattr(sysconfig, "get_path", lambda _name: str(tmp_path))
-        # Of a venv it says nothing.
+        # The EXTERNALLY-MANAGED marker does not apply inside a venv.
         monkeypatch.setattr(sys, "prefix", "/a/venv")
         assert collection.install_command() == INSTALL
         monkeypatch.setattr(sys, "prefix", sys.base_prefix)
@@ -111,10 +113,10 @@ def test_where_pip_cannot_install_a_playbook_does(
         ("2.17.14", PLAYBOOK),
         ("2.19.0", PLAYBOOK),
         ("2.21.6", PLAYBOOK),
-        (None, PLAYBOOK),  # run from a checkout of it
+        (None, PLAYBOOK),  # ansible-core runs from a source checkout
     ],
 )
-def test_beside_another_core_kubespray_gets_a_venv_of_its_own(
+def test_separate_venv_is_suggested_if_ansible_core_is_incompatible(
     core: str | None, command: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     def version(name: str) -> str:
@@ -127,7 +129,7 @@ def test_beside_another_core_kubespray_gets_a_venv_of_its_own(
 
 
 @real_kubespray.needs_tags
-def test_the_tested_core_is_the_one_that_the_tested_kubespray_wants() -> None:
+def test_tested_ansible_core_matches_the_tested_kubespray() -> None:
     runtime = subprocess.run(
         ["git", "show", f"{collection.TESTED_VERSION}:meta/runtime.yml"],
         cwd=real_kubespray.REPOSITORY, capture_output=True, text=True, check=True,
@@ -181,7 +183,7 @@ def test_a_broken_installation_names_its_file(
 
 
 @pytest.mark.usefixtures("tested_core")
-def test_requirements_that_are_no_text_are_named(installed: Path) -> None:
+def test_undecodable_requirements_file_is_named_in_the_error(installed: Path) -> None:
     (installed / "requirements.txt").write_bytes(b"\xff")
     with pytest.raises(collection.KubesprayError) as caught:
         needs.usable(installed, "2.18.0")
@@ -195,20 +197,18 @@ def test_requirements_that_are_no_text_are_named(installed: Path) -> None:
 @pytest.mark.parametrize(
     "plays", ["- text", "- hosts: all\n  vars:", "- hosts: all\n  vars: []", "{}"]
 )
-def test_a_mangled_version_playbook_leaves_what_runtime_yml_says(
-    installed: Path, plays: str
-) -> None:
+def test_malformed_version_playbook_falls_back_to_runtime_yml(installed: Path, plays: str) -> None:
     (installed / "playbooks" / "ansible_version.yml").write_text(plays)
     assert collection.read(installed).window == ">=2.18.0,<2.19.0"
 
 
-def test_a_bare_number_is_no_window(installed: Path) -> None:
+def test_bare_number_is_not_a_valid_ansible_core_range(installed: Path) -> None:
     (installed / "meta" / "runtime.yml").write_text("requires_ansible: 2.18\n")
     with pytest.raises(collection.KubesprayError, match="cannot determine which ansible-core"):
         collection.read(installed)
 
 
-def test_no_window_at_all_is_an_error_and_not_everything(installed: Path) -> None:
+def test_missing_ansible_core_range_is_an_error(installed: Path) -> None:
     (installed / "meta" / "runtime.yml").write_text("{}\n")
     (installed / "playbooks" / "ansible_version.yml").write_text("[]\n")
     with pytest.raises(
@@ -217,7 +217,7 @@ def test_no_window_at_all_is_an_error_and_not_everything(installed: Path) -> Non
         collection.read(installed)
 
 
-def test_an_installation_beside_that_is_not_in_use_is_the_cure(
+def test_error_suggests_activating_the_installation_in_the_current_directory(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     (tmp_path / ".k8n" / "controller" / "current").mkdir(parents=True)
@@ -238,5 +238,5 @@ def test_an_installation_beside_that_is_not_in_use_is_the_cure(
         ([], set()),
     ],
 )
-def test_the_group_that_kubespray_makes(given, made):
+def test_k8s_cluster_group_is_added_as_kubespray_does(given, made):
     assert groups.with_made(given) == made

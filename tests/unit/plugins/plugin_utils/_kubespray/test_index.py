@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The index of Kubespray's source, and the decisions on its destructive tasks."""
+"""Tests for the index of Kubespray's source, and for the review decisions on its destructive tasks."""
 
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ def name_in(tree):
     return source.Index(tree, source.of(tree).contents).entries(FILE)[0]["name"]
 
 
-def test_the_cache_follows_the_content_and_survives_damage(tree):
+def test_cache_is_rebuilt_if_the_source_changes_or_the_cache_is_corrupt(tree):
     assert name_in(tree) == "Wipe"
     (cached,) = tree.glob("cache/**/*.json")
     cached.write_text(cached.read_text().replace("Wipe", "Cached"))
@@ -51,7 +51,7 @@ def test_the_cache_follows_the_content_and_survives_damage(tree):
     assert name_in(tree) == "Edited"
 
 
-def test_a_task_without_a_decision_is_named(tree):
+def test_unreviewed_destructive_task_is_announced(tree):
     index = source.of(tree)
     assert [*destructive.announcements(playbook(index), set(), set(), Conditions(index, None))] == [
         "Not reviewed, and may delete or restart something: one/tasks/main.yml: Wipe."
@@ -64,13 +64,13 @@ def test_every_include_is_resolved():
     unresolved = {
         each.target for each in catalog.read(ROOT).includes if not index.matching(each.target)
     }
-    # That role has only variables.
+    # kubespray_defaults has only variables and no tasks.
     assert unresolved <= {"roles/kubespray_defaults/tasks/main.y*ml"}
 
 
 @needs_kubespray
 @pytest.mark.parametrize("name", ["cluster", "scale", "upgrade_cluster"])
-def test_every_destructive_task_has_a_decision(name):
+def test_every_destructive_task_has_been_reviewed(name):
     found = [task for _cause, task in destructive.listed(playbook(source.of(ROOT), name))]
     assert len(found) > 50
     assert {destructive.title(task) for task in found if not destructive.decision(task)} == set()

@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A Kubespray v2.33 that nobody has seen: what is taken from it as it is, and which change is noticed.
+"""Tests against a hypothetical Kubespray v2.33: which changes work as they are, and which are reported.
 
-That its variables are elsewhere is in tests/unit/plugins/action/test_kubespray_settings.py.
+tests/unit/plugins/action/test_kubespray_settings.py covers variables that have moved.
 """
 
 from __future__ import annotations
@@ -35,7 +35,7 @@ def next_one(tmp_path: Path) -> Path:
 
 
 def blocked(path: Path, core: str) -> dict[str, str]:
-    """The problems of the versions, each with its message."""
+    """Return the problems of the version check as a mapping of check id to message."""
     _values, findings = versions.check(path, core)
     return {
         each["id"]: each["message"]
@@ -44,7 +44,7 @@ def blocked(path: Path, core: str) -> dict[str, str]:
     }
 
 
-def test_with_the_same_layout_all_that_it_asks_for_is_read(next_one: Path) -> None:
+def test_requirements_are_read_if_the_layout_is_unchanged(next_one: Path) -> None:
     kubespray = collection.read(next_one)
     assert kubespray.version == "2.33.0"
     assert [core for core in ("2.21.9", "2.22.0", "2.22.7", "2.23.0") if needs.accepts(kubespray, core)] == [
@@ -66,7 +66,7 @@ def test_an_ansible_core_newer_than_our_table_gets_the_newest_pythons(next_one: 
     assert pythons.bounds(window) == (13, None)
 
 
-def test_what_does_not_fit_is_said_before_it_runs(next_one: Path) -> None:
+def test_unmet_requirements_are_reported_before_the_run(next_one: Path) -> None:
     found = blocked(next_one, "2.21.6")
     assert set(found) == {"ansible_core_version", "collection_missing", "library_missing"}
     assert found["ansible_core_version"] == (
@@ -77,14 +77,14 @@ def test_what_does_not_fit_is_said_before_it_runs(next_one: Path) -> None:
 @pytest.mark.parametrize(
     "moved", ["galaxy.yml", "meta/runtime.yml", "playbooks/ansible_version.yml"]
 )
-def test_a_file_that_is_elsewhere_is_named(next_one: Path, moved: str) -> None:
+def test_moved_metadata_file_is_named_in_the_error(next_one: Path, moved: str) -> None:
     (next_one / moved).rename(next_one / "elsewhere.yml")
     assert blocked(next_one, "2.22.0")["kubespray_unreadable"].startswith(
         f"Cannot read the Kubespray file {next_one}/{moved}: [Errno 2] No such file or directory"
     )
 
 
-def test_a_window_under_new_names_is_named(next_one: Path) -> None:
+def test_renamed_ansible_core_range_keys_are_reported(next_one: Path) -> None:
     (next_one / "meta/runtime.yml").write_text("ansible_core: '>=2.22.0'")
     (next_one / "playbooks/ansible_version.yml").write_text("[{hosts: all, vars: {lowest: 2.22}}]")
     assert blocked(next_one, "2.22.0")["kubespray_unreadable"].startswith(
@@ -114,7 +114,7 @@ def test_a_window_under_new_names_is_named(next_one: Path) -> None:
         ),
     ],
 )
-def test_a_file_of_another_form_is_named_with_what_to_do(
+def test_changed_file_format_is_reported_with_a_fix(
     next_one: Path, file: str, text: str, said: str
 ) -> None:
     (next_one / file).write_text(text)

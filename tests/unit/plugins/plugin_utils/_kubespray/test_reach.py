@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Who reads a variable, and which part of cluster.yml brings it to a cluster: in a small tree, and in the real one."""
+"""Tests for finding the cluster.yml tags that apply a variable, in a fake and in the real Kubespray."""
 
 from __future__ import annotations
 
@@ -45,7 +45,7 @@ downloads:
     enabled: "{{ registry_enabled }}"
 """,
     "roles/download/tasks/main.yml": "- get_url: {url: '{{ downloads }}', retries: '{{ download_retries }}'}",
-    # As up to v2.30.
+    # Kubespray up to v2.30 pulls in the runtime roles as meta dependencies.
     "roles/container-engine/meta/main.yml": """
 dependencies: [{role: container-engine/containerd, tags: [container-engine, containerd]}]
 """,
@@ -80,7 +80,7 @@ def roles(tmp_path: Path) -> Roles:
     for name, text in FILES.items():
         (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
         (tmp_path / name).write_text(text)
-    # What an editor has left is not read.
+    # Editor swap files must be ignored.
     (tmp_path / "roles/kubernetes/node/tasks/.main.yml.swp").write_bytes(b"\xff drain_timeout")
     return Roles(tmp_path)
 
@@ -89,15 +89,15 @@ def roles(tmp_path: Path) -> Roles:
     ("variable", "tags"),
     [
         ("engine_size", {"container-engine"}),
-        # Through what is made of it.
+        # Read indirectly, through the variable `shared`.
         ("base", {"container-engine"}),
-        # Through what a task sets, if its block reads it.
+        # Read by the condition of a block that sets a fact for the node role.
         ("engine_driver", {"container-engine", "node"}),
-        # What is asserted in any case needs no tag.
+        # An assertion that always runs adds no tag.
         ("kubelet_max_pods", {"node"}),
-        # A template puts its name together.
+        # A template builds this variable's name dynamically.
         ("system_memory", {"node"}),
-        # Of all downloads a role reads its own.
+        # A role reads only its own entry of `downloads`.
         ("files", {"node"}),
         ("registry_enabled", {"registry"}),
         ("coredns_replicas", {"apps"}),
@@ -107,15 +107,17 @@ def roles(tmp_path: Path) -> Roles:
         ("of_who_knows_whom", None),
     ],
 )  # fmt: skip
-def test_who_reads_it_runs(roles: Roles, variable: str, tags: set[str] | None) -> None:
+def test_variable_selects_the_tags_of_the_roles_that_read_it(
+    roles: Roles, variable: str, tags: set[str] | None
+) -> None:
     assert roles.reach(variable)[:2] == (None if tags is None else frozenset(tags), False)
 
 
-def test_static_pods_are_written_again_only_in_an_upgrade(roles: Roles) -> None:
+def test_static_pod_settings_need_an_upgrade_run(roles: Roles) -> None:
     assert roles.reach("kube_feature_gates") == Reach(frozenset({"control-plane", "node"}), True)
 
 
-def test_an_addon_is_known_by_the_condition_of_its_role(roles: Roles) -> None:
+def test_addon_is_identified_by_the_condition_of_its_role(roles: Roles) -> None:
     assert roles.addon("registry_enabled") == ("registry", ["registry"])
     assert roles.addon("kubelet_max_pods") is None
 
@@ -137,11 +139,11 @@ def real() -> Roles:
         ("eviction_hard", {"node"}),
         ("registry_enabled", {"registry"}),
         ("metrics_server_enabled", {"metrics_server"}),
-        # That one brings helm with it.
+        # kubelet-csr-approver pulls in the helm role.
         ("helm_enabled", {"helm", "kubelet-csr-approver"}),
         ("local_path_provisioner_enabled", {"local-path-provisioner"}),
         ("drain_timeout", set()),
-        # It makes folders on the hosts.
+        # This add-on creates directories on the hosts, so it needs a full run.
         ("local_volume_provisioner_enabled", None),
         ("node_labels", {"node-label"}),
         ("ntp_enabled", None),
@@ -149,7 +151,7 @@ def real() -> Roles:
         ("http_proxy", None),
     ],
 )  # fmt: skip
-def test_in_the_real_one(variable: str, tags: set[str] | None) -> None:
+def test_tags_of_variables_in_the_real_kubespray(variable: str, tags: set[str] | None) -> None:
     assert real().reach(variable)[:2] == (None if tags is None else frozenset(tags), False)
 
 
@@ -157,13 +159,13 @@ def test_in_the_real_one(variable: str, tags: set[str] | None) -> None:
 @pytest.mark.parametrize(
     "variable", ["kube_feature_gates", "kube_kubeadm_apiserver_extra_args", "kube_apiserver_port"]
 )
-def test_the_real_control_plane_needs_an_upgrade(variable: str) -> None:
+def test_real_control_plane_settings_need_an_upgrade_run(variable: str) -> None:
     assert real().reach(variable).upgrades
 
 
 @needs_kubespray
-def test_what_runs_alone_asks_for_no_fact_that_others_set() -> None:
-    """Without the tasks that set it a template would take a default, or the run would end."""
+def test_roles_that_run_alone_read_no_facts_set_by_other_roles() -> None:
+    """If the task that sets the fact were skipped, a template would use a default or the run would fail."""
     # These tasks have the tag facts or always.
     in_any_case = ("roles/kubernetes/preinstall/tasks/0020-set_facts.yml", "roles/network_facts/")
     found = set()
@@ -172,20 +174,20 @@ def test_what_runs_alone_asks_for_no_fact_that_others_set() -> None:
         for text in real()._texts:
             alone = reach._is_below(text.role, {*reach._ALONE} - {reach._CONTROL_PLANE})
             own = any(file.startswith(f"roles/{text.role}/") for file in files)
-            # Registered results have names such as "usr", which are words of anything.
+            # Skip names without an underscore: registered results such as "usr" match unrelated words.
             if alone and others and not own and "_" in name and name in text.words:
                 found.add((text.role, name))
     assert found == {
         ("kubernetes-apps/policy_controller/calico", "calico_datastore"),
-        # Set after it has run, also in a whole run.
+        # Even in a full run, this fact is set only after the role has run.
         ("container-engine/nerdctl", "kubelet_cgroup_driver"),
-        # Another name of the same file, in which a change would take a whole run.
+        # The fact only resolves a symlink to the same file. Changing the variable needs a full run.
         ("kubernetes/node", "sysctl_file_path"),
     }
     assert real().reach("calico_policy_controller_cpu_limit").tags is None
 
 
 @needs_kubespray
-def test_the_real_addons_say_where_their_manifests_are() -> None:
+def test_real_addons_have_a_manifest_directory() -> None:
     assert real().addon("registry_enabled") == ("registry", ["registry"])
     assert real().addon("metrics_server_enabled") == ("metrics_server", ["metrics_server"])

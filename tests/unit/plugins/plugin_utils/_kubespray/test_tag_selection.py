@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The tags that a setting needs: in a small tree, and in the real Kubespray."""
+"""Tests for selecting the tags that apply a setting, in a fake and in the real Kubespray."""
 
 from __future__ import annotations
 
@@ -51,11 +51,11 @@ def reach(root, changed):
         ({"roles/first/tasks/main.yml": "- {command: reboot, tags: kubelet}"}, {"node"}),
     ],
 )
-def test_doubt_widens_the_run(tmp_path, changed, tags):
+def test_uncertain_dependencies_widen_the_tag_selection(tmp_path, changed, tags):
     assert reach(tmp_path, changed).tags == tags
 
 
-def test_a_value_that_other_hosts_read_gets_no_limit(tmp_path):
+def test_variable_read_through_hostvars_cannot_be_applied_per_host(tmp_path):
     assert reach(tmp_path, {}).per_host
     assert not reach(tmp_path, {TEMPLATE: "{{ hostvars[other]['max_pods'] }}"}).per_host
 
@@ -80,18 +80,18 @@ def real():
         ("kube_feature_gates", "control-plane,download,facts,kubelet", False),
     ],
 )
-def test_the_real_tags(variable, tags, per_host):
+def test_selected_tags_in_the_real_kubespray(variable, tags, per_host):
     found = real().reach(variable)
     assert (",".join(sorted(found.tags)), found.per_host) == (tags, per_host)
 
 
 @needs_kubespray
-def test_unknown_hosts_get_the_full_run():
+def test_hosts_without_known_facts_need_a_full_run():
     assert Selection(Roles(ROOT)).reach("kubelet_max_pods").tags is None
 
 
 @needs_kubespray
-def test_the_upgrade_playbook_still_rolls_and_tags_its_drains():
+def test_upgrade_playbook_is_still_serial_and_tags_its_drain_roles():
     plays = yaml.safe_load((ROOT / "playbooks/upgrade_cluster.yml").read_text())
     roles = [(play, role) for play in plays for role in play.get("roles", ())]
     ((play, role),) = [each for each in roles if each[1]["role"] == "kubernetes/control-plane"]

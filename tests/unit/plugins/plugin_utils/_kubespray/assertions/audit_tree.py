@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Audits a made-up Kubespray as the action plugin does; run by test_gate_flow.py in a process of its own.
+"""Audit a fake Kubespray as the action plugin does. test_gate_flow.py runs this script in a subprocess.
 
-Ansible finds collections once per process, so that two trees would be one.
+Ansible resolves collections once per process, so each fake tree needs its own process.
 """
 
 from __future__ import annotations
@@ -24,7 +24,7 @@ from ansible.vars.manager import VariableManager
 
 init_plugin_loader([])
 
-# Only now is the finder of collections there.
+# Import these only after init_plugin_loader has installed the collection finder.
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.audit import report  # noqa: E402  # see above
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import collection  # noqa: E402  # see above
 from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.assertions.evaluate import (  # noqa: E402  # see above
@@ -34,7 +34,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.assertions.
 
 
 def audit(given: dict[str, Any]) -> dict[str, Any]:
-    """The verdicts, requests and report as JSON, or what is wrong with Kubespray."""
+    """Return the verdicts, requests and report as JSON data, or the error from reading Kubespray."""
     context.CLIARGS = ImmutableDict(
         tags=("all",), skip_tags=(), become=False, become_method="sudo", become_user=None,
         verbosity=0, check=False, diff=False, forks=5, remote_user=None,

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What Kubespray's files say of its checks, on small trees of such files."""
+"""Tests for the catalog of Kubespray's checks (gates), using small fake task trees."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ def found(root: Path) -> list[tuple[str, str]]:
     return [(gate.id, str(gate.place)) for gate in catalog.read(root).gates.values()]
 
 
-def test_a_task_with_the_switch_in_its_conditions_is_a_gate(tmp_path: Path) -> None:
+def test_task_conditional_on_ignore_assert_errors_is_a_gate(tmp_path: Path) -> None:
     root = tree(
         tmp_path,
         one="---\n- name: Stop if A!\n  assert: {that: a}\n  when: not ignore_assert_errors\n"
@@ -45,7 +45,7 @@ def test_a_task_with_the_switch_in_its_conditions_is_a_gate(tmp_path: Path) -> N
     ]
 
 
-def test_what_nothing_switches_off_is_a_gate_too_and_takes_no_id_from_the_others(
+def test_unconditional_assert_is_a_fixed_gate_and_gets_its_id_last(
     tmp_path: Path,
 ) -> None:
     root = tree(
@@ -66,7 +66,7 @@ def test_what_nothing_switches_off_is_a_gate_too_and_takes_no_id_from_the_others
     ]
 
 
-def test_tasks_of_a_block_and_of_an_included_role_are_gates_but_not_its_helpers(
+def test_gates_include_tasks_of_blocks_and_included_roles_but_not_helper_tasks(
     tmp_path: Path,
 ) -> None:
     root = tree(
@@ -80,7 +80,7 @@ def test_tasks_of_a_block_and_of_an_included_role_are_gates_but_not_its_helpers(
     assert [gate for gate, _place in found(root)] == ["in_a_block", "further_down", "in_a_role"]
 
 
-def test_what_leads_to_a_file_and_what_sets_a_variable(tmp_path: Path) -> None:
+def test_catalog_tracks_including_files_and_variable_setters(tmp_path: Path) -> None:
     root = tree(
         tmp_path,
         one="- include_role:\n    name: 'two/{{ plugin }}'\n- stat: {path: /a}\n  register: seen\n",
@@ -92,7 +92,7 @@ def test_what_leads_to_a_file_and_what_sets_a_variable(tmp_path: Path) -> None:
     assert read.setters == {"seen": {"roles/one/tasks/main.yml"}}
 
 
-def test_no_gate_at_all_is_an_error(tmp_path: Path) -> None:
+def test_tree_without_gates_is_an_error(tmp_path: Path) -> None:
     with pytest.raises(
         KubesprayError, match=r"no task of roles/\*/tasks depends on ignore_assert_errors"
     ):
@@ -106,7 +106,7 @@ def test_no_gate_at_all_is_an_error(tmp_path: Path) -> None:
         ("a: b\n", "line 1: this is not a list of tasks."),
     ],
 )
-def test_a_file_that_cannot_be_read_is_named_with_its_line(
+def test_malformed_task_file_error_names_file_and_line(
     tmp_path: Path, content: str, said: str
 ) -> None:
     with pytest.raises(KubesprayError) as caught:
@@ -116,7 +116,7 @@ def test_a_file_that_cannot_be_read_is_named_with_its_line(
 
 @pytest.mark.parametrize("content", [b"- name: a\0\n", b"- name: \xff\n", None])
 @pytest.mark.parametrize("folder", ["tasks", "defaults"])
-def test_a_file_that_is_no_text_is_named(
+def test_binary_or_unreadable_file_is_named_in_the_error(
     tmp_path: Path, folder: str, content: bytes | None
 ) -> None:
     root = tree(tmp_path, one="- assert: {that: a}\n  when: not ignore_assert_errors\n")
@@ -127,7 +127,7 @@ def test_a_file_that_is_no_text_is_named(
     else:
         path.write_bytes(content)
     if folder == "defaults" and content == b"- name: a\0\n":
-        # Only searched for the switch; what Ansible says of it comes later.
+        # A defaults file is only searched for ignore_assert_errors; Ansible reports its syntax errors later.
         assert len(found(root)) == 1
         return
     with pytest.raises(KubesprayError) as caught:
@@ -135,7 +135,7 @@ def test_a_file_that_is_no_text_is_named(
     assert str(caught.value).startswith(f"{path}: cannot read this Kubespray file: ")
 
 
-def test_a_use_of_the_switch_that_is_not_understood_is_an_error(tmp_path: Path) -> None:
+def test_unsupported_use_of_ignore_assert_errors_is_an_error(tmp_path: Path) -> None:
     root = tree(tmp_path, one="- assert: {that: a}\n  when: not ignore_assert_errors\n")
     defaults = root / "roles" / "one" / "defaults" / "main.yml"
     defaults.parent.mkdir()
@@ -150,14 +150,14 @@ def test_a_use_of_the_switch_that_is_not_understood_is_an_error(tmp_path: Path) 
     )
 
 
-def test_the_variables_of_an_expression_through_those_that_they_read() -> None:
+def test_closure_includes_indirectly_referenced_variables() -> None:
     variables = {"a": "{{ b }}", "b": ["{{ c.d }}"], "hostvars": "{{ never }}"}
     assert names.closure(["{{ a and hostvars['h'].e }}"], variables) == {
         "a", "b", "c", "d", "e", "h", "hostvars",
     }  # fmt: skip
 
 
-def test_the_values_that_an_expression_saw() -> None:
+def test_values_of_an_expression_are_summarised_with_secrets_hidden() -> None:
     variables = {
         "groups['etcd']": ["a", "b"],
         "db_password": "x",

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Which facts of a host an evaluation keeps."""
+"""Tests for selecting the host facts that the evaluation of a gate needs."""
 
 from __future__ import annotations
 
@@ -21,16 +21,16 @@ FACTS = {
     [
         ("{{ ansible_kernel }}", ["ansible_kernel"]),
         ("{{ ansible_facts['kernel'] }} {{ env }}", ["ansible_kernel", "ansible_env"]),
-        # A name that is only an argument.
+        # The fact's name appears only as a filter argument.
         ("{{ groups.all | map('extract', hostvars, 'ansible_default_ipv4') }}", ["ansible_default_ipv4"]),
-        # A host without facts would be one that nobody has looked at.
+        # If no fact is mentioned, all are kept: a host with no facts would look as if none had been gathered.
         ("{{ nothing }}", list(FACTS)),
     ],
 )  # fmt: skip
-def test_facts_that_a_text_mentions_are_kept(text: str, kept: list[str]) -> None:
+def test_facts_mentioned_in_a_template_are_kept(text: str, kept: list[str]) -> None:
     assert list(facts.mentioned(FACTS, text)) == kept
 
 
-def test_the_texts_of_variables_that_variables_read() -> None:
+def test_texts_collects_strings_of_indirectly_referenced_variables() -> None:
     variables = {"a": "{{ b }}", "b": ["{{ c.d }}", "eth0"], "c": {"d": 5}, "e": "{{ never }}"}
     assert facts.texts(["{{ a }}"], variables) == {"{{ b }}", "{{ c.d }}", "eth0"}

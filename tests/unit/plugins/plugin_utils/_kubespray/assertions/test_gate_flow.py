@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The flow through a made-up Kubespray and the verdicts on its gates, with the real Ansible."""
+"""Tests that trace a fake Kubespray's playbook with the real Ansible and evaluate its checks (gates)."""
 
 from __future__ import annotations
 
@@ -21,13 +21,13 @@ from packaging.version import Version
 
 DRIVER = Path(__file__).parent / "audit_tree.py"
 FACTS = {"ansible_os_family": "Debian", "ansible_facts": {"os_family": "Debian"}}
-# Before ansible-core 2.19 what a template yields is a text.
+# Before ansible-core 2.19, a template evaluates to a string.
 NATIVE = Version(core_version) >= Version("2.19")
 ON = "  when: not ignore_assert_errors\n"
 
 
 class Tree:
-    """A Kubespray of one playbook, with the roles that a test gives it."""
+    """A fake Kubespray with one playbook and the roles that a test defines."""
 
     def __init__(self, folder: Path) -> None:
         self.folder = folder
@@ -35,13 +35,13 @@ class Tree:
         self.write("galaxy.yml", "namespace: kubernetes_sigs\nname: kubespray\nversion: 2.31.0\n")
 
     def write(self, name: str, content: str) -> None:
-        """Write a file of it."""
+        """Write a file, given its path relative to the Kubespray root."""
         path = self.root / name
         path.parent.mkdir(parents=True, exist_ok=True)
         path.write_text(content)
 
     def roles(self, *play: str, **tasks: str) -> None:
-        """The tasks of each role, and the roles of the play; all of them where none are named."""
+        """Write each role's tasks, and a playbook that runs the roles in `play` (default: all of them)."""
         for name, content in tasks.items():
             self.write(f"roles/{name}/tasks/main.yml", content)
         names = ", ".join(play or tasks)
@@ -56,7 +56,7 @@ class Tree:
         playbook: str = "cluster",
         **given: Any,
     ) -> dict[str, Any]:
-        """The audit of hosts with their variables; a host has facts unless it is said which have."""
+        """Audit `hosts`, a mapping of host names to variables. By default every host has facts."""
         hosts = {"h1": {}} if hosts is None else hosts
         inventory = self.folder / "inventory.json"
         inventory.write_text(json.dumps({"all": {"hosts": hosts}}))
@@ -108,7 +108,7 @@ def verdict(state: str, **more: Any) -> dict[str, Any]:
     return {"state": state, **nothing, **more}
 
 
-def test_asserts_on_each_host_with_the_values_that_they_read(tree: Tree) -> None:
+def test_assert_is_evaluated_per_host_and_reports_the_values_it_read(tree: Tree) -> None:
     tree.roles(
         check="- name: Enough\n  assert:\n    that: [memory > 1, memory >= wanted | int]\n"
         "    fail_msg: '{{ memory }} is too little'\n"
@@ -146,7 +146,7 @@ def test_asserts_on_each_host_with_the_values_that_they_read(tree: Tree) -> None
     ]
 
 
-def test_what_is_made_once_is_made_on_the_first_host_only(tree: Tree) -> None:
+def test_run_once_gate_is_evaluated_on_the_first_host_only(tree: Tree) -> None:
     tree.roles(check="- name: Once\n  run_once: true\n  assert: {that: odd}\n" + ON)
     result = tree.audit({"h1": {"odd": True}, "h2": {"odd": False}})
     assert states(result) == {"once": {"h1": "passes"}}
@@ -180,7 +180,7 @@ def test_an_undefined_variable_fails_unless_the_run_may_set_it(tree: Tree) -> No
     assert "'included' is undefined" in found["included"]["reason"]
 
 
-def test_a_host_without_facts_is_unknown_where_a_gate_reads_them(tree: Tree) -> None:
+def test_gate_that_reads_facts_is_unknown_on_a_host_without_facts(tree: Tree) -> None:
     tree.roles(check="- name: Family\n  assert: {that: ansible_os_family == 'Debian'}\n" + ON)
     result = tree.audit({"h1": {}, "h2": {}}, facts={"h1": FACTS})
     assert result["verdicts"]["family"] == {
@@ -194,8 +194,8 @@ def test_a_host_without_facts_is_unknown_where_a_gate_reads_them(tree: Tree) -> 
     )
 
 
-def test_the_facts_of_a_host_that_the_limit_leaves_out_are_known(tree: Tree) -> None:
-    """As the check of Kubespray reads them that wants a fact cache."""
+def test_facts_of_hosts_outside_the_limit_are_available(tree: Tree) -> None:
+    """The assertion reads hostvars in the same way as Kubespray's check that requires a fact cache."""
     found = "hostvars | dict2items | selectattr('value.ansible_os_family', 'defined') | map(attribute='key') | list"
     tree.roles(check=f"- name: Cached\n  assert: {{that: \"{found} == ['h1', 'h2']\"}}\n{ON}")
     hosts: dict[str, Any] = {"h1": {}, "h2": {}, "h3": {}}
@@ -203,7 +203,7 @@ def test_the_facts_of_a_host_that_the_limit_leaves_out_are_known(tree: Tree) -> 
     assert states(result) == {"cached": {"h1": "passes"}}
 
 
-def test_a_fail_says_its_conditions_and_its_message(tree: Tree) -> None:
+def test_fail_task_reports_its_conditions_and_message(tree: Tree) -> None:
     tree.roles(
         check="- name: Stop\n  fail: {msg: 'too {{ size }}'}\n"
         "  when: [size == 'small', not ignore_assert_errors]\n"
@@ -220,19 +220,19 @@ def test_a_fail_says_its_conditions_and_its_message(tree: Tree) -> None:
     }
 
 
-def test_the_switch_counts_as_off_whatever_a_play_says(tree: Tree) -> None:
-    """The audit is of the checks while they are on."""
+def test_audit_overrides_ignore_assert_errors_with_false(tree: Tree) -> None:
+    """The audit reports what would happen with the checks enabled."""
     tree.roles(check="- name: Stop\n  fail: {msg: no}\n" + ON)
     result = tree.audit({"h1": {"ignore_assert_errors": True}}, play_vars={"size": "small"})
     assert states(result) == {"stop": {"h1": "fails"}}
 
 
-def test_a_variable_of_the_import_is_seen_by_a_gate(tree: Tree) -> None:
+def test_gate_sees_import_playbook_variables(tree: Tree) -> None:
     tree.roles(check="- name: Even\n  assert: {that: even}\n" + ON)
     assert states(tree.audit(play_vars={"even": True})) == {"even": {"h1": "passes"}}
 
 
-def test_set_fact_is_followed_and_a_role_s_defaults_are_read(tree: Tree) -> None:
+def test_gate_sees_set_fact_values_and_role_defaults(tree: Tree) -> None:
     tree.write("roles/check/defaults/main.yml", "base: 20\n")
     tree.roles(
         check="- set_fact:\n    sum: '{{ base | int + more | int }}'\n"
@@ -250,7 +250,7 @@ MEASURING = (
 LOOK = {"kind": "command", "argv": ["/bin/look", "--at", "a b"]}
 
 
-def test_what_a_command_found_is_asked_for_and_then_followed(tree: Tree) -> None:
+def test_registered_command_result_is_requested_and_then_used(tree: Tree) -> None:
     tree.roles(check=MEASURING)
     hosts = {"h1": {"what": "a b"}, "h2": {"what": "a b"}}
     first = tree.audit(hosts)
@@ -267,7 +267,7 @@ def test_what_a_command_found_is_asked_for_and_then_followed(tree: Tree) -> None
     assert second["requests"] == {}
 
 
-def test_a_command_that_may_change_something_is_not_asked_for(tree: Tree) -> None:
+def test_command_that_may_change_the_host_is_not_requested(tree: Tree) -> None:
     tree.roles(
         check=MEASURING.replace("  changed_when: false\n", "").replace(
             "- comm", "- name: Looking\n  comm"
@@ -286,7 +286,7 @@ COMMAND = "- name: Ping\n  command: ping -c1 '{{ at }}'\n  changed_when: false\n
 PING = {"kind": "command", "argv": ["ping", "-c1", "10.0.0.1"]}
 
 
-def test_a_gate_that_is_a_command(tree: Tree) -> None:
+def test_command_gate_is_decided_by_its_exit_code(tree: Tree) -> None:
     tree.roles(check=COMMAND)
     hosts = {"h1": {"at": "10.0.0.1"}, "h2": {"at": "10.0.0.1"}}
     first = tree.audit(hosts)
@@ -311,7 +311,7 @@ def test_a_gate_that_is_a_command(tree: Tree) -> None:
     }
 
 
-def test_what_an_audit_cannot_do_on_a_host_is_unknown(tree: Tree) -> None:
+def test_gate_that_cannot_be_simulated_is_unknown(tree: Tree) -> None:
     tree.roles(
         check="- name: In a shell\n  shell: a | b\n  changed_when: false\n"
         + ON
@@ -330,7 +330,7 @@ def test_what_an_audit_cannot_do_on_a_host_is_unknown(tree: Tree) -> None:
     assert {gate["state"] for gate in result["report"]} == {"unknown"}
 
 
-def test_an_include_of_a_templated_role_is_followed_where_a_host_comes_to_it(tree: Tree) -> None:
+def test_templated_include_role_is_resolved_per_host(tree: Tree) -> None:
     tree.roles(
         "main",
         main="- include_role: {name: 'plugin_{{ plugin }}'}\n  when: plugin != 'none'\n",
@@ -344,7 +344,7 @@ def test_an_include_of_a_templated_role_is_followed_where_a_host_comes_to_it(tre
         "only_a": {"h1": "passes", "h2": "not_run"},
         "only_b": {"h1": "not_run", "h2": "fails"},
     }
-    # A gate to which the playbook does not come is one of Kubespray's all the same.
+    # A gate that the playbook never reaches is still listed in the report.
     assert {gate["id"]: gate["state"] for gate in result["report"]} == {
         "only_a": "passes",
         "only_b": "fails",
@@ -352,7 +352,7 @@ def test_an_include_of_a_templated_role_is_followed_where_a_host_comes_to_it(tre
     }
 
 
-def test_a_play_has_the_hosts_that_earlier_plays_have_grouped(tree: Tree) -> None:
+def test_play_targets_groups_created_by_earlier_plays(tree: Tree) -> None:
     tree.roles(
         "group",
         group="- group_by: {key: made}\n  when: plugin != 'none'\n",
@@ -368,8 +368,8 @@ def test_a_play_has_the_hosts_that_earlier_plays_have_grouped(tree: Tree) -> Non
     assert states(result) == {"only_a": {"h1": "fails"}}
 
 
-def test_a_role_that_is_not_there_is_no_error_where_its_include_is_skipped(tree: Tree) -> None:
-    """Kubespray has no role network_plugin/none, and includes it on no host."""
+def test_missing_role_is_not_an_error_if_its_include_is_skipped(tree: Tree) -> None:
+    """Kubespray has no role network_plugin/none, and skips that include on every host."""
     tree.roles(
         "main",
         main="- include_role: {name: 'plugin_{{ plugin }}'}\n  when: plugin != 'none'\n"
@@ -384,7 +384,7 @@ def test_a_role_that_is_not_there_is_no_error_where_its_include_is_skipped(tree:
     }
 
 
-def test_an_include_that_nobody_can_name_makes_what_it_may_hold_unknown(tree: Tree) -> None:
+def test_unresolvable_include_makes_its_candidate_gates_unknown(tree: Tree) -> None:
     tree.roles(
         "main",
         main="- name: Choose\n  include_role: {name: 'plugin_{{ nobody_sets_it }}'}\n",
@@ -402,7 +402,7 @@ def test_an_include_that_nobody_can_name_makes_what_it_may_hold_unknown(tree: Tr
     )
 
 
-def test_a_check_in_a_file_that_nobody_knew_of_is_found(tree: Tree) -> None:
+def test_check_in_a_newly_added_file_is_found(tree: Tree) -> None:
     tree.roles(old="- name: Old\n  assert: {that: true}\n" + ON)
     assert states(tree.audit()) == {"old": {"h1": "passes"}}
     tree.roles(
@@ -419,12 +419,12 @@ def test_a_check_in_a_file_that_nobody_knew_of_is_found(tree: Tree) -> None:
     ]
 
 
-def test_a_playbook_that_is_not_there(tree: Tree) -> None:
+def test_missing_playbook_is_an_error(tree: Tree) -> None:
     tree.roles(check="- name: Stop\n  fail: {msg: no}\n" + ON)
     assert tree.audit(playbook="party") == {"error": "ROOT: Kubespray has no playbook 'party'."}
 
 
-def test_a_role_that_is_not_there_is_an_error_that_names_the_playbook(tree: Tree) -> None:
+def test_missing_role_is_an_error_that_names_the_playbook(tree: Tree) -> None:
     tree.roles("check", "nowhere", check="- name: Stop\n  fail: {msg: no}\n" + ON)
     assert re.match(
         r"Ansible cannot load cluster\.yml of the Kubespray in ROOT: [Tt]he role 'nowhere' was not found",
@@ -432,7 +432,7 @@ def test_a_role_that_is_not_there_is_an_error_that_names_the_playbook(tree: Tree
     )
 
 
-def test_what_nothing_switches_off_is_evaluated_as_well(tree: Tree) -> None:
+def test_checks_that_cannot_be_disabled_are_evaluated_too(tree: Tree) -> None:
     tree.roles(
         check="- name: Switched\n  assert: {that: true}\n"
         + ON
@@ -452,7 +452,7 @@ def test_what_nothing_switches_off_is_evaluated_as_well(tree: Tree) -> None:
     }
 
 
-def test_a_value_that_breaks_the_evaluation_is_wrong_and_no_waiver_helps(tree: Tree) -> None:
+def test_value_that_raises_an_evaluation_error_fails_and_cannot_be_waived(tree: Tree) -> None:
     tree.roles(
         check="- name: New enough\n  assert:\n    that: given is version('1.33.0', '>=')\n    msg: too old\n"
         + ON
@@ -464,14 +464,14 @@ def test_a_value_that_breaks_the_evaluation_is_wrong_and_no_waiver_helps(tree: T
         True,
         "passes",
     )
-    # Not the task's own words, which are for a version that is old.
+    # The task's own message would mislead: the version is malformed, not old.
     assert "too old" not in found["h1"]["message"]
     assert found["h1"]["values"] == [["given", "'v1.33.1'"]]
     [gate] = result["report"]
     assert (gate["fixed"], gate["waivable"]) == (False, False)
 
 
-def test_of_a_kubernetes_that_is_not_there_the_cure_names_those_that_are(tree: Tree) -> None:
+def test_fix_for_unsupported_kube_version_lists_supported_versions(tree: Tree) -> None:
     name = "Download_file | Check if requested Kubernetes are supported"
     tree.roles(
         check=f"- name: {name}\n  assert:\n    that: kube_version in kubelet_checksums[image_arch]\n"

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Which of several verdicts on the same gate and host counts."""
+"""Tests for merging several verdicts for the same gate and host."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.assertions.
         ((NOT_RUN, PASSES, UNKNOWN, FAILS, PASSES), FAILS),
     ],
 )
-def test_the_first_that_runs_counts_and_a_failure_is_never_forgotten(
+def test_failure_wins_and_otherwise_the_first_verdict_that_ran(
     states: tuple[str, ...], counts: str
 ) -> None:
     findings = Findings()
@@ -43,7 +43,7 @@ def test_the_first_that_runs_counts_and_a_failure_is_never_forgotten(
     assert findings.verdicts == {"gate": {"n1": Verdict(counts)}}
 
 
-def test_hosts_and_gates_are_apart() -> None:
+def test_verdicts_are_stored_per_gate_and_host() -> None:
     findings = Findings()
     findings.add("one", "n1", Verdict(FAILS))
     findings.add("one", "n2", Verdict(PASSES))
@@ -54,7 +54,7 @@ def test_hosts_and_gates_are_apart() -> None:
     }
 
 
-def test_a_request_is_made_once_on_each_host() -> None:
+def test_requests_are_deduplicated_per_host() -> None:
     findings = Findings()
     for host in ("n1", "n1", "n2"):
         findings.request(host, {"kind": "stat", "path": "/x"})

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A bundle made of a web server's files, with curl, and of images that a stand-in for skopeo brings."""
+"""Tests for building a bundle: curl fetches files from a local web server, and a fake skopeo copies images."""
 
 from __future__ import annotations
 
@@ -50,7 +50,7 @@ class _Handler(http.server.BaseHTTPRequestHandler):
 
 @pytest.fixture
 def web(monkeypatch: pytest.MonkeyPatch) -> Iterator[str]:
-    """The address of a web server that has BODY at every path but one."""
+    """Yield the address of a web server that serves BODY at every path except /none."""
     monkeypatch.setattr(_Handler, "asked", [])
     with http.server.ThreadingHTTPServer(("127.0.0.1", 0), _Handler) as server:
         threading.Thread(target=server.serve_forever, daemon=True).start()
@@ -66,7 +66,7 @@ def file(web: str, name: str = "a/kubelet", checksum: str | None = sha(BODY)) ->
     return File(f"{web}/{name}", f"http://{web}/{name}", checksum)
 
 
-def test_a_second_run_fetches_only_what_is_missing_or_wrong(web: str, tmp_path: Path) -> None:
+def test_second_run_fetches_only_missing_or_corrupt_files(web: str, tmp_path: Path) -> None:
     files = [file(web, name) for name in ("a", "b", "c")]
     said: list[str] = []
     records = fetch.fetch(files, tmp_path, said.append)
@@ -82,7 +82,7 @@ def test_a_second_run_fetches_only_what_is_missing_or_wrong(web: str, tmp_path: 
 
 
 @pytest.mark.parametrize(("ranges", "asked"), [(True, ["bytes=50-"]), (False, ["bytes=50-", None])])
-def test_half_a_file_is_continued_where_the_server_can_do_that(
+def test_partial_download_resumes_if_the_server_supports_ranges(
     web: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, ranges: bool, asked: list[str | None]
 ) -> None:
     monkeypatch.setattr(_Handler, "ranges", ranges)
@@ -94,7 +94,7 @@ def test_half_a_file_is_continued_where_the_server_can_do_that(
     assert _Handler.asked == asked
 
 
-def test_every_failure_is_said_and_the_others_are_kept(web: str, tmp_path: Path) -> None:
+def test_all_failures_are_reported_and_successful_downloads_kept(web: str, tmp_path: Path) -> None:
     wrong = sha(b"other")
     files = [file(web), file(web, "none"), file(web, "wrong", wrong)]
     with pytest.raises(fetch.FetchError) as caught:
@@ -106,13 +106,13 @@ def test_every_failure_is_said_and_the_others_are_kept(web: str, tmp_path: Path)
     assert [path.name for path in (tmp_path / "files").rglob("*") if path.is_file()] == ["kubelet"]
 
 
-def test_a_file_of_which_kubespray_has_no_checksum(web: str, tmp_path: Path) -> None:
+def test_file_without_a_known_checksum_is_fetched_and_hashed(web: str, tmp_path: Path) -> None:
     assert fetch.fetch([file(web, checksum=None)], tmp_path, lambda _text: None) == {
         f"{web}/a/kubelet": {"size": 100, "checksum": sha(BODY)}
     }
 
 
-def test_a_program_that_is_not_there() -> None:
+def test_missing_binary_is_reported() -> None:
     with pytest.raises(fetch.FetchError) as caught:
         fetch.run("no-such-program")
     assert str(caught.value) == (
@@ -130,7 +130,7 @@ cp -r {folder}/remote/. "${{last#dir:}}"
 
 @pytest.fixture
 def remote(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
-    """What the stand-in for skopeo brings: an image with two layers, for amd64."""
+    """Install a fake skopeo and return the directory it copies from: an amd64 image with two layers."""
     folder = tmp_path / "remote"
     folder.mkdir()
     config = json.dumps({"architecture": "amd64"}).encode()
@@ -151,9 +151,7 @@ def remote(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
 PAUSE = Image("registry.k8s.io/pause:3.10", ("amd64",))
 
 
-def test_an_image_is_known_by_the_digest_that_every_registry_gives_it(
-    remote: Path, tmp_path: Path
-) -> None:
+def test_image_is_recorded_by_its_manifest_digest(remote: Path, tmp_path: Path) -> None:
     records = fetch.fetch([PAUSE], tmp_path, lambda _text: None)
     manifest = (remote / "manifest.json").read_bytes()
     assert records[PAUSE.name]["digest"] == sha(manifest)
@@ -165,7 +163,7 @@ def test_an_image_is_known_by_the_digest_that_every_registry_gives_it(
 
 
 @pytest.mark.parametrize("number", range(4))
-def test_an_image_without_one_of_its_files_is_fetched_again(
+def test_image_with_a_missing_file_is_fetched_again(
     remote: Path, tmp_path: Path, number: int
 ) -> None:
     PAUSE.fetch(tmp_path)
@@ -176,7 +174,9 @@ def test_an_image_without_one_of_its_files_is_fetched_again(
     assert fetch.missing([PAUSE], tmp_path)[1] == []
 
 
-def test_an_image_that_there_is_not_for_every_machine(remote: Path, tmp_path: Path) -> None:
+def test_image_that_lacks_a_requested_architecture_is_an_error(
+    remote: Path, tmp_path: Path
+) -> None:
     both = PAUSE._replace(architectures=("amd64", "arm64"))
     with pytest.raises(fetch.FetchError) as caught:
         fetch.fetch([both], tmp_path, lambda _text: None)
@@ -184,8 +184,8 @@ def test_an_image_that_there_is_not_for_every_machine(remote: Path, tmp_path: Pa
     assert "--all" in (tmp_path / "asked").read_text()
 
 
-def test_an_image_stays_until_there_is_another_one(remote: Path, tmp_path: Path) -> None:
-    """Such as where a second kind of machine is added, and the internet is gone."""
+def test_failed_fetch_keeps_the_existing_image(remote: Path, tmp_path: Path) -> None:
+    """For example, a second architecture is added while there is no internet access."""
     PAUSE.fetch(tmp_path)
     (tmp_path / "bin" / "skopeo").write_text("#!/bin/sh\nexit 1\n")
     with pytest.raises(fetch.FetchError):
@@ -193,8 +193,8 @@ def test_an_image_stays_until_there_is_another_one(remote: Path, tmp_path: Path)
     assert fetch.missing([PAUSE], tmp_path)[1] == []
 
 
-def test_kubeadm_is_asked_though_nothing_runs_in_the_folder(tmp_path: Path) -> None:
-    """A stick may be mounted noexec, and its files may have no such mode."""
+def test_kubeadm_lists_images_even_if_the_bundled_binary_is_not_executable(tmp_path: Path) -> None:
+    """A USB drive may be mounted noexec, and its files may lack the executable bit."""
     address = "https://dl.k8s.io/kubeadm"
     program = tmp_path / "files" / "dl.k8s.io" / "kubeadm"
     program.parent.mkdir(parents=True)
@@ -211,8 +211,8 @@ def test_kubeadm_is_asked_though_nothing_runs_in_the_folder(tmp_path: Path) -> N
     assert program.stat().st_mode & 0o777 == 0o644
 
 
-def test_the_packages_are_those_whose_conditions_hold(tmp_path: Path) -> None:
-    """One that hangs on what only a run knows is among them: too many do no harm there."""
+def test_packages_are_selected_by_their_conditions(tmp_path: Path) -> None:
+    """A package whose condition is known only at run time is included, since an extra package is harmless."""
     listed = {
         "curl": [],
         "ipvsadm": ["{{ kube_proxy_mode == 'ipvs' }}", "{{ ansible_os_family == 'Debian' }}"],
@@ -224,7 +224,7 @@ def test_the_packages_are_those_whose_conditions_hold(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("begun", [b"other", b"other" * 50])
-def test_what_was_begun_of_another_file_is_fetched_again(
+def test_partial_download_with_wrong_content_is_restarted(
     web: str, tmp_path: Path, begun: bytes
 ) -> None:
     path = tmp_path / "files" / file(web).name
@@ -234,8 +234,8 @@ def test_what_was_begun_of_another_file_is_fetched_again(
     assert path.read_bytes() == BODY
 
 
-def test_a_checksum_without_its_algorithm(web: str, tmp_path: Path) -> None:
-    """As older releases of Kubespray had it."""
+def test_checksum_without_an_algorithm_is_rejected(web: str, tmp_path: Path) -> None:
+    """Older Kubespray releases used this format."""
     with pytest.raises(fetch.FetchError) as caught:
         fetch.fetch([file(web, checksum=sha(BODY)[7:])], tmp_path, lambda _text: None)
     assert str(caught.value) == (

@@ -27,7 +27,9 @@ def release(directory: Path) -> Path:
 MARK = folders.run(os.getpid())
 
 
-def test_what_is_made(tmp_path: Path, directory: Path, release: Path) -> None:
+def test_make_creates_the_directories_and_the_run_marker(
+    tmp_path: Path, directory: Path, release: Path
+) -> None:
     made = folders.make(directory, release, MARK)
 
     assert made == [
@@ -37,7 +39,9 @@ def test_what_is_made(tmp_path: Path, directory: Path, release: Path) -> None:
     assert (release / folders.MARK).read_text() == MARK
 
 
-def test_alone_everything_goes_again(tmp_path: Path, directory: Path, release: Path) -> None:
+def test_undo_removes_everything_that_make_created(
+    tmp_path: Path, directory: Path, release: Path
+) -> None:
     made = folders.make(directory, release, MARK)
     (release / "venv" / "bin").mkdir(parents=True)
     (release / "venv" / "bin" / "python").write_text("")
@@ -46,7 +50,7 @@ def test_alone_everything_goes_again(tmp_path: Path, directory: Path, release: P
     assert list(tmp_path.iterdir()) == []
 
 
-def test_what_others_have_made_meanwhile_stays(
+def test_undo_keeps_files_that_others_created_meanwhile(
     tmp_path: Path, directory: Path, release: Path
 ) -> None:
     made = folders.make(directory, release, MARK)
@@ -61,7 +65,7 @@ def test_what_others_have_made_meanwhile_stays(
     assert (tmp_path / "clusters" / "b").is_dir()
 
 
-def test_the_release_of_another_run_is_left_alone(directory: Path, release: Path) -> None:
+def test_release_of_another_run_is_left_alone(directory: Path, release: Path) -> None:
     folders.make(directory, release, "1 999")
 
     assert folders.undo([], release, MARK) == []
@@ -71,14 +75,14 @@ def test_the_release_of_another_run_is_left_alone(directory: Path, release: Path
     assert (release / folders.MARK).read_text() == "1 999"
 
 
-def test_nothing_stays_of_what_cannot_be_made(tmp_path: Path, directory: Path) -> None:
+def test_failed_make_leaves_nothing_behind(tmp_path: Path, directory: Path) -> None:
     with pytest.raises(OSError, match="File name too long"):
         folders.make(directory, directory / ("x" * 300), MARK)
 
     assert list(tmp_path.iterdir()) == []
 
 
-def test_nothing_stays_on_a_full_disk(
+def test_make_leaves_nothing_behind_on_a_full_disk(
     tmp_path: Path, directory: Path, release: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     def full(path: Path, *_arguments: object, **_more: object) -> None:
@@ -92,10 +96,10 @@ def test_nothing_stays_on_a_full_disk(
     assert list(tmp_path.iterdir()) == []
 
 
-def test_a_run_that_is_at_work_on_macos(
+def test_active_run_is_detected_on_macos(
     directory: Path, release: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """There is no /proc, and half an installation that another run is making must not be removed there either."""
+    """macOS has no /proc, but an installation that another run is still creating must not be removed."""
     monkeypatch.setattr(folders, "_PROCESSES", Path("/nowhere"))
     mark = folders.run(os.getpid())
     folders.make(directory, release, mark)
@@ -107,11 +111,11 @@ def test_a_run_that_is_at_work_on_macos(
         assert not folders.is_at_work(release)
 
 
-def test_a_run_that_is_at_work(directory: Path, release: Path) -> None:
+def test_run_is_active_only_while_its_process_exists(directory: Path, release: Path) -> None:
     assert not folders.is_at_work(release)
     folders.make(directory, release, MARK)
     assert folders.is_at_work(release)
-    # The number of a process that has ended returns.
+    # The PID of an exited process can be reused.
     (release / folders.MARK).write_text(f"{os.getpid()} 1")
     assert not folders.is_at_work(release)
     with subprocess.Popen(["true"]) as ended:

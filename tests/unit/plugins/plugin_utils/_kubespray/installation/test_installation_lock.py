@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""One run at a time works on the installations of a directory."""
+"""Tests for the lock that lets only one run at a time change the installations in a directory."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.installatio
 
 @pytest.fixture
 def other() -> Iterator[subprocess.Popen[bytes]]:
-    """Another process, which lives until the test ends it."""
+    """Yield a second process that runs until the test kills it."""
     with subprocess.Popen([sys.executable, "-c", "input()"], stdin=subprocess.PIPE) as process:
         yield process
         process.kill()
@@ -33,7 +33,7 @@ def mark(process: subprocess.Popen[bytes] | None = None) -> str:
     return folders.run(process.pid if process else os.getpid())
 
 
-def test_the_second_run_is_told_of_the_first(
+def test_second_run_fails_with_the_pid_of_the_lock_holder(
     tmp_path: Path, other: subprocess.Popen[bytes]
 ) -> None:
     lock.take(tmp_path, mark(other))
@@ -43,22 +43,24 @@ def test_the_second_run_is_told_of_the_first(
         f"Another run of k8n.cluster.controller, process {other.pid}, is using {tmp_path}. Wait for it to finish, "
         "then run the playbook again."
     )
-    # The first one may go on, and another role of it.
+    # The holder can take the lock again, for example in a later role.
     lock.take(tmp_path, mark(other))
 
 
-def test_a_run_that_has_ended_holds_nothing(tmp_path: Path, other: subprocess.Popen[bytes]) -> None:
+def test_lock_of_an_exited_run_is_stale(tmp_path: Path, other: subprocess.Popen[bytes]) -> None:
     lock.take(tmp_path, mark(other))
     other.kill()
     other.wait()
     lock.take(tmp_path, mark())
-    # Neither does another process with its number.
+    # The lock is also stale if another process has reused the PID.
     (tmp_path / lock.FILE).write_text(f"{os.getppid()} 1")
     lock.take(tmp_path, mark())
     assert (tmp_path / lock.FILE).read_text() == mark()
 
 
-def test_who_frees_it_must_hold_it(tmp_path: Path, other: subprocess.Popen[bytes]) -> None:
+def test_only_the_holder_can_release_the_lock(
+    tmp_path: Path, other: subprocess.Popen[bytes]
+) -> None:
     lock.take(tmp_path, mark(other))
     lock.free(tmp_path, mark())
     with pytest.raises(lock.LockedError):
@@ -69,16 +71,16 @@ def test_who_frees_it_must_hold_it(tmp_path: Path, other: subprocess.Popen[bytes
 
 
 @pytest.mark.parametrize("text", ["", "x", "-1 2", "0 ", "\x00", "9" * 90])
-def test_what_is_no_mark_holds_nothing(tmp_path: Path, text: str) -> None:
+def test_lock_file_with_invalid_content_is_ignored(tmp_path: Path, text: str) -> None:
     (tmp_path / lock.FILE).write_text(text)
     lock.take(tmp_path, mark())
     assert (tmp_path / lock.FILE).read_text() == mark()
 
 
-def test_where_a_folder_cannot_be_locked(
+def test_lock_works_without_flock(
     tmp_path: Path, other: subprocess.Popen[bytes], monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """As on NFS, where a HOME may be."""
+    """Locking a directory fails on NFS, which may hold the home directory."""
 
     def refused(*_arguments: object) -> None:
         raise OSError(errno.EBADF, "Bad file descriptor")
@@ -89,7 +91,7 @@ def test_where_a_folder_cannot_be_locked(
         lock.take(tmp_path, mark())
 
 
-def test_nothing_is_written_behind_a_link(tmp_path: Path) -> None:
+def test_lock_does_not_write_through_a_symlink(tmp_path: Path) -> None:
     target = tmp_path / "target"
     target.write_text("mine")
     (tmp_path / "home").mkdir()

@@ -27,13 +27,13 @@ REFS = {
     ("version", "kind", "commit"),
     [
         ("v9.1.0", "tag", "a"),
-        # The commit behind an annotated tag.
+        # An annotated tag resolves to the commit that it points to.
         ("v9.2.0", "tag", "c"),
         ("master", "branch", "d"),
         ("fix/this", "branch", "f"),
     ],
 )
-def test_a_tag_or_branch(version: str, kind: str, commit: str) -> None:
+def test_tag_or_branch_resolves_to_its_commit(version: str, kind: str, commit: str) -> None:
     found = origin.of_refs(REFS, version, SOURCE)
     assert found == origin.Origin(kind, version, SOURCE, commit * 40)
 
@@ -42,7 +42,7 @@ def test_a_tag_or_branch(version: str, kind: str, commit: str) -> None:
     ("version", "hint"),
     [("9.2.0", " Did you mean v9.2.0?"), ("maser", " Did you mean master?"), ("zzz", "")],
 )
-def test_neither_tag_nor_branch(version: str, hint: str) -> None:
+def test_unknown_ref_is_rejected_with_a_suggestion(version: str, hint: str) -> None:
     with pytest.raises(origin.OriginError) as caught:
         origin.of_refs(REFS, version, SOURCE)
     assert str(caught.value) == (
@@ -51,7 +51,7 @@ def test_neither_tag_nor_branch(version: str, hint: str) -> None:
 
 
 @pytest.mark.parametrize("version", ["a" * 40, "0a1b2c3"])
-def test_a_commit_alone(version: str) -> None:
+def test_bare_commit_hash_is_rejected(version: str) -> None:
     with pytest.raises(origin.OriginError) as caught:
         origin.of_refs(REFS, version, SOURCE)
     assert str(caught.value) == (
@@ -61,7 +61,9 @@ def test_a_commit_alone(version: str) -> None:
     )
 
 
-def test_a_folder_written_like_a_branch(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_directory_name_without_a_slash_gets_a_hint(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     (tmp_path / "kubespray").mkdir()
     monkeypatch.chdir(tmp_path)
     with pytest.raises(
@@ -71,17 +73,17 @@ def test_a_folder_written_like_a_branch(tmp_path: Path, monkeypatch: pytest.Monk
 
 
 @pytest.mark.parametrize("version", ["/srv/kubespray", "./k", "../k", ".", "..", "~/k", "~me/k"])
-def test_what_is_a_folder(version: str) -> None:
+def test_paths_are_recognised_as_directories(version: str) -> None:
     assert origin.is_folder(version)
 
 
 @pytest.mark.parametrize("version", ["v2.31.0", "master", "fix/this", ".hidden", "installed"])
-def test_what_is_none(version: str) -> None:
+def test_ref_names_are_not_treated_as_directories(version: str) -> None:
     assert not origin.is_folder(version)
 
 
 @pytest.mark.parametrize("version", ["--upload-pack=x", "a b", "a;b", "-", "a\nb", "a:b", "v1^{}"])
-def test_a_name_that_git_would_read_otherwise(version: str) -> None:
+def test_ref_name_that_git_would_misinterpret_is_rejected(version: str) -> None:
     assert origin.name_mistakes(version) == [
         f"kubespray_version is '{version}', which is not a tag ({collection.TESTED_VERSION}), a branch (master), a "
         "directory (/path/to/kubespray) or 'installed'."
@@ -100,7 +102,7 @@ def test_a_name_that_git_would_read_otherwise(version: str) -> None:
         "https://a secr@et@example.org/kubespray.git",
     ],
 )
-def test_a_secret_in_the_url_is_refused_and_not_repeated(source: str) -> None:
+def test_url_with_credentials_is_rejected_without_echoing_them(source: str) -> None:
     assert origin.source_mistakes(source) == [
         "k8n_kubespray_source contains credentials or a token, which git would expose to every user of this machine. "
         "Remove them from the URL, and use git's credential store.\n"
@@ -110,7 +112,7 @@ def test_a_secret_in_the_url_is_refused_and_not_repeated(source: str) -> None:
 
 
 @pytest.mark.parametrize("source", ["--upload-pack=x", "two words", "https://["])
-def test_what_is_no_repository(source: str) -> None:
+def test_invalid_repository_source_is_rejected(source: str) -> None:
     assert origin.source_mistakes(source) == [
         "k8n_kubespray_source is neither the URL nor the path of a git repository."
     ]
@@ -120,14 +122,14 @@ def test_what_is_no_repository(source: str) -> None:
     "source",
     [SOURCE, "git@example.org:kubespray.git", "ssh://git@example.org/k.git", "/srv/git", "~/git"],
 )
-def test_what_is_a_repository(source: str) -> None:
+def test_repository_urls_and_paths_are_accepted(source: str) -> None:
     assert origin.source_mistakes(source) == []
 
 
-def test_a_path_becomes_a_url_so_that_git_takes_no_history(
+def test_path_becomes_a_file_url_to_allow_a_shallow_fetch(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    # git is run in another folder when it fetches.
+    # The URL must be absolute, because git fetch runs in another directory.
     (tmp_path / "mirror.git").mkdir()
     monkeypatch.chdir(tmp_path)
     assert origin.repository("mirror.git") == f"file://{tmp_path}/mirror.git"
@@ -137,7 +139,7 @@ def test_a_path_becomes_a_url_so_that_git_takes_no_history(
 
 @pytest.fixture
 def checkout(tmp_path: Path) -> Path:
-    """A repository that holds the least that is a Kubespray."""
+    """Return a git repository with the minimum files of a Kubespray checkout."""
     root = tmp_path / "kube spray"
     for name, text in {
         "galaxy.yml": "{namespace: kubernetes_sigs, name: kubespray, version: 9.9.9}",
@@ -154,14 +156,14 @@ def checkout(tmp_path: Path) -> Path:
     return root
 
 
-def test_a_real_repository(checkout: Path) -> None:
+def test_refs_are_read_from_a_real_repository(checkout: Path) -> None:
     refs = origin.remote_refs(str(checkout), "")
     assert set(refs) == {"refs/heads/master", "refs/tags/v9.9.9", "refs/tags/v9.9.9^{}"}
     tag = origin.of_refs(refs, "v9.9.9", str(checkout))
     assert tag.identity == refs["refs/heads/master"]
 
 
-def test_a_repository_that_is_not_there(tmp_path: Path) -> None:
+def test_missing_repository_is_reported_without_the_proxy_password(tmp_path: Path) -> None:
     with pytest.raises(origin.OriginError) as caught:
         origin.remote_refs(str(tmp_path / "none"), "http://me:secret@p:1")
     said = str(caught.value)
@@ -172,10 +174,10 @@ def test_a_repository_that_is_not_there(tmp_path: Path) -> None:
     assert "secret" not in said
 
 
-def test_what_git_says_in_another_language_and_of_another_owner(
+def test_dubious_ownership_is_recognised_in_any_locale(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """As git 2.39 says it, and as it begins in German."""
+    """The fake git prints the message of git 2.39, with a German prefix unless LC_ALL is C."""
     (tmp_path / "git").write_text(
         "#!/bin/sh\n"
         '[ "$LC_ALL" = C ] && word=fatal || word=Schwerwiegend\n'
@@ -196,7 +198,7 @@ def test_what_git_says_in_another_language_and_of_another_owner(
     )
 
 
-def test_no_git(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_missing_git_is_reported_with_the_install_command(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("PATH", "/nowhere")
     with pytest.raises(origin.OriginError) as caught:
         origin.remote_refs(SOURCE, "")
@@ -206,20 +208,20 @@ def test_no_git(monkeypatch: pytest.MonkeyPatch) -> None:
     )
 
 
-def test_a_folder_is_known_by_its_content(checkout: Path) -> None:
+def test_directory_identity_depends_on_its_content(checkout: Path) -> None:
     one = origin.of_folder(checkout)
     assert (one.kind, one.version, one.place) == ("path", "9.9.9", str(checkout))
     (checkout / "meta" / "runtime.yml").write_text("requires_ansible: '>=2.18.0,<2.19'")
     assert origin.of_folder(checkout).identity != one.identity
 
 
-def test_a_folder_that_is_not_there_or_holds_something_else(tmp_path: Path) -> None:
+def test_missing_or_non_kubespray_directory_is_rejected(tmp_path: Path) -> None:
     with pytest.raises(origin.OriginError) as caught:
         origin.of_folder(tmp_path / "none")
     assert str(caught.value) == f"kubespray_version: {tmp_path}/none is not a directory."
     with pytest.raises(origin.OriginError) as caught:
         origin.of_folder(tmp_path)
-    # It may be anybody's folder: nothing is said of removing it.
+    # The directory may hold unrelated files, so the message must not suggest removing it.
     assert str(caught.value) == (
         f"kubespray_version: {tmp_path} is not a valid Kubespray checkout: Cannot read the Kubespray file "
         f"{tmp_path}/meta/runtime.yml: [Errno 2] No such file or directory: "
@@ -228,7 +230,9 @@ def test_a_folder_that_is_not_there_or_holds_something_else(tmp_path: Path) -> N
     )
 
 
-def test_no_collection_is_installed(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_version_installed_fails_without_the_kubespray_collection(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     monkeypatch.setattr(collection, "find", lambda: None)
     with pytest.raises(origin.OriginError) as caught:
         origin.installed()
@@ -238,7 +242,7 @@ def test_no_collection_is_installed(monkeypatch: pytest.MonkeyPatch) -> None:
     )
 
 
-def test_an_installed_collection_and_a_checkout_in_its_place(
+def test_installed_collection_is_distinguished_from_a_checkout(
     checkout: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(collection, "find", lambda: checkout)
@@ -247,7 +251,7 @@ def test_an_installed_collection_and_a_checkout_in_its_place(
     assert (origin.installed().kind, origin.installed().version) == ("installed", "9.9.8")
 
 
-def test_what_a_tag_has_without_its_history(checkout: Path, tmp_path: Path) -> None:
+def test_fetch_checks_out_a_tag_without_its_history(checkout: Path, tmp_path: Path) -> None:
     git = ["git", "-C", str(checkout), "-c", "user.name=t", "-c", "user.email=t@t"]
     subprocess.run([*git, "commit", "-q", "--allow-empty", "-m", "two"], check=True)
     subprocess.run([*git, "tag", "v9.9.10"], check=True)

@@ -30,7 +30,7 @@ ELSEWHERE = Path("/nowhere")
 
 @pytest.fixture(autouse=True)
 def own(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
-    """This collection as the plan finds it, and no way to ask a repository."""
+    """Give the plan a fake copy of this collection, and stub the lookup of remote git refs."""
     path = tmp_path / "own"
     write(path / "galaxy.yml", "build_ignore: [.cache]")
     write(path / "plugins" / "a.py", "1")
@@ -47,7 +47,7 @@ def own(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
 
 
 def complete(made: Plan) -> Plan:
-    """Do what a plan says: install, record, link."""
+    """Simulate applying a plan: install the release, write its record and link it as current."""
     install(made.release)
     text = json.dumps(
         {"path": str(made.release), "digest": made.digest, "origin": asdict(made.origin)}
@@ -73,7 +73,7 @@ def mistakes(wanted: Wanted) -> list[str]:
     return list(caught.value.mistakes)
 
 
-def test_an_empty_directory(tmp_path: Path) -> None:
+def test_plan_for_a_new_directory_creates_nothing_yet(tmp_path: Path) -> None:
     made = make(tmp_path / "a" / "prod")
     assert (made.ready, made.current, made.changes) == (False, None, True)
     assert made.release.parent == tmp_path / "a" / "prod" / ".k8n" / "controller"
@@ -94,7 +94,7 @@ def test_the_default_is_the_tested_version_from_github(tmp_path: Path, monkeypat
     assert asked == [collection.SOURCE]
 
 
-def test_a_second_run_finds_it_without_the_network(
+def test_second_run_finds_the_release_without_network_access(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     first = complete(make(tmp_path))
@@ -105,16 +105,14 @@ def test_a_second_run_finds_it_without_the_network(
     assert second.text() == f"Kubespray v1 (tag, 111111111111) is installed in {first.release}"
 
 
-def test_a_tag_that_is_here_is_that_of_its_source_unless_another_is_named(tmp_path: Path) -> None:
+def test_installed_tag_keeps_its_source_unless_another_is_given(tmp_path: Path) -> None:
     first = complete(make(tmp_path, source="https://example.org/mirror.git"))
     assert make(tmp_path).origin == first.origin
     other = make(tmp_path, source="https://example.org/fork.git")
     assert other.origin.place == "https://example.org/fork.git"
 
 
-def test_a_branch_that_moved_is_another_release(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_moved_branch_needs_a_new_release(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     first = complete(make(tmp_path, "dev"))
     assert make(tmp_path, "dev").ready
     monkeypatch.setattr(origin, "remote_refs", lambda *_: {"refs/heads/dev": "e" * 40})
@@ -126,18 +124,18 @@ def test_a_branch_that_moved_is_another_release(
 @pytest.mark.parametrize(
     "more", [{"ara": True}, {"python": sys.executable}, {"lock_file": __file__}], ids=str
 )
-def test_what_else_makes_another_release(tmp_path: Path, more: dict[str, Any]) -> None:
+def test_ara_python_or_lock_file_needs_a_new_release(tmp_path: Path, more: dict[str, Any]) -> None:
     complete(make(tmp_path))
     assert not make(tmp_path, **more).ready
 
 
-def test_a_wheelhouse_or_proxy_makes_none(tmp_path: Path) -> None:
-    """They say where the same packages come from."""
+def test_wheelhouse_or_proxy_does_not_need_a_new_release(tmp_path: Path) -> None:
+    """These options change only where the same packages are downloaded from."""
     complete(make(tmp_path))
     assert make(tmp_path, wheelhouse=str(tmp_path), proxy="http://p:1").ready
 
 
-def test_a_change_of_this_collection_makes_another(tmp_path: Path, own: Path) -> None:
+def test_code_change_in_this_collection_needs_a_new_release(tmp_path: Path, own: Path) -> None:
     complete(make(tmp_path))
     write(own / "tests" / "a.py", "what does not run does not count")
     assert make(tmp_path).ready
@@ -145,18 +143,18 @@ def test_a_change_of_this_collection_makes_another(tmp_path: Path, own: Path) ->
     assert not make(tmp_path).ready
 
 
-def test_a_tag_with_its_commit(tmp_path: Path) -> None:
+def test_tag_can_be_pinned_to_its_commit(tmp_path: Path) -> None:
     made = make(tmp_path, f"v3@{'3' * 40}")
     assert (made.origin.version, made.origin.identity) == ("v3", "3" * 40)
     assert "This commit is not pinned" not in made.text()
-    # One that is here is the same, pinned or not.
+    # The installed release matches with or without the pin.
     complete(made)
     assert make(tmp_path, "v3").ready
     assert make(tmp_path, f"v3@{'3' * 40}").ready
 
 
 @pytest.mark.parametrize("is_here", [False, True])
-def test_a_tag_that_is_another_commit(tmp_path: Path, is_here: bool) -> None:
+def test_tag_that_differs_from_the_pinned_commit_is_rejected(tmp_path: Path, is_here: bool) -> None:
     if is_here:
         complete(make(tmp_path, "v3"))
     with pytest.raises(plan.PlanError) as caught:
@@ -168,21 +166,21 @@ def test_a_tag_that_is_another_commit(tmp_path: Path, is_here: bool) -> None:
     ]
 
 
-def test_a_tag_that_has_moved_to_the_commit_that_is_wanted(
+def test_moved_tag_is_installed_again_if_its_new_commit_is_pinned(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     complete(make(tmp_path, "v3"))
     monkeypatch.setattr(origin, "remote_refs", lambda *_: {"refs/tags/v3": "4" * 40})
     made = make(tmp_path, f"v3@{'4' * 40}")
     assert (made.ready, made.origin.identity) == (False, "4" * 40)
-    # Of two that are here, the one that is wanted.
+    # With both commits installed, the pin selects the release.
     complete(made)
     monkeypatch.delattr(origin, "remote_refs")
     for commit in ("3" * 40, "4" * 40):
         assert make(tmp_path, f"v3@{commit}").origin.identity == commit
 
 
-def test_an_upgrade_keeps_the_one_to_go_back_to_and_removes_older_ones(tmp_path: Path) -> None:
+def test_upgrade_keeps_the_previous_release_and_removes_older_ones(tmp_path: Path) -> None:
     one = complete(make(tmp_path, "v1"))
     two = complete(make(tmp_path, "v2"))
     three = make(tmp_path, "v3")
@@ -203,7 +201,7 @@ def test_an_upgrade_keeps_the_one_to_go_back_to_and_removes_older_ones(tmp_path:
     )
 
 
-def test_going_back_installs_nothing(tmp_path: Path) -> None:
+def test_rollback_installs_nothing(tmp_path: Path) -> None:
     one = complete(make(tmp_path, "v1"))
     two = complete(make(tmp_path, "v2"))
     back = make(tmp_path, "v1")
@@ -214,13 +212,13 @@ def test_going_back_installs_nothing(tmp_path: Path) -> None:
     assert make(tmp_path, "v1").release == one.release
 
 
-def test_the_release_that_runs_this_is_not_removed(tmp_path: Path) -> None:
+def test_running_release_is_not_removed(tmp_path: Path) -> None:
     one = complete(make(tmp_path, "v1"))
     complete(make(tmp_path, "v2"))
     assert make(tmp_path, "v3", running=one.release / "venv").obsolete == []
 
 
-def test_a_half_made_release_is_named_and_its_place_taken(tmp_path: Path) -> None:
+def test_incomplete_release_is_reported_and_replaced(tmp_path: Path) -> None:
     one = complete(make(tmp_path, "v1"))
     interrupted = make(tmp_path, "v2")
     interrupted.release.mkdir()
@@ -231,8 +229,8 @@ def test_a_half_made_release_is_named_and_its_place_taken(tmp_path: Path) -> Non
     assert f"Incomplete installation to remove: {interrupted.release}" in again.text()
 
 
-def test_in_a_copy_of_the_directory_nothing_is_to_go_back_to(tmp_path: Path) -> None:
-    """A venv works at its first place only."""
+def test_copied_directory_has_no_release_to_roll_back_to(tmp_path: Path) -> None:
+    """A venv works only at the path where it was created."""
     one = complete(make(tmp_path / "prod"))
     shutil.copytree(tmp_path / "prod", tmp_path / "staging", symlinks=True)
     made = make(tmp_path / "staging")
@@ -241,7 +239,7 @@ def test_in_a_copy_of_the_directory_nothing_is_to_go_back_to(tmp_path: Path) -> 
     assert "which is kept for rollback" not in made.text()
 
 
-def test_a_damaged_release_is_replaced_by_one_beside_it(tmp_path: Path) -> None:
+def test_damaged_release_is_reinstalled_under_a_new_name(tmp_path: Path) -> None:
     damaged = complete(make(tmp_path, "v1"))
     (damaged.release / "venv" / "bin" / "python").unlink()
     again = make(tmp_path, "v1")
@@ -250,14 +248,14 @@ def test_a_damaged_release_is_replaced_by_one_beside_it(tmp_path: Path) -> None:
     assert again.current == damaged.release
 
 
-def test_a_folder_reached_through_a_link_is_the_same(tmp_path: Path) -> None:
+def test_release_is_found_through_a_symlinked_directory(tmp_path: Path) -> None:
     complete(make(tmp_path / "prod"))
     (tmp_path / "link").symlink_to(tmp_path / "prod")
     through = make(tmp_path / "link")
     assert (through.ready, through.changes) == (True, False)
 
 
-def test_all_mistakes_at_once_and_no_password_among_them(tmp_path: Path, own: Path) -> None:
+def test_all_errors_are_reported_together_without_passwords(tmp_path: Path, own: Path) -> None:
     said = mistakes(
         Wanted(
             directory=str(own / "prod"),
@@ -288,49 +286,47 @@ def test_all_mistakes_at_once_and_no_password_among_them(tmp_path: Path, own: Pa
     assert "secret" not in "".join(said)
 
 
-def test_no_directory() -> None:
+def test_empty_k8n_dir_is_rejected() -> None:
     assert mistakes(Wanted("", "v1")) == [
         "No cluster directory was specified. Add: -e k8n_dir=NAME"
     ]
 
 
-def test_a_bad_proxy_asks_no_repository(tmp_path: Path) -> None:
+def test_invalid_proxy_is_rejected_before_querying_the_repository(tmp_path: Path) -> None:
     assert mistakes(Wanted(str(tmp_path), "v9", proxy="p")) == [
         "controller_proxy is not of the form http://[USER:PASSWORD@]HOST:PORT."
     ]
 
 
-def test_a_directory_that_is_a_file_or_has_a_colon(tmp_path: Path) -> None:
+def test_directory_below_a_file_or_with_a_colon_is_rejected(tmp_path: Path) -> None:
     (tmp_path / "file").write_text("")
     assert mistakes(Wanted(str(tmp_path / "file" / "prod"), "v1")) == [
         f"k8n_dir is {tmp_path}/file/prod, but {tmp_path}/file is not a directory."
     ]
-    # Not in tmp_path, which may be so long that it is cut.
+    # Avoid tmp_path, which may be long enough to be truncated in the message.
     assert mistakes(Wanted("/srv/a:b", "v1")) == [
         "k8n_dir is '/srv/a:b'; the path must not contain colons or non-printable characters."
     ]
 
 
-def test_a_directory_in_which_one_may_not_write(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    """The tests run as root, who may write everywhere."""
+def test_unwritable_directory_is_rejected(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """os.access is mocked because the tests run as root, which can write everywhere."""
     monkeypatch.setattr(os, "access", lambda path, mode: False)
     assert mistakes(Wanted(str(tmp_path / "prod"), "v1")) == [
         f"k8n_dir is {tmp_path}/prod, and you cannot write to {tmp_path}."
     ]
 
 
-def test_what_the_system_refuses_is_a_sentence(tmp_path: Path) -> None:
+def test_os_error_is_reported_as_a_plain_message(tmp_path: Path) -> None:
     path = tmp_path / ("a" * 300)
     assert mistakes(Wanted(str(path), "v1")) == [f"{path}: File name too long."]
 
 
-def test_a_folder_that_the_collection_leaves_out_is_allowed(own: Path) -> None:
+def test_directory_in_a_build_ignored_path_of_the_collection_is_allowed(own: Path) -> None:
     assert make(own / ".cache" / "prod").release.is_relative_to(own)
 
 
-def test_a_directory_inside_the_kubespray_that_is_copied(tmp_path: Path) -> None:
+def test_directory_inside_the_kubespray_checkout_is_rejected(tmp_path: Path) -> None:
     checkout = tmp_path / "kubespray"
     kubespray_files(checkout)
     write(checkout / "galaxy.yml", "version: 9.9.9")
@@ -343,12 +339,12 @@ def test_a_directory_inside_the_kubespray_that_is_copied(tmp_path: Path) -> None
     ]
 
 
-def test_the_facts_are_plain_data(tmp_path: Path) -> None:
+def test_facts_are_json_serialisable(tmp_path: Path) -> None:
     facts = make(tmp_path).facts()
     assert json.loads(json.dumps(facts)) == facts
 
 
-def test_what_another_run_is_making_is_not_removed_and_not_taken(tmp_path: Path) -> None:
+def test_release_being_installed_by_another_run_is_not_removed_or_reused(tmp_path: Path) -> None:
     made = make(tmp_path)
     made.release.mkdir(parents=True)
     (made.release / folders.MARK).write_text(folders.run(os.getpid()))
@@ -362,7 +358,7 @@ def test_what_another_run_is_making_is_not_removed_and_not_taken(tmp_path: Path)
 
 
 @pytest.mark.parametrize("given", ["/", "//", "/./", "/tmp/.."])
-def test_the_root_directory_is_refused_before_anybody_is_asked(
+def test_root_directory_is_rejected_before_any_network_access(
     given: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     def asked(*_arguments: object) -> dict[str, str]:
@@ -376,7 +372,7 @@ def test_the_root_directory_is_refused_before_anybody_is_asked(
     ]
 
 
-def test_a_directory_that_everyone_may_write_into(tmp_path: Path) -> None:
+def test_world_writable_parent_directory_is_rejected(tmp_path: Path) -> None:
     (tmp_path / "open").mkdir()
     (tmp_path / "open").chmod(0o777)
 

@@ -9,7 +9,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.installatio
 
 
 @pytest.mark.parametrize("good", ["", "http://proxy:3128", "https://me:s%40cret@10.0.0.1:8080/"])
-def test_a_proxy(good: str) -> None:
+def test_valid_proxy_is_accepted(good: str) -> None:
     assert proxy.mistakes(good) == []
 
 
@@ -17,13 +17,13 @@ def test_a_proxy(good: str) -> None:
     "bad",
     ["proxy:3128", "http://proxy", "ftp://proxy:21", "http://me:secret@proxy:many", "http://["],
 )
-def test_a_bad_proxy_is_named_without_its_value(bad: str) -> None:
+def test_invalid_proxy_is_reported_without_its_value(bad: str) -> None:
     assert proxy.mistakes(bad) == [
         "controller_proxy is not of the form http://[USER:PASSWORD@]HOST:PORT."
     ]
 
 
-def test_it_is_in_the_environment_for_git_and_pip() -> None:
+def test_proxy_is_exported_for_git_and_pip() -> None:
     assert proxy.environment("http://p:1") == {
         "http_proxy": "http://p:1",
         "https_proxy": "http://p:1",
@@ -33,7 +33,7 @@ def test_it_is_in_the_environment_for_git_and_pip() -> None:
     assert proxy.environment("") == {}
 
 
-def test_the_password_is_hidden_as_written_and_as_meant() -> None:
+def test_proxy_password_is_hidden_in_encoded_and_decoded_form() -> None:
     assert proxy.secrets("http://me:s%40cret@p:1") == {
         "http://me:s%40cret@p:1",
         "s%40cret",

@@ -30,28 +30,30 @@ PYENV = [
 @pytest.mark.parametrize(
     ("window", "wanted"),
     [
-        # Begins within the patch releases of 2.17.
+        # The range starts at a patch release of 2.17.
         (">=2.17.3,<2.18.0", (10, 12)),
         (">=2.18.0,<2.19.0", (11, 13)),
         (">=2.19,<2.20", (11, 13)),
         (">=2.17.3,<2.20", (10, 13)),
-        # A core that is not known yet: as its newest forerunner, and no upper bound.
+        # An unknown ansible-core gets the minimum Python of the newest known one, and no upper bound.
         (">=2.30,<2.31", (13, None)),
     ],
 )
-def test_the_pythons_of_a_window(window: str, wanted: tuple[int, int | None]) -> None:
+def test_python_bounds_follow_the_ansible_core_range(
+    window: str, wanted: tuple[int, int | None]
+) -> None:
     assert pythons.bounds(SpecifierSet(window)) == wanted
 
 
-def test_the_table_has_every_core_between_its_ends() -> None:
+def test_core_python_table_has_no_gaps() -> None:
     assert list(CORE_PYTHONS) == [f"2.{minor}" for minor in range(17, 17 + len(CORE_PYTHONS))]
 
 
-def test_the_systems_own_python_comes_first() -> None:
+def test_system_python_is_preferred() -> None:
     assert pythons.choose([*PYENV, DEBIAN_12], V2_31) is DEBIAN_12
 
 
-def test_else_the_newest_that_fits() -> None:
+def test_newest_supported_python_is_the_fallback() -> None:
     chosen = pythons.choose(PYENV, V2_31)
     assert chosen is not None
     assert chosen.text == "3.13.0"
@@ -67,11 +69,11 @@ def test_else_the_newest_that_fits() -> None:
     ],
     ids=["none", "too old", "too new", "without venv"],
 )
-def test_none_fits(found: list[Python]) -> None:
+def test_unsuitable_pythons_are_not_chosen(found: list[Python]) -> None:
     assert pythons.choose(found, V2_31) is None
 
 
-def test_what_is_wanted_and_found_is_said_with_what_apt_offers() -> None:
+def test_error_lists_required_and_found_pythons_and_apt_packages() -> None:
     found = [Python("/usr/bin/python3", (3, 11, 2), False), PYENV[0]]
     offered = ["python3.11", "python3.11-venv", "python3.9-venv"]
     assert pythons.none_fits(found, V2_31, offered) == (
@@ -82,7 +84,7 @@ def test_what_is_wanted_and_found_is_said_with_what_apt_offers() -> None:
     )
 
 
-def test_where_apt_offers_none_it_comes_from_elsewhere() -> None:
+def test_uv_and_pyenv_are_suggested_if_apt_has_no_suitable_python() -> None:
     assert pythons.none_fits([], V2_31, ["python3.9-venv"]) == (
         "runs on Python 3.11 to 3.13 with venv; found none. "
         "Install a supported Python, then run the playbook again.\nWith uv, "
@@ -91,19 +93,19 @@ def test_where_apt_offers_none_it_comes_from_elsewhere() -> None:
     )
 
 
-def test_an_unknown_core_has_no_upper_bound() -> None:
+def test_unknown_ansible_core_has_no_maximum_python() -> None:
     said = pythons.none_fits([], SpecifierSet(">=2.30"), [])
     assert said.startswith("runs on Python 3.13 or later with venv; found none.")
 
 
-def test_the_running_python_is_found_and_is_never_a_venvs() -> None:
+def test_discovery_finds_the_running_python_outside_its_venv() -> None:
     found = pythons.on_this_machine("/no/such/folder")
     assert sys.version_info[:3] in [python.version for python in found]
     for python in found:
         assert not (Path(python.path).parent.parent / "pyvenv.cfg").exists()
 
 
-def test_each_is_found_once_and_what_does_not_start_is_left_out(tmp_path: Path) -> None:
+def test_discovery_skips_duplicate_and_broken_interpreters(tmp_path: Path) -> None:
     (tmp_path / "python3").symlink_to(sys.executable)
     (tmp_path / "python3.11").write_text("#!/bin/sh\nexit 127\n")
     (tmp_path / "python3.11").chmod(0o755)
@@ -114,7 +116,7 @@ def test_each_is_found_once_and_what_does_not_start_is_left_out(tmp_path: Path) 
 
 
 def made_up(folder: Path, code: str = "pass") -> Path:
-    """A Python that says it is no venv's, and runs code first."""
+    """Create a Python wrapper that runs `code` first and reports itself as a base interpreter, not a venv."""
     program = folder / "python3.12"
     code = f"import sys; {code}; sys._base_executable = '{program}'; exec(sys.argv[3])"
     program.write_text(f'#!/bin/sh\nexec {sys.executable} -c "{code}" "$@"\n')
@@ -122,7 +124,7 @@ def made_up(folder: Path, code: str = "pass") -> Path:
     return program
 
 
-def test_pyenv_may_be_anywhere(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_discovery_honours_pyenv_root(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     (tmp_path / "versions" / "3.12.1" / "bin").mkdir(parents=True)
     program = made_up(tmp_path / "versions" / "3.12.1" / "bin")
     monkeypatch.setenv("PYENV_ROOT", str(tmp_path))
@@ -137,7 +139,7 @@ def test_pyenv_may_be_anywhere(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) 
     ],
     ids=["PyPy", "free-threaded"],
 )
-def test_one_that_packages_are_not_made_for_is_taken_if_it_is_named(
+def test_unusual_python_build_is_used_only_if_given_explicitly(
     unusual: str, tmp_path: Path
 ) -> None:
     program = made_up(tmp_path, unusual)
@@ -147,7 +149,7 @@ def test_one_that_packages_are_not_made_for_is_taken_if_it_is_named(
     assert (named.path, named.usual) == (str(program), False)
 
 
-def test_a_wrapper_that_answers_less_is_a_usual_one(tmp_path: Path) -> None:
+def test_probe_output_without_build_details_means_a_standard_build(tmp_path: Path) -> None:
     program = tmp_path / "python3"
     program.write_text(
         """#!/bin/sh\necho '{"path": "/p", "version": [3, 12, 1], "venv": true}'\n"""
@@ -160,7 +162,7 @@ def kubespray(window: str) -> Kubespray:
     return Kubespray(Path("/kubespray"), "9.9.9", SpecifierSet(window))
 
 
-def test_a_python_that_was_asked_for_has_to_fit(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_requested_python_is_rejected_if_unsupported(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(pythons, "probe", lambda path: Python(path, (3, 9, 2), True))
     monkeypatch.setattr(pythons, "_apt_packages", list)
     with pytest.raises(pythons.PythonError) as caught:
@@ -174,12 +176,12 @@ def test_a_python_that_was_asked_for_has_to_fit(monkeypatch: pytest.MonkeyPatch)
     )
 
 
-def test_a_python_that_was_asked_for_is_taken(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_requested_python_is_used_if_supported(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(pythons, "probe", lambda path: Python(path, (3, 12, 1), True))
     assert pythons.wanted(kubespray(">=2.18,<2.19"), "/opt/python3", "").text == "3.12.1"
 
 
-def test_a_kubespray_that_is_too_old_for_this_collection() -> None:
+def test_kubespray_too_old_for_this_collection_is_rejected() -> None:
     with pytest.raises(pythons.PythonError) as caught:
         pythons.wanted(kubespray(">=2.16.4,<2.17.0"), "", "")
     assert str(caught.value) == (
@@ -188,7 +190,7 @@ def test_a_kubespray_that_is_too_old_for_this_collection() -> None:
     )
 
 
-def test_the_table_begins_where_the_collection_does() -> None:
+def test_core_python_table_starts_at_the_minimum_ansible_core() -> None:
     runtime = Path(pythons.__file__).parents[4] / "meta" / "runtime.yml"
     lowest = yaml.safe_load(runtime.read_text())["requires_ansible"]
     assert lowest.startswith(f">={next(iter(CORE_PYTHONS))}.")

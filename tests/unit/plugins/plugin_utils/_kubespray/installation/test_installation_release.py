@@ -20,7 +20,7 @@ def sound(tmp_path: Path) -> Path:
 
 
 def lacks(path: Path, ara: bool = False) -> list[str]:
-    """The lines about what is missing."""
+    """Return the lines of the release check's error that list missing dependencies."""
     with pytest.raises(release.ReleaseError) as caught:
         release.check(path, ara)
     first, *rest = str(caught.value).splitlines()
@@ -28,11 +28,11 @@ def lacks(path: Path, ara: bool = False) -> list[str]:
     return rest
 
 
-def test_all_that_it_wants_is_there(sound: Path) -> None:
+def test_complete_release_passes_the_check(sound: Path) -> None:
     assert release.check(sound, ara=False) == release.Sound("2.31.0", "2.18.19", PYTHON)
 
 
-def test_everything_missing_or_wrong_is_named_at_once(sound: Path) -> None:
+def test_all_missing_or_mismatched_dependencies_are_reported_together(sound: Path) -> None:
     libraries = sound / "venv" / "lib" / MINOR / "site-packages"
     for name in ("Netaddr-1.3.0", "distlib-0.4.4", "ansible-11.13.0", "ansible_core-2.18.19"):
         shutil.rmtree(libraries / f"{name}.dist-info")
@@ -51,20 +51,20 @@ def test_everything_missing_or_wrong_is_named_at_once(sound: Path) -> None:
     ]
 
 
-def test_a_collection_that_ansible_does_not_bring_is_named(sound: Path) -> None:
+def test_collection_absent_from_the_ansible_package_is_reported(sound: Path) -> None:
     shutil.rmtree(sound / "venv" / "lib" / MINOR / "site-packages" / "ansible_collections")
     assert lacks(sound) == [
         "  - the collection ansible.utils >=2.5.0: not installed, and not part of the ansible package"
     ]
 
 
-def test_a_collection_of_the_releases_own_counts_first(sound: Path) -> None:
+def test_collection_in_the_release_shadows_the_ansible_package(sound: Path) -> None:
     manifest(release.collection(sound, "ansible.utils"), "2.0.0")
     assert lacks(sound) == ["  - the collection ansible.utils >=2.5.0: 2.0.0 is installed"]
 
 
 @pytest.mark.parametrize("versions", ["*", "5.1.2", ">=5,!=5.1.1"])
-def test_versions_of_a_dependency_as_ansible_galaxy_has_them(sound: Path, versions: str) -> None:
+def test_dependency_versions_use_ansible_galaxy_syntax(sound: Path, versions: str) -> None:
     kubespray = release.collection(sound, "kubernetes_sigs.kubespray")
     manifest(kubespray, "2.31.0", ansible_utils=versions)
     assert release.check(sound, ara=False).kubespray == "2.31.0"
@@ -72,7 +72,7 @@ def test_versions_of_a_dependency_as_ansible_galaxy_has_them(sound: Path, versio
     assert lacks(sound) == ["  - the collection ansible.utils 5.1.1: 5.1.2 is installed"]
 
 
-def test_a_package_for_other_pythons(sound: Path) -> None:
+def test_requirements_respect_python_version_markers(sound: Path) -> None:
     file = release.collection(sound, "kubernetes_sigs.kubespray") / "requirements.txt"
     file.write_text("tomli==2.0.1 ; python_version < '3.9'\n")
     assert release.check(sound, ara=False).kubespray == "2.31.0"
@@ -80,7 +80,7 @@ def test_a_package_for_other_pythons(sound: Path) -> None:
     assert lacks(sound) == ['  - tomli==2.0.1; python_version >= "3.9": not installed']
 
 
-def test_a_python_that_went_away(sound: Path) -> None:
+def test_removed_python_interpreter_is_reported(sound: Path) -> None:
     python = sound / "venv" / "bin" / "python"
     python.unlink()
     python.symlink_to("/usr/bin/python3.0")
@@ -89,13 +89,13 @@ def test_a_python_that_went_away(sound: Path) -> None:
     assert str(caught.value).startswith(f"{python} does not start: ")
 
 
-def test_a_python_that_became_another(sound: Path) -> None:
-    """The system's python3 was upgraded: it starts, and does not look where the packages are."""
+def test_packages_are_missing_after_a_system_python_upgrade(sound: Path) -> None:
+    """The upgraded python3 starts, but uses a different site-packages directory."""
     (sound / "venv" / "lib" / MINOR).rename(sound / "venv" / "lib" / "python3.2")
     assert "  - ansible==11.13.0: not installed" in lacks(sound)
 
 
-def test_no_kubespray(sound: Path) -> None:
+def test_release_without_kubespray_is_an_error(sound: Path) -> None:
     shutil.rmtree(release.collection(sound, "kubernetes_sigs.kubespray"))
     with pytest.raises(release.ReleaseError, match=r"Cannot read .*/kubespray/meta/runtime\.yml"):
         release.check(sound, ara=False)
@@ -105,7 +105,7 @@ def record(folder: Path, **data: object) -> None:
     (folder / "release.json").write_text(json.dumps(data))
 
 
-def test_a_record_is_complete_at_its_own_path_only(sound: Path, tmp_path: Path) -> None:
+def test_release_record_is_valid_only_at_its_original_path(sound: Path, tmp_path: Path) -> None:
     assert release.record(sound) is None
     origin = {"kind": "tag", "version": "v2.31.0", "place": "/k", "identity": "abc"}
     record(sound, path=str(sound), digest="1", origin=origin)
@@ -128,7 +128,7 @@ def test_a_broken_record_is_an_error(sound: Path, text: str) -> None:
         release.record(sound)
 
 
-def test_the_last_line_can_be_copied() -> None:
+def test_usage_message_ends_with_a_pasteable_command() -> None:
     said = release.usage(release.Sound("2.31.0", "2.18.19", "3.11.2"), "/srv/a b/activate")
     assert said == (
         "Kubespray 2.31.0, ansible-core 2.18.19, Python 3.11.2. To use them in this shell:\n"

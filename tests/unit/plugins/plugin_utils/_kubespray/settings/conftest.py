@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Variables of a host on a small tree of Kubespray's files."""
+"""Fixtures for evaluating host variables against a small fake Kubespray tree."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ from ansible_collections.k8n.cluster.tests.unit.plugins.plugin_utils._kubespray.
 
 @pytest.fixture
 def write(tmp_path: Path) -> Callable[..., Path]:
-    """Writes files below the tree, each given as its path below roles and its content; returns the tree."""
+    """Return a function that writes files (path below roles/ -> content) and returns the tree's root."""
 
     def write_files(**contents: Any) -> Path:
         for name, content in contents.items():
@@ -36,7 +36,7 @@ def write(tmp_path: Path) -> Callable[..., Path]:
 
 @pytest.fixture
 def values(tmp_path: Path) -> Callable[..., Values]:
-    """The variables of a host whose inventory has those that are given, with facts, and with those of -e."""
+    """Return a function that builds a host's Values from inventory variables, facts and extra vars."""
 
     def make(
         extra: dict[str, Any] | None = None, facts: dict[str, Any] | None = None, **inventory: Any

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The variables of a host of a made-up inventory, as Ansible has them."""
+"""A helper that resolves the variables of a host in a fake inventory with Ansible's VariableManager."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ def host_values(
     facts: Mapping[str, Any] | None = None,
     groups: Mapping[str, Sequence[str]] | None = None,
 ) -> Values:
-    """The variables that a host has with the Kubespray in root; inventory are those of the host."""
+    """Return a host's variables for the Kubespray in `root`. `inventory` holds the host's inventory variables."""
     loader = DataLoader()
     hosts = InventoryManager(loader, sources=["node,"])
     for group, members in (groups or {}).items():
@@ -45,7 +45,7 @@ def host_values(
 
 
 def _trusted(value: Any) -> Any:
-    """As if it were read from an inventory: its texts are templates."""
+    """Mark the strings in `value` as trusted templates, as if they were read from an inventory."""
     if isinstance(value, Mapping):
         return {key: _trusted(part) for key, part in value.items()}
     if isinstance(value, list):

@@ -89,7 +89,7 @@ def test_every_image_in_a_manifest_is_accounted_for(real):
         ),
     ],
 )
-def test_what_roles_fetch_by_themselves(real, variables, expected):
+def test_downloads_include_files_and_images_that_roles_fetch_directly(real, variables, expected):
     values = real.beside(variables)
     found = downloads.read(values, None, ROOT)
     assert [each for each in expected if each not in str(found)] == []
@@ -108,7 +108,7 @@ def test_a_bundle_does_not_pull_an_addon_from_the_offline_registry(real):
 
 
 @needs_kubespray
-def test_pinned_versions(real):
+def test_pinned_version_without_a_checksum_is_reported(real):
     names = (
         "helm",
         "containerd",
@@ -166,7 +166,7 @@ def download(**entry):
         ),
     ],
 )
-def test_settings(tmp_path, variables, expected):
+def test_proxy_checksum_and_image_settings_are_validated(tmp_path, variables, expected):
     values = host_values(tmp_path, variables)
     found = list(checks.judge(values, downloads.read(values, None)))
     assert [(each["severity"], each["id"]) for each in found] == (
@@ -176,7 +176,7 @@ def test_settings(tmp_path, variables, expected):
     assert "secret" not in str(found)
 
 
-def test_an_old_skopeo(monkeypatch):
+def test_old_skopeo_is_rejected(monkeypatch):
     monkeypatch.setattr(images, "run", lambda *_argv: "skopeo version 1.13.3")
     images.require_skopeo()
     monkeypatch.setattr(images, "run", lambda *_argv: "skopeo version 1.4.1")

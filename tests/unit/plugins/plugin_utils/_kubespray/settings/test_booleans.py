@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Booleans that are given as texts: which of them Kubespray would misread, and what is said."""
+"""Tests for detecting and reporting booleans given as strings, which Kubespray would misread."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.settings.bo
 
 
 def find(folder: Path, line: str, given: dict[str, Any], strict: bool = False) -> list[AsText]:
-    """With a Kubespray that has this line."""
+    """Run booleans.find against a fake Kubespray whose task file contains `line`."""
     role = folder / "kubespray" / "roles" / "a" / "tasks"
     role.mkdir(parents=True, exist_ok=True)
     (role / "main.yml").write_text(f"---\n{line}\n")
@@ -48,7 +48,9 @@ def find(folder: Path, line: str, given: dict[str, Any], strict: bool = False) -
         ("enabled: {{ drain }}", False),
     ],
 )
-def test_only_what_is_a_condition_as_it_stands(tmp_path: Path, line: str, misread: bool) -> None:
+def test_string_is_reported_only_if_used_as_a_bare_condition(
+    tmp_path: Path, line: str, misread: bool
+) -> None:
     wanted = [AsText("drain", "false", False, ())] if misread else []
     assert find(tmp_path, line, {"drain": "false"}) == wanted
 
@@ -66,7 +68,7 @@ def test_only_what_is_a_condition_as_it_stands(tmp_path: Path, line: str, misrea
         ("", False, False),
     ],
 )
-def test_a_text_that_means_true_counts_only_where_ansible_refuses_it(
+def test_true_string_is_reported_only_with_strict_conditionals(
     tmp_path: Path, value: object, lenient: bool, strict: bool
 ) -> None:
     found = [bool(find(tmp_path, "when: drain", {"drain": value}, each)) for each in (False, True)]
@@ -74,16 +76,18 @@ def test_a_text_that_means_true_counts_only_where_ansible_refuses_it(
 
 
 @pytest.mark.parametrize("name", ["ignore_assert_errors", "ansible_become"])
-def test_what_is_not_cured_by_json_or_is_not_kubesprays(tmp_path: Path, name: str) -> None:
+def test_ignore_assert_errors_and_ansible_variables_are_not_reported(
+    tmp_path: Path, name: str
+) -> None:
     assert find(tmp_path, f"when: not {name}", {name: "no"}) == []
 
 
-def test_the_line_that_sets_it_is_named(tmp_path: Path) -> None:
+def test_finding_names_the_line_that_sets_the_variable(tmp_path: Path) -> None:
     (tmp_path / "hosts.ini").write_text("[all:vars]\ndrain=false\n")
     assert find(tmp_path, "when: drain", {"drain": "false"})[0].places == ("hosts.ini:2",)
 
 
-def test_what_is_said() -> None:
+def test_warning_text_for_string_booleans() -> None:
     found = [AsText("drain_nodes", "no", False, ("hosts.ini:2",)), AsText("a", "true", True, ())]
     judged = wrong.judge([], {}, versions.read("2.32.0", "", lambda _name: None), as_text=found)
     assert judged.problems == [

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What was set for Kubespray is known again, and what is set otherwise is found, on which hosts; no secret is kept."""
+"""Tests for recording Kubespray settings and detecting changes per host, without storing secrets."""
 
 from __future__ import annotations
 
@@ -50,7 +50,7 @@ Given = Callable[..., Chosen]
 
 @pytest.fixture
 def given(tmp_path: Path) -> Given:
-    """What is set where the group k8s_cluster has these variables; files are others, by their paths."""
+    """Return a factory for Chosen: keywords are k8s_cluster group variables, `files` are more inventory files."""
     defaults = tmp_path / "kubespray/roles/kubespray_defaults/defaults/main/main.yml"
     defaults.parent.mkdir(parents=True)
     defaults.write_text(DEFAULTS)
@@ -59,7 +59,7 @@ def given(tmp_path: Path) -> Given:
         files: dict[str, Any] | None = None, /, place: str = "inventory", **variables: Any
     ) -> Chosen:
         inventory = tmp_path / place
-        # All of them from the first time on: Ansible remembers which files there are.
+        # Create every file on the first call, because Ansible caches which files exist.
         empty: dict[str, Any] = {"group_vars/all.yml": {}, "host_vars/n3.yml": {}}
         of_group = {"hosts.ini": HOSTS, "group_vars/k8s_cluster.yml": variables}
         for name, content in {**empty, **of_group, **(files or {})}.items():
@@ -69,7 +69,7 @@ def given(tmp_path: Path) -> Given:
         loader = DataLoader()
         loader.set_vault_secrets([("default", VaultSecret(PASSWORD))])
         manager = VariableManager(loader, InventoryManager(loader, [str(inventory / "hosts.ini")]))
-        # As after a run of Kubespray.
+        # Simulate the facts that a Kubespray run leaves behind.
         manager.set_host_facts("n1", {"ansible_memtotal_mb": 1, "kubelet_max_pods": 1})
         manager.set_nonpersistent_facts("n1", {"kubelet_max_pods": 2})
         manager.set_host_variable("n1", "kubelet_max_pods", 3)
@@ -80,7 +80,7 @@ def given(tmp_path: Path) -> Given:
     return make
 
 
-def test_what_is_another_is_found_with_its_hosts(given: Given) -> None:
+def test_changed_setting_is_reported_with_its_hosts(given: Given) -> None:
     before = given(kubelet_max_pods=200, own="a", kube_proxy_mode="iptables").digests
     assert [*before["n1"]] == ["kubelet_max_pods"]
     assert before["n1"] == before["n2"]
@@ -91,7 +91,7 @@ def test_what_is_another_is_found_with_its_hosts(given: Given) -> None:
     assert given(of_one, kubelet_max_pods=200).changed(before) == {"kubelet_max_pods": ["n3"]}
 
 
-def test_what_nobody_sets_is_as_kubespray_has_it(given: Given) -> None:
+def test_unset_variable_equals_the_kubespray_default(given: Given) -> None:
     nothing = given().digests
     assert nothing == {"n1": {}, "n2": {}, "n3": {}}
     assert given(kubelet_max_pods=110).changed(nothing) == {}
@@ -104,7 +104,7 @@ def test_what_nobody_sets_is_as_kubespray_has_it(given: Given) -> None:
     assert [*given().changed(given(kubelet_max_pods=111).digests)] == ["kubelet_max_pods"]
 
 
-def test_a_template_counts_by_its_value_on_each_host(given: Given) -> None:
+def test_template_is_compared_by_its_value_on_each_host(given: Given) -> None:
     text = "{{ most + 10 if 'kube_node' in group_names else most }}"
     before = given(kubelet_max_pods=text, most=200).digests
     assert before["n1"] != before["n2"] == before["n3"]
@@ -114,8 +114,8 @@ def test_a_template_counts_by_its_value_on_each_host(given: Given) -> None:
     assert len({digest for each in named.values() for digest in each.values()}) == 3
 
 
-def test_what_is_the_same_for_all_is_evaluated_once(given: Given) -> None:
-    """On each of a thousand hosts this asks for the variables of a thousand."""
+def test_host_independent_template_is_evaluated_once(given: Given) -> None:
+    """Otherwise each of a thousand hosts would load the variables of a thousand hosts."""
     others = (
         "{{ groups['all'] | map('extract', hostvars, 'ip') | list }} {{ hostvars.n1.ansible_host }}"
     )
@@ -125,14 +125,14 @@ def test_what_is_the_same_for_all_is_evaluated_once(given: Given) -> None:
     assert own.values("n2") is not own.values("n3")
 
 
-def test_where_the_inventory_lies_is_no_setting(given: Given) -> None:
+def test_moving_the_inventory_is_not_a_change(given: Given) -> None:
     here = given(kubelet_extra="{{ inventory_dir }}/a").digests
     assert given(place="somebody/else", kubelet_extra="{{ inventory_dir }}/a").changed(here) == {}
     assert given(kubelet_extra="{{ inventory_dir }}/b").changed(here) != {}
 
 
-def test_each_ansible_and_each_run_has_the_same_digests(given: Given) -> None:
-    """A template makes 120 or '120' of a number; and what is a set has its values in any order."""
+def test_digests_are_stable_across_ansible_versions_and_runs(given: Given) -> None:
+    """A templated number may be 120 or '120', and the union filter returns its items in any order."""
     number = given(kubelet_max_pods="{{ 100 + 20 }}").digests
     assert given(kubelet_max_pods=120).digests == given(kubelet_max_pods="120").digests == number
     names = [f"x{number}" for number in range(20)]
@@ -143,13 +143,13 @@ def test_each_ansible_and_each_run_has_the_same_digests(given: Given) -> None:
 
 
 @pytest.mark.parametrize("name", ["any_errors_fatal", "download_run_once", "etcd_retries"])
-def test_how_a_run_is_done_is_no_setting(given: Given, name: str) -> None:
+def test_variables_that_only_control_the_run_are_not_recorded(given: Given, name: str) -> None:
     assert given(**{name: 1}).digests["n1"] == {}
-    # Nor where it was written down.
+    # The variable is also ignored if an existing record contains it.
     assert given().changed({"n1": {name: "1"}}) == {}
 
 
-def test_a_host_that_is_new_has_not_changed(given: Given) -> None:
+def test_new_host_is_not_reported_as_changed(given: Given) -> None:
     before = {"n1": given(kubelet_max_pods=200).digests["n1"]}
     assert given(kubelet_max_pods=250).changed(before) == {"kubelet_max_pods": ["n1"]}
 
@@ -166,18 +166,18 @@ def test_a_host_that_is_new_has_not_changed(given: Given) -> None:
         {"kubelet_extra": "{{ mine }}", "mine": {"password": "1234"}},
     ],
 )  # fmt: skip
-def test_nothing_is_kept_of_what_may_be_a_secret(given: Given, variables: dict[str, Any]) -> None:
+def test_possible_secret_has_no_plain_digest(given: Given, variables: dict[str, Any]) -> None:
     assert given(**variables).digests["n1"] == {}
 
 
-def test_nothing_is_kept_of_what_is_encrypted(given: Given) -> None:
+def test_vault_encrypted_value_has_no_plain_digest(given: Given) -> None:
     vault = VaultLib([("default", VaultSecret(PASSWORD))])
     lines = vault.encrypt("1234").decode().splitlines()
     text = "kubelet_extra: !vault |\n" + "".join(f"  {line}\n" for line in lines)
     assert given({"group_vars/all.yml": text}).digests["n1"] == {}
 
 
-def test_a_switch_is_no_secret_whatever_its_name(given: Given) -> None:
+def test_boolean_is_not_a_secret_whatever_its_name(given: Given) -> None:
     before = given(kubelet_token_webhook=True).digests
     assert [*before["n1"]] == ["kubelet_token_webhook"]
     assert "True" not in json.dumps(before)
@@ -294,7 +294,7 @@ def test_version_1_is_migrated_without_a_false_or_lost_change(given):
         ("kubelet_max_pods", 1, 2, False),
     ],
 )
-def test_recorded_changes_that_need_confirmation(given, name, old, new, refused):
+def test_risky_changes_to_recorded_settings_need_confirmation(given, name, old, new, refused):
     history = since(stored(given(**{name: old})), given(**{name: new}))
     view = SimpleNamespace(control_plane=["n1"])
     risks = guard.risks_of(view, {"n1": {"unreachable": True}}, history)

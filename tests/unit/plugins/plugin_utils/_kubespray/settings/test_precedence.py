@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The variables of a host are those that a task of Kubespray has there, of which a run of ansible-playbook is asked."""
+"""Tests that compare our variable precedence with the values that a task sees in a real ansible-playbook run."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ from ansible_collections.k8n.cluster.tests.unit import apart, real_kubespray
 
 HOST = "n1"
 PASSWORD = b"of the vault"
-# From the weakest to the strongest, and the file that says each; the last two are no files.
+# Variable sources and their files, from lowest to highest precedence. PLAY and EXTRA have no file.
 DEFAULTS, OWN_DEFAULTS, CONSTANTS = "shared default", "a role's own default", "constant of a role"
 VAULT, PLAY, EXTRA = "vault", "import_playbook", "-e"
 SOURCES = {
@@ -45,7 +45,7 @@ SOURCES = {
     EXTRA: "",
 }
 LADDER = [f"ladder_{number}" for number in range(len(SOURCES))]
-# For those that are put together of others.
+# Variables whose values are templates of other variables.
 MADE = {"joined": "{{ ladder_2 }} {{ ladder_8 }}", "of_host": "{{ inventory_hostname }}"}
 NAMES = [*LADDER, *MADE, "mapping", "by_priority"]
 HOSTS = {
@@ -70,13 +70,13 @@ HOSTS = {
 
 
 def content(number: int) -> dict[str, Any]:
-    """What the source of that number says: each step of the ladder that is not below it, and its part of a mapping."""
+    """Return the variables of source `number`: the LADDER names from that index on, and its part of `mapping`."""
     steps: dict[str, Any] = dict.fromkeys(LADDER[number:], list(SOURCES)[number])
     return {**steps, "mapping": {"of": number, f"by_{number}": number}}
 
 
 def tree(folder: Path) -> None:
-    """All files of the made-up Kubespray and of the inventory."""
+    """Write the files of the fake Kubespray and of the inventory."""
     for number, (source, name) in enumerate(SOURCES.items()):
         if not name:
             continue
@@ -90,7 +90,7 @@ def tree(folder: Path) -> None:
 
 
 def of_a_task(folder: Path, names: Sequence[str], roles: list[str], **play_vars: Any) -> Any:
-    """The variables as a task in a play with these roles has them, and those of the import, in a run of Ansible."""
+    """Run Ansible and return the values of `names` in a task, given the play's roles and import variables."""
     ask = "{{ dict(names | zip(query('ansible.builtin.vars', *names))) | to_json }}"
     task = {"ansible.builtin.copy": {"content": ask, "dest": str(folder / "out"), "mode": "0600"}}
     play = {"hosts": HOST, "gather_facts": False, "roles": roles, "tasks": [task]}
@@ -109,7 +109,7 @@ def of_a_task(folder: Path, names: Sequence[str], roles: list[str], **play_vars:
 
 
 def here(folder: Path, root: Path, **play_vars: Any) -> Values:
-    """The same with the Kubespray in root, as the settings ask for them."""
+    """Return the host's variables as KubesprayVariables resolves them for the Kubespray in `root`."""
     loader = DataLoader()
     loader.set_basedir(str(folder))
     loader.set_vault_secrets([("default", VaultSecret(PASSWORD))])
@@ -119,7 +119,7 @@ def here(folder: Path, root: Path, **play_vars: Any) -> Values:
 
 
 @pytest.mark.parametrize("behaviour", ["replace", "merge"])
-def test_the_strongest_counts_as_in_a_task_of_kubespray(
+def test_precedence_matches_a_real_ansible_task(
     tmp_path: Path, behaviour: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(C, "DEFAULT_HASH_BEHAVIOUR", behaviour)
@@ -132,7 +132,7 @@ def test_the_strongest_counts_as_in_a_task_of_kubespray(
     wanted = of_a_task(tmp_path, NAMES, roles, **play_vars)
 
     assert {name: found.get(name) for name in NAMES} == wanted
-    # And the run has what this test is about: each source is stronger than the one before it.
+    # Check the test setup itself: each source overrides the one before it.
     assert [wanted[name] for name in LADDER] == list(SOURCES)
     assert wanted["joined"] == "group_vars/all host"
     assert (wanted["of_host"], wanted["by_priority"]) == (HOST, "high")
@@ -140,7 +140,7 @@ def test_the_strongest_counts_as_in_a_task_of_kubespray(
 
 
 @real_kubespray.needs_kubespray
-def test_those_of_the_installed_kubespray_are_those_of_a_task_of_its_roles(tmp_path: Path) -> None:
+def test_values_match_a_real_task_with_the_installed_kubespray(tmp_path: Path) -> None:
     tree(tmp_path)
     given = tmp_path / "inventory/group_vars/k8s_cluster.yml"
     own = {

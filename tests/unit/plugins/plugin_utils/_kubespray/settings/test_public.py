@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The same downloads, once from their public addresses and once from a closed place."""
+"""Tests for mapping downloads between their public URLs and an offline mirror."""
 
 from __future__ import annotations
 
@@ -61,12 +61,12 @@ PUBLIC = [
     [
         {},
         {**PLACES, **CLOSED, "k8n_images": {"coredns/coredns:v1": "sha256:1"}},
-        # As Kubespray's sample has it: each file, not each server.
+        # Kubespray's sample inventory overrides each file's URL rather than each server's.
         {**PLACES, "etcd_download_url": "{{ files_repo }}/github.com/etcd.tar.gz"},
     ],
     ids=["nothing set", "a bundle served", "a closed place of one's own"],
 )
-def test_it_is_fetched_from_the_web(
+def test_bundle_downloads_from_the_public_urls(
     write: Callable[..., Path], values: Make, inventory: dict[str, Any]
 ) -> None:
     root = write(**{"kubespray_defaults/defaults/main/download.yml": DEFAULTS})
@@ -75,7 +75,9 @@ def test_it_is_fetched_from_the_web(
     assert closed(found, root) == CLOSED
 
 
-def test_there_it_comes_from_the_same_paths(write: Callable[..., Path], values: Make) -> None:
+def test_offline_mirror_uses_the_same_paths_as_the_public_urls(
+    write: Callable[..., Path], values: Make
+) -> None:
     write(**{"kubespray_defaults/defaults/main/download.yml": DEFAULTS})
     assert addresses(values(**PLACES, **CLOSED)) == [
         "http://10.0.0.5:8080/github.com/etcd.tar.gz",
@@ -84,7 +86,9 @@ def test_there_it_comes_from_the_same_paths(write: Callable[..., Path], values: 
     ]
 
 
-def test_a_mirror_that_is_no_closed_place_is_used(write: Callable[..., Path], values: Make) -> None:
+def test_custom_online_mirror_is_used_for_the_bundle(
+    write: Callable[..., Path], values: Make
+) -> None:
     root = write(**{"kubespray_defaults/defaults/main/download.yml": DEFAULTS})
     found = public(values(github_url="https://mirror.example.com/github", **PLACES), root)
     assert addresses(found)[0] == "https://mirror.example.com/github/etcd.tar.gz"
@@ -99,7 +103,7 @@ def test_a_mirror_that_is_no_closed_place_is_used(write: Callable[..., Path], va
         "{{ my_mirror }}/github",
     ],
 )
-def test_there_a_mirror_of_ones_own_is_a_folder_without_its_login(
+def test_custom_mirror_becomes_an_offline_path_without_credentials(
     write: Callable[..., Path], values: Make, own: str
 ) -> None:
     root = write(**{"kubespray_defaults/defaults/main/download.yml": DEFAULTS})

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""All settings of the Kubesprays that are on this machine, and of one of a few files."""
+"""Tests for collecting all settings from each installed Kubespray and from a minimal fake one."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ from ansible_collections.k8n.cluster.tests.unit.plugins.plugin_utils._kubespray.
 from ansible_collections.k8n.cluster.tests.unit.real_kubespray import NAME, ROOT, needs_kubespray
 from packaging.specifiers import SpecifierSet
 
-# Those of `nox -s gates` as well.
+# Include the releases that `nox -s gates` installs.
 OTHERS = sorted(Path.home().glob(f".ansible/kubespray/*/{NAME}"))
 INSTALLED = {**{path.parents[2].name: path for path in OTHERS}, "installed": ROOT}
 
@@ -34,14 +34,14 @@ def read(root: Path, hostvars: Any = (), groups: Any = (), **inventory: Any) -> 
 
 
 def made(root: Path, **inventory: Any) -> dict[str, Any]:
-    """Of a Kubespray that has only what a test has written."""
+    """Collect the settings of a fake Kubespray that contains only the files written by the test."""
     values = host_values(root, inventory)
     kubespray = collection.Kubespray(root, "9.9.9", SpecifierSet(">=2.17"))
     return collect.settings(kubespray, collect.Cluster(values, values, {}))
 
 
 def nulls(value: Any, path: str = "") -> list[str]:
-    """Where in a result nothing is known."""
+    """Return the dotted paths of all None values in a result."""
     if isinstance(value, dict):
         return [found for key, part in value.items() for found in nulls(part, f"{path}.{key}")]
     return [path.strip(".")] if value is None else []
@@ -49,10 +49,10 @@ def nulls(value: Any, path: str = "") -> list[str]:
 
 @needs_kubespray
 @pytest.mark.parametrize("root", INSTALLED.values(), ids=INSTALLED.keys())
-def test_everything_is_known_of_a_real_kubespray(root: Path) -> None:
+def test_all_settings_are_resolved_for_a_real_kubespray(root: Path) -> None:
     found = read(root)
     assert tuple(found) == collect.KEYS
-    # calico finds its own MTU out, and asks for no kernel; there is neither a closed place nor a proxy.
+    # Calico detects its MTU and has no minimum kernel. Neither an offline mirror nor a proxy is configured.
     closed = ["downloads.files_repo", "downloads.registry_host"]
     assert nulls(found) == [
         "network.mtu",
@@ -96,7 +96,7 @@ def test_everything_is_known_of_a_real_kubespray(root: Path) -> None:
 
 
 @needs_kubespray
-def test_the_inventory_changes_what_a_real_kubespray_asks_for() -> None:
+def test_inventory_overrides_the_settings_of_a_real_kubespray() -> None:
     root = ROOT
     found = read(
         root,
@@ -136,11 +136,11 @@ def test_the_inventory_changes_what_a_real_kubespray_asks_for() -> None:
         ({"kubelet_config_extra_args": {"failCgroupV1": False}}, False, True),
         ({"kubelet_config_extra_args": {"failCgroupV1": "{{ 1 == 2 }}"}}, False, True),
         ({"kubelet_config_extra_args": {"maxPods": 9}}, True, True),
-        # The last one counts.
+        # kubelet_config_extra_args comes last in the kubelet configuration, so it wins.
         ({"kubelet_fail_cgroup_v1": False, "kubelet_config_extra_args": {"failCgroupV1": True}}, True, True),
     ],
 )  # fmt: skip
-def test_who_refuses_version_1_of_cgroups(
+def test_whether_kubelet_and_kubeadm_reject_cgroup_v1(
     write: Callable[..., Path], given: dict[str, Any], fails: bool, refuses: bool
 ) -> None:
     defaults = {"kube_version": "1.35.4", "kubelet_fail_cgroup_v1": True, **given}
@@ -158,7 +158,7 @@ def test_who_refuses_version_1_of_cgroups(
         (None, []),
     ],
 )
-def test_which_of_kubeadms_checks_do_not_count(
+def test_ignored_kubeadm_preflight_errors_are_normalised(
     write: Callable[..., Path], given: Any, ignored: list[str]
 ) -> None:
     defaults = {"kubeadm_ignore_preflight_errors": given}
@@ -175,7 +175,7 @@ def test_which_of_kubeadms_checks_do_not_count(
         ("kubernetes/preinstall", {}, False),
     ],
 )
-def test_what_kubespray_runs_on_every_amazon_linux(
+def test_unconditional_amazon_linux_extras_task_is_detected(
     write: Callable[..., Path], role: str, more: dict[str, Any], runs: bool
 ) -> None:
     task = {"command": "amazon-linux-extras enable selinux-ng", **more}
@@ -199,7 +199,7 @@ GROUPS = {
 
 @needs_kubespray
 @pytest.mark.parametrize("root", INSTALLED.values(), ids=INSTALLED.keys())
-def test_what_a_real_kubespray_does_not_ask_for_through_the_proxy(root: Path) -> None:
+def test_no_proxy_is_computed_for_a_real_kubespray(root: Path) -> None:
     given: dict[str, Any] = {
         "hostvars": HOSTVARS,
         "groups": GROUPS,
@@ -222,7 +222,7 @@ def test_what_a_real_kubespray_does_not_ask_for_through_the_proxy(root: Path) ->
     assert read(root, **{**given, "https_proxy": None})["no_proxy"] is None
 
 
-def test_of_a_kubespray_with_nothing_in_it_nothing_is_known(write: Callable[..., Path]) -> None:
+def test_settings_of_an_empty_kubespray_are_unknown(write: Callable[..., Path]) -> None:
     root = write(**{"kubespray_defaults/defaults/main/main.yml": {"kube_version": "{{ nowhere }}"}})
     found = made(root)
     assert found["kubespray"] == {"version": "9.9.9", "path": str(root)}

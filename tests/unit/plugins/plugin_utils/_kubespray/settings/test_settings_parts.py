@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Networks, kernel, ports and downloads, each from the variables that they come from."""
+"""Tests for deriving network, kernel, port and download settings from Kubespray variables."""
 
 from __future__ import annotations
 
@@ -54,14 +54,14 @@ MODPROBE = "community.general.modprobe"
         ("cni", {}, None),
     ],
 )
-def test_what_packets_are_put_into(
+def test_encapsulation_follows_the_network_plugin_settings(
     values: Make, plugin: str, variables: dict[str, Any], encapsulation: str | None
 ) -> None:
     found = values(ipv4_stack=True, ipv6_stack=False, **variables)
     assert network.encapsulation(found, plugin) == encapsulation
 
 
-def test_two_stacks_have_two_networks_each_with_its_prefix(values: Make) -> None:
+def test_dual_stack_has_two_networks_and_two_node_prefixes(values: Make) -> None:
     found = network.read(
         values(
             kube_network_plugin="cilium", kube_proxy_mode="nftables", ipv4_stack="yes", ipv6_stack=True,
@@ -86,7 +86,7 @@ def test_two_stacks_have_two_networks_each_with_its_prefix(values: Make) -> None
     }
 
 
-def test_a_node_of_calico_gets_blocks_unless_kubernetes_shares_out(values: Make) -> None:
+def test_calico_node_prefix_is_the_block_size_unless_ipam_is_host_local(values: Make) -> None:
     sizes = {"kube_network_node_prefix": 24, "calico_pool_blocksize": 26}
     given = {"kube_network_plugin": "calico", "ipv4_stack": True, "calico_mtu": "", **sizes}
     assert network.read(values(**given))["node_prefixes"] == [26]
@@ -94,7 +94,7 @@ def test_a_node_of_calico_gets_blocks_unless_kubernetes_shares_out(values: Make)
     assert network.read(values(**given))["mtu"] is None
 
 
-def test_the_modules_are_those_of_the_tasks_that_run(
+def test_kernel_modules_come_from_the_modprobe_tasks_that_would_run(
     write: Callable[..., Path], values: Make
 ) -> None:
     root = write(
@@ -148,7 +148,7 @@ def test_the_modules_are_those_of_the_tasks_that_run(
     ("variables", "least"),
     [({}, None), ({"x": True}, "4.9.17"), ({"x": True, "y": True}, "5.13"), ({"y": True}, "5.13")],
 )
-def test_the_lowest_kernel_is_the_highest_that_a_check_asks_for(
+def test_minimum_kernel_is_the_highest_that_any_assertion_requires(
     write: Callable[..., Path], values: Make, variables: dict[str, Any], least: str | None
 ) -> None:
     root = write(
@@ -171,7 +171,7 @@ def test_the_lowest_kernel_is_the_highest_that_a_check_asks_for(
 
 
 def listening(found: list[dict[str, Any]], **wanted: object) -> dict[tuple[object, object], object]:
-    """The ports with these properties, each with the group that connects."""
+    """Map (port, listening group) to the connecting group, for the ports that match `wanted`."""
     return {
         (port["port"], port["on"]): port["from"]
         for port in found
@@ -188,7 +188,7 @@ ETCD = {
 }
 
 
-def test_ports_of_etcd_are_those_of_its_urls(values: Make) -> None:
+def test_etcd_ports_come_from_the_etcd_urls(values: Make) -> None:
     found = values(
         **ETCD, etcd_deployment_type="host", calico_datastore="kdd", etcd_metrics_port=2381
     )
@@ -211,7 +211,7 @@ def test_ports_of_etcd_are_those_of_its_urls(values: Make) -> None:
     }
 
 
-def test_ports_of_the_control_plane_and_of_nodes(values: Make) -> None:
+def test_control_plane_and_node_ports_are_listed(values: Make) -> None:
     found = values(
         kube_apiserver_port=8443, kubelet_healthz_port=10248, kube_read_only_port=0, kube_proxy_deployed=True,
         kube_proxy_healthz_bind_address="0.0.0.0:10256", kube_proxy_metrics_bind_address="[::1]:10249",
@@ -238,7 +238,7 @@ def test_ports_of_the_control_plane_and_of_nodes(values: Make) -> None:
         ({"localhost": False}, None, None),
     ],
 )
-def test_the_local_proxy_is_where_kubespray_installs_it(
+def test_local_load_balancer_ports_follow_kubespray_conditions(
     write: Callable[..., Path],
     values: Make,
     variables: dict[str, Any],
@@ -332,7 +332,7 @@ DOWNLOADS = {
 }  # fmt: skip
 
 
-def test_downloads_are_those_that_are_enabled(write: Callable[..., Path], values: Make) -> None:
+def test_only_enabled_downloads_are_listed(write: Callable[..., Path], values: Make) -> None:
     write(**{"kubespray_defaults/defaults/main/download.yml": {"downloads": DOWNLOADS}})
     found = downloads.read(
         values(
@@ -370,7 +370,7 @@ def test_downloads_are_those_that_are_enabled(write: Callable[..., Path], values
                 "variable": "",
                 "checksum": "sha256:ab",
                 "on": ["k8s_cluster"],
-                # That of the variables, where nobody knows which ones there may be.
+                # If no architectures are given, the one in the host's variables is used.
                 "machines": ["x86_64"],
             }
         ],
@@ -379,7 +379,7 @@ def test_downloads_are_those_that_are_enabled(write: Callable[..., Path], values
                 "host": "quay.io",
                 "what": "etcd",
                 "on": ["etcd"],
-                # One without http:// is asked with TLS.
+                # A mirror without a scheme defaults to HTTPS.
                 "mirrors": ["https://mirror.example.com/v2", "https://10.0.0.9:5000"],
             },
             {
@@ -410,8 +410,8 @@ def test_downloads_are_those_that_are_enabled(write: Callable[..., Path], values
     }
 
 
-def test_what_kubeadm_pulls_is_looked_for_in_any_registry(values: Make) -> None:
-    """Also where no bundle says what is in it; where one does, by its digest."""
+def test_kubeadm_images_are_listed_for_a_custom_registry(values: Make) -> None:
+    """The images are listed even if no bundle records them. An image from a bundle also has its digest."""
     given = {
         "registry_host": "r:5000",
         "kubeadm_image_repo": "r:5000/k8s",
@@ -427,19 +427,19 @@ def test_what_kubeadm_pulls_is_looked_for_in_any_registry(values: Make) -> None:
         }
         for name in names
     ]
-    # Such as where the hosts have them already.
+    # skip_downloads is used, for example, if the hosts already have the images.
     assert downloads.read(values(**given, skip_downloads=True), None)["images"] == []
 
 
-def test_nothing_is_downloaded_where_that_is_skipped(
-    write: Callable[..., Path], values: Make
-) -> None:
+def test_skip_downloads_lists_no_urls(write: Callable[..., Path], values: Make) -> None:
     write(**{"kubespray_defaults/defaults/main/download.yml": {"downloads": DOWNLOADS}})
     assert downloads.read(values(base="https://a"), None)["urls"] != []
     assert downloads.read(values(base="https://a", skip_downloads=True), None)["urls"] == []
 
 
-def test_each_machine_has_its_own_files(write: Callable[..., Path], values: Make) -> None:
+def test_download_urls_are_resolved_per_architecture(
+    write: Callable[..., Path], values: Make
+) -> None:
     listed = {
         "kubelet": {"enabled": True, "file": True, "url": "https://a/{{ arch }}/kubelet"},
         "crds": {"enabled": True, "file": True, "url": "https://a/crds"},
@@ -447,7 +447,7 @@ def test_each_machine_has_its_own_files(write: Callable[..., Path], values: Make
     arch = "{% if ansible_architecture == 'aarch64' %}arm64{% else %}{{ ansible_facts.architecture }}{% endif %}"
     defaults = {"downloads": listed, "arch": arch}
     write(**{"kubespray_defaults/defaults/main/download.yml": defaults})
-    # Facts of one host say nothing of the others.
+    # One host's architecture fact must not apply to the other hosts.
     known = values(facts={"architecture": "s390x"})
 
     found = downloads.read(known, ["x86_64", "aarch64"])["urls"]
@@ -457,7 +457,7 @@ def test_each_machine_has_its_own_files(write: Callable[..., Path], values: Make
         ("https://a/arm64/kubelet", ["aarch64"]),
         ("https://a/crds", ["x86_64", "aarch64"]),
     ]
-    # Kubespray takes what the user has set, too, whatever the host is.
+    # As in Kubespray, a value set by the user applies to every architecture.
     own = downloads.read(values(arch="riscv"), ["x86_64", "aarch64"])["urls"][0]
     assert own["machines"] == ["x86_64", "aarch64"]
 
@@ -471,7 +471,7 @@ def test_each_machine_has_its_own_files(write: Callable[..., Path], values: Make
         ("registry.k8s.io", "registry.k8s.io"),
         ("myregistry", "myregistry"),
         ("[fd00::1]:5000/a", "[fd00::1]:5000"),
-        # What Kubespray would hand on as it is written is asked for as it is written, or not at all.
+        # Kubespray uses image names verbatim, so a malformed name is rejected rather than normalised.
         ("https://reg.example.com/a", None),
         ("me:secret@reg.example.com/a", None),
         ("reg.example.com/a/", None),
@@ -480,7 +480,7 @@ def test_each_machine_has_its_own_files(write: Callable[..., Path], values: Make
         (None, None),
     ],
 )
-def test_the_registry_of_an_image(image: object, host: str | None) -> None:
+def test_registry_is_parsed_from_the_image_name(image: object, host: str | None) -> None:
     assert images.registry(image) == host
 
 
@@ -494,15 +494,15 @@ def test_the_registry_of_an_image(image: object, host: str | None) -> None:
         (None, None),
     ],
 )
-def test_no_login_is_shown(url: object, shown: str | None) -> None:
+def test_credentials_are_stripped_from_urls(url: object, shown: str | None) -> None:
     assert downloads.without_login(url) == shown
 
 
-def test_registries_that_are_no_names(values: Make) -> None:
+def test_invalid_registry_names_are_reported_with_a_correction(values: Make) -> None:
     found = images.wrong(
         values(
             registry_host="http://127.0.0.1:5000/home/",
-            # Made of the first, which alone is to be corrected.
+            # These two derive from registry_host, so only registry_host is reported.
             kube_image_repo=trusted("{{ registry_host }}"),
             quay_image_repo=trusted("{{ registry_host }}/quay"),
             gcr_image_repo="gcr.io/Team",
@@ -527,12 +527,14 @@ def test_registries_that_are_no_names(values: Make) -> None:
     ]
 
 
-def test_no_name_is_made_up_for_what_cannot_be_one() -> None:
+def test_no_correction_is_suggested_for_an_unusable_registry_name() -> None:
     assert images.suggested("http:// a b") == ""
     assert images.suggested("") == ""
 
 
-def test_downloads_without_an_address(write: Callable[..., Path], values: Make) -> None:
+def test_download_urls_without_a_scheme_are_reported(
+    write: Callable[..., Path], values: Make
+) -> None:
     listed = {
         "kubelet": {"enabled": True, "file": True, "url": "{{ kubelet_download_url }}"},
         "etcd": {"enabled": True, "file": True, "url": "{{ base }}/etcd"},
@@ -582,7 +584,7 @@ GOOD = versions.Kubernetes("2.31.0", "1.35.4", KNOWN)
         ),
     ],
 )
-def test_a_kubernetes_that_kubespray_has_not(wanted: str, fix: str) -> None:
+def test_unsupported_kube_version_blocks(wanted: str, fix: str) -> None:
     assert wrong.judge([], {}, GOOD._replace(wanted=wanted)).problems == [
         block(
             "kube_version_unknown",
@@ -594,14 +596,14 @@ def test_a_kubernetes_that_kubespray_has_not(wanted: str, fix: str) -> None:
 
 
 @pytest.mark.parametrize("found", [GOOD._replace(wanted=None), GOOD._replace(known=())])
-def test_a_kubernetes_of_which_nothing_is_known_does_not_pass(found: versions.Kubernetes) -> None:
+def test_kube_version_check_is_unknown_without_version_data(found: versions.Kubernetes) -> None:
     judged = wrong.judge([], {}, found)
 
     assert [each.id for each in judged.unknown] == ["kube_version_unknown"]
     assert judged.problems == []
 
 
-def test_the_versions_that_all_three_programs_have(values: Make) -> None:
+def test_supported_versions_need_kubeadm_kubelet_and_kubectl_checksums(values: Make) -> None:
     found = values(
         kube_version="1.35.4",
         kubeadm_checksums={"amd64": {"1.35.4": "a", "1.9.0": "b"}, "arm64": {"1.34.10": "c"}},
@@ -616,7 +618,7 @@ def test_the_versions_that_all_three_programs_have(values: Make) -> None:
     )
 
 
-def test_what_is_said_of_wrong_settings() -> None:
+def test_messages_for_invalid_registry_and_download_url() -> None:
     judged = wrong.judge([images.Wrong("registry_host", "http://r/", "r")], {"a_url": "b/c"}, GOOD)
 
     assert judged.problems == [
@@ -667,7 +669,7 @@ GOOD_MIRROR = {
         ),
     ],
 )
-def test_mirrors_of_another_form(values: Make, given: object, said: str) -> None:
+def test_malformed_containerd_mirrors_are_reported(values: Make, given: object, said: str) -> None:
     found = values(container_manager="containerd", containerd_registries_mirrors=given)
 
     assert images.misshapen(found) == said

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Which of several variables counts, and what cannot be evaluated."""
+"""Tests for variable precedence and for values that cannot be evaluated."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ DEFAULTS = "kubespray_defaults/defaults/main/main.yml"
 CONSTANTS = "kubespray_defaults/vars/main.yml"
 
 
-def test_an_inventory_is_stronger_than_defaults_and_weaker_than_constants_and_extra_variables(
+def test_inventory_overrides_defaults_but_not_role_vars_or_extra_vars(
     write: Callable[..., Path], values: Callable[..., Values]
 ) -> None:
     write(
@@ -35,14 +35,14 @@ def test_an_inventory_is_stronger_than_defaults_and_weaker_than_constants_and_ex
     ]  # fmt: skip
 
 
-def test_a_role_s_own_default_is_stronger_than_the_one_that_all_roles_share(
+def test_role_default_overrides_the_shared_default(
     write: Callable[..., Path], values: Callable[..., Values]
 ) -> None:
     write(**{DEFAULTS: {"a": "shared"}, "kubernetes/node/defaults/main.yml": {"a": "own"}})
     assert values().get("a") == "own"
 
 
-def test_facts_that_nobody_gathered_are_those_of_a_common_host_and_others_count(
+def test_missing_facts_fall_back_to_a_typical_host(
     write: Callable[..., Path], values: Callable[..., Values]
 ) -> None:
     write(**{DEFAULTS: {"a": "{{ ansible_architecture }} {{ ansible_facts['os_family'] }}"}})
@@ -50,7 +50,7 @@ def test_facts_that_nobody_gathered_are_those_of_a_common_host_and_others_count(
     assert values(facts={"architecture": "aarch64"}).get("a") == "aarch64 Debian"
 
 
-def test_what_is_undefined_broken_or_of_another_kind_is_none(
+def test_undefined_broken_or_wrongly_typed_value_is_none(
     write: Callable[..., Path], values: Callable[..., Values]
 ) -> None:
     write(
@@ -74,14 +74,14 @@ def test_what_is_undefined_broken_or_of_another_kind_is_none(
         (["seen.rc == 0", "mode == 'ipvs'"], False),
     ],
 )
-def test_a_condition_holds_or_not_or_hangs_on_the_run(
+def test_condition_is_true_false_or_unknown_until_run_time(
     conditions: object, holds: bool | None, values: Callable[..., Values]
 ) -> None:
     assert values(plugin="calico", mode="nftables").holds(conditions) is holds
 
 
 @pytest.mark.usefixtures("tested_core")
-def test_a_file_that_is_no_yaml_is_named(
+def test_invalid_yaml_error_names_the_file(
     write: Callable[..., Path], values: Callable[..., Values]
 ) -> None:
     root = write(**{DEFAULTS: "a: [\n", "network_facts/tasks/main.yml": "- a: ["})
@@ -96,7 +96,7 @@ def test_a_file_that_is_no_yaml_is_named(
         files.tasks(root / "roles/network_facts/tasks/main.yml")
 
 
-def test_tasks_whose_modules_are_not_installed_do_not_matter(
+def test_role_defaults_load_even_if_task_modules_are_not_installed(
     write: Callable[..., Path], values: Callable[..., Values]
 ) -> None:
     role = "kubernetes/node"

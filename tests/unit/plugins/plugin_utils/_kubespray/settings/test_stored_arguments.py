@@ -28,7 +28,7 @@ def api_server(flags):
     }
 
 
-def test_only_what_is_no_longer_configured_is_dropped():
+def test_only_arguments_that_are_no_longer_configured_are_dropped():
     kept = {"profiling": "False", "mine": "0", "enable-admission-plugins": "NodeRestriction"}
     stored = {
         **kept,
@@ -50,7 +50,7 @@ def test_only_what_is_no_longer_configured_is_dropped():
     )
 
 
-def test_the_gates_of_a_component_have_precedence():
+def test_component_feature_gates_override_the_global_ones():
     stored = {"featureGates": {"A": True, "B": False}}
     found = pruned(
         "kube-proxy", stored, kube_feature_gates=["A=true"], kube_proxy_feature_gates=["B=false"]
@@ -63,7 +63,7 @@ def test_without_kubesprays_template_no_flag_is_dropped():
     assert pruned("kubeadm-config", stored, own=()) == ([], stored)
 
 
-def test_a_variable_that_cannot_be_evaluated_is_not_taken_for_empty():
+def test_variable_that_cannot_be_evaluated_is_not_treated_as_empty():
     raw = {
         "kube_kubeadm_apiserver_extra_args": {"a": "{{ later }}"},
         "kube_feature_gates": "{{ [] }}",

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Variables that nothing in Kubespray reads: those that are named, and those that may well be the user's own."""
+"""Tests for reporting variables that Kubespray never reads, while sparing the user's own variables."""
 
 from __future__ import annotations
 
@@ -38,50 +38,50 @@ def find(given: dict[str, Any], directory: Path | None = None) -> list[Unread]:
         ("kube_networkplugin", "kube_network_plugin"),
         ("dowload_run_once", "download_run_once"),
         ("upstream_dns_server", "upstream_dns_servers"),
-        # Of an earlier release.
+        # A variable of an earlier Kubespray release.
         ("etcd_kubeadm_enabled", ""),
-        # Another product's variable is not meant, however near it is.
+        # A variable of another component (docker_...) is not suggested, however similar its name.
         ("containerd_fedora_repo_base_url", ""),
-        # Products that went with 2.31; the sample still shows the last one.
+        # Add-ons removed in Kubespray 2.31. The sample inventory still lists deploy_netchecker.
         ("dashboard_enabled", ""),
         ("ingress_nginx_enabled", ""),
         ("netchecker_port", ""),
         ("deploy_netchecker", ""),
     ],
 )
-def test_what_is_misspelt_or_of_another_release(name: str, meant: str) -> None:
+def test_misspelt_or_obsolete_variable_is_reported(name: str, meant: str) -> None:
     assert find({name: 1}) == [Unread(name, meant, ())]
 
 
 @pytest.mark.parametrize(
     "name",
     [
-        "kube_network_plugin",  # a default
-        "kube_owner",  # a word in a task
-        "registry_host",  # shown in the sample, for the user's own values
-        "my_thing", "download", "rack", "http_proxies",  # the user's own
-        "ansible_usr", "k8n_nods", "prepare_pakages", "inventory_dirs",  # said elsewhere, or Ansible's
+        "kube_network_plugin",  # a role default
+        "kube_owner",  # mentioned in a task
+        "registry_host",  # in the sample inventory, for use in the user's own values
+        "my_thing", "download", "rack", "http_proxies",  # the user's own variables
+        "ansible_usr", "k8n_nods", "prepare_pakages", "inventory_dirs",  # reported by other checks, or Ansible's
     ],
 )  # fmt: skip
-def test_what_is_none(name: str) -> None:
+def test_known_or_user_defined_variable_is_not_reported(name: str) -> None:
     assert find({name: 1}) == []
 
 
 @pytest.mark.parametrize("value", [None, False, "", [], {}])
-def test_nothing_of_what_is_not_there_is_what_comes_of_it(value: Any) -> None:
-    # As in the sample of Kubespray 2.31.
+def test_unused_variable_with_an_empty_value_is_reported_only_if_misspelt(value: Any) -> None:
+    # The sample inventory of Kubespray 2.31 sets this variable.
     assert find({"docker_container_storage_setup": value}) == []
     assert find({"kube_netwrok_plugin": value}) != []
 
 
-def test_what_the_users_own_values_use_is_his_own() -> None:
+def test_variable_referenced_by_a_user_template_is_not_reported() -> None:
     assert find({"kube_domain": "x", "a": {"b": ["{{ kube_domain }}"]}}) == []
     assert find({"kube_domain": "x", "a": "kube_domain"}) == [Unread("kube_domain", "", ())]
-    # All variables once more are no use of them.
+    # A reference inside hostvars does not count as a use: hostvars only repeats all variables.
     assert find({"kube_domain": "x", "hostvars": {"n1": {"y": "{{ kube_domain }}"}}}) != []
 
 
-def test_where_it_is_set(tmp_path: Path) -> None:
+def test_finding_names_the_file_and_line(tmp_path: Path) -> None:
     folder = tmp_path / "group_vars" / "all"
     folder.mkdir(parents=True)
     (folder / "mine.yml").write_text("a: 1\nkube_netwrok_plugin: calico\n")
@@ -91,7 +91,7 @@ def test_where_it_is_set(tmp_path: Path) -> None:
     assert find({"kube_netwrok_plugin": 1}, tmp_path / "none")[0].places == ()
 
 
-def test_values_without_an_end_are_not_looked_into() -> None:
+def test_deeply_nested_values_are_not_searched() -> None:
     endless: list[Any] = ["{{ kube_domain }}"]
     for _level in range(40):
         endless = [endless, endless]
@@ -108,13 +108,13 @@ def judged(*found: Unread) -> list[Any]:
 
 
 @pytest.mark.parametrize("own", [["etcd_backup_*", "kube_team"], "etcd_backup_bucket, kube_team"])
-def test_own_variables_are_accepted_by_name(own):
+def test_k8n_own_variables_suppresses_the_finding(own):
     given = dict.fromkeys(["etcd_backup_bucket", "kube_team", "kube_teams"], "x")
     assert len(find(given)) == 3
     assert [each.name for each in find({**given, "k8n_own_variables": own})] == ["kube_teams"]
 
 
-def test_what_is_said() -> None:
+def test_warning_text_for_unused_variables() -> None:
     own = " If your own plays use it, add its name to the list k8n_own_variables."
     assert judged(
         Unread("dowload_run_once", "download_run_once", ("group_vars/all/x.yml:3",)),
