@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The input of a step kind, for planning and for running."""
+"""The context objects that step kinds receive when they are planned and when they run."""
 
 from __future__ import annotations
 
@@ -25,10 +25,10 @@ from .upgrades.obstacles import Release
 
 
 class PlanContext(NamedTuple):
-    """A cluster whose hosts and settings should match the inventory."""
+    """The input for planning the steps that make a cluster's hosts and settings match the inventory."""
 
     cluster: Cluster
-    # Why a host could not be probed.
+    # The hosts that could not be probed, with the reason for each.
     lost: Mapping[str, Problem]
     record: Deployed | None
     # The drain forecast, by node name.
@@ -42,7 +42,7 @@ class PlanContext(NamedTuple):
 
 
 class UpgradeContext(NamedTuple):
-    """A cluster that meets the preconditions of an upgrade."""
+    """The input for planning an upgrade, once the cluster meets its preconditions."""
 
     cluster: Cluster
     record: Deployed
@@ -53,7 +53,7 @@ class UpgradeContext(NamedTuple):
 
 
 class RecoveryContext(NamedTuple):
-    """An etcd whose remaining members have all reported whether they have data."""
+    """The input for planning an etcd recovery, once every remaining member has reported whether it has data."""
 
     cluster: Cluster
     record: Deployed
@@ -66,7 +66,10 @@ class RecoveryContext(NamedTuple):
 
 
 class RunContext(NamedTuple):
-    """folder is the inventory directory. checked: an earlier step ran preflight for the same etcd change."""
+    """The input for building the commands of a step.
+
+    `folder` is the inventory directory. `checked` is true if an earlier step ran preflight for the same etcd change.
+    """
 
     inventories: Sequence[str]
     folder: Path
@@ -77,16 +80,16 @@ class RunContext(NamedTuple):
 
 
 class Runners(Protocol):
-    """Other machines that add and upgrade workers. groups are those of the inventory."""
+    """Other machines that add and upgrade workers. `groups` holds the inventory groups."""
 
     groups: Mapping[str, Sequence[str]]
 
     def prepare(self, work: OnRunners) -> Callable[[], int] | None:
-        """A function that does the work and returns its status, or None if the step has to run locally."""
+        """Return a function that does the work and returns its exit status, or None if the step must run locally."""
 
 
 class Execution(NamedTuple):
-    """call runs ansible-playbook and returns its status."""
+    """The environment in which a step executes. `call` runs ansible-playbook and returns its exit status."""
 
     folder: Path
     call: Callable[[Sequence[str]], int]

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Refuse changes on which stored data or access depends, until they are confirmed by name."""
+"""Refuse setting changes that endanger stored data or cluster access, unless the user confirms them by name."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ _NOT_MOVED = "Kubespray does not move the existing data."
 _RECREATED = "If the registry's PersistentVolumeClaim cannot be updated, Kubespray deletes it with the stored images."
 _DETECTED = ("calico_datastore", "etcd")
 _CLAIM = ("registry_disk_size", "registry_storage_access_mode", "registry_storage_class")
-# Any change of these strands data, if the variable beside it has that value.
+# Changing one of these variables strands data. Each maps to the (variable, value) under which it is used, or None.
 _STORAGE: dict[str, tuple[str, object] | None] = {
     "calico_datastore": ("kube_network_plugin", "calico"),
     "cilium_identity_allocation_mode": ("kube_network_plugin", "cilium"),
@@ -47,7 +47,7 @@ _KUBE_VIP, _VIP_API, _VIP_SERVICES = (
     "kube_vip_services_enabled",
 )
 _KUBE_VIP_SWITCHES = (_VIP_API, _VIP_SERVICES, "kube_vip_arp_enabled", "kube_vip_bgp_enabled")
-# Setting one of these for the first time, or adding to its list, takes nothing away.
+# Variables that control API access. Setting one for the first time, or extending its list, is safe.
 _ACCESS = (
     "apiserver_loadbalancer_domain_name", "loadbalancer_apiserver", "kube_vip_address",
     "supplementary_addresses_in_ssl_keys", "kube_apiserver_authentication_config_jwt",
@@ -61,7 +61,10 @@ def risks_of(
     history: History | None,
     deletes_leftovers: bool = True,
 ) -> list[Risk]:
-    """The risks under the installed Kubespray. states are results of kubeadm_state. Raises KubesprayError."""
+    """Return the risky changes that the installed Kubespray would make. Raises KubesprayError.
+
+    `states` maps hosts to their kubeadm_state results.
+    """
     control_plane = view.control_plane
     answers = {
         host: states[host] for host in control_plane if isinstance(states.get(host), Mapping)
@@ -85,7 +88,10 @@ def risks_of(
 
 
 def _observed(risks: Sequence[Risk], history: History, states: Mapping[str, Any]) -> list[Risk]:
-    """What the control plane hosts show outranks the record, for all hosts that want the same value."""
+    """Correct the storage risks with the values observed on control plane hosts, which override the record.
+
+    A recorded risk is dropped only if all hosts are configured with the observed value.
+    """
     found = [*risks]
     for host, state in states.items():
         values = history.values(host)
@@ -100,7 +106,7 @@ def _observed(risks: Sequence[Risk], history: History, states: Mapping[str, Any]
                     history.values(each).raw(name) == values.raw(name) for each in history.digests
                 ):
                     found = [risk for risk in found if risk.variable != name or risk.is_observed]
-            # Kubespray detects that one on existing hosts.
+            # Kubespray itself detects Calico's etcd datastore on existing hosts, so that case is no risk.
             elif (name, value) != _DETECTED and not any(
                 risk.variable == name and risk.is_observed for risk in found
             ):
@@ -114,7 +120,7 @@ def _observed(risks: Sequence[Risk], history: History, states: Mapping[str, Any]
 def of_new_hosts(
     history: History, states: Mapping[str, Any], hosts: Sequence[str]
 ) -> Iterator[Refusal]:
-    """A blank host has no file from which Kubespray could detect Calico's datastore."""
+    """Refuse new hosts that would use the wrong Calico datastore: Kubespray cannot detect it on a blank host."""
     name, value = _DETECTED
     if any(storage(state, {name: value}) == {name: value} for state in states.values()) and any(
         history.values(host).get("kube_network_plugin") == "calico"
@@ -130,7 +136,10 @@ def of_new_hosts(
 def recorded(
     history: History, api_server_seen: bool, deletes_leftovers: bool = True
 ) -> Iterator[Risk]:
-    """The risks that only settings.json shows. It also stands in for API servers that could not be read."""
+    """Yield the risks found by comparing with settings.json.
+
+    If no API server could be read, this also covers the API server's settings.
+    """
     for name, hosts in history.changed(history.recorded.hosts).items():
         if name in _STORAGE:
             when, consequence = _STORAGE[name], _RECREATED if name in _CLAIM else _NOT_MOVED
@@ -167,7 +176,7 @@ def recorded(
 
 
 def _needs_kube_vip(history: History, name: str, host: str) -> str:
-    """The addresses that are lost if this switch is turned off; empty if there are none."""
+    """Describe the addresses that kube-vip stops serving if variable `name` is disabled, or return ""."""
 
     def old(variable: str) -> Any:
         if history.recorded.hosts[host].get(variable) == history.digests[host].get(variable):
@@ -180,7 +189,8 @@ def _needs_kube_vip(history: History, name: str, host: str) -> str:
     if not (old(_KUBE_VIP) and old(name)) or history.values(host).flag(name):
         return ""
     balancer = old("loadbalancer_apiserver")
-    # A name may resolve to kube-vip's address, and without a load balancer kubeconfig files may have it.
+    # The API has left kube-vip only if both are IP addresses and differ: a DNS name may resolve to kube-vip's address,
+    # and without a load balancer, kubeconfig files may use that address.
     endpoints = [
         str(balancer.get("address")) if isinstance(balancer, Mapping) else "",
         str(old("kube_vip_address")),
@@ -207,7 +217,7 @@ def _only_adds(history: History, name: str, host: str) -> bool:
 
 
 def refusals(risks: Sequence[Risk], confirmed: Collection[str]) -> list[Refusal]:
-    """One for each risk that is not confirmed."""
+    """Return a refusal for each risk that the user has not confirmed."""
     names = ",".join(dict.fromkeys(risk.variable for risk in risks))
     fix = (
         "Restore the value that the cluster uses; a missing -e @FILE is a common cause. To make the change anyway, "
@@ -217,7 +227,7 @@ def refusals(risks: Sequence[Risk], confirmed: Collection[str]) -> list[Refusal]
 
 
 def confirmations(risks: Sequence[Risk], confirmed: Collection[str]) -> list[str]:
-    """A line for each risk that is confirmed."""
+    """Return an output line for each risk that the user has confirmed."""
     return [
         f"\nCONFIRMED: {printable(_sentence(risk))}" for risk in risks if risk.variable in confirmed
     ]
@@ -233,7 +243,7 @@ def _sentence(risk: Risk) -> str:
 
 
 def restrict(plan: Plan, refused: Sequence[Refusal]) -> Plan:
-    """Drop the steps if k8n.cluster.kubespray would refuse one of them halfway through."""
+    """Add the refusals to the plan, and drop its steps if k8n.cluster.kubespray would refuse one of them."""
     guarded = any(
         not step.is_ours and (step.control_plane or step.configures_cluster) for step in plan.steps
     )

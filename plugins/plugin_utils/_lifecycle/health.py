@@ -24,13 +24,13 @@ from .._text.fixes import fix_lines, for_host
 from .._text.outside import printable
 from .._text.words import some
 
-# A host or CLUSTER, and a problem found there.
+# A host name (or CLUSTER) and a problem found there.
 Located = tuple[str, Problem]
 _MAX_SHOWN = 10
 
 
 class Health(NamedTuple):
-    """Findings at the user's check levels."""
+    """Findings, grouped by severity after the user's check levels are applied."""
 
     blocking: Sequence[Located] = ()
     drift: Sequence[Located] = ()
@@ -49,7 +49,7 @@ def evaluate(
     workload: Mapping[str, Judged] | None = None,
     is_applying: bool = False,
 ) -> Health:
-    """Run every check of a deployed cluster. host_checks replaces checks for the hosts that it names."""
+    """Run every check of a deployed cluster. `host_checks` overrides the levels in `checks` for individual hosts."""
 
     def located(results: Mapping[str, Judged]) -> list[Located]:
         return [
@@ -72,7 +72,7 @@ def evaluate(
 
 
 def lines(label: str, findings: Iterable[Located]) -> Iterator[str]:
-    """Each distinct finding once, with its hosts and its fix."""
+    """Format each distinct finding once, with its hosts and its fix."""
     places: dict[tuple[str, str, str], list[str]] = {}
     for place, problem in findings:
         places.setdefault((problem["id"], problem["message"], fix_of(problem)), []).append(place)

@@ -53,7 +53,7 @@ KINDS: list[type[Step]] = [
 
 
 def named(what: object) -> type[Step]:
-    """The kind with this name in plan.json. Raises ValueError."""
+    """Return the step kind that has this name in plan.json. Raises ValueError."""
     for kind in KINDS:
         if kind.what == what:
             return kind
@@ -61,7 +61,7 @@ def named(what: object) -> type[Step]:
 
 
 def in_order(steps: Iterable[Step]) -> list[Step]:
-    """The order of KINDS, except that control plane steps come first after the additions.
+    """Sort steps in the order of KINDS, but put control plane steps first among the kinds after Add.
 
     Until the control plane matches the record, verify fails after any other step.
     """

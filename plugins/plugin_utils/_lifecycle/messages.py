@@ -13,9 +13,9 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix
 
 from .._checks.commands import playbook
 
-# What is refused, with why, and what to do.
+# The reason for refusing, and the fix.
 Refusal = tuple[str, str]
-# What to do where the cluster is unwell.
+# The fix for an unhealthy cluster.
 VERIFY = Fix("Verify the cluster, and fix the reported problems.", [playbook("verify")])
 NO_NODES: Refusal = (
     "Cannot create a plan: no API server returned the node list.", VERIFY

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What a plan is: steps in their order, each a playbook of Kubespray, and what is refused."""
+"""The plan, with its ordered steps and its refusals, and its storage in plan.json."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ from .step import OPTIONAL, Step
 
 
 class Plan(NamedTuple):
-    """steps in their order, what is refused, and a digest of the inventory and the settings that it was made from."""
+    """Ordered steps and refusals. `digest` identifies the inventory and settings that the plan was made from."""
 
     steps: tuple[Step, ...]
     refused: tuple[Refusal, ...]
@@ -30,12 +30,15 @@ class Plan(NamedTuple):
     digest: str
 
     def text(self) -> str:
-        """What is kept of it on disk."""
+        """Serialize the plan for plan.json."""
         steps = [_dump_step(step) for step in self.steps]
         return STATE.dumps({**self._asdict(), "steps": steps})
 
     def left_of(self, saved: Plan) -> Plan | None:
-        """What is left of a saved one: made from the same, and its steps are the last ones of that. Else None."""
+        """Return this plan as the remainder of the `saved` plan, or None if it is not one.
+
+        A remainder has the same digest, and its steps match the last steps of the saved plan.
+        """
         rest = saved.steps[max(len(saved.steps) - len(self.steps), 0) :]
         steps = tuple(filter(None, (now.left_of(was) for now, was in zip(self.steps, rest))))
         fits = self.digest == saved.digest and len(steps) == len(self.steps)
@@ -72,10 +75,10 @@ STATE = StateFile(DIRECTORY / "plan.json", 1, _parse, deleting("Delete the file 
 
 
 def read(text: str) -> Plan:
-    """A plan that text() has written. Raises StateError."""
+    """Parse the output of Plan.text(). Raises StateError."""
     return STATE.loads(text)
 
 
 def digest(*inputs: object) -> str:
-    """What tells whether any of these has changed."""
+    """Return a hash of the inputs, for detecting changes."""
     return hashlib.sha256(json.dumps(inputs, sort_keys=True, default=str).encode()).hexdigest()

@@ -24,7 +24,7 @@ FULL_RUN, DEAD = "k8n_full_run", "k8n_accept_dead"
 
 
 class Options(NamedTuple):
-    """confirmed are Kubespray variables; budgets are NAMESPACE/NAME."""
+    """The user's plan options. `confirmed` lists Kubespray variables; `budgets` are NAMESPACE/NAME."""
 
     confirmed: tuple[str, ...] = ()
     repair: bool = False
@@ -34,7 +34,7 @@ class Options(NamedTuple):
     serial: object = None
 
     def arguments(self) -> str:
-        """The same, to append to a command."""
+        """Return the options as -e arguments, to append to a command."""
         given = {
             CONFIRM: ",".join(self.confirmed),
             REPAIR: "true" if self.repair else "",
@@ -53,7 +53,10 @@ class Options(NamedTuple):
 
 
 def read(extra: Mapping[str, Any], variables: Mapping[str, Any]) -> Options:
-    """Only extra variables confirm or repair: in group_vars they would apply to every run. Raises RefusedError."""
+    """Read the options. Raises RefusedError.
+
+    k8n_confirm and k8n_repair count only as extra variables: in group_vars they would apply to every run.
+    """
     return Options(
         name_list(extra, CONFIRM, "VARIABLE"),
         flag(extra, REPAIR),
@@ -64,7 +67,7 @@ def read(extra: Mapping[str, Any], variables: Mapping[str, Any]) -> Options:
 
 
 def flag(variables: Mapping[str, Any], name: str) -> bool:
-    """False unless it is set. Raises RefusedError."""
+    """Return a boolean variable, or False if it is unset. Raises RefusedError."""
     try:
         return bool(boolean(variables.get(name, False)))
     except TypeError as exc:

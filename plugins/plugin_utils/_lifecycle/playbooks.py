@@ -18,10 +18,11 @@ Command = list[str]
 KUBESPRAY, SNAPSHOT = "k8n.cluster.kubespray", "k8n.cluster.snapshot"
 DEPLOY, ACTIVATE = "k8n.cluster.deploy", "k8n.cluster.activate"
 PREPARE, PREFLIGHT = "k8n.cluster.prepare", "k8n.cluster.preflight"
-# Preflight, and in the same run Kubespray, or the facts that a later run with --limit needs.
+# Both run preflight first. RECONFIGURE then runs Kubespray; PREFLIGHT_WITH_FACTS gathers the facts that a later run
+# with --limit needs.
 RECONFIGURE, PREFLIGHT_WITH_FACTS = "k8n.cluster.reconfigure", "k8n.cluster.preflight_with_facts"
 VERIFY, ADOPT = CHECKS = ("k8n.cluster.verify", "k8n.cluster.adopt")
-# Kubespray's tags for what sends each node's kubelet to the API servers.
+# Kubespray's tags for the local load balancer through which each kubelet reaches the API servers.
 BALANCERS = "haproxy,nginx"
 
 
@@ -30,7 +31,7 @@ def extra_vars(**variables: object) -> list[str]:
 
 
 def on_hosts(**plays: object) -> Command:
-    """Run the plays of restore_hosts.yml for which hosts are given."""
+    """Return the command that runs the named plays of restore_hosts.yml, each on the given hosts."""
     return ["k8n.cluster.restore_hosts", *extra_vars(k8n_rebuild=plays)]
 
 
@@ -38,16 +39,17 @@ def limit(*hosts: str) -> list[str]:
     return ["--limit", ",".join(hosts)] if any(hosts) else []
 
 
-# What starts, or moves to other hosts, has its time. Not as after deploy, which takes all that is on the hosts for
-# Kubespray's: it has not run on those that stay.
+# For verify: wait for pods that are starting or moving. Unlike AFTER_DEPLOY, do not attribute everything on the hosts
+# to Kubespray, which has not run on the unchanged hosts.
 AFTER_STEP = extra_vars(k8n_verify_after_step=True)
-# For preflight: other versions than the deployed ones are expected.
+# For preflight: expect versions that differ from the deployed ones.
 IN_UPGRADE = extra_vars(k8n_planned={"upgrade": []})
 AFTER_DEPLOY = extra_vars(k8n_verify_after_deploy=True)
-# For adopt: what is on the hosts is Kubespray's, and a setting that no run brings stays a difference.
+# For adopt: attribute the state of the hosts to Kubespray, but keep reporting settings that no run applies.
 AFTER_FULL_RUN = {"k8n_verify_after_deploy": True, "k8n_verify_after_step": True}
-# Kubespray asks the facts of all hosts, whatever the limit: for a new worker, and for no_proxy behind a proxy. Not by
-# itself: it knows of no waivers. Without what it would install on the others.
+# Kubespray needs the facts of all hosts despite --limit: for a new worker, and for no_proxy behind a proxy. Its facts
+# playbook runs through our wrapper, which honors waivers, and skips bootstrap_os so that nothing is installed on the
+# other hosts.
 FACTS = [KUBESPRAY, *extra_vars(k8n_playbook="facts"), "--skip-tags", "bootstrap_os"]
 
 # See cert_manager.py.
@@ -57,7 +59,7 @@ UPDATE_CERT_MANAGER = ("--tags", "cert-manager", "--skip-tags", "upgrade")
 
 
 class OnRunners(list[str]):
-    """A run of Kubespray on workers that runners do in batches. drains: it makes its nodes unavailable."""
+    """A Kubespray run on workers that runners perform in batches. `drains` is true if the nodes become unavailable."""
 
     def __init__(self, hosts: Sequence[str], variables: Mapping[str, object], drains: bool) -> None:
         super().__init__([KUBESPRAY, *limit(*hosts), *extra_vars(**variables)])

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What a reset of a whole cluster takes, and whether somebody means that, or the reset of a host."""
+"""Describe what a cluster reset deletes, and ask for confirmation before a cluster or host is reset."""
 
 from __future__ import annotations
 
@@ -26,18 +26,18 @@ _MOST = 20
 
 
 def name_of(record: Deployed | None, settings: Mapping[str, Any]) -> str:
-    """What the cluster was called when it was made, or else by what kubespray_settings returned."""
+    """Return the recorded cluster name, or else the one that kubespray_settings returned."""
     known = record.settings.get("cluster_name") if record else None
     return str(known or settings["cluster_name"])
 
 
 def identity(directory: Path, hosts: Sequence[str]) -> str:
-    """For the line above a destructive prompt: most clusters have the same default name."""
+    """Return a line that identifies the cluster above a destructive prompt. Most clusters share the default name."""
     return f"This is the cluster in {directory}, with the hosts {some(hosts, _MOST)}."
 
 
 def lines(name: str, hosts: Sequence[str], record: Deployed | None) -> Iterator[str]:
-    """By what Kubespray's role reset does to the hosts of the inventory; record is what the cluster was made with."""
+    """Yield the output lines that describe what Kubespray's reset role does to the inventory's hosts."""
     yield f"RESET: the whole cluster {name}. Its hosts are {some(hosts, _MOST)}."
     known = [member.name for member in record.hosts] if record else []
     if left := [host for host in known if host not in hosts]:
@@ -60,7 +60,7 @@ def lines(name: str, hosts: Sequence[str], record: Deployed | None) -> Iterator[
 
 
 def confirmed(name: str, given: object, display: Any) -> bool:
-    """Whether to take a snapshot before the whole cluster is reset. Arguments and errors are those of named()."""
+    """Confirm a cluster reset, and return whether to take a snapshot first. See named() for arguments and errors."""
     named(name, given, display, "it")
     question = "Take a snapshot of etcd first, and store it on the control node?"
     try:
@@ -70,9 +70,10 @@ def confirmed(name: str, given: object, display: Any) -> bool:
 
 
 def named(name: str, given: object, display: Any, what: str) -> None:
-    """Have somebody name the cluster before what is reset; given is the variable's value, None where there is none.
+    """Raise RefusedError unless the user confirms the reset with the cluster's name.
 
-    Raises RefusedError where nobody means this cluster.
+    `given` is the value of k8n_reset, or None to prompt for the name. `what` is the object of "To reset ..." in the
+    prompt.
     """
     said = given
     if given is None:

@@ -24,7 +24,7 @@ STATE = StateFile(
 def of(
     plan: Plan, health: Health, settings: Sequence[str], has_pending: bool = False
 ) -> dict[str, Any]:
-    """The outcome is the first that applies."""
+    """Summarize a plan. The outcome is the first matching entry of `outcomes`."""
     outcomes = {
         "refused": plan.refused,
         "changes": plan.steps,

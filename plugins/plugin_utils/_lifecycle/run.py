@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The steps of a plan, one after another, each a few runs of Ansible with a verify at its end."""
+"""Execute the steps of a plan in order. Each step is a few Ansible runs, followed by a verification."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ UPGRADE_WAITS = Fix(
 
 
 def _seconds(data: dict[str, Any]) -> dict[str, float]:
-    # Version 0 is the mapping alone.
+    # In format version 0, the whole file is the mapping.
     found = data["seconds"] if data.pop("version") else data
     return {kind: float(seconds) for kind, seconds in found.items()}
 
@@ -53,13 +53,13 @@ TIMES = StateFile(
 
 
 def _stopped(step: Step, arguments: Sequence[str]) -> str:
-    """What is so after a run of a step that has failed, and what to do."""
+    """Describe the cluster's state after the run `arguments` of a step failed, and what to do next."""
     if tuple(arguments) == step.first_run:
         return (
             f"This run has changed nothing. Fix the errors above, then run {step.resumed_by} again."
         )
     if arguments[0] in CHECKS:
-        # By apply the whole step would run again: an upgrade would drain each node once more.
+        # Advise repeating only the check: apply would rerun the whole step, and an upgrade would drain each node again.
         again = shlex.join(["ansible-playbook", arguments[0], "-b", *arguments[1:]])
         rest = (
             f" Only then run {step.resumed_by} again for the remaining steps."
@@ -78,7 +78,7 @@ def _stopped(step: Step, arguments: Sequence[str]) -> str:
 
 
 def times(folder: Path) -> dict[str, float]:
-    """How many seconds a step of each kind took the last time."""
+    """Return the last duration of each step kind, in seconds."""
     return TIMES.read(folder) or {}
 
 
@@ -91,7 +91,10 @@ def execute(
     runners: Runners | None = None,
     done: int = 0,
 ) -> int:
-    """Run the steps after the first done. call runs ansible-playbook. Returns the status of the first failure."""
+    """Run the steps, skipping the first `done`. Return the exit status of the first failure, or 0.
+
+    `call` runs ansible-playbook.
+    """
     execution = Execution(folder, call, say)
     for number, step in enumerate(steps[done:], done + 1):
         say(f"\nSTEP {number} of {len(steps)}: {step.title}")
@@ -139,11 +142,11 @@ def run(
     operation.begin(folder)
     if code := execute(plan.steps, inventories, folder, call, say, runners):
         return code
-    # An upgrade outlasts the recovery of a host, and waits for a dead one.
+    # An upgrade stays unfinished after a host's recovery, and while a dead host is left out.
     is_upgrading = operation.read(folder).upgrade and not plan.steps[-1].verifies
     if not is_upgrading:
         operation.end(folder)
-    # What comes next is another plan.
+    # The saved plan is used up: further changes need a new one.
     (folder / SAVED).unlink()
     end = (
         ", and the cluster is verified."

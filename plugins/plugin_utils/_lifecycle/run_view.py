@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What the planner, the guards and verify know of a run. Each part is read once, on its first use."""
+"""The inputs of a run that the planner, the guards and verify share. Each is read once, on first use."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ from . import options
 
 
 class RunView:
-    """The inventory, the options and the installed Kubespray, as an action's task has them."""
+    """The inventory, the options and the installed Kubespray, as seen from an action plugin's task."""
 
     def __init__(self, action: Any, task_vars: Mapping[str, Any]) -> None:
         self.groups: Mapping[str, Sequence[str]] = task_vars["groups"]
@@ -48,13 +48,16 @@ class RunView:
 
     @property
     def _scope(self) -> tuple[Any, Any, Mapping[str, Any]]:
-        """The variables of an import_playbook are in Kubespray's plays too."""
+        """The variable manager, the loader and the play's variables.
+
+        The latter include the variables of an import_playbook, which also reach Kubespray's plays.
+        """
         task = self._action._task
         return task.get_variable_manager(), self._action._loader, task.get_play().vars
 
     @cached_property
     def directory(self) -> Path | None:
-        """None for an inventory that is not a file."""
+        """The inventory directory, or None if the inventory is not a file."""
         hosts = self.control_plane or self.hosts
         found = self.hostvars[hosts[0]].get("inventory_dir") if hosts else None
         return Path(str(found)) if found else None
@@ -65,12 +68,12 @@ class RunView:
 
     @cached_property
     def root(self) -> Path | None:
-        """The installed Kubespray."""
+        """The directory of the installed Kubespray, or None."""
         return collection.find()
 
     @cached_property
     def variables(self) -> KubesprayVariables:
-        """Raises KubesprayError."""
+        """The variables as the installed Kubespray sees them. Raises KubesprayError."""
         if self.root is None:
             raise collection.KubesprayError(collection.not_installed())
         return self.variables_of(self.root)
@@ -80,7 +83,7 @@ class RunView:
 
     @cached_property
     def recorded_settings(self) -> recorded.Recorded | None:
-        """Raises StateError."""
+        """The contents of settings.json, or None. Raises StateError."""
         return recorded.STATE.read(self.directory) if self.directory else None
 
     def history(
@@ -90,7 +93,11 @@ class RunView:
         hosts: Sequence[str] = (),
         key: bytes | None = None,
     ) -> History | None:
-        """None without Kubespray. others are compared elsewhere. Raises KubesprayError, OSError and StateError."""
+        """Return the current settings together with the recorded ones, or None if Kubespray is not installed.
+
+        `others` names variables to leave out, because they are compared elsewhere. Raises KubesprayError, OSError and
+        StateError.
+        """
         if self.root is None:
             return None
         chosen = Chosen(self.root, *self._scope, hosts or self.hosts, others)
@@ -100,7 +107,7 @@ class RunView:
 
 
 class LiveView(RunView):
-    """Adds what the hosts show, from the arguments that cluster_check and cluster_plan share."""
+    """A RunView plus the probed state of the hosts, from the arguments that cluster_check and cluster_plan share."""
 
     def __init__(
         self, action: Any, task_vars: Mapping[str, Any], arguments: Mapping[str, Any]

@@ -31,21 +31,23 @@ from .playbooks import (
     limit,
 )
 
-# Metadata of a field that released plans lack. It is saved only if set, and its default runs what they ran.
+# Marks a field that plans of earlier releases lack. It is saved only if set, and its default keeps their behavior.
 OPTIONAL = {"optional": True}
 
 
 @dataclass(frozen=True)
 class Step(ABC):
-    """One playbook for these hosts. The class methods plan steps; the fields are saved in plan.json.
+    """A step of a plan: one playbook for some hosts. Class methods plan steps; fields are saved in plan.json.
 
-    addresses are those of hosts that are leaving. effects are sentences for a person, and no part of what makes two
-    steps the same: pods come and go. loses are those pods that do not come again, nor their data.
+    `addresses` holds the addresses of the hosts that are being removed. `effects` are sentences for the user; they are
+    ignored when steps are compared, because pods come and go. `loses` lists the pods that are lost permanently, with
+    their data.
 
-    through is the host of a member that stays, which takes the snapshot. members and heads are the groups etcd and
-    kube_control_plane that it is for, in their order.
-    settings are the variables that a step is for, and tags those of the playbook that run, "" for all of it.
-    verifies is false where verify cannot pass after the step, since more is to be done first.
+    `through` is the host of a remaining etcd member, which takes the snapshot. `members` and `heads` are the groups
+    etcd and kube_control_plane that the step was planned for, in order.
+
+    `settings` lists the variables that the step applies. `tags` selects the playbook's tags; "" runs all of it.
+    `verifies` is false if verify cannot pass until later steps have run.
     """
 
     # The name of the kind in plan.json.
@@ -54,12 +56,13 @@ class Step(ABC):
     heading: ClassVar[str]
     # The key in steps.json, if the heading was reworded after a release.
     stored_kind: ClassVar[str] = ""
-    # The playbook that continues after a failure. "" is the same command, and only until the final check.
+    # The playbook that resumes after a failure. "" means rerunning the same command, unless only the final check
+    # failed.
     resumed_by: ClassVar[str] = "k8n.cluster.apply"
     # Whether an interrupted step continues with the remaining hosts.
     resumes_by_host: ClassVar[bool] = False
     changes_etcd_members: ClassVar[bool] = False
-    # The user must then confirm with the cluster name.
+    # Whether the step resets hosts, which the user must confirm with the cluster name.
     resets_hosts: ClassVar[bool] = False
     needs_ready_hosts: ClassVar[bool] = True
     needs_valid_certificates: ClassVar[bool] = True
@@ -77,72 +80,72 @@ class Step(ABC):
     settings: tuple[str, ...] = ()
     tags: str = ""
     verifies: bool = True
-    # See cert_manager.py.
+    # The cert-manager namespace to preserve. See cert_manager.py.
     kept_namespace: str = field(default="", metadata=OPTIONAL)
-    # See effects/planning.py.
+    # The settings to activate after the run, and their follow-up actions. See effects/planning.py.
     activates: tuple[str, ...] = field(default=(), metadata=OPTIONAL)
     follow_ups: tuple[Mapping[str, Any], ...] = field(default=(), metadata=OPTIONAL)
 
     @classmethod
     def plan_urgent(cls, cluster: Cluster) -> Step | None:
-        """A step that must run alone before anything else can be planned. The API may be down."""
+        """Return a step that must run alone before anything else can be planned, or None. The API may be down."""
         return None
 
     @classmethod
     def preconditions(cls, context: PlanContext) -> Iterable[Refusal]:
-        """Refusals that stop the whole plan."""
+        """Return the refusals that stop the whole plan."""
         return ()
 
     @classmethod
     def plan(cls, context: PlanContext) -> Iterable[Planned]:
-        """The steps of this kind, and refusals that do not stop other steps."""
+        """Return the steps of this kind, and any refusals that do not stop other steps."""
         return ()
 
     @classmethod
     def amend(cls, steps: list[Step], context: PlanContext) -> list[Step]:
-        """Change the ordered steps, for a kind that depends on what else is planned."""
+        """Return the ordered steps, adjusted by a kind that depends on which other steps are planned."""
         return steps
 
     @classmethod
     def conflicts(cls, steps: Sequence[Step], context: PlanContext) -> Iterable[Refusal]:
-        """Refusals that stop the whole plan, checked only if it has steps."""
+        """Return the refusals that stop the whole plan. Called only if the plan has steps."""
         return ()
 
     @classmethod
     def plan_upgrade(cls, context: UpgradeContext) -> Iterable[Step]:
-        """The steps of this kind in an upgrade."""
+        """Return the steps of this kind for an upgrade."""
         return ()
 
     @classmethod
     def plan_recovery(cls, context: RecoveryContext) -> Planned | None:
-        """The step or refusal that replaces the plan after etcd lost data."""
+        """Return the step or refusal that replaces the plan after etcd has lost data, or None."""
         return None
 
     @abstractmethod
     def commands(self, context: RunContext) -> Iterable[Command]:
-        """The arguments of ansible-playbook for each run."""
+        """Return the ansible-playbook arguments of each run."""
 
     @abstractmethod
     def advice(self) -> str:
-        """The state of the cluster after a failed run, and what to do."""
+        """Describe the state of the cluster after a failed run, and what to do next."""
 
     def for_runners(self, groups: Mapping[str, Sequence[str]]) -> OnRunners | None:
-        """The part that runners can do. If they accept it, commands() gets it as context.remote."""
+        """Return the part that runners can perform. If they accept it, commands() receives it as context.remote."""
         return None
 
     def files(self) -> Mapping[Path, str]:
-        """Files that the commands need, relative to the inventory directory."""
+        """Return the files that the commands need, by path relative to the inventory directory."""
         return {}
 
     def start(self, folder: Path) -> None:  # noqa: B027 - optional hook
         """Update stored state before the first command, but after first_run. Raises StateError."""
 
     def run(self, command: Command, execution: Execution) -> int:
-        """One of the commands, for a kind that depends on what the cluster shows by then. Returns its status."""
+        """Run one command and return its exit status. Kinds override this to react to the cluster's current state."""
         return execution.call(command)
 
     def cleanup(self, failed: Command, folder: Path) -> Iterable[Command]:
-        """What runs after a failed command."""
+        """Return the commands to run after the command `failed` has failed."""
         return ()
 
     def finish(self, folder: Path) -> None:  # noqa: B027 - optional hook
@@ -150,7 +153,7 @@ class Step(ABC):
 
     @property
     def first_run(self) -> tuple[str, ...]:
-        """A command that comes before the others if this is the first step of the plan."""
+        """An extra command that runs first if this is the plan's first step."""
         return ()
 
     @property
@@ -159,17 +162,17 @@ class Step(ABC):
 
     @property
     def kind(self) -> str:
-        """The key of its duration in steps.json."""
+        """The key under which steps.json stores this step's duration."""
         return self.stored_kind or self.heading.format("...")
 
     @property
     def is_ours(self) -> bool:
-        """Whether its playbook is one of this collection, and not Kubespray's."""
+        """Whether the step's playbook belongs to this collection rather than to Kubespray."""
         return not self.configures_cluster and self.playbook not in ("scale", "remove_node")
 
     @property
     def configures_cluster(self) -> bool:
-        """Whether its playbook is one of Kubespray's for all hosts."""
+        """Whether the step runs Kubespray's cluster.yml or upgrade_cluster.yml."""
         return self.playbook in ("cluster", "upgrade_cluster")
 
     @property
@@ -192,7 +195,7 @@ class Step(ABC):
         return not self.tags or not playbooks.CERT_MANAGER_TAGS.isdisjoint(self.tags.split(","))
 
     def left_of(self, saved: Step) -> Step | None:
-        """What remains of a saved step, or None if that step does not approve this one."""
+        """Return the step to run for the `saved` step, or None if the saved step does not approve this one."""
         if self.resumes_by_host and {*self.hosts} <= {*saved.hosts}:
             saved = replace(saved, hosts=self.hosts, through=self.through)
         saved = self._with_my_follow_ups(saved)
@@ -200,7 +203,11 @@ class Step(ABC):
         return self if same and {*self.loses} <= {*saved.loses} else None
 
     def _with_my_follow_ups(self, saved: Step) -> Step:
-        """A plan of 0.2.0 approves the restarts, but no follow-up. An interrupted run may have done some."""
+        """Return the saved step with this step's activations, and with its follow-up actions if they were approved.
+
+        A plan saved by 0.2.0 approves restarts, but no follow-up actions. An interrupted run may have completed some of
+        the approved ones.
+        """
         is_approved = all(each in saved.follow_ups for each in self.follow_ups)
         return replace(
             saved, activates=self.activates, follow_ups=(self if is_approved else saved).follow_ups
@@ -219,7 +226,7 @@ class Step(ABC):
 
     @property
     def _skipped(self) -> tuple[str, ...]:
-        """For each run that may reach Kubespray's add-ons."""
+        """The --skip-tags arguments that protect cert-manager, for every run that may reach Kubespray's add-ons."""
         return playbooks.SKIP_CERT_MANAGER if self.kept_namespace and self.runs_cert_manager else ()
 
     def _settings(self, before_run: bool = False) -> list[str]:
@@ -234,7 +241,7 @@ class Step(ABC):
     def _after_kubespray(self) -> Iterator[Command]:
         if self._skipped:
             yield [KUBESPRAY, *playbooks.UPDATE_CERT_MANAGER]
-        # A new encryption key is backed up before all Secrets depend on it.
+        # Back up a new encryption key before all Secrets depend on it.
         if any(each["action"] == "rewrite" for each in self.follow_ups):
             yield [SNAPSHOT]
         if self.activates:
@@ -252,7 +259,7 @@ class Step(ABC):
     def _deploy(self) -> Iterator[Command]:
         given = extra_vars(**self.variables)
         yield from (self._snapshot(), *self._before_kubespray())
-        # It activates and verifies. If it skips tags, it records no settings.
+        # deploy also activates and verifies, but it records no settings if it skips tags.
         yield [playbooks.DEPLOY, *given, *self._skipped, *self._settings()]
         if self._skipped:
             yield from self._after_kubespray()

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""A plan as a person reads it."""
+"""Format a plan for the user."""
 
 from __future__ import annotations
 
@@ -38,7 +38,10 @@ def lines(
     review: Iterable[str] = (),
     not_in_effect: Mapping[str, Verdict] = MappingProxyType({}),
 ) -> Iterator[str]:
-    """times has by the kind of a step how many seconds it took the last time; compared is as in changes.Changes."""
+    """Yield the output lines of a plan.
+
+    `times` maps step kinds to their last duration in seconds. For `compared`, see changes.Changes.
+    """
     yield _headline(plan, compared, found, any(each.fix for each in not_in_effect.values()))
     for number, step in enumerate(plan.steps, 1):
         yield f"\n{number}. {step.title}"
@@ -66,7 +69,7 @@ def lines(
             f"\nCannot detect changed settings: there is no {changes.FILE} yet. The next k8n.cluster.deploy writes it.",
             [on_control_node(ADOPT, purpose="If the cluster already has the current settings")],
         )
-    # Otherwise the checks also report what the plan is about, such as a host that has not joined yet.
+    # Show findings only for an empty plan. Otherwise they repeat what the plan fixes, such as an unjoined host.
     if not plan.steps and not plan.refused:
         yield from health.lines("UNHEALTHY", found.blocking)
         yield from health.lines("WARNING", found.warnings)
@@ -91,7 +94,7 @@ def _headline(plan: Plan, compared: bool, found: health.Health, has_pending: boo
 
 
 def settings(changed: Sequence[str], uncompared: Sequence[str]) -> Iterator[str]:
-    """changed are lines of History.describe(); uncompared are names of secrets."""
+    """Format the changed settings. `changed` holds lines of History.describe(); `uncompared` holds names of secrets."""
     if changed:
         yield "\nChanged settings:"
         yield from (f"   {printable(line, len(line))}" for line in changed)
@@ -103,7 +106,7 @@ def settings(changed: Sequence[str], uncompared: Sequence[str]) -> Iterator[str]
 
 
 def offer(plan: Plan, repair: Step | None) -> Iterator[str]:
-    """How to request a repair that the plan does not have."""
+    """Yield the lines that explain how to request a repair step that is not in the plan."""
     if repair and repair.title not in (step.title for step in plan.steps):
         when = (
             "After you apply the other steps and resolve the refused changes"
@@ -115,6 +118,6 @@ def offer(plan: Plan, repair: Step | None) -> Iterator[str]:
 
 
 def refusals(refused: Iterable[Refusal], label: str = "REFUSED") -> Iterator[str]:
-    """Each with its fix."""
+    """Format each refusal with its fix."""
     for what, fix in refused:
         yield "\n".join([f"\n{label}: {printable(what)}", *fix_lines(fix, "   ")])

@@ -28,19 +28,22 @@ from . import options
 from .maintenance.options import gate, search_path
 
 _SNAPSHOTS = ("kept", "max_age_hours", "recipients")
-# The likely mistake is a private key in place of the value.
+# Never print these values: a likely mistake is to pass a private key.
 _NEVER_SHOWN = (snapshots.IDENTITY, snapshots.RECIPIENTS)
 
 
 def without_inventory(loader: Any) -> list[str]:
-    """The errors in the names of the extra variables. Prints the warnings."""
+    """Return the errors in the names of the extra variables, and print the warnings."""
     extra = load_extra_vars(loader)
     _warn(extra, playbook_options.unread_in_run())
     return user_variables.unknown({}, extra)
 
 
 def mistakes(action: Any, task_vars: Mapping[str, Any], checks: bool = True) -> list[str]:
-    """All errors. Prints the warnings. Without checks, their settings are left to preflight_settings."""
+    """Return all errors in the run's variables, and print the warnings.
+
+    If `checks` is false, the settings of the checks are left for preflight_settings to validate.
+    """
     extra = load_extra_vars(action._loader)
     ours: dict[str, dict[str, object]] = {}
     names: dict[str, object] = {}
@@ -61,7 +64,7 @@ def mistakes(action: Any, task_vars: Mapping[str, Any], checks: bool = True) -> 
         {name: text for name, text in unread.items() if name not in targets.VARIABLES},
     )
     reader = readers(action, task_vars)
-    # As a rule, all hosts have the same values.
+    # Validate each distinct set of values once. Usually all hosts have the same.
     for host in {_identity(each): host for host, each in ours.items()}.values():
         found += values(
             playbook_options.running(), cache(partial(_settled, reader(host))), extra, checks
@@ -70,7 +73,10 @@ def mistakes(action: Any, task_vars: Mapping[str, Any], checks: bool = True) -> 
 
 
 def values(playbook: str, get: Reader, extra: Mapping[str, Any], checks: bool = True) -> list[str]:
-    """The code that uses an option knows more than its type, so its message has precedence."""
+    """Return the errors in the values of a playbook's options.
+
+    An error from the code that reads an option is more specific than a type error, so it takes precedence.
+    """
     specs = playbook_options.declared(playbook)
     given = {name: get(name) for name in specs if get(name) is not None}
     of_checks, found = _of_checks(given), []
@@ -103,7 +109,7 @@ def _readers(
 def _of_checks(given: Mapping[str, object]) -> list[str]:
     found = run_settings.read(given.get)[1]
     if "k8n_checks" in given or "k8n_thresholds" in given:
-        # It imports all checks.
+        # Imported only if needed, because it imports all checks.
         from .._checks import levels
 
         try:
@@ -114,7 +120,7 @@ def _of_checks(given: Mapping[str, object]) -> list[str]:
 
 
 def _identity(variables: Mapping[str, object]) -> tuple[object, ...]:
-    """Not repr(), which would decrypt Ansible Vault values."""
+    """Return a hashable key for the variables. repr() would decrypt Ansible Vault values."""
     return tuple(
         (name, each if isinstance(each, (str, int)) else id(each))
         for name, each in variables.items()
@@ -122,7 +128,7 @@ def _identity(variables: Mapping[str, object]) -> tuple[object, ...]:
 
 
 def _settled(get: Reader, name: str) -> object:
-    """A template that needs facts, or a value from Ansible Vault, is checked where it is used."""
+    """Return a variable's value, or None if it needs facts or is vaulted. Those are validated where they are used."""
     try:
         return None if is_vaulted(value := get(name)) else value
     except AnsibleError:

@@ -41,7 +41,7 @@ from .upgrades import obstacles, releases, upgrade
 
 
 class SettingsDiff(NamedTuple):
-    """The present settings against the deployed ones."""
+    """The differences between the current settings and the deployed ones."""
 
     digests: chosen.Digests
     changed: changes.Changes
@@ -53,19 +53,22 @@ class SettingsDiff(NamedTuple):
 
 
 class View(LiveView):
-    """From the arguments of cluster_plan. limited: the run has --limit. Raises RefusedError and StateError."""
+    """The input of a plan, built from the arguments of cluster_plan. Raises RefusedError and StateError.
+
+    `limited` is true if the run has --limit.
+    """
 
     def __init__(
         self, action: Any, task_vars: Mapping[str, Any], arguments: Mapping[str, Any], limited: bool
     ) -> None:
         super().__init__(action, task_vars, arguments)
         left_out = [host for host in self.cluster.hosts if host in arguments["left_out"]]
-        # No group of hosts has localhost, whose play is to have the steps follow.
+        # apply refuses any --limit: its steps run in a play on localhost, which is in no inventory group.
         if left_out or (arguments["apply"] and limited):
             without = f", but --limit excludes {some(left_out)}" if left_out else ""
             raise RefusedError("", f"A plan covers the whole cluster{without}. Remove --limit.")
 
-        # What is only recorded.
+        # The state files.
         self.folder = self.directory or Path()
         self.record = deployed.STATE.read(self.folder)
         self.stored = model.STATE.read(self.folder)
@@ -74,18 +77,18 @@ class View(LiveView):
         self.begun, self.is_applying = operations.upgrade, bool(operations.started)
         self.snapshot = _newest_snapshot(self.groups, self.hostvars)
 
-        # What the user asks for.
+        # The requested versions and options.
         settings = arguments["settings"]
         self.wanted = wanted_by(self.groups, {}, settings)
         upgrades = is_upgrade(self.record, self.wanted)
         self.invalid = upgrade.problems(settings.get("problems", ()), self.wishes.levels, upgrades)
         self.given = options.read(self.extra, Settled(self.hostvars[self.hosts[0]]))
-        # A play keyword does not see the inventory's variables.
+        # Read serial only from play and extra variables: as a play keyword, it does not see inventory variables.
         if upgrades and "serial" in {*action._task.get_play().vars, *self.extra}:
             self.given = self.given._replace(serial=Values(task_vars, action._loader).get("serial"))
         self.kubespray_path = Path(settings["kubespray"]["path"] if upgrades else "")
 
-        # What the hosts show, besides the cluster and its situation.
+        # Probe results, in addition to `cluster` and `situation`.
         self.files = drift.said(arguments["probes"])
         self.runtimes = inspected(arguments["runtimes"])
         self.observed: Mapping[str, Any] = arguments["observed"]
@@ -93,7 +96,7 @@ class View(LiveView):
         self.apis: Mapping[str, Any] = arguments["apis"]
         self.forecast = self._drains(arguments["forecast"], upgrades)
 
-        # How those differ. What an unfinished upgrade has changed is not drift.
+        # The differences between the above. Changes made by an unfinished upgrade are not drift.
         self.conflicts = [*_blocking(arguments["differences"])]
         self.drifted = (
             {} if self.begun and upgrades else drift.changed(baseline, arguments["probes"])
@@ -101,7 +104,8 @@ class View(LiveView):
         self.findings = health.evaluate(
             self.cluster, self.lost, self.drifted, self.wishes.levels, self.host_levels, is_applying=self.is_applying
         )  # fmt: skip
-        # Drift is repaired only on request, and an upgrade changes the templates.
+        # Ignore unchanged settings if there is drift (repaired only on request) or an upgrade (which changes
+        # templates).
         trusted = {
             name: each
             for name, each in arguments["expected"].get("settings", {}).items()
@@ -120,7 +124,7 @@ class View(LiveView):
 
     @property
     def digest(self) -> str:
-        """A saved plan is out of date once this changes."""
+        """A hash of the hosts, versions and settings. If it changes, a saved plan is out of date."""
         hosts = {
             name: [sorted(host.groups), sorted(self.cluster.addresses(name))]
             for name, host in self.cluster.hosts.items()
@@ -162,7 +166,10 @@ class View(LiveView):
         )
 
     def _drains(self, forecast: Mapping[str, Any], upgrades: bool) -> dict[str, Any]:
-        """A node that has left the inventory has the variables of the group all, as localhost does."""
+        """Adjust each node's drain forecast for its drain variables.
+
+        A node that is no longer in the inventory uses those of localhost, which come from the group `all`.
+        """
         hosts, accepted = self.cluster.host_of if upgrades else {}, self.given.budgets
         return {
             node: drains.effective(
@@ -191,7 +198,7 @@ def _newest_snapshot(
 
 
 def _blocking(found: Mapping[str, Any]) -> Iterator[Problem]:
-    """A plan has no table of hosts, which would say who "this host" is."""
+    """Yield the blocking problems, prefixed with their host, because a plan has no table of hosts."""
     places = {f"{host}: ": place for host, place in found.get("hosts", {}).items()}
     for where, place in {**places, "": found.get("cluster", {})}.items():
         for each in place.get("problems", ()):

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Settings that are others than those that were deployed, by .k8n/settings.json."""
+"""Find the settings that differ from the deployed ones, as recorded in .k8n/settings.json."""
 
 from __future__ import annotations
 
@@ -29,11 +29,12 @@ UPGRADE_SETUP = "upgrade_cluster_setup"
 
 
 class Changes(NamedTuple):
-    """What brings each variable that has changed to the cluster, and the hosts that have another value.
+    """The changed variables, and how to apply them.
 
-    drifted are hosts that are no longer what was deployed. refused is what no run of Kubespray does. compared is
-    whether it is known what was set before. repair is the drift by host, if the user requested its repair.
-    full_run is whether the user requested all of Kubespray. elsewhere are changed variables that need no run.
+    `reached` maps each variable to the part of Kubespray that applies it, and `hosts` to the hosts where it changed.
+    `drifted` lists the hosts with drift. `refused` lists the changes that no Kubespray run can apply. `compared` is
+    false if the previous settings are unknown. `repair` is the drift by host, if the user requested a repair.
+    `full_run` is true if the user requested a full Kubespray run. `elsewhere` lists changed variables that need no run.
     """
 
     reached: Mapping[str, Reach]
@@ -56,9 +57,10 @@ def to_record(
     pending: Collection[str] = (),
     in_effect: Collection[str] = (),
 ) -> Digests:
-    """What is written down of a cluster that was verified; installed: all of Kubespray has just run.
+    """Return the setting digests to record for a verified cluster.
 
-    What has not come to the cluster stays as it was before. pending and in_effect are what the cluster has shown.
+    A setting that has not been applied keeps its previous digest. `installed` is true if a full Kubespray run has just
+    finished. `pending` and `in_effect` name the variables whose status was observed on the cluster.
     """
     hosts = {host: dict(now) for host, now in chosen.digests.items()}
     kept = {name: [*hosts] for name in pending}
@@ -82,13 +84,13 @@ def to_record(
 def _off(
     name: str, hosts: Sequence[str], chosen: History, roles: Roles
 ) -> tuple[str, list[str]] | None:
-    """The add-on that a variable has switched off, with the folders of its manifests."""
+    """Return the add-on that this variable disables and its manifest directories, or None."""
     addon = roles.addon(name)
     return addon if addon and chosen.values(hosts[0]).flag(name) is False else None
 
 
 def unset_facts(live: Mapping[str, Settings]) -> frozenset[str]:
-    """Conditional facts of Kubespray that the kubelet configuration on the hosts rules out."""
+    """Return Kubespray's conditional facts that cannot be set, given the kubelet configuration on the hosts."""
     files = [(path, values) for places in live.values() for path, values in places.items()]
     environments = [values for path, values in files if path.endswith("/kubelet.env")]
     sockets = [
@@ -113,14 +115,15 @@ def find(
     unused: Collection[str] = (),
     removable: Collection[str] = (),
 ) -> Changes:
-    """What is set otherwise than before; drifted are hosts that are no longer what was deployed.
+    """Return the settings that differ from the recorded digests in `before`.
 
-    Variables in unused need no run. Those in removable disable an add-on that apply can delete.
+    `drifted` lists the hosts with drift. Variables in `unused` need no run. Variables in `removable` disable an add-on
+    that apply can delete.
     """
     changed = {name: hosts for name, hosts in chosen.changed(before).items() if name not in unused}
     if not changed:
         return NOTHING._replace(drifted=drifted)
-    # Which reads all of Kubespray's files.
+    # Created only now, because it reads all of Kubespray's files.
     roles = Roles(chosen.root)
     selection = Selection(roles, unset)
     reached: dict[str, Reach] = {}
@@ -132,20 +135,20 @@ def find(
         elif (reach := selection.reach(name)).tags != frozenset():
             reached[name] = reach
         else:
-            # Only another playbook reads it, so it is no difference to the cluster.
+            # Only another playbook reads this variable, so the cluster needs no change.
             del changed[name]
             elsewhere.append(name)
     return Changes(reached, changed, drifted, tuple(refused), elsewhere=tuple(elsewhere))
 
 
 def come_too(names: Iterable[str]) -> str:
-    """What a run that is for something else brings as well."""
+    """Return the plan sentence for changed settings that another step's run also applies."""
     return f"The same run applies the changed settings: {some(names)}."
 
 
 def _stays(name: str, addon: str, folders: Sequence[str], config: str) -> Refusal:
     places = " and ".join(f"{config}/addons/{folder}" for folder in folders)
-    # Not as one command: a namespace among them, or what the add-on keeps, may be of use to others.
+    # No delete command is offered: other workloads may need the add-on's namespace or data.
     what = f"the resources listed in {places} on the first control plane host" if places else "it"
     return (
         f"{name} is disabled, but the resources of the add-on {addon} remain: Kubespray does not uninstall add-ons.",

@@ -5,10 +5,11 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Who is to be a member of etcd, and whether that can change while a majority answers.
+"""Compute the change of etcd members, and check that it can be made without losing quorum.
 
-Who leaves goes first. Kubespray tells a host that joins of the members in the group etcd: where one is missing there,
-the new one never starts. And of an even number it restarts too many at once.
+Members are removed before others are added. Kubespray configures a new member with the hosts of the etcd group, and the
+new member never starts if an existing member is missing from that group. With an even number of members, Kubespray also
+restarts too many at once.
 """
 
 from __future__ import annotations
@@ -32,10 +33,11 @@ _KEEP = "Keep the current members."
 
 
 class Change(NamedTuple):
-    """wanted are the hosts of the group etcd, heads those of kube_control_plane, each in their order.
+    """A change of etcd members.
 
-    Of wanted, stay are members, and join are none yet, or were not finished. leave has the ids of the members that go,
-    by the names of their hosts; strangers has the addresses of members without a known host, by id.
+    `wanted` and `heads` are the hosts of the groups etcd and kube_control_plane, in inventory order. `wanted` is split
+    into `stay`, the current members, and `join`, the hosts that have not joined or not finished joining. `leave` maps
+    each departing host to its member ID. `strangers` maps the ID of each member without a known host to its addresses.
     """
 
     wanted: tuple[str, ...]
@@ -49,17 +51,21 @@ class Change(NamedTuple):
 def change(
     cluster: Cluster, record: Deployed | None, groups: Mapping[str, Sequence[str]]
 ) -> Change | None:
-    """None where etcd has the members that the inventory wants, and all know them; or where it does not answer."""
+    """Return the membership change that the inventory requires, or None.
+
+    The result is None if the members and the API servers' endpoints already match the inventory, or if etcd does not
+    respond.
+    """
     etcd, wanted = cluster.etcd_state, tuple(groups.get(ETCD, ()))
     heads = tuple(groups.get(CONTROL_PLANE, ()))
     if etcd.members is None:
-        # Only those in the group are asked.
+        # Only hosts in the etcd group are probed, so no response may mean that all members were replaced.
         were = {member.name for member in (record.etcd if record else ())}
         is_new = bool(were) and were.isdisjoint(wanted)
         return Change(wanted, heads, (), wanted, {}, {}) if is_new else None
     host_at = _host_at(cluster, record)
     started = [host for host in wanted if (found := etcd.of(host)) and found.started]
-    # kubeadm reads no group etcd, whose hosts are written down.
+    # The record lists the etcd group, which kubeadm-managed etcd ignores.
     written = record.etcd if record and not cluster.etcd_state.in_pods else None
     known = tuple(started if written is None else (member.name for member in written))
     join = tuple(host for host in wanted if host not in started or host not in known)
@@ -70,7 +76,7 @@ def change(
             continue
         where = hosts_of(member.urls)
         name = next(filter(None, map(host_at.get, where)), None)
-        # apply gives the id to Ansible as a variable: what is no word could be a template.
+        # apply passes the ID to Ansible as a variable, so anything but a plain word could be a template.
         if name and name not in wanted and is_word(member_id):
             leave[name] = member_id
         else:
@@ -82,13 +88,13 @@ def change(
 
 
 def _host_at(cluster: Cluster, record: Deployed | None) -> dict[str, str]:
-    """The hosts by their addresses, also those that have left the inventory."""
+    """Map addresses to host names, including hosts that were removed from the inventory."""
     left = {normal(host.address): host.name for host in (record.hosts if record else ())}
     return left | {address: host for host in cluster.hosts for address in cluster.addresses(host)}
 
 
 def _told(cluster: Cluster, host_at: Mapping[str, str], wanted: Sequence[str]) -> bool:
-    """Whether no API server was started with other members, or in another order."""
+    """Return whether every API server lists exactly the `wanted` etcd members, in that order."""
     for urls in cluster.etcd_servers:
         names = [host_at.get(address) for url in urls for address in hosts_of([url])]
         if None not in names and names != [*wanted]:
@@ -97,7 +103,7 @@ def _told(cluster: Cluster, host_at: Mapping[str, str], wanted: Sequence[str]) -
 
 
 def unwell(cluster: Cluster, change: Change | None) -> Iterator[Refusal]:
-    """A majority has to answer, and all who stay; not who leaves, nor who was interrupted while it joined."""
+    """Yield a refusal unless etcd has quorum and every member responds, except those joining or leaving."""
     etcd = cluster.etcd_state
     may = {*change.leave.values(), *map(etcd.member_of.get, change.join)} if change else set()
     silent = {*(etcd.members or ())} - {*etcd.answering} - may
@@ -108,7 +114,7 @@ def unwell(cluster: Cluster, change: Change | None) -> Iterator[Refusal]:
 
 
 def refused(cluster: Cluster, record: Deployed | None, change: Change) -> Iterator[Refusal]:
-    """Why the members do not change so."""
+    """Yield the reasons why this membership change cannot be made."""
     if record is None:
         yield (
             f"The etcd members differ from the inventory, and there is no {FILE} that records the deployed members.",
@@ -167,7 +173,7 @@ def refused(cluster: Cluster, record: Deployed | None, change: Change) -> Iterat
 
 
 def _too_much(change: Change, was: Sequence[str]) -> Iterator[Refusal]:
-    """was are the members that were deployed, in their order."""
+    """Refuse to replace several members at once or to reorder them. `was` lists the deployed members in order."""
     wanted, kept = change.wanted, [host for host in was if host in change.wanted]
     order = [*kept, *(host for host in wanted if host not in kept)]
     if not change.stay:
@@ -192,13 +198,16 @@ def _too_much(change: Change, was: Sequence[str]) -> Iterator[Refusal]:
 
 
 def _called_otherwise(cluster: Cluster, change: Change) -> Iterator[Refusal]:
-    """ip_list keeps the names of members. With another inventory Kubespray counts them, and would rename some."""
+    """Refuse a change that would rename an etcd member or reuse a member name.
+
+    The ip_list inventory keeps member names stable. With other inventories, Kubespray numbers the members by position.
+    """
     etcd = cluster.etcd_state
     counts = {host: f"etcd{number}" for number, host in enumerate(change.wanted, 1)}
     names = {host: member.name if (member := etcd.of(host)) else "" for host in change.wanted}
     for host in change.wanted:
         given = str(cluster.hosts[host].variables.get("etcd_member_name") or counts[host])
-        # To who joins, Kubespray calls the others by their numbers, whatever their names are.
+        # In a new member's configuration, Kubespray names the other members by position, not by their real names.
         taken = {each[other] for each in (counts, names) for other in each if other != host}
         if names[host] and names[host] != given:
             name = word(names[host])

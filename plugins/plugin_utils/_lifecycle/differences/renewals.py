@@ -23,14 +23,14 @@ from ..messages import Refusal
 
 
 def api(cluster: Cluster) -> str:
-    """What it means for the API that the API servers restart."""
+    """Describe how restarting the API servers affects API availability."""
     if len(cluster.control_plane) > 1:
         return "one host at a time, and the API stays available"
     return "with a few seconds of API downtime, because there is only one API server"
 
 
 def ended(cluster: Cluster, new: Collection[str]) -> Iterator[Refusal]:
-    """What keeps other steps from being done: after each of them verify would find it."""
+    """Yield a refusal for each blocking certificate problem, because verify would fail on it after every step."""
     for host in cluster.hosts:
         for each in ending(cluster, host) if host not in new else ():
             if each.blocks:
@@ -38,7 +38,7 @@ def ended(cluster: Cluster, new: Collection[str]) -> Iterator[Refusal]:
 
 
 def manual(cluster: Cluster, new: Collection[str]) -> Iterator[Refusal]:
-    """Expiring certificates that no step renews. New hosts get theirs when they join."""
+    """Yield a refusal for each expiring certificate that no step renews. New hosts get theirs when they join."""
     for host in cluster.hosts:
         for each in ending(cluster, host) if host not in new else ():
             if each.maker not in (ETCD, KUBEADM, KUBELET):

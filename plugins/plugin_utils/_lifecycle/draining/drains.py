@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""A drain forecast under Kubespray's drain variables and the budgets that the user accepts."""
+"""Adjust a drain forecast for Kubespray's drain variables and the PodDisruptionBudgets that the user accepts."""
 
 from __future__ import annotations
 
@@ -24,7 +24,10 @@ _SHAPE = {**DRAIN, "together": [str], "overlapping": [{"pod": str, "budgets": [s
 def effective(
     drain: object, variables: Mapping[str, Any], accepted: Collection[str], upgrade: bool
 ) -> dict[str, Any] | None:
-    """One node's forecast without the budgets that do not stop Kubespray, which its notes name. None if unknown."""
+    """Return a node's drain forecast without the budgets that would not stop Kubespray, or None if unknown.
+
+    The `notes` of the result name the ignored budgets.
+    """
     if upgrade and not _flag(variables, "drain_nodes", True):
         nothing: dict[str, Any] = {key: [] for key in _SHAPE}
         return {**nothing, "pods": 0, "notes": ["Cordoned but not drained: drain_nodes is false."]}
@@ -54,7 +57,7 @@ def effective(
 
 
 def obstacle(drain: Mapping[str, Any]) -> Refusal | None:
-    """Why the drain would fail, and the fix."""
+    """Return the reason why the drain would fail and its fix, or None."""
     if overlapping := drain.get("overlapping"):
         pods = some(f"{each['pod']} ({some(each['budgets'])})" for each in overlapping)
         return (
@@ -73,7 +76,10 @@ def obstacle(drain: Mapping[str, Any]) -> Refusal | None:
 
 
 def _bypass(variables: Mapping[str, Any], upgrade: bool) -> str:
-    """How Kubespray's roles upgrade/pre-upgrade and remove_node/pre_remove continue after a failed drain."""
+    """Describe how Kubespray continues after a failed drain, or return "" if it stops.
+
+    See its roles upgrade/pre-upgrade and remove_node/pre_remove.
+    """
     if upgrade and _flag(variables, "drain_fallback_enabled", False):
         return "Kubespray deletes the pods (drain_fallback_enabled)"
     if upgrade and not _flag(variables, "upgrade_node_fail_if_drain_fails", True):

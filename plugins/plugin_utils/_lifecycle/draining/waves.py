@@ -17,15 +17,15 @@ from typing import Any
 
 from ..._text.outside import show
 
-# By host: each workload with a ready pod there, and the number of nodes that have one.
+# Host -> workload with a ready pod on that host -> number of nodes on which the workload has a ready pod.
 Spreads = Mapping[str, Mapping[str, int]]
-# Kubespray's.
+# Kubespray's default.
 DEFAULT_SERIAL = "20%"
 RULE = "No wave takes all the nodes that serve a workload. Pods move, so each wave is chosen again before it starts."
 
 
 def limits(serial: object, workers: int) -> list[int]:
-    """The hosts per wave that Ansible's serial allows. The last entry repeats. Raises ValueError."""
+    """Convert Ansible's `serial` to the maximum size of each wave. The last size repeats. Raises ValueError."""
     found = []
     for each in serial if isinstance(serial, list) and serial else [serial]:
         if not (match := re.fullmatch(r"(-?\d+)(%?)", str(each))):
@@ -38,7 +38,7 @@ def limits(serial: object, workers: int) -> list[int]:
 
 
 def spreads(forecast: Mapping[str, Any]) -> Spreads:
-    """From the result of drain_forecast for each host. Those without a valid one are left out."""
+    """Extract each host's workload spread from the drain_forecast results, skipping invalid results."""
     found = {
         host: each.get("spread", {}) for host, each in forecast.items() if isinstance(each, Mapping)
     }
@@ -46,7 +46,10 @@ def spreads(forecast: Mapping[str, Any]) -> Spreads:
 
 
 def chosen(hosts: Iterable[str], sizes: Sequence[int], known: Spreads) -> Iterator[list[str]]:
-    """In order, as far as possible. The last size repeats. A host whose pods are unknown goes alone."""
+    """Split the hosts into waves that never drain all nodes of a workload, keeping their order if possible.
+
+    The last of `sizes` repeats. A host whose pods are unknown gets its own wave.
+    """
     pending = deque(hosts)
     for size in chain(sizes, repeat(sizes[-1])):
         if not pending:
@@ -55,7 +58,7 @@ def chosen(hosts: Iterable[str], sizes: Sequence[int], known: Spreads) -> Iterat
         drained = Counter(iter(known.get(wave[0], ())))
         while pending and len(wave) < size and wave[0] in known:
             host = pending.popleft()
-            # No choice helps a workload that has only one node.
+            # Ignore workloads that run on one node only: no grouping keeps them available.
             if host not in known or any(
                 1 < drained[name] + 1 == nodes for name, nodes in known[host].items()
             ):

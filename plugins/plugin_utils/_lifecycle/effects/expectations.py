@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""From the settings and Kubespray's source to what the running cluster should show."""
+"""Derive what the running cluster should look like from the settings and Kubespray's source."""
 
 from __future__ import annotations
 
@@ -30,11 +30,11 @@ from ..risks.manual_edits import old_value, old_values
 from . import remedies
 from .model import Check, Expected, FollowUp, nothing
 
-# A variable that more tasks read, such as a directory, is not rendered. The second limit is for unchanged ones.
+# Skip variables that more tasks than this read, such as directories. The second limit is for unchanged variables.
 _MAX_TASKS, _MAX_TASKS_UNCHANGED = 60, 6
-# Hosts with the same variables count once.
+# Maximum number of hosts to render templates for. Hosts with identical variables count as one.
 _MAX_RENDERED = 8
-# Of the cached expectations.
+# Format version of the cached expectations.
 _FORMAT = 5
 _TARGET = re.compile(r"[\w/][\w.:/=@-]*")
 _HIDDEN = (
@@ -45,7 +45,10 @@ _MTU = "Running pods keep their old MTU until they are replaced; k8n.cluster.mai
 
 
 class Builder:
-    """first is the control plane host on which the API is used. Methods raise KubesprayError."""
+    """Builds the expected effects of variables. Methods raise KubesprayError.
+
+    `first` is the control plane host from which the API is queried.
+    """
 
     def __init__(self, history: History, first: str) -> None:
         self._history, self._first = history, first
@@ -57,18 +60,21 @@ class Builder:
         return Roles(self._history.root)
 
     def changed(self, changed: Mapping[str, Sequence[str]]) -> dict[str, Expected]:
-        """Against the recorded values, on these hosts."""
+        """Return the expected effects of changed variables (name -> hosts), relative to their recorded values."""
         self._changed = changed
         return {name: self._variable(name, hosts, True) for name, hosts in changed.items()}
 
     def unchanged(self, names: Collection[str] | None = None) -> dict[str, Expected]:
-        """Against Kubespray's defaults, on the recorded hosts. All variables without names, which is cached."""
+        """Return the expected effects of unchanged variables on the recorded hosts, relative to Kubespray's defaults.
+
+        If `names` is None, cover all variables and cache the result.
+        """
         history, hosts_of = self._history, dict[str, list[str]]()
         for host, own in history.digests.items():
             for name, digest in (
                 own.items() if host in (history.recorded.hosts or history.digests) else ()
             ):
-                # The digest of a secret is keyed.
+                # Skip secrets, whose keyed digests contain a colon.
                 if ":" not in digest and (names is None or name in names):
                     hosts_of.setdefault(name, []).append(host)
 
@@ -153,7 +159,7 @@ class Builder:
         else:
             found["notes"] += [_HIDDEN.format(name)] if isinstance(value, (list, Mapping)) else []
             difference = predictor.difference(name, None, _MAX_TASKS)
-        # What the default would have created may never have existed.
+        # Ignore leftovers of the default value: the default may never have been deployed.
         return Difference(tuple(each for each in difference.changes if not each.is_leftover))
 
     def _add(self, found: Expected, name: str, hosts: list[str]) -> None:
@@ -209,7 +215,7 @@ class Builder:
                     self._follow(found, action, target, check["hosts"])
 
     def _checks(self, change: Change, hosts: list[str]) -> Iterator[tuple[Check, str]]:
-        """Each with the target of its follow-up."""
+        """Yield each check for this change, with the target of its follow-up action."""
         output = change.output
         kind, target = output.kind, output.target
         if not _TARGET.fullmatch(target):

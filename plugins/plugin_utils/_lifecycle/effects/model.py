@@ -5,27 +5,31 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What a setting should lead to, as it passes between the tasks of a playbook."""
+"""The expected effects of a setting, as plain data that is passed between the tasks of a playbook."""
 
 from __future__ import annotations
 
 from collections.abc import Mapping
 from typing import TypedDict
 
-# The extra variable with which apply tells a child run the settings and the follow-ups of its step.
+# The extra variable in which apply passes a step's settings and follow-up actions to a child run.
 STEP = "k8n_step_settings"
 IGNORED = "k8n_ignore_live_settings"
 
 
 class _Deletion(TypedDict, total=False):
-    """deletion is the action and target of the follow-up that deletes it. own proves that it is Kubespray's."""
+    """The optional keys of a check.
+
+    `deletion` is the action and target of the follow-up that deletes the checked item. `own` holds the digests that
+    prove that Kubespray created the item.
+    """
 
     deletion: list[str]
     own: list[str]
 
 
 class Check(_Deletion):
-    """For settings_probe. added and removed are digests of entries; label names the place for a person."""
+    """A check for settings_probe. `added` and `removed` are entry digests; `label` is shown to the user."""
 
     kind: str
     target: str
@@ -38,7 +42,7 @@ class Check(_Deletion):
 
 
 class FollowUp(TypedDict):
-    """For settings_activate. It applies to all hosts if hosts is empty."""
+    """An action for settings_activate. An empty `hosts` means all hosts."""
 
     action: str
     target: str
@@ -47,10 +51,11 @@ class FollowUp(TypedDict):
 
 
 class Expected(TypedDict):
-    """Of one variable.
+    """The expected effects of one variable.
 
-    is_changed: it differs from settings.json. unused is why it has no effect. notes are sentences for the plan.
-    advice and commands, for a control plane host, are what the operator has to do; before the run if is_precondition.
+    `is_changed` is true if the value differs from settings.json. `unused` is the reason why it has no effect, if any.
+    `notes` are sentences for the plan. `advice` and `commands` are manual steps for a control plane host, which must
+    precede the run if `is_precondition` is true.
     """
 
     is_changed: bool

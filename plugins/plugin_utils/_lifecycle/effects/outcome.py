@@ -25,7 +25,10 @@ from .verdicts import Status, Verdict
 def after_run(
     expected: Expectations, observed: Mapping[str, Any], step: Mapping[str, Any]
 ) -> dict[str, Verdict]:
-    """step is what apply has passed. An unchanged setting is reported only if it was applied or is pending."""
+    """Return the verdict of each setting after a run. `step` holds the data that apply passed to the run.
+
+    An unchanged setting is included only if it was applied or is pending.
+    """
     found = {}
     for name, verdict in verdicts.decide(expected, observed).items():
         is_applied = name in step.get("names", ())
@@ -48,7 +51,7 @@ def text(found: Mapping[str, Verdict]) -> str:
 
 
 def save(directory: Path, found: Mapping[str, Verdict]) -> None:
-    """Add it to plan-result.json. Raises StateError."""
+    """Add the verdicts to plan-result.json. Raises StateError."""
     if (stored := result.STATE.read(directory)) is not None:
         new = {
             name: {"status": each.status.value, "detail": each.detail, "fix": each.fix}
@@ -61,7 +64,7 @@ def save(directory: Path, found: Mapping[str, Verdict]) -> None:
 
 
 def load(directory: Path) -> dict[str, Verdict]:
-    """Raises StateError."""
+    """Read the verdicts from plan-result.json. Raises StateError."""
     applied = (result.STATE.read(directory) or {}).get("applied", {})
     return {
         name: Verdict(Status(each["status"]), each["detail"], each["fix"])

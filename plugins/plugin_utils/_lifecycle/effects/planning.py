@@ -55,7 +55,7 @@ class Effects:
         }
 
     def corrected(self, recorded: Digests) -> Digests:
-        """The record, except for the values that the running cluster contradicts."""
+        """Return the recorded digests, marking values that the running cluster contradicts as changed."""
         return {
             host: {
                 name: "differs" if name in self.contradicted else digest
@@ -65,7 +65,7 @@ class Effects:
         }
 
     def open(self, planned: Mapping[str, object]) -> Iterator[tuple[str, verdicts.Verdict]]:
-        """The settings that are not in effect, and that no step applies."""
+        """Yield the settings that are not in effect and that no step applies."""
         for name, each in self._verdicts.items():
             if each.status is Status.NO_EFFECT or (
                 each.status is Status.PENDING
@@ -83,7 +83,7 @@ class Effects:
                 )
 
     def attach(self, steps: Sequence[Step], names: Sequence[str]) -> tuple[Step, ...]:
-        """The last step that applies settings gets the follow-ups of all of them."""
+        """Attach the follow-up actions of all settings to the last step that configures the cluster."""
         last = max(
             (number for number, step in enumerate(steps) if step.configures_cluster), default=None
         )
@@ -91,7 +91,7 @@ class Effects:
             return tuple(steps)
         known = [self._expected[name] for name in names if name in self._expected]
         follow_ups = [*{str(one): one for each in known for one in each["follow_ups"]}.values()]
-        # A ConfigMap is recreated by the new pods.
+        # Rollouts go first, because the new pods are the ones that recreate a ConfigMap.
         follow_ups.sort(key=lambda each: each["action"] != "rollout")
         effects = [
             *(remedies.sentence(each["action"], each["target"]) for each in follow_ups),
@@ -113,13 +113,13 @@ class Effects:
 
 
 def _only_own(name: str, expected: Expected, observed: Mapping[str, Any]) -> Expected:
-    """Without the deletions of what the hosts did not show to be Kubespray's. The notes name what is kept."""
+    """Drop the deletions of items that were not proven to be Kubespray's, and add a note for each kept item."""
     seen = verdicts.observations(name, expected, observed)
     allowed: dict[tuple[str, ...], dict[str, bool]] = {}
     kept: dict[tuple[str, str], list[str]] = {}
     for check, host, state in seen:
         if "deletion" in check:
-            # A label or taint with another value.
+            # The label or taint now has another value, so it is not deleted.
             is_replaced = check["is_leftover"] and state == DIFFERS
             allowed.setdefault(tuple(check["deletion"]), {})[host] = (
                 state not in _KEPT and not is_replaced

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What has to happen beside Kubespray's run for a change to take effect, and whether apply may do it."""
+"""The extra actions that a changed setting needs besides the Kubespray run, and whether apply may perform them."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ from ..._kubespray.prediction.difference import Change, patterns
 from ..._kubespray.prediction.outputs import Output
 from ..._kubespray.settings.values import Values
 
-# Any other file is either unused without its setting, or existed before Kubespray wrote it.
+# Leftover files that stay in effect. Any other file is unused without its setting, or predates Kubespray.
 _ACTIVE_FILE = re.compile(
     r".*/(certs\.d/[^/]+/hosts\.toml|[\w-]+\.service\.d/http-proxy\.conf|manifests/kube-vip\.yml)"
 )
@@ -36,7 +36,7 @@ _STATELESS = frozenset(
         "PodDisruptionBudget", "Role", "RoleBinding", "Service", "ServiceAccount",
     }
 )  # fmt: skip
-# Running pods depend on these.
+# Add-ons that running pods depend on.
 _IN_USE = re.compile(
     r"coredns|nodelocaldns|network_plugin|csi|cloud_controller|provisioner|metallb|nvidia"
 )
@@ -56,12 +56,12 @@ _SENTENCES = {
 
 
 def kind_of(output: Output) -> str:
-    """Such as Deployment; empty for anything but an object."""
+    """Return the Kubernetes kind, such as Deployment, or "" if the output is not an object."""
     return re.split("[./]", output.target)[0] if output.kind == "object" else ""
 
 
 def described(target: str) -> str:
-    """An object as kubectl's users name it."""
+    """Return a readable name for an object, such as "Deployment coredns"."""
     kind, namespace, name = target.split("/")
     return (
         f"{kind.partition('.')[0]} {name if namespace == 'kube-system' else f'{namespace}/{name}'}"
@@ -74,7 +74,10 @@ def sentence(action: str, target: str) -> str:
 
 
 def stays_active(leftover: Output) -> bool:
-    """Whether it keeps the old value in effect. Objects that may hold data never count, and are never deleted."""
+    """Return whether a leftover keeps the old value in effect.
+
+    Objects that may hold data never count, and are never deleted.
+    """
     if leftover.kind == "file":
         return bool(_ACTIVE_FILE.fullmatch(leftover.target))
     if leftover.kind == "unit":
@@ -83,14 +86,17 @@ def stays_active(leftover: Output) -> bool:
 
 
 def unused_balancers(changes: Sequence[Change]) -> Iterator[str]:
-    """A note for each. Kubespray itself replaces one type with the other."""
+    """Yield a note for each leftover local load balancer, unless Kubespray replaces it with the other type."""
     found = [each for each in changes if _LOCAL_BALANCER.fullmatch(each.output.target)]
     for each in found if all(each.is_leftover for each in found) else ():
         yield f"{each.output.target} is kept: the kubelet and kube-proxy may still reach the API through it."
 
 
 def proof(output: Output, written: frozenset[Entry]) -> list[str]:
-    """The digests by which a host recognizes it as Kubespray's. written are its entries with all old values."""
+    """Return the digests that identify the output as written by Kubespray.
+
+    `written` holds the output's entries as rendered with all the old values.
+    """
     if output.kind == "object":
         return sorted(
             digests((name, ANY) for name, _value in written if name.startswith(".metadata.labels."))
@@ -104,7 +110,7 @@ def proof(output: Output, written: frozenset[Entry]) -> list[str]:
 
 
 def may_delete(objects: Sequence[Output]) -> bool:
-    """All leftover objects of a variable, or none."""
+    """Return whether all leftover objects of a variable are safe to delete. If one is not, none is deleted."""
     return all(
         each.is_certain
         and kind_of(each) in _STATELESS
@@ -119,7 +125,7 @@ def deletion(leftover: Output) -> str:
 
 
 def after_change(change: Change) -> str:
-    """The action that a changed output needs, if any."""
+    """Return the follow-up action that a changed output needs, or ""."""
     output = change.output
     if kind_of(output) in ("DaemonSet", "Deployment"):
         return (
@@ -132,25 +138,32 @@ def after_change(change: Change) -> str:
         and change.added | change.removed
     ):
         return "recreate"
-    # Kubespray appends the line only if there is none. One that the old value did not write is the user's.
+    # Kubespray appends the line only if it is absent. A line that the old value did not write belongs to the user.
     return "line" if output.kind == "line" and not change.is_new else ""
 
 
 def comes_first(action: str, target: str) -> bool:
-    """Kubespray can then write the new line, and the autoscaler cannot undo the replicas that Kubespray sets."""
+    """Return whether the action must run before Kubespray.
+
+    An old line must be gone for Kubespray to write the new one, and the DNS autoscaler would undo the replica count
+    that Kubespray sets.
+    """
     return action == "line" or (
         action == "object" and target.startswith("Deployment.apps/kube-system/dns-autoscaler")
     )
 
 
 def to_rewrite(name: str, values: Values) -> Iterator[str]:
-    """The API server encrypts an object only when it writes it."""
+    """Yield the resources to store again, because the API server encrypts an object only when it is written."""
     if name in _ENCRYPTION and values.flag(_ENCRYPTION[0]):
         yield from map(str, values.get(_ENCRYPTION[1]) or ())
 
 
 def pool_patch(change: Change, values: Values) -> str:
-    """Kubespray stops if the encapsulation of Calico's pool differs from the inventory."""
+    """Return the command that changes the encapsulation of Calico's IP pool, or "" if none is needed.
+
+    Kubespray fails if the pool's encapsulation differs from the inventory.
+    """
     if kind_of(change.output) != "IPPool" or not any(
         name in _POOL_MODES for name, _value in change.added
     ):

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Whether each setting is in effect, by what the hosts have observed."""
+"""Decide from the probe results whether each setting is in effect."""
 
 from __future__ import annotations
 
@@ -41,7 +41,7 @@ class Status(Enum):
 
 
 class Verdict(NamedTuple):
-    """needs_run: settings.json must not count it as deployed."""
+    """The status of one setting. If `needs_run` is true, settings.json must not record it as deployed."""
 
     status: Status
     detail: str
@@ -54,7 +54,7 @@ class Verdict(NamedTuple):
 
 
 def decide(expected: Expectations, observed: Mapping[str, Any]) -> dict[str, Verdict]:
-    """observed has the result of settings_probe by host."""
+    """Return the verdict of each variable. `observed` maps hosts to their settings_probe results."""
     return {
         name: _verdict(name, each, _states(name, each, observed)) for name, each in expected.items()
     }
@@ -75,7 +75,11 @@ def unmet(name: str, expected: Expected, observed: Mapping[str, Any]) -> bool:
 def observations(
     name: str, expected: Expected, observed: Mapping[str, Any]
 ) -> list[tuple[Check, str, str]]:
-    """Each check, host and state. If one object of an add-on has another owner, it may need the others."""
+    """Return (check, host, state) for every check of a variable.
+
+    If one object of an add-on has another owner or cannot be read, the add-on's other objects get the same state,
+    because that object may need them.
+    """
     found = []
     for number, check in enumerate(expected["checks"]):
         for host in check["hosts"]:
@@ -99,7 +103,7 @@ def _states(name: str, expected: Expected, observed: Mapping[str, Any]) -> dict[
     for check, _host, state in observations(name, expected, observed):
         if check["is_leftover"] and state not in (UNSEEN, FOREIGN):
             state = ACTIVE if state in (MISSING, DIFFERS) else _LEFT
-        # The task may not apply to this host.
+        # Ignore a mismatch of an uncertain check: its Kubespray task may not apply to this host.
         if check["is_certain"] or state not in (MISSING, DIFFERS):
             found.setdefault(state, []).append(check)
     return found

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Run plays of maintain_hosts.yml, and read what they have registered."""
+"""Run plays of maintain_hosts.yml, and read their registered results."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from ansible import constants as C
 
 
 def run(call: Callable[[Sequence[str]], int], step: Mapping[str, Any]) -> dict[str, Any] | None:
-    """None if the run fails."""
+    """Run maintain_hosts.yml for one step. Return its results, or None if the run fails."""
     with tempfile.TemporaryDirectory(dir=C.DEFAULT_LOCAL_TMP) as name:
         given, report = Path(name, "step.json"), Path(name, "report.json")
         variables = {"_k8n_maintain": {**step, "report_to": str(report)}}

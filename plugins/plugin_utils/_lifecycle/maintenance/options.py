@@ -28,12 +28,12 @@ ALWAYS, IF_REQUIRED, NEVER = "always", "if_required", "never"
 RESTART = "k8n_maintain_restart"
 _TASKS = "k8n_maintain_tasks"
 _GATE = "k8n_workload_gate"
-# The value of a variable for one host, or None.
+# Returns the value of a variable for one host, or None if it is unset.
 Reader = Callable[[str], object]
 
 
 class Work(NamedTuple):
-    """What is done on each host. tasks is an absolute path, or empty."""
+    """The maintenance actions for each host. `tasks` is the absolute path of a task file, or empty."""
 
     reboot: str
     update: bool
@@ -50,19 +50,22 @@ class Work(NamedTuple):
 
 
 class HostOptions(NamedTuple):
-    """attempts and pod_selector are options of the module node_drain."""
+    """Per-host drain and reboot options. `attempts` and `pod_selector` are passed to the node_drain module."""
 
     attempts: Sequence[Mapping[str, Any]]
     pod_selector: str
     reboot_timeout: int
-    # Kubespray's variables for before the drain and before the uncordon.
+    # Kubespray's confirm and pause variables, each as (before the drain, before the uncordon).
     confirms: tuple[bool, bool] = (False, False)
     pauses: tuple[int, int] = (0, 0)
     hooks: Sequence[str] = ()
 
 
 class Gate(NamedTuple):
-    """What must hold before the next drain. accepted are NAMESPACE/NAME; tasks is an absolute path, or empty."""
+    """The workload check that must pass before the next drain.
+
+    `accepted` lists workloads as NAMESPACE/NAME. `tasks` is the absolute path of a task file, or empty.
+    """
 
     timeout: int = 600
     accepted: Sequence[str] = ()
@@ -70,7 +73,7 @@ class Gate(NamedTuple):
 
 
 class Options(NamedTuple):
-    """hosts has the selected hosts, in inventory order."""
+    """The options of a maintenance run. `hosts` holds the selected hosts, in inventory order."""
 
     work: Work
     hosts: Mapping[str, HostOptions]
@@ -78,7 +81,7 @@ class Options(NamedTuple):
     budgets: Sequence[str]
     restart: bool
     gate: Gate = Gate()
-    # Workers that are known to be down. They are not in hosts.
+    # Workers that the user has declared dead. They are excluded from `hosts`.
     dead: Sequence[str] = ()
 
     def batch_size(self, workers: int) -> int:
@@ -87,7 +90,7 @@ class Options(NamedTuple):
 
 
 class _Variables:
-    """Collects the errors, and returns the default in place of an invalid value."""
+    """Reads typed variables. An invalid value is added to `errors` and replaced by the default."""
 
     def __init__(self, get: Reader, errors: list[str]) -> None:
         self._get, self._errors = get, errors
@@ -109,14 +112,17 @@ class _Variables:
 
 
 def search_path() -> list[Path]:
-    """Where a relative task file is looked up: the working directory, then beside the playbooks."""
+    """Return the directories to search for a relative task file: the working directory, then the playbooks'."""
     return [Path.cwd(), *(Path(each).absolute().parent for each in context.CLIARGS.get("args", ()))]
 
 
 def read(
     readers: Mapping[str, Reader], extra: Mapping[str, Any], search: Sequence[Path]
 ) -> Options:
-    """readers has each selected host; a relative task file is looked up in search. Raises RefusedError."""
+    """Read and validate the maintenance options. Raises RefusedError.
+
+    `readers` has a variable reader for each selected host. Relative task files are looked up in `search`.
+    """
     errors: list[str] = []
     variables = {host: _Variables(get, errors) for host, get in readers.items()}
     shared = {_shared(each): host for host, each in variables.items()}
@@ -139,7 +145,7 @@ def read(
         for host, each in variables.items()
         if host not in dead
     }
-    # Only an extra variable: in group_vars it would prevent every resume.
+    # Accepted only as an extra variable: in group_vars it would prevent every resume.
     restart = _Variables(extra.get, errors).flag(RESTART, False)
     _refuse(errors)
     name = plan_options.ACCEPT_BUDGETS
@@ -148,7 +154,7 @@ def read(
 
 
 def gate(get: Reader, search: Sequence[Path]) -> Gate:
-    """Raises RefusedError."""
+    """Read the options of the workload gate. Raises RefusedError."""
     errors: list[str] = []
     given, name = _Variables(get, errors), "k8n_accept_workloads"
     tasks = given.text(_GATE, "", expected="a path")
@@ -194,7 +200,10 @@ def _shared(given: _Variables) -> tuple[Work, str]:
 
 
 def _of_host(given: _Variables) -> HostOptions:
-    """The defaults are those of Kubespray's role upgrade/pre-upgrade, except that a pod keeps its grace period."""
+    """Read one host's options.
+
+    The defaults are those of Kubespray's upgrade/pre-upgrade role, except that pods keep their own grace period.
+    """
 
     def attempt(prefix: str, retries: int) -> dict[str, Any]:
         return {

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The order of a roll, and its description."""
+"""Order the hosts of a rolling maintenance, and describe the plan."""
 
 from __future__ import annotations
 
@@ -24,10 +24,10 @@ from .survey import Survey, System
 
 
 class Request(NamedTuple):
-    """What does not change during a run."""
+    """The inputs that stay constant during a maintenance run."""
 
     options: Options
-    # Of every host of the cluster, in inventory order.
+    # The zone of every host in the cluster, in inventory order.
     zones: Mapping[str, str]
     # The control plane and etcd hosts.
     core: Sequence[str]
@@ -37,7 +37,7 @@ class Request(NamedTuple):
 
 
 class Plan(NamedTuple):
-    """The rest of a roll, given the latest survey."""
+    """The remaining part of a rolling maintenance, based on the latest survey of the cluster."""
 
     request: Request
     progress: Progress
@@ -55,7 +55,7 @@ class Plan(NamedTuple):
 
     @property
     def pending(self) -> list[str]:
-        """The unfinished hosts that have work."""
+        """The unfinished hosts that need an update, tasks or a reboot, or whose maintenance has started."""
         work = self.progress.work
         return [
             host
@@ -64,7 +64,7 @@ class Plan(NamedTuple):
         ]
 
     def needs_reboot(self, host: str) -> bool:
-        """A host that cannot tell needs one."""
+        """Return whether the host must reboot. Under if_required, an unknown status counts as required."""
         policy, system = self.progress.work.reboot, self.systems.get(host)
         is_current = system is not None and system.reboot_required is False
         return policy == ALWAYS or (policy == IF_REQUIRED and not is_current)
@@ -73,12 +73,16 @@ class Plan(NamedTuple):
         return host in self.systems and self.systems[host].runs(self.request.identity)
 
     def needs_downtime(self, host: str) -> bool:
-        """False if only its verification is left."""
+        """Return whether the host still has to go down: false if only its verification remains."""
         active, system = self.progress.active.get(host), self.systems.get(host)
         return not (active and active.worked and system and active.boot != system.boot)
 
     def batches(self) -> list[list[str]]:
-        """Interrupted hosts, control plane and etcd with the leader last, workers by zone, the control node."""
+        """Return the pending hosts in batches.
+
+        The order is: interrupted hosts, control plane and etcd hosts with the etcd leader last, workers by zone, and
+        finally the control node.
+        """
         request, active, leader = self.request, self.progress.active, self.survey.leader
         found = [[*active]] if active else []
         single, last = [], []
@@ -98,12 +102,12 @@ class Plan(NamedTuple):
         return [*found, *last]
 
     def knowing(self, forecast: Mapping[str, Any]) -> Plan:
-        """The same plan, with the pods where this forecast has them."""
+        """Return a copy of the plan that uses the pod placement of this forecast."""
         by_host = {host: forecast.get(self.survey.node_name(host)) for host in self.pending}
         return self._replace(spreads=waves.spreads(by_host))
 
     def drain(self, host: str, forecast: Mapping[str, Any]) -> dict[str, Any] | None:
-        """The host's forecast under its drain variables. None if unknown."""
+        """Return the host's drain forecast, adjusted for its drain variables, or None if unknown."""
         options = self.request.options
         count = len(options.hosts[host].attempts)
         variables = {"drain_nodes": count > 0, "drain_fallback_enabled": count > 1}
@@ -113,7 +117,7 @@ class Plan(NamedTuple):
 
 
 def describe(plan: Plan, forecast: Mapping[str, Any]) -> Iterator[str]:
-    """Order, evictions, disruption budgets, quorum and API downtime."""
+    """Yield the plan's output lines: host order, evictions, disruption budgets, quorum and API downtime."""
     progress, pending = plan.progress, plan.pending
     yield f"\nMAINTENANCE PLAN for {counted(len(pending))}: {progress.work}."
     if progress.done or progress.active:

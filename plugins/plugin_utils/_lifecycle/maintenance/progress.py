@@ -5,7 +5,10 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The saved progress of a roll. Each change is recorded before it starts, so a run can be killed at any point."""
+"""The saved progress of a rolling maintenance.
+
+Each change is recorded before it starts, so a run can be killed at any point.
+"""
 
 from __future__ import annotations
 
@@ -23,31 +26,31 @@ from ..._text.words import some
 from ..options import DEAD
 from .options import RESTART, Options, Work
 
-# After this time, the finished hosts need maintenance again.
+# Older progress is discarded, so that the finished hosts are maintained again.
 _MAX_AGE_SECONDS = 7 * 86400
 
 
 class Active(NamedTuple):
     """A host whose maintenance has started."""
 
-    # Whether the cordon is ours.
+    # Whether this maintenance cordoned the node, and so must uncordon it.
     uncordon: bool
     # Whether the updates and tasks have finished.
     worked: bool = False
-    # The boot that must end. Empty if no reboot is needed.
+    # The boot identifier from before the required reboot. Empty if no reboot is needed.
     boot: str = ""
 
 
 @dataclass
 class Progress:
-    """hosts are all that were selected since the roll started."""
+    """The progress of a maintenance. `hosts` lists every host that any of its runs has selected."""
 
     work: Work
     started: str
     hosts: list[str] = field(default_factory=list)
     done: list[str] = field(default_factory=list)
     active: dict[str, Active] = field(default_factory=dict)
-    # Whether this roll may have uncordoned the active hosts itself.
+    # Whether verification has started, so that the run itself may have uncordoned the active hosts.
     verifying: bool = False
 
     @property
@@ -55,7 +58,7 @@ class Progress:
         return [host for host in self.hosts if host not in self.done]
 
     def save(self, directory: Path) -> None:
-        """A finished roll leaves no file."""
+        """Write the state file, or delete it if the maintenance is finished."""
         if not self.remaining:
             (directory / STATE.path).unlink(missing_ok=True)
             return
@@ -102,7 +105,10 @@ STATE = StateFile(
 
 
 def is_obsolete(directory: Path, saved: Progress, in_service: Collection[str]) -> bool:
-    """Whether the roll was finished by hand or abandoned. in_service are active hosts that have been uncordoned."""
+    """Return whether the saved maintenance was finished manually or abandoned.
+
+    `in_service` lists the active hosts that have been uncordoned.
+    """
     if time.time() - (directory / STATE.path).stat().st_mtime > _MAX_AGE_SECONDS:
         return True
     return not saved.verifying and {*saved.remaining} <= {*in_service}
@@ -115,7 +121,7 @@ def load(
     obsolete: bool = False,
     cordoned: Collection[str] = (),
 ) -> Progress:
-    """Where this run starts. Raises RefusedError and StateError."""
+    """Return the saved progress to resume from, or new progress. Raises RefusedError and StateError."""
     fresh = Progress(options.work, time.strftime("%Y-%m-%d %H:%M UTC", time.gmtime()))
     saved = STATE.read(directory) or fresh
     active = {host: each for host, each in saved.active.items() if host in inventory}

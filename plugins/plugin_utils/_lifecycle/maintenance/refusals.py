@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Why a roll must not start, or must not take the next host down."""
+"""Reasons to refuse starting a maintenance, or taking its next host down."""
 
 from __future__ import annotations
 
@@ -26,12 +26,15 @@ from .options import NEVER
 from .plan import Plan
 from .survey import Survey
 
-# A drained node explains these on other nodes, because CoreDNS may have run there.
+# Findings on other nodes that a drained node can cause, because CoreDNS may have run on it.
 _EXPLAINED = ("cluster_dns_silent", "pod_dns_failed")
 
 
 def at_start(plan: Plan, forecast: Mapping[str, Any]) -> Iterator[Refusal]:
-    """A resume tolerates only the findings and the exhausted budgets that the interrupted hosts explain."""
+    """Yield the reasons not to start.
+
+    A resumed run tolerates only the findings and exhausted budgets that the interrupted hosts explain.
+    """
     survey, pending = plan.survey, plan.pending
     for host in plan.request.options.dead:
         node = survey.cluster.node_of.get(host)
@@ -66,7 +69,7 @@ def at_start(plan: Plan, forecast: Mapping[str, Any]) -> Iterator[Refusal]:
 
 def _is_unhealthy(plan: Plan) -> bool:
     active, blocking = plan.progress.active, plan.survey.findings.blocking
-    # The verification of the interrupted hosts covers every finding.
+    # If the interrupted hosts only need verification, that verification checks every finding anyway.
     if active and not any(map(plan.needs_downtime, active)):
         return False
     is_drained = not all(map(plan.survey.is_schedulable, active))
@@ -122,7 +125,7 @@ def _of_host(plan: Plan, host: str) -> Iterator[Refusal]:
 
 
 def before_batch(plan: Plan, batch: Collection[str]) -> Iterator[Refusal]:
-    """These protect quorum and the API, so no check level or waiver lifts them."""
+    """Yield refusals that protect etcd quorum and the API. No check level or waiver overrides them."""
     survey, cluster = plan.survey, plan.survey.cluster
     etcd = cluster.etcd_state
     for host in batch:
@@ -148,7 +151,7 @@ def before_batch(plan: Plan, batch: Collection[str]) -> Iterator[Refusal]:
 
 
 def untested(survey: Survey, hosts: Collection[str]) -> Iterator[Refusal]:
-    """A workload test that could not run has not passed."""
+    """Refuse hosts on which the workload test could not complete."""
     if found := [host for host in hosts if host in survey.untested]:
         yield (
             f"The workload test is incomplete on {some(found)}: {survey.untested[found[0]]}.",

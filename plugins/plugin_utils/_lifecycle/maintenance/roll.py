@@ -30,19 +30,19 @@ from .plan import Plan, Request, describe
 from .survey import Results, Survey, systems
 
 _SETTLE_SECONDS = 120
-# The probe does not wait for etcd, and for a while the API reports a node as it was before its reboot.
+# Verification is retried: the probe does not wait for etcd, and the API briefly reports a node's pre-reboot status.
 _VERIFY_RETRIES, _RETRY_SECONDS = 2, 10
 # Kubespray's haproxy needs two successful checks, 15 s apart.
 _LOAD_BALANCER_SECONDS = 30
-# A system pod may fit only on the node that is still cordoned.
+# Tolerated during verification: a system pod may be schedulable only on the node that is still cordoned.
 _EXPECTED = "system_pod_not_placed"
-# So may a webhook, which then also stops the workload test.
+# A webhook's pod may also need the cordoned node, and its absence blocks the workload test.
 _WEBHOOK = "webhook_silent"
 
 
 @dataclass(frozen=True)
 class Roll:
-    """All public methods raise RefusedError and StateError."""
+    """Runs a rolling maintenance. All public methods raise RefusedError and StateError."""
 
     request: Request
     directory: Path
@@ -89,10 +89,10 @@ class Roll:
         return plan
 
     def execute(self, plan: Plan) -> list[str]:
-        """Returns the maintained hosts, in order."""
+        """Maintain the pending hosts batch by batch, and return them in the order processed."""
         saved, maintained = plan.progress, []
         saved.done += sorted({*plan.unfinished} - {*plan.pending})
-        # Ordered again each time, because the etcd leader can change.
+        # Recompute the order after each batch, because the etcd leader can change.
         while batches := plan.batches():
             if plan.wave_size > 1 and batches[0][0] not in self.request.core:
                 batches = plan.knowing(self._forecast(plan)).batches()
@@ -141,7 +141,7 @@ class Roll:
                 plan, f"{own[0]} is the control node, so you must reboot it yourself.", [fix]
             )
         ours = [host for host in batch if plan.progress.active[host].uncordon]
-        # Otherwise CoreDNS and admission webhooks have no node to run on, and the test cannot pass.
+        # Without a spare node, uncordon before verifying: the test needs CoreDNS and admission webhooks to run.
         early = [] if plan.survey.has_spare_node(batch) else ours
         plan.progress.verifying = True
         plan.progress.save(self.directory)
@@ -155,7 +155,10 @@ class Roll:
         return plan._replace(survey=survey._replace(uncordoned=ours))
 
     def _work(self, plan: Plan, hosts: list[str]) -> Plan:
-        """Drain, also on a resume: the node may have been uncordoned meanwhile."""
+        """Drain the hosts and run their updates and tasks.
+
+        A resumed run drains again, because the node may have been uncordoned in the meantime.
+        """
         if not hosts:
             return plan
         active = plan.progress.active

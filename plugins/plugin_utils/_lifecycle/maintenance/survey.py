@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The state of the cluster at one point of a roll, from the results of a child run."""
+"""A snapshot of the cluster state during a maintenance, built from the results of a child run."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ from ..._live.cluster import Cluster
 from ..._live.shape import Maybe, fits
 from .. import health
 
-# By the name under which maintain_hosts.yml registers them, without the prefix __k8n_, then by host.
+# Results by registered variable of maintain_hosts.yml (without the __k8n_ prefix), then by host.
 Results = Mapping[str, Mapping[str, Any]]
 REGISTERED = ("cluster_probe", "traffic", "system")
 REGISTERED_ONCE = ("wanted", "forecast", "health_check")
@@ -34,7 +34,7 @@ _SYSTEM = {
     "boot": str, "boot_id": str, "pid_namespace": str, "reboot_required": Maybe(bool), "package_manager": str,
     "unheld": [str],
 }  # fmt: skip
-# PROC_PID_INIT_INO of the kernel.
+# The initial PID namespace (the kernel's PROC_PID_INIT_INO).
 _INITIAL_NAMESPACE = "pid:[4026531836]"
 _CORDON_TAINT = "node.kubernetes.io/unschedulable:NoSchedule"
 _NODE_NAME = re.compile(r"[a-z0-9][a-z0-9.-]*")
@@ -60,7 +60,10 @@ class System(NamedTuple):
 
 
 class Survey(NamedTuple):
-    """untested has the reason for each probed node on which an enabled workload test was incomplete."""
+    """The probed cluster and its findings.
+
+    `untested` maps each probed node on which an enabled workload test was incomplete to the reason.
+    """
 
     cluster: Cluster
     findings: health.Health
@@ -83,11 +86,11 @@ class Survey(NamedTuple):
         return [host for host, part in parts.items() if part and part["readyz"] == "ok"]
 
     def api_host(self, batch: Collection[str]) -> str:
-        """Where kubectl runs: outside the batch, if there is a choice."""
+        """Return the control plane host to run kubectl on, preferably one outside the batch."""
         return min(self.ready_servers or self.cluster.control_plane, key=lambda host: host in batch)
 
     def node_name(self, host: str) -> str:
-        """Empty if the host is not a known node."""
+        """Return the host's Node name, or "" if the host is not a known node."""
         node = self.cluster.node_of.get(host)
         return node.name if node and _NODE_NAME.fullmatch(node.name) else ""
 
@@ -110,7 +113,7 @@ class Survey(NamedTuple):
 
 
 def systems(results: Results) -> dict[str, System]:
-    """Of the hosts that returned a valid result."""
+    """Return the maintenance_probe result of each host that has a valid one."""
     return {
         host: System(*(each[key] for key in System._fields))
         for host, each in results["system"].items()
@@ -124,7 +127,7 @@ def read(
     results: Results,
     dead: Collection[str] = (),
 ) -> Survey:
-    """Evaluate the checks of verify that need no Kubespray. Findings on the hosts in dead do not block."""
+    """Evaluate the verify checks that do not need Kubespray. Findings on hosts in `dead` do not block."""
     wanted, probes, now = results["wanted"], results["cluster_probe"], time.time()
     thresholds = levels.read(None, wanted["run"]["thresholds"]).thresholds
     left_out = {*groups["all"]} - {*probes}
@@ -138,7 +141,7 @@ def read(
             if outcome.state not in (states.RUNNING, states.DISABLED):
                 untested[host] = outcome.reason
             elif tested[host].unknown and not any(tested[each].problems for each in workload.nodes):
-                # If a node has a finding, the level of that finding decides.
+                # If any node has a finding, that finding's level decides instead.
                 untested[host] = tested[host].unknown[0][1].rstrip(".")
     host_levels = {**wanted["levels"]}
     for host in left_out:

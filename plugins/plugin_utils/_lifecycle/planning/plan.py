@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""From what differs between a live cluster and its inventory to the runs of Kubespray that bring them together.
+"""Plan the Kubespray runs that make a live cluster match its inventory.
 
 Nothing here contacts a host or changes anything.
 """
@@ -41,10 +41,11 @@ def make(
     made_from: str,
     changed: changes.Changes,
 ) -> Plan:
-    """cluster and lost are as gather() returns them; differences are what deployed_check found, but for etcd.
+    """Return the plan that reconciles the cluster with the inventory.
 
-    forecast is what drain_forecast said of each node that is no host of the inventory; groups are those of that, in
-    their order. changed is what changes.py has found.
+    `cluster` and `lost` come from gather(). `differences` are the findings of deployed_check, except those about etcd.
+    `forecast` has the drain_forecast result of each node that is not in the inventory. `groups` are the inventory
+    groups, in order. `changed` comes from changes.py.
     """
     etcd = cluster.etcd_state.standing
     refused: list[Refusal] = [
@@ -81,16 +82,16 @@ def _reconcile(context: PlanContext) -> tuple[list[Step], list[Refusal]]:
     if any(step.needs_valid_certificates for step in steps):
         refused += renewals.ended(cluster, new)
     if refused:
-        # After each step verify wants the whole cluster to be well.
+        # Drop all steps: verify runs after each one, and requires the whole cluster to be healthy.
         steps = []
     refused += (each for each in planned if not isinstance(each, Step))
     return steps, [*refused, *renewals.manual(cluster, new), *context.changed.refused]
 
 
 def _new(cluster: Cluster, record: Deployed | None) -> list[str]:
-    """Hosts that are no nodes yet, or were not finished: verify writes a host down once it is well.
+    """Return the hosts that are not nodes yet, or that verify has not yet recorded as healthy.
 
-    One can be Ready and not finished: Kubespray sets labels and taints after a node has joined.
+    A Ready node can still be unfinished: Kubespray sets labels and taints after the node has joined.
     """
     there = cluster.node_of
     finished = {member.name for member in record.hosts} if record and record.hosts else set(there)
@@ -100,7 +101,7 @@ def _new(cluster: Cluster, record: Deployed | None) -> list[str]:
 def _unwell(
     cluster: Cluster, lost: Mapping[str, Problem], new: Collection[str]
 ) -> Iterator[Refusal]:
-    """What is to stay has to be well before anything is changed."""
+    """Yield a refusal for each existing host that is not Ready or could not be probed."""
     for host, node in cluster.node_of.items():
         if host not in new and host not in lost and node.ready != "True":
             yield f"{host} is not Ready.", extended(VERIFY, f" {_GONE}")

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""From the view of a cluster to its plan. Nothing is written."""
+"""Build a plan from the view of a cluster. Nothing is written to disk."""
 
 from __future__ import annotations
 
@@ -42,16 +42,16 @@ class Proposal(NamedTuple):
     findings: health.Health
     optional_step: Step | None
     overwritten: Sequence[str]
-    # The plan is valid, because apply can still be given the confirmation.
+    # Refusals that apply would raise. The plan stays valid, because the user can still pass a confirmation to apply.
     foreseen: Sequence[Refusal]
 
 
 def propose(view: View) -> Proposal:
-    """Raises RefusedError."""
+    """Return a new plan for the cluster, with the details for its review. Raises RefusedError."""
     made = recovery.first(_with_settings(_changes(view), view), view)
     diagnosis, findings = view.situation.diagnosis, view.findings
     if diagnosis.blocks:
-        # Their fixes assume installed hosts.
+        # Report only the diagnosis: the fixes of the other findings assume installed hosts.
         findings = health.Health([(CLUSTER, problem) for problem in view.situation.problems])
         if view.is_upgrading:
             made = made._replace(steps=tuple(replace(step, verifies=False) for step in made.steps))
@@ -60,7 +60,7 @@ def propose(view: View) -> Proposal:
     optional = repair.step(view.drifted) if findings.drift and not is_busy else None
     foreseen = [*runtimes.foreseen(made.steps, view.runtimes, view.given.confirmed)]
     if any(step.configures_cluster or step.playbook == "scale" for step in made.steps):
-        # Their preflight would stop.
+        # The preflight run of these steps would fail on invalid settings.
         foreseen += (
             (each["message"], fix_of(each)) for each in view.invalid if each["severity"] == "block"
         )
@@ -68,7 +68,7 @@ def propose(view: View) -> Proposal:
 
 
 def _changes(view: View) -> model.Plan:
-    """The upgrade, or the steps that make the hosts and settings match the inventory."""
+    """Plan the upgrade, or the steps that make the hosts and settings match the inventory."""
     cluster, given, release = view.cluster, view.given, view.release
     groups = {**view.groups, roles.ETCD: roles.etcd_members(view.groups, view.hostvars)}
     changed = view.settings.changed._replace(
@@ -107,7 +107,7 @@ def _roll(view: View, release: obstacles.Release) -> NodeRoll:
 
 
 def _with_settings(made: model.Plan, view: View) -> model.Plan:
-    """With the refusals, the downtime and the follow-ups that the settings cause."""
+    """Add the refusals, downtime notes and follow-up actions that the changed settings cause."""
     settings = view.settings
     made = guard.restrict(
         made, [*guard.refusals(settings.risks, view.given.confirmed), *view.effects.refusals()]
@@ -115,7 +115,7 @@ def _with_settings(made: model.Plan, view: View) -> model.Plan:
     steps, names = made.steps, [*settings.changed.reached]
     if settings.history:
         steps = disruption.described(steps, settings.history, names, view.cluster)
-    # The follow-ups need all hosts, so they wait for the rest of the upgrade.
+    # Follow-up actions need all hosts, so an upgrade that skips dead hosts postpones them.
     if not (view.release and view.given.dead):
         steps = view.effects.attach(steps, names)
     configures = any(step.configures_cluster for step in steps)
@@ -124,7 +124,10 @@ def _with_settings(made: model.Plan, view: View) -> model.Plan:
 
 
 def _guarded(made: model.Plan, view: View) -> tuple[model.Plan, Sequence[str]]:
-    """Refused if a guard of apply would stop it, or manual edits would be lost. Also lists those edits."""
+    """Refuse the plan if one of apply's guards would stop it, or if it would overwrite manual edits.
+
+    Return the plan and the lines that describe those edits.
+    """
     history, nodes, diagnosis = (
         view.settings.history,
         view.cluster.node_of,
@@ -142,7 +145,8 @@ def _guarded(made: model.Plan, view: View) -> tuple[model.Plan, Sequence[str]]:
         edits = manual_edits.find(
             history, view.files, made.steps, versions.get("kubernetes", ""), view.observed
         )
-    # The templates of another release explain some, and so does a change of the members.
+    # Refuse edits only if they are certain: another Kubespray release or an etcd membership change can also explain the
+    # differences.
     if versions.get("kubespray") == view.wanted.kubespray and not any(
         step.members for step in made.steps
     ):
@@ -153,7 +157,10 @@ def _guarded(made: model.Plan, view: View) -> tuple[model.Plan, Sequence[str]]:
 
 
 def _at_start(step: Step, view: View) -> Iterator[Refusal]:
-    """Membership changes and recoveries distribute keys before that guard inspects the hosts again."""
+    """Yield a refusal if the first step would regenerate a CA or key of the existing cluster.
+
+    Membership changes and recoveries are exempt: they distribute the keys before the guard inspects the hosts again.
+    """
     hosts = view.situation.hosts
     if step.configures_cluster and not (
         step.members or step.control_plane or view.situation.diagnosis.blocks

@@ -33,7 +33,7 @@ from .proposal import Proposal
 
 @dataclass(frozen=True)
 class Review:
-    """arguments are those of cluster_plan. display asks the user, and say prints."""
+    """The review of a plan. `arguments` are those of cluster_plan, `display` prompts the user, and `say` prints."""
 
     arguments: Mapping[str, Any]
     check_mode: bool
@@ -41,12 +41,12 @@ class Review:
     say: Callable[[str], None]
 
     def decide(self, proposal: Proposal) -> dict[str, Any]:
-        """The result of the task. Raises RefusedError and StateError."""
+        """Show, confirm and save the plan, and return the task result. Raises RefusedError and StateError."""
         made, stored, folder = proposal.plan, proposal.view.stored, proposal.view.folder
         settings, findings = proposal.view.settings, proposal.findings
         path = folder / run.SAVED
         go = self.arguments["apply"] and bool(made.steps)
-        # A saved plan without steps approves nothing.
+        # A saved plan without steps does not count as approval.
         saved = stored if go and stored and stored.steps else None
         left = made if saved is None else made.left_of(saved)
         if left is None:
@@ -101,7 +101,10 @@ class Review:
         }
 
     def _ask_before_reset(self, hosts: Sequence[str], view: View) -> None:
-        """A line that was lost from the inventory must not wipe a host, also where a script runs plan and apply."""
+        """Require the cluster's name as confirmation before hosts are reset.
+
+        A line deleted from the inventory by accident must not wipe a host, even if a script runs plan and apply.
+        """
         name = reset.name_of(view.record, self.arguments["settings"])
         self.say(f"RESET: {some(hosts)} of the cluster {name}.\n")
         given = view.extra.get(reset.VARIABLE)
@@ -122,7 +125,7 @@ class Review:
             *guard.confirmations(settings.risks, proposal.view.given.confirmed),
         ]
         if (now := proposal.view.situation).fix:
-            # If the action is a plan or blocks one, the plan shows it.
+            # Omit the fix if the plan itself shows it, as a step or as a refusal.
             planned = now.diagnosis.blocks or made.steps
             self.say(f"\nDIAGNOSIS: {now.message}" if planned else f"\n{now.text}")
         times = run.times(proposal.view.folder)
@@ -133,11 +136,14 @@ class Review:
 
 
 def _settle(folder: Path, findings: Health, is_recorded: bool) -> None:
-    """A healthy cluster that matches the inventory can only have a maintenance left to resume."""
-    # Without a record, nothing shows that the first deployment has installed everything.
+    """Mark interrupted operations as finished, because the cluster is healthy and matches the inventory.
+
+    Only an unfinished maintenance can still need resuming.
+    """
+    # Without a record, there is no evidence that the first deployment completed.
     finished = [operation.APPLY, operation.RESTORE, *([operation.UP] if is_recorded else [])]
     cordoned = {host for host, problem in findings.warnings if problem["id"] == "node_cordoned"}
-    # maintain reports a damaged file.
+    # A damaged progress file is left for maintain to report.
     with suppress(StateError):
         roll = progress.STATE.read(folder)
         if not roll or progress.is_obsolete(
@@ -150,7 +156,7 @@ def _settle(folder: Path, findings: Health, is_recorded: bool) -> None:
 
 
 def _ask(display: Any) -> None:
-    """Without a saved plan somebody has to have seen this one."""
+    """Ask the user to confirm a plan that was not saved beforehand."""
     try:
         agreed = terminal.agreed(display, "Apply this plan?", default=False)
     except terminal.StoppedError:

@@ -5,10 +5,11 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What Kubespray would generate again although hosts still belong to the existing cluster.
+"""Detect CAs, keys and etcd data that Kubespray would recreate while hosts still belong to the existing cluster.
 
-It decides by the files on the first host of a group: make-ssl-etcd.sh by ca-key.pem, kubeadm init by each key, and
-encrypt-at-rest.yml by secrets_encryption.yaml on the hosts of the run. Tokens and leaf certificates are safe to renew.
+Kubespray decides from the files on the first host of a group: make-ssl-etcd.sh looks for ca-key.pem, and kubeadm init
+for each key. encrypt-at-rest.yml looks for secrets_encryption.yaml on the hosts of the run. Tokens and leaf
+certificates are safe to renew.
 """
 
 from __future__ import annotations
@@ -26,10 +27,10 @@ from ..._live.installed import Hosts
 from ..._text.words import some
 from ..messages import Refusal
 
-# What a recovery may name in _k8n_replaces, after the user has confirmed it.
+# Values that a recovery may pass in _k8n_replaces, after the user has confirmed the replacement.
 ETCD_CA, ETCD_CLUSTER, KUBERNETES_CA = "etcd_ca", "etcd_cluster", "kubernetes_ca"
 ENCRYPTION_KEY = "encryption_key"
-# For k8n_confirm of a restore: replace the data of the surviving members, or keep it without its encryption key.
+# k8n_confirm values for a restore: replace the surviving members' data, or keep data whose encryption key is lost.
 ETCD_DATA, UNREADABLE_DATA = "etcd_data", "unreadable_data"
 
 
@@ -44,7 +45,10 @@ def external(hosts: Hosts, hostvars: Mapping[str, Any]) -> set[str]:
 
 
 def refusal(hosts: Hosts, in_run: Collection[str], allowed: Collection[str] = ()) -> Refusal | None:
-    """allowed names what may be replaced, or is managed outside Kubespray."""
+    """Return a refusal if a run on the hosts `in_run` would recreate a CA, a key or the etcd cluster.
+
+    `allowed` names the items that may be replaced, or that are managed outside Kubespray.
+    """
     found = " ".join(text for kind, text in _replaced(hosts, in_run) if kind not in allowed)
     if found and hosts.established:
         return (

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The versions that a lost host gets while the inventory asks for an upgrade. The upgrade continues afterwards."""
+"""Choose the versions for a host that is reinstalled during an upgrade. The upgrade continues afterwards."""
 
 from __future__ import annotations
 
@@ -25,10 +25,10 @@ class Remaining(NamedTuple):
     members: Collection[str | None]
 
     def pins(self, has_server: bool, reconfigures_members: bool) -> dict[str, str]:
-        """Kubespray's variables for the lost hosts.
+        """Return the Kubespray version variables for reinstalling the lost hosts.
 
-        A worker's kubelet must not be newer than any API server, and kubeadm cannot join a newer control plane.
-        A newer etcd may not read an older leader's log, but no member with data can be downgraded.
+        A worker's kubelet must not be newer than any API server, and kubeadm cannot join a newer control plane. A newer
+        etcd may not read an older leader's log, but no member with data can be downgraded.
         """
         found = {
             "kube_version": _chosen(self.servers, has_server),

@@ -5,10 +5,10 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The step or the refusal that follows from the diagnosis in _live/diagnosis.py.
+"""Turn the diagnosis of _live/diagnosis.py into a recovery step or a refusal.
 
-What is only down is never restored: a member counts as lost where its host says that it has no data, or where somebody
-has taken its host out of the inventory.
+A member that is merely down is never restored. It counts as lost only if its host has no etcd data, or was removed from
+the inventory.
 """
 
 from __future__ import annotations
@@ -38,7 +38,7 @@ from .steps.reinstall import Reinstall
 
 
 def first(made: Plan, view: View) -> Plan:
-    """Lost hosts or data override any other plan."""
+    """Replace the plan with a recovery step or a refusal if hosts or etcd data are lost."""
     now, diagnosis = view.situation, view.situation.diagnosis
     if diagnosis.blocks and diagnosis.action is not Action.RECOVER_MEMBERS:
         return _of_lost_hosts(made, view)
@@ -54,7 +54,10 @@ def first(made: Plan, view: View) -> Plan:
 
 
 def _without_step(now: Situation) -> Refusal:
-    """The diagnosis advises a plan, so its own fix would lead back here."""
+    """Return the refusal for a diagnosis that no step can resolve.
+
+    The diagnosis's own fix is to run plan, which would only lead back here.
+    """
     survivors = now.diagnosis.survivors
     if now.record and survivors:
         units = "kubelet" if now.hosts.by_kubeadm else "etcd"
@@ -75,7 +78,7 @@ def _without_step(now: Situation) -> Refusal:
 
 
 def _remaining(states: Mapping[str, Any], now: Situation) -> Remaining:
-    """By their files, because the API and etcd may be down."""
+    """Read the versions of the remaining hosts from their files, because the API and etcd may be down."""
     servers = (
         live.control_plane(states.get(host, {}))
         for host in now.hosts.control_plane
@@ -88,7 +91,10 @@ def _remaining(states: Mapping[str, Any], now: Situation) -> Remaining:
 
 
 def _of_lost_hosts(made: Plan, view: View) -> Plan:
-    """Only the action of the diagnosis. A lost host gets the versions and settings that the others have."""
+    """Plan only the action that the diagnosis calls for.
+
+    A lost host is reinstalled with the versions and settings of the remaining hosts.
+    """
     now = view.situation
     if now.diagnosis.action is not Action.REINSTALL:
         return made._replace(steps=(), refused=((now.message, now.fix),))
@@ -109,18 +115,21 @@ def _of_lost_hosts(made: Plan, view: View) -> Plan:
 def of_etcd(
     cluster: Cluster, record: Deployed | None, snapshot: Path | None, damaged: Collection[str] = ()
 ) -> Planned | None:
-    """None where no data is lost, or where that is not known of each member. snapshot is the newest archive."""
+    """Return the step or refusal for lost etcd data. `snapshot` is the newest archive.
+
+    Return None if no data is lost, or if the state of some member is unknown.
+    """
     if record is None:
         return None
     if cluster.etcd_state.in_pods:
-        # kubeadm ignores the group etcd, whose hosts are recorded.
+        # The record lists the etcd group, but kubeadm-managed etcd runs on the control plane hosts.
         record = record._replace(etcd=record.control_plane)
     hosts = [member.name for member in record.etcd if member.name in cluster.etcd]
     parts = {host: cluster.etcd_reports.get(host) for host in hosts}
     if not hosts or not all(part and part.configured for part in parts.values()):
         return None
     etcd = cluster.etcd_state
-    # A learner was cut off while it joined.
+    # A learner counts as empty: it was interrupted while joining.
     empty = [
         host
         for host in hosts

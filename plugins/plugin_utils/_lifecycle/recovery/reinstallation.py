@@ -5,10 +5,10 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The runs that install lost hosts again while etcd keeps its data. apply and restore share them.
+"""The playbook runs that reinstall lost hosts while etcd keeps its data. Shared by apply and restore.
 
-Kubespray reuses the keys that it finds, so the hosts keep their names and their places in the inventory. Their Node
-objects stay too, with labels and taints. Every run can be repeated.
+Kubespray reuses the keys that it finds, so the hosts keep their names and their positions in the inventory. Their Node
+objects are kept too, with labels and taints. Every run can be repeated.
 """
 
 from __future__ import annotations
@@ -52,13 +52,14 @@ _NARROW = [
 
 
 class Reinstallation(NamedTuple):
-    """Plain values, so that plan.json can hold it."""
+    """The reinstallation of lost hosts. The fields are plain values, so that plan.json can store them."""
 
     hosts: Sequence[str]
-    # Those that preflight has not passed yet.
+    # The lost hosts that have not passed preflight yet.
     unchecked: Sequence[str]
     control_plane: Sequence[str]
-    # The etcd members: with data, without, and those of the latter on which etcd is configured.
+    # etcd members: `survivors` have data, `joining` have none, and `stale` are joining hosts with an etcd
+    # configuration.
     survivors: Sequence[str]
     joining: Sequence[str]
     stale: Sequence[str]
@@ -71,7 +72,7 @@ class Reinstallation(NamedTuple):
 
     @classmethod
     def of(cls, found: Hosts, lost: Sequence[str], members: Sequence[str]) -> Reinstallation:
-        """members are the deployed etcd members, including any that have left the inventory."""
+        """Plan the reinstallation. `members` are the deployed etcd members, even if no longer in the inventory."""
         survivors = found.survivors
         joining = [host for host in found.members if host not in survivors]
         has_quorum = bool(found.having("etcd_leader", survivors)) or len(survivors) >= majority(
@@ -88,7 +89,7 @@ class Reinstallation(NamedTuple):
             [*found.control_plane],
             survivors,
             joining,
-            # With kubeadm, the next plan lets them rejoin.
+            # With kubeadm-managed etcd, the next plan rejoins these members.
             [] if found.by_kubeadm else found.having("etcd", joining),
             has_quorum,
             len(joining) == 1 < len(survivors)
@@ -131,7 +132,10 @@ class Reinstallation(NamedTuple):
             yield [PREFLIGHT, *limit(*self.unchecked), *IN_RECOVERY, *upgrade]
 
     def keys_and_members(self, **plays: object) -> Iterator[Command]:
-        """plays are further plays of restore_hosts.yml."""
+        """Yield the runs that copy the keys to the lost hosts and repair the etcd membership.
+
+        `plays` selects additional plays of restore_hosts.yml.
+        """
         keys = {
             "begin": self.hosts,
             "receive": self.hosts,
@@ -191,7 +195,7 @@ def deployed_members(found: Hosts, record: Deployed | None) -> Sequence[str]:
 
 
 def new_hosts(found: Hosts, record: Deployed | None) -> Refusal | None:
-    """A recovery gives no host a new role."""
+    """Return a refusal if the inventory adds etcd or control plane hosts during a recovery."""
     if record is None:
         return None
     new = {*found.members} - {*deployed_members(found, record)}

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What Kubespray's templates would take away from a live API server.
+"""Find the settings that Kubespray's templates would remove from a running API server.
 
 This follows kubeadm-config.v1beta4.yaml.j2 and secrets_encryption.yaml.j2 of the role kubernetes/control-plane. A value
 that cannot be evaluated before the run is not compared.
@@ -22,7 +22,7 @@ from ..._kubespray.settings.values import Values
 from ..._text.secrets import without_url_secrets
 from ..._text.words import some
 
-# api_server in the result of kubeadm_state.
+# The structure of `api_server` in the result of kubeadm_state.
 SHAPE = {
     "flags": {name: [str] for name in FLAGS},
     "encrypted": [str],
@@ -33,7 +33,7 @@ UNREADABLE = "The API servers could no longer read the encrypted data in etcd."
 LOCKED_OUT = "Clients that depend on this setting would lose access."
 _EXTRA = "kube_kubeadm_apiserver_extra_args"
 _ENCRYPTION = "encryption-provider-config"
-# Each flag is there only while its variable is true.
+# API server flags that Kubespray sets only if the corresponding variable is true.
 SWITCHES = {
     _ENCRYPTION: "kube_encrypt_secret_data",
     "oidc-issuer-url": "kube_oidc_auth",
@@ -53,27 +53,27 @@ _OIDC = {
 
 
 class Risk(NamedTuple):
-    """A change, its consequence, and the variable by whose name it is confirmed."""
+    """A risky change, its consequence, and the variable name with which the user confirms it."""
 
     variable: str
     change: str
     consequence: str
 
-    # Otherwise the old value is only known from settings.json.
+    # False if the old value is known only from settings.json.
     is_observed: bool = True
 
 
 def find(live: Mapping[str, Any], values: Values) -> Iterator[Risk]:
-    """live has SHAPE; values are the variables of its host."""
+    """Yield the risks for one API server. `live` matches SHAPE, and `values` are the variables of its host."""
     raw = values.raw(_EXTRA)
-    # One by one: an unrelated flag may need facts.
+    # Evaluate each flag separately, because an unrelated flag may need facts.
     extra = (
         {name: values.evaluate(each) for name, each in raw.items()}
         if isinstance(raw, Mapping)
         else values.get(_EXTRA)
     )
     if not isinstance(extra, Mapping):
-        # If the whole mapping needs facts, it may set any flag. Encryption is too costly to assume that.
+        # If the whole mapping needs facts, assume that it sets every flag, except encryption: that is too dangerous.
         extra = {name: None for name in FLAGS if raw and name != _ENCRYPTION}
     patches = str(values.get("kubeadm_patches") or values.raw("kubeadm_patches"))
     flags = {name: live["flags"][name] for name in FLAGS if f"--{name}=" not in patches}
@@ -110,7 +110,7 @@ def find(live: Mapping[str, Any], values: Values) -> Iterator[Risk]:
 
 
 def is_off(values: Values, name: str) -> bool:
-    """As a template of Kubespray tests it: without the bool filter."""
+    """Return whether a variable is unset or false, tested as Kubespray's templates do: without the bool filter."""
     value = values.get(name)
     return values.raw(name) is None or (value is not None and not value)
 
@@ -118,7 +118,10 @@ def is_off(values: Values, name: str) -> bool:
 def _wanted(
     flags: Mapping[str, Sequence[str]], values: Values
 ) -> Iterator[tuple[str, str, object]]:
-    """Flag, variable and value, without the extra arguments. The value is "" for no flag and None if unknown."""
+    """Yield (flag, variable, value) as Kubespray would set them, ignoring the extra arguments.
+
+    The value is "" if the flag would be absent, and None if it is unknown.
+    """
     yield "etcd-prefix", _EXTRA, "/registry"
     yield "api-audiences", _EXTRA, ""
     yield "secure-port", "kube_apiserver_port", values.text("kube_apiserver_port")
@@ -142,11 +145,11 @@ def _loses(flag: str, live: Sequence[str], wanted: str) -> bool:
     def items(text: str) -> set[str]:
         return {each.strip("'\" ") for each in text.split(",")} - {""}
 
-    # The last of a repeated flag counts, but every issuer is accepted.
+    # If a flag is repeated, the last value wins, except for service-account-issuer, where all values apply.
     was = items(",".join(live if flag == "service-account-issuer" else live[-1:]))
     default = {"etcd-prefix": {"/registry"}, "oidc-username-claim": {"sub"}}.get(flag, set())
     was, now = was or default, items(wanted) or default
-    # Adding a prefix renames users and groups too.
+    # Any change of a prefix is a loss: even adding one renames users and groups.
     return was != now if flag.endswith("-prefix") else not was <= now
 
 
@@ -171,7 +174,8 @@ def _encryption(live: Mapping[str, Any], values: Values) -> Iterator[Risk]:
             f"the new value is {algorithm}, but the live API server uses {some(live['providers'])}",
             UNREADABLE,
         )
-    # Stored values name their key. After a manual rotation, Kubespray keeps the first key only, and renames it.
+    # Encrypted values include their key's name. After a manual rotation, Kubespray keeps only the first key and renames
+    # it.
     if {*live["key_names"]} - {"key"}:
         yield Risk(
             "kube_encrypt_token",

@@ -5,10 +5,10 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Keep the namespace of cert-manager, which Kubespray's role deletes in every run.
+"""Preserve the cert-manager namespace, which Kubespray's role deletes on every run.
 
-The deleting task has the tag upgrade. A full run cannot skip that tag, because it also installs binaries. So a run
-skips the whole role, and a second run has only the role, without that task.
+The deleting task has the tag `upgrade`. A full run cannot skip that tag, because it also installs binaries. So the main
+run skips the whole role, and a second run executes only the role, without that task.
 """
 
 from __future__ import annotations
@@ -29,7 +29,7 @@ TASKS = "roles/kubernetes-apps/ingress_controller/cert_manager/tasks/main.yml"
 
 
 def namespace(view: RunView, first: str) -> str:
-    """The namespace that the installed Kubespray deletes with the first control plane host's variables, or ""."""
+    """Return the namespace that Kubespray would delete, if any. `first` is the first control plane host."""
     root = view.root
     if not (
         root and (root / TASKS).is_file() and b"delete namespace" in (root / TASKS).read_bytes()
@@ -59,7 +59,7 @@ def refusal(name: str) -> Refusal:
 
 
 def protected(step: Step, name: str) -> Step:
-    """The step, marked so that its commands keep this namespace."""
+    """Return the step, marked so that its commands preserve the namespace `name`."""
     if not (name and step.configures_cluster):
         return step
     effect = f"The namespace {name} and its Secrets are kept: Kubespray's task that deletes them is skipped."

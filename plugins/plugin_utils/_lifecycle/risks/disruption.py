@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Add to each step what the tasks that it selects will delete or restart."""
+"""Describe what the Kubespray tasks of each step will delete or restart."""
 
 from __future__ import annotations
 
@@ -24,7 +24,10 @@ from ..step import Step
 def described(
     steps: Sequence[Step], history: History, changed: Sequence[str], cluster: Cluster
 ) -> tuple[Step, ...]:
-    """changed are variables. Conditions are those of the first control plane host. Raises KubesprayError."""
+    """Return the steps with their deletions and restarts added to `effects`. Raises KubesprayError.
+
+    `changed` lists the changed variables. Task conditions are evaluated for the first control plane host.
+    """
     if not any(step.configures_cluster for step in steps):
         return tuple(steps)
     roles = Roles(history.root)

@@ -36,14 +36,14 @@ from ..options import CONFIRM
 from ..step import Step
 
 NAME = "manual_edits"
-# Hosts with the same variables, or with the same edits, count once.
+# Maximum number of host groups. Hosts with identical variables or identical edits form one group.
 _MAX_GROUPS = 8
 _MAX_LISTED = 30
 _ADDONS = "the add-ons"
 
 
 class _Dumper(yaml.SafeDumper):
-    """A text of several lines is written as a block."""
+    """A YAML dumper that writes multi-line strings in block style."""
 
     def represent_scalar(self, tag: str, value: Any, style: str | None = None) -> yaml.ScalarNode:
         return super().represent_scalar(tag, value, "|" if "\n" in value else style)
@@ -51,7 +51,7 @@ class _Dumper(yaml.SafeDumper):
 
 class Overwritten(NamedTuple):
     lines: Sequence[str] = ()
-    # Those with edits that no change of the settings can explain.
+    # The hosts whose edits cannot be explained by a changed setting.
     hosts: Sequence[str] = ()
 
     def refusals(self, confirmed: Collection[str]) -> Iterator[Refusal]:
@@ -64,7 +64,7 @@ class Overwritten(NamedTuple):
 
 
 def old_value(history: History, name: str, host: str) -> Any:
-    """None if it was not set, and UNKNOWN if it was not recorded."""
+    """Return a variable's deployed value: None if it was unset, and UNKNOWN if the value was not recorded."""
     if name not in history.recorded.hosts[host]:
         return None
     try:
@@ -74,7 +74,7 @@ def old_value(history: History, name: str, host: str) -> Any:
 
 
 def old_values(history: History, changed: Mapping[str, Sequence[str]], host: str) -> dict[str, Any]:
-    """changed has the hosts of each variable."""
+    """Return the deployed values of the variables that changed on `host`. `changed` maps variables to hosts."""
     return {
         name: old_value(history, name, host) for name, hosts in changed.items() if host in hosts
     }
@@ -87,9 +87,9 @@ def find(
     kubernetes: str = "",
     observed: Mapping[str, Any] = MappingProxyType({}),
 ) -> Overwritten:
-    """By these steps, or by any run. Raises KubesprayError.
+    """Return the manual edits that `steps` would overwrite, or that any run would if `steps` is None.
 
-    kubernetes is the deployed version, and observed has the results of settings_probe.
+    `kubernetes` is the deployed version, and `observed` holds the results of settings_probe. Raises KubesprayError.
     """
     changed = history.changed(history.recorded.hosts)
     groups: dict[tuple[int, str], tuple[dict[str, Any], list[str]]] = {}
@@ -123,7 +123,11 @@ def find(
 
 
 class _Found:
-    """hidden are the variables whose deployed values are not known, and which may thus explain a difference."""
+    """Collects the edits that were found.
+
+    The `hidden` arguments are variables whose deployed values are unknown, and which may therefore explain a
+    difference.
+    """
 
     def __init__(self) -> None:
         self.certain: list[str] = []
@@ -146,7 +150,7 @@ class _Found:
             if _is_run(steps, host, tasks[each.path], each.is_flag)
         ):
             self._alike.setdefault(edits, (templates, []))[1].append(host)
-        # A missing entry may be a setting that was never applied.
+        # A missing entry is not a certain edit: it may be a setting that was never applied.
         if any(each.value and not tasks[each.path].reads(hidden) for each in edits):
             self.certain.append(host)
 
@@ -193,7 +197,7 @@ def _lines(edits: Sequence[Edit], templates: Templates, hosts: Sequence[str]) ->
     variables, kept = keeping.variables(templates, edits)
     yield f"\nOVERWRITTEN by Kubespray on {some(hosts)}:"
     for each in edits[:_MAX_LISTED]:
-        # Not the new value, which may be a secret.
+        # Do not print the new value, which may be a secret.
         outcome = "restored" if not each.value else "replaced" if each.written else "removed"
         outcome += "" if each in kept else "; no variable was found"
         yield "   " + printable(

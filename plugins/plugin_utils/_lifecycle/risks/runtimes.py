@@ -5,9 +5,10 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What Kubespray's container-engine role would remove from a host that has other uses.
+"""Find the runtimes and packages that Kubespray's container-engine role would remove from a host.
 
-This follows validate-container-engine and the runc role. It uses a shell, because the host may lack Python.
+This follows the roles validate-container-engine and runc. The probe is a shell script, because the host may lack
+Python.
 """
 
 from __future__ import annotations
@@ -30,9 +31,9 @@ _LOSES = {
     "crio": "its containers and /etc/containers",
     "containerd": "its containers and images",
 }
-# Kubespray installs its own in their place. Their data stays.
+# Packages that Kubespray replaces with its own. Their data is kept.
 _REPLACED = ("runc", "containerd", "docker", "moby", "cri-o")
-# A runtime that does not answer counts as used.
+# A runtime that does not respond counts as in use.
 _SCRIPT = """
 test -e "$only_if" || { echo inspected; exit; }
 test -e "$kubeconfig" && echo joined
@@ -62,7 +63,7 @@ def script(manager: str, runc: str, kubeconfig: str, only_if: str) -> str:
 
 
 class Runtimes(NamedTuple):
-    """lines are the output of script()."""
+    """The container runtimes on one host. `lines` is the output of script()."""
 
     host: str
     manager: str
@@ -70,7 +71,7 @@ class Runtimes(NamedTuple):
 
     @property
     def others(self) -> list[str]:
-        """The runtimes that Kubespray would uninstall. It leaves Docker's containerd to Docker."""
+        """The runtimes that Kubespray would uninstall. A containerd that belongs to Docker is not listed separately."""
         return [
             name
             for name in _LOSES
@@ -83,7 +84,7 @@ class Runtimes(NamedTuple):
         def confirmation(name: str) -> str:
             return f"add: -e {CONFIRM}={','.join([*confirmed, name])}"
 
-        # A node is also drained, and its kubelet stopped.
+        # On a joined node, even an empty runtime counts: Kubespray also drains the node and stops its kubelet.
         used = [
             name
             for name in self.others
@@ -122,7 +123,7 @@ class Runtimes(NamedTuple):
 
 
 def inspected(results: Mapping[str, Any]) -> list[Runtimes]:
-    """From the results of runtime_guard with inspect_only, by host."""
+    """Parse the results of runtime_guard with inspect_only, given by host."""
     return [
         Runtimes(host, **each["inspection"])
         for host, each in results.items()
@@ -133,7 +134,7 @@ def inspected(results: Mapping[str, Any]) -> list[Runtimes]:
 def foreseen(
     steps: Sequence[Step], found: Sequence[Runtimes], confirmed: Collection[str]
 ) -> Iterator[Refusal]:
-    """What the guard would refuse in these steps."""
+    """Yield the refusals that runtime_guard would raise during these steps."""
     limits = [
         {*step.limited_to}
         for step in steps

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""A run of upgrade_cluster.yml that drains nodes: its waves, its cordons, and its retry."""
+"""Runs of upgrade_cluster.yml that drain nodes: waves, uncordoning and retries."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ _RETRIES = 2
 
 
 class Draining(list[str]):
-    """The run on these hosts, or on all. command_for builds it for any hosts."""
+    """A command that drains `hosts`, or all hosts if empty. `command_for` builds the command for any hosts."""
 
     def __init__(self, command_for: Callable[..., Command], hosts: Sequence[str]) -> None:
         super().__init__(command_for(*hosts))
@@ -35,12 +35,15 @@ class Draining(list[str]):
 
 
 def uncordon(hosts: Sequence[str]) -> Command:
-    """A later run of Kubespray would neither drain nor uncordon them."""
+    """Return the command that uncordons the hosts. Kubespray neither drains nor uncordons a cordoned node."""
     return [_UNCORDON, *extra_vars(_k8n_uncordon=hosts)]
 
 
 def cleanup(folder: Path) -> Iterator[Command]:
-    """A plan of 0.3.0 records no nodes. It starts only if none is cordoned."""
+    """Yield the command that uncordons the nodes that a failed run left cordoned.
+
+    A plan saved by 0.3.0 records no nodes, so all are uncordoned: such a plan starts only if none is cordoned.
+    """
     if not (upgrade := operation.read(folder).upgrade):
         yield [_UNCORDON]
     elif upgrade.cordons:
@@ -48,7 +51,7 @@ def cleanup(folder: Path) -> Iterator[Command]:
 
 
 def call(command: Command, execution: Execution) -> int:
-    """Any other command of the step. After an uncordon, a new cordon is the user's."""
+    """Run a command that does not drain. Record a successful uncordon, so that later cordons count as the user's."""
     if not (code := execution.call(command)) and command[0] == _UNCORDON:
         with operation.editing(execution.folder) as record:
             if record.upgrade:

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What the steps that change etcd's members share. Their preconditions are in members.py."""
+"""Shared code of the steps that change etcd membership. Their preconditions are in members.py."""
 
 from __future__ import annotations
 
@@ -60,11 +60,11 @@ class MembershipStep(Step):
 
     def _reconfigure(self, context: RunContext) -> Iterator[Command]:
         yield from self._before_kubespray()
-        # Not by deploy: its verify wants the API servers to know the members.
+        # Run Kubespray rather than deploy, whose verify would fail until the API servers have the new members.
         yield [KUBESPRAY, *extra_vars(**self.variables), *self._skipped]
         yield ["k8n.cluster.etcd_servers"]
         yield from self._after_kubespray()
-        # The record still has the previous members.
+        # Use adopt rather than verify, because the record still lists the previous members.
         yield from self._check(context, playbooks.ADOPT, *extra_vars(**AFTER_FULL_RUN))
 
     def advice(self) -> str:
@@ -77,7 +77,7 @@ def quorum_after(count: int) -> str:
 
 
 def reconfigure_effects(cluster: Cluster, change: Change, new: Collection[str]) -> Iterator[str]:
-    """The effects of the full run that follows the removal of members."""
+    """Describe the effects of the full Kubespray run that follows the removal of members."""
     before = len(cluster.etcd_state.members or ()) - len(change.leave)
     count = len(change.wanted)
     yield f"{WHOLE_RUN} Then the API servers restart with the new etcd endpoints, {renewals.api(cluster)}."

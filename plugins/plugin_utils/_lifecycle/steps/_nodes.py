@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What the steps that add or remove nodes share."""
+"""Shared code of the steps that add or remove nodes."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from ..step import Step
 
 
 class NodeStep(Step):
-    """Its heading has {} for the role of the hosts."""
+    """A step that adds or removes nodes. The {} in its heading stands for the role of the hosts."""
 
     @property
     def kind(self) -> str:

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Nodes that the inventory no longer has, and what the steps that remove them share."""
+"""Find the nodes that were removed from the inventory. Shared code of the steps that remove them."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ from ..playbooks import AFTER_STEP, BALANCERS, FACTS, KUBESPRAY, Command
 from ..step import Step
 from ._nodes import NodeStep
 
-# Hosts that the inventory no longer has, and Kubespray must know to remove them.
+# An extra inventory of the departing hosts, because Kubespray can remove only hosts that it knows.
 LEAVING = Path(".k8n") / "leaving.yml"
 _BALANCERS = f"ansible-playbook k8n.cluster.kubespray -b --tags {BALANCERS}"
 
@@ -49,7 +49,7 @@ class Candidate(NamedTuple):
 
 
 class Removal(NodeStep):
-    """One node per step, so that its pods are rescheduled before the next node leaves."""
+    """A step that removes one node, so that its pods are rescheduled before the next node is removed."""
 
     @classmethod
     def _for_node(cls, candidate: Candidate, variables: Mapping[str, Any]) -> Step:
@@ -75,10 +75,10 @@ class Removal(NodeStep):
             *self._kubespray(*self.hosts),
             *(part for each in inventories for part in ("-i", each)),
         ]
-        # Otherwise a full run follows.
+        # Update the nodes' load balancers. If the step does not verify, a full run follows and does that.
         if self.control_plane and self.verifies:
             yield [KUBESPRAY, "--tags", BALANCERS]
-        # The record still has a control plane host.
+        # Use adopt for a control plane host, because the record still lists it.
         yield from self._check(
             context, playbooks.ADOPT if self.control_plane else playbooks.VERIFY, *AFTER_STEP
         )
@@ -101,7 +101,7 @@ class Removal(NodeStep):
 
 
 def candidates(context: PlanContext) -> Iterator[Candidate | Refusal]:
-    """Each node that has left the inventory, or why it cannot be removed."""
+    """Yield each node that is no longer in the inventory, or a refusal if it cannot be removed."""
     cluster, record, change = context.cluster, context.record, context.etcd_change
     nodes = cluster.nodes or ()
     known = {node.name for node in cluster.node_of.values()}
@@ -112,10 +112,10 @@ def candidates(context: PlanContext) -> Iterator[Candidate | Refusal]:
         for member in (cluster.etcd_state.members or {}).values()
         for address in hosts_of(member.urls)
     }
-    # By name, too: etcd may know a member by an address that neither the node nor the list has.
+    # Match by name too: a member's address in etcd may differ from both the node's and the recorded one.
     written = {member.name for member in (record.etcd if record else ())}
     member_at |= {*cluster.etcd, *written}
-    # Before it is removed, it is no member any longer.
+    # These hosts leave etcd before their nodes are removed.
     free = {*change.leave, *written} - {*change.wanted} if change else set()
     for node in nodes:
         name = node.name
@@ -154,7 +154,7 @@ def candidates(context: PlanContext) -> Iterator[Candidate | Refusal]:
 
 
 def _inventory(step: Step) -> str:
-    """The inventory of the hosts that are removed, beside the other one: so they are the last of their groups."""
+    """Return an inventory of the departing hosts. It is loaded after the main one, so they are last in their groups."""
     hosts: dict[str, dict[str, Any]] = {}
     for name, where in step.addresses.items():
         ip = address(where)

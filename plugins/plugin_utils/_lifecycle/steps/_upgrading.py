@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What the steps of an upgrade share."""
+"""Shared code of the upgrade steps."""
 
 from __future__ import annotations
 
@@ -19,13 +19,13 @@ from ..playbooks import FACTS, IN_UPGRADE, PREFLIGHT, Command, extra_vars, limit
 from ..step import OPTIONAL, Step
 from ..upgrades.node_roll import NodeRoll
 
-# By default each run makes etcd's certificates again, and restarts its members for that.
+# By default, every Kubespray run regenerates etcd's certificates and restarts its members.
 VARIABLES = {"force_etcd_cert_refresh": False}
 
 
 @dataclass(frozen=True)
 class Upgrading(Step):
-    """roll holds the fields of a NodeRoll. It says how far the upgrade is, and needs no new approval."""
+    """A step of an upgrade. `roll` holds the progress as NodeRoll fields; a change in it needs no new approval."""
 
     roll: dict[str, Any] = field(default_factory=dict, metadata=OPTIONAL)
 
@@ -35,7 +35,7 @@ class Upgrading(Step):
 
     @property
     def first_run(self) -> tuple[str, ...]:
-        """The requirements of the target release, on every host. Prepared hosts have met them with these settings."""
+        """The preflight run for the target release. Skipped if all pending hosts have passed it with these settings."""
         nodes = self.nodes
         if nodes.prepared and {
             *nodes.pending(nodes.control_plane),
@@ -69,7 +69,7 @@ class Upgrading(Step):
             self.nodes.record(folder)
 
     def _snapshot(self) -> Command:
-        # Keep all: each attempt takes one, and only the first has the data from before the upgrade.
+        # Keep all snapshots: each attempt takes one, and only the first has the data from before the upgrade.
         return [*super()._snapshot(), *extra_vars(k8n_snapshots_kept=0), *self._alive]
 
     def advice(self) -> str:

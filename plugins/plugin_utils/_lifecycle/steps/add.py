@@ -30,7 +30,7 @@ class Add(NodeStep):
 
     @classmethod
     def plan(cls, context: PlanContext) -> Iterator[Planned]:
-        # The run that changes etcd's members adds them too.
+        # The Kubespray run that changes the etcd members also adds the new nodes.
         if context.etcd_change:
             return
         cluster, new = context.cluster, context.new
@@ -75,7 +75,7 @@ class Add(NodeStep):
                 "separately.",
                 f"Take {some(new)} out of the inventory until {some(left)} has left, then plan again.",
             )
-        # Kubespray waits until exactly as many nodes of the control plane are Ready as the inventory has.
+        # Kubespray waits until the number of Ready control plane nodes equals the number in the inventory.
         if change and (stays := [name for name in left if name in alive]):
             yield (
                 f"{some(stays)} would leave the control plane while the etcd members change: these changes must be "

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Replace the first control plane host by the next one, before it leaves."""
+"""Make the next control plane host the first one, before the current first host is removed."""
 
 from __future__ import annotations
 
@@ -43,14 +43,17 @@ class First(Step):
         return CONTROL_PLANE_RUNS
 
     def finish(self, folder: Path) -> None:
-        """These hosts come first from now on, so that the one that was first leaves as any other does."""
+        """Record the remaining hosts first, so that the previous first host can be removed like any other."""
         if record := deployed.STATE.read(folder):
             order = sorted(record.control_plane, key=lambda member: member.name not in self.heads)
             deployed.STATE.write(folder, record._replace(control_plane=tuple(order)).text())
 
 
 def _handover(cluster: Cluster, record: deployed.Deployed | None) -> Iterator[Planned]:
-    """Nothing where it stays. deployed_check has seen to it that another one stays, and comes first."""
+    """Yield the step or a refusal if the first control plane host was removed from the inventory.
+
+    deployed_check has already ensured that another host remains and is listed first.
+    """
     if record is None or record.control_plane[0].name in cluster.hosts:
         return
     old = record.control_plane[0]

@@ -17,8 +17,8 @@ from ..step import Planned, Step
 from ._removal import Candidate, Removal, candidates
 from .remove import Remove
 
-# For a host that is dead: nothing there can be asked or reset, and nobody says that its pods have ended, for which
-# Kubespray would wait for six minutes.
+# Kubespray variables for a dead host. It cannot be reset, and no kubelet confirms that its pods have terminated, for
+# which Kubespray would wait six minutes.
 _DEAD = {"reset_nodes": False, "allow_ungraceful_removal": True, "drain_timeout": "30s"}
 _EFFECT = (
     "Its kubelet is not responding: the node is deleted from the cluster, and the host is not touched. Make sure "
@@ -39,7 +39,7 @@ class Forget(Removal):
 
     @classmethod
     def amend(cls, steps: list[Step], context: PlanContext) -> list[Step]:
-        """Dead nodes go before the full run of an etcd change: its verify would wait for their pods."""
+        """Remove dead nodes before the full run of an etcd change, whose verify would wait for their pods."""
         dead = [step for step in steps if isinstance(step, cls)]
         for number, whole in enumerate(steps):
             if whole.members and whole.is_whole_run:
@@ -51,7 +51,10 @@ class Forget(Removal):
         return steps
 
     def left_of(self, saved: Step) -> Step | None:
-        """A host that was reset but not yet deleted looks dead. Finish its removal, so that nothing keeps running."""
+        """Resume a saved Remove step for the same host, so that nothing keeps running there.
+
+        A host that was reset but not yet deleted looks dead.
+        """
         if isinstance(saved, Remove) and self.hosts == saved.hosts:
             return saved
         return super().left_of(saved)

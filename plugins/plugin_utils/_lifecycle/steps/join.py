@@ -16,7 +16,7 @@ from ..playbooks import Command
 from ..step import Planned
 from ._membership import MembershipStep, reconfigure_effects
 
-# As docs/operations/nodes.md of Kubespray advises for more than one.
+# The value that Kubespray's docs/operations/nodes.md advises for adding several members.
 _RETRIES = {"etcd_retries": 10}
 
 

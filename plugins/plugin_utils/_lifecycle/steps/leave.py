@@ -29,7 +29,7 @@ class Leave(MembershipStep):
             return
         etcd = cluster.etcd_state
         count = len(etcd.members or ())
-        # The dead first: while they count, fewer of the others may fail.
+        # Remove dead members first: they count towards quorum, so etcd tolerates fewer further failures.
         for host in sorted(change.leave, key=lambda name: change.leave[name] in etcd.answering):
             count -= 1
             effects = [f"An etcd snapshot is taken first. {quorum_after(count)}"]

@@ -65,7 +65,7 @@ def _evicted(drain: Mapping[str, Any]) -> Iterator[str]:
         f"{evicted} evicted, then the host is reset: Kubernetes is removed and all iptables rules are flushed."
     )
     yield from drain.get("notes", ())
-    # The host does not come back.
+    # Unlike after an upgrade, the host does not come back.
     bound = "cannot be rescheduled (local volumes on this host)"
     for key, text in {**LOSSES, "bound": bound}.items():
         if drain.get(key):
@@ -73,7 +73,7 @@ def _evicted(drain: Mapping[str, Any]) -> Iterator[str]:
 
 
 def _taken(cluster: Cluster, steps: Iterable[Step]) -> Iterator[Refusal]:
-    """Hosts that stay, or come, at the address of one that would be reset."""
+    """Refuse to reset a departing host whose address is also used by a host in the inventory."""
     hosts = {address: host for host in cluster.hosts for address in cluster.addresses(host)}
     for step in steps:
         for name, address in step.addresses.items():

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Renew certificates: those of Kubernetes with kubeadm and the kubelet, those of etcd with Kubespray."""
+"""Renew certificates: those of Kubernetes with kubeadm and the kubelet, and those of etcd with Kubespray."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ from ..messages import FIX_TASK, WHOLE_RUN
 from ..playbooks import Command
 from ..step import Planned, Step
 
-# Kubespray's own switch; without it a run makes only those that are missing.
+# Without this Kubespray variable, a run creates only the missing certificates.
 _REFRESH = {"force_etcd_cert_refresh": True}
 
 
@@ -40,9 +40,9 @@ class Renew(Step):
 
     @classmethod
     def plan_urgent(cls, cluster: Cluster) -> Step | None:
-        """The step for a cluster that has stopped since certificates have ended.
+        """Return the renewal step for a cluster that expired certificates have stopped, or None.
 
-        Nodes are not Ready then, and nothing else can be planned before it.
+        Its nodes are not Ready, so nothing else can be planned until this step has run.
         """
         ready = {node.ready for node in cluster.node_of.values()}
         makers = (CLIENT,) if ready == {"True"} else (KUBEADM, CLIENT)

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Have Kubespray overwrite drift, on request and only if no hosts or certificates change."""
+"""Let Kubespray overwrite drift. Planned only on request, and only if no hosts or certificates change."""
 
 from __future__ import annotations
 
@@ -18,11 +18,11 @@ from ..messages import SETTINGS_KEPT, WHOLE_RUN
 from ..playbooks import Command
 from ..step import Step
 
-# Kubespray writes these whole. It does not delete files, and does not remove names from certificates.
+# Files that Kubespray rewrites completely. It does not delete files, or remove names from certificates.
 _REWRITTEN = {
     "kubelet-config.yaml", "kubelet.env", "config.toml", "haproxy.yml", "nginx-proxy.yml", "programs", *KUBEADM_PHASES,
 }  # fmt: skip
-# In the sysctl file it sets only its own keys.
+# The keys that Kubespray sets in the sysctl file. It leaves other keys alone.
 _SYSCTLS = (
     "net.ipv4.ip_forward", "net.ipv4.ip_local_reserved_ports", "net.ipv6.conf.all.forwarding",
     "net.bridge.bridge-nf-call-", "kernel.keys.root_max", "kernel.panic", "vm.overcommit_memory", "vm.panic_on_oom",
@@ -55,7 +55,7 @@ def _is_repairable(difference: Difference) -> bool:
 
 
 def step(drifted: Mapping[str, Sequence[Difference]]) -> Step | None:
-    """None if Kubespray can repair nothing, or would fail."""
+    """Return the repair step, or None if Kubespray would repair nothing or would fail."""
     found = [(host, each) for host, differences in drifted.items() for each in differences]
     repaired = [(host, each) for host, each in found if _is_repairable(each)]
     if not repaired or any(each.is_lost_component for _host, each in found):

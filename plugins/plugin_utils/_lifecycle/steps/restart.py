@@ -29,7 +29,7 @@ class Restart(Step):
     def amend(cls, steps: list[Step], context: PlanContext) -> list[Step]:
         cluster = context.cluster
         stale = {host: found for host in cluster.hosts if (found := loaded.stale(cluster, host))}
-        # A restart would load a manual edit that nobody has reviewed.
+        # Do not restart if there is drift: that would load an unreviewed manual edit.
         if steps or not stale or context.changed.drifted:
             return steps
         names = [*{each: None for found in stale.values() for each in found}]

@@ -54,7 +54,8 @@ _ROLLING = (
     "Before that run, and after an etcd snapshot, upgrade_cluster.yml restarts the control plane one host at a time, "
     "without draining nodes. The other API servers stay available. kube-proxy restarts afterwards."
 )
-# API servers that disagree on these cannot read each other's Secrets, or share one endpoint.
+# Prefixes of variables that cannot be changed host by host: API servers that disagree on them cannot read each other's
+# Secrets, or cannot share one endpoint.
 _NOT_ROLLING = ("kube_encrypt", "kube_apiserver_port")
 _ONLY_CONTROL_PLANE = ("--tags", f"client,{_CONTROL_PLANE},{DOWNLOAD},{FACTS}")
 _WITHOUT_DRAINS = ("--skip-tags", "post-upgrade,pre-upgrade,system-upgrade")
@@ -64,7 +65,11 @@ _MAX_LIMIT_BYTES = 100_000
 
 @dataclass(frozen=True)
 class Settings(Step):
-    """limited: Kubespray runs only on its hosts. rolling: the control plane goes first, one host at a time."""
+    """A step that applies changed settings.
+
+    `limited` is true if Kubespray runs only on `hosts`. `rolling` is true if the control plane is reconfigured first,
+    one host at a time.
+    """
 
     what = "settings"
     heading = "Apply the settings {}"
@@ -74,9 +79,10 @@ class Settings(Step):
 
     @classmethod
     def amend(cls, steps: list[Step], context: PlanContext) -> list[Step]:
-        """These steps, and after them one for the settings that none of them brings.
+        """Append a step for the changed settings that no other step applies.
 
-        A whole run brings what to_record() then writes down: all but what waits for an upgrade of the control plane.
+        A full run applies all settings except those that need a control plane upgrade. to_record() follows the same
+        rule.
         """
         changes, cluster = context.changed, context.cluster
         made, left = [*steps], dict(changes.reached)
@@ -104,7 +110,7 @@ class Settings(Step):
         return self.heading.format(", ".join(self.settings))
 
     def left_of(self, saved: Step) -> Step | None:
-        """An interrupted run with tags looks like drift, but the saved tags are still enough."""
+        """Resume with the saved step's tags: an interrupted run with tags looks like drift, but they still suffice."""
         saved = self._with_my_follow_ups(saved)
         interrupted = saved == replace(
             self,
@@ -121,7 +127,7 @@ class Settings(Step):
         tags = ["--tags", self.tags] if self.tags else []
         given = extra_vars(**self.variables)
         if self.rolling:
-            # First, because the handlers of cluster.yml would restart all API servers for a changed file.
+            # Roll the control plane first: the handlers of cluster.yml would restart all API servers at once.
             part = _ONLY_CONTROL_PLANE if tags else _WITHOUT_DRAINS
             yield from (self._snapshot(), *self._before_kubespray())
             yield [
@@ -139,12 +145,12 @@ class Settings(Step):
         else:
             if self.variables.get(UPGRADE_SETUP):
                 yield self._snapshot()
-                # Its slow facts are only for the container engine's own tasks.
+                # That role gathers slow facts, which only the container engine's tasks need.
                 if "container-engine" not in self.tags:
                     tags += ["--skip-tags", "validate-container-engine"]
             yield from (*self._before_kubespray(), [RECONFIGURE, *tags, *given, *self._skipped])
         yield from self._after_kubespray()
-        # Tags are planned only without drift, so everything on the hosts is then Kubespray's.
+        # A run with tags is planned only if there is no drift, so the hosts' state can be attributed to Kubespray.
         yield from self._check(context, playbooks.VERIFY, *AFTER_DEPLOY, *given)
 
     def advice(self) -> str:
@@ -153,7 +159,7 @@ class Settings(Step):
 
 def _step(reached: Mapping[str, Reach], changes: Changes, cluster: Cluster) -> Step:
     hosts = tuple({host: None for name in reached for host in changes.hosts[name]})
-    # Among the variables, so that a plan saved without it does not approve a run with it.
+    # Stored in the step's variables, so that a plan saved without k8n_full_run does not approve a full run.
     variables = {FULL_RUN: True} if changes.full_run else {}
     step = Settings(hosts, "cluster", variables, settings=tuple(reached))
     tags = {tag for reach in reached.values() for tag in reach.tags or ()}
@@ -165,19 +171,19 @@ def _step(reached: Mapping[str, Reach], changes: Changes, cluster: Cluster) -> S
             is_narrow = not (
                 changes.full_run or changes.drifted or cluster.etcd_state.in_pods
             ) and all(reach.tags is not None for reach in reached.values())
-            # kubeadm renews admin.conf, and points kube-proxy at the first control plane host.
+            # Add these tags because kubeadm renews admin.conf, and points kube-proxy at the first control plane host.
             return _at_once(
                 step, cluster, tags | {"client", FACTS, "kube-proxy"} if is_narrow else set()
             )
         step = replace(
             step, rolling=True, variables={**variables, UPGRADE_SETUP: False}, effects=(_ROLLING,)
         )
-        # kubeadm points kube-proxy at the first control plane host. The first run has done the downloads.
+        # Add kube-proxy, which kubeadm points at the first control plane host. The first run has done the downloads.
         tags = (tags - {_CONTROL_PLANE, DOWNLOAD}) | {FACTS, "kube-proxy"}
     if changes.full_run or any(reach.tags is None for reach in reached.values()):
         return replace(step, effects=(WHOLE_RUN, *step.effects))
     if changes.drifted:
-        # What a part of it leaves as it is would be taken for Kubespray's.
+        # After a partial run, the remaining drift would be recorded as Kubespray's work.
         why = (
             f"A full Kubespray run is needed because of configuration drift on {some(changes.drifted)}. "
             "k8n.cluster.verify shows the details."

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Configure all hosts with etcd's remaining members, if none joins."""
+"""Configure all hosts with the remaining etcd members, after a removal in which no new member joins."""
 
 from __future__ import annotations
 

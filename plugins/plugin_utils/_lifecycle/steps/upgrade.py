@@ -25,11 +25,11 @@ from . import _draining
 from ._upgrading import VARIABLES, Upgrading
 from .upgrade_etcd import UpgradeEtcd
 
-# Without etcd the controller manager ends, and its next one leads half a minute after etcd is back. Kubespray drains
-# at once: nobody would take the evicted pods out of their Services.
+# The controller manager exits while etcd is down, and has a new leader about 30 s after etcd is back. Without a pause,
+# Kubespray drains immediately, and nothing removes the evicted pods from their Services.
 _PAUSE = "upgrade_node_pause_seconds"
 _KUBE_PROXY = [KUBESPRAY, "--tags", "facts,kube-proxy"]
-# As Kubespray sets it for that run: the control plane has its new settings, too.
+# upgrade_cluster.yml sets upgrade_cluster_setup itself, so the control plane's settings count as applied too.
 _ADOPT = [playbooks.ADOPT, *extra_vars(**AFTER_FULL_RUN, upgrade_cluster_setup=True)]
 
 
@@ -57,7 +57,7 @@ class Upgrade(Upgrading):
             effects.append(changes.come_too(changed.reached))
         effects += (each["message"] for each in release.problems)
         loses = tuple(pod for host in roll.pending(drains) for pod in drains[host]["lost"])
-        # kubeadm sends each kube-proxy to the first control plane host, and Kubespray undoes that only on workers.
+        # kubeadm points every kube-proxy at the first control plane host, and Kubespray reverts that only on workers.
         only_heads = len(there) == len(cluster.control_plane) > 1
         if only_heads:
             effects.append(
@@ -66,7 +66,7 @@ class Upgrade(Upgrading):
             )
         variables: dict[str, object] = {**VARIABLES}
         if not losses(len(cluster.etcd)):
-            # As an extra variable, it would shorten the user's own pause.
+            # Keep a longer pause that the user has set, which our extra variable would override.
             own = str(cluster.hosts[cluster.control_plane[0]].variables.get(_PAUSE, 0))
             variables[_PAUSE] = max(60, int(own) if own.isdigit() else 0)
             effects.append(
@@ -103,7 +103,8 @@ class Upgrade(Upgrading):
         yield from (self._snapshot(), *self._before_kubespray())
         if context.remote:
             yield from self._before_workers(nodes.pending(_local(context.groups)))
-            # Otherwise the first batches would race to replace the ConfigMap that kubeadm has just reset.
+            # Fix kube-proxy's ConfigMap now, which kubeadm has just reset. Otherwise the first batches would race to do
+            # it.
             yield [*_KUBE_PROXY, *playbooks.limit(*context.groups["kube_control_plane"])]
             yield context.remote
         elif nodes.done or nodes.dead or nodes.has_waves:

@@ -29,7 +29,7 @@ class UpgradeEtcd(Upgrading):
         cluster, wanted = context.cluster, context.release.etcd
         runs = cluster.etcd_state.versions
         old = tuple(host for host in runs if versions.minor(runs[host]) < versions.minor(wanted))
-        # kubeadm upgrades its members itself, one control plane host at a time.
+        # kubeadm upgrades the etcd that it manages itself, one control plane host at a time.
         if old and losses(len(runs)) and not cluster.etcd_state.in_pods:
             effects = (
                 f"etcd {runs[old[0]]} to {wanted}. That cannot be undone: "
@@ -56,7 +56,7 @@ class UpgradeEtcd(Upgrading):
 
     @property
     def _preflight_has_facts(self) -> bool:
-        """This step is always the first of its plan."""
+        """Whether the preflight run also gathers the facts. It always runs, because this step is first in its plan."""
         return bool(self.roll) and not self.nodes.dead
 
     def commands(self, context: RunContext) -> Iterator[Command]:

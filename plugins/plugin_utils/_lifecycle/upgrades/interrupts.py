@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What an upgrade interrupts, said beforehand."""
+"""Describe in advance the interruptions that an upgrade causes."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ from ..draining import waves
 from .node_roll import NodeRoll
 
 _MAX_WAVES = 20
-# By the keys of a drain's forecast.
+# The description of each kind of loss, by its key in a drain forecast.
 LOSSES = {
     "single": "unavailable until rescheduled (single replica)",
     "together": "unavailable until rescheduled (all ready replicas are on this node)",
@@ -40,7 +40,11 @@ def of_upgrade(
     drains: Mapping[str, Any],
     roll: NodeRoll,
 ) -> Iterator[str]:
-    """changes has the versions of Kubespray, Kubernetes and etcd, before and after; drains a forecast for each host."""
+    """Yield the sentences that describe an upgrade's effects.
+
+    `changes` maps Kubespray, Kubernetes and etcd to their (old, new) versions. `drains` holds each host's drain
+    forecast.
+    """
     named = (f"{what} {was} to {now}" for what, (was, now) in changes.items() if was != now)
     yield f"{', '.join(named)}. An etcd snapshot is taken first."
     yield from _begun(cluster, changes["Kubernetes"][1], len(drains))
@@ -92,7 +96,7 @@ def _order(roll: NodeRoll, drains: Mapping[str, Any]) -> Iterator[str]:
 
 
 def _begun(cluster: Cluster, kubernetes: str, count: int) -> Iterator[str]:
-    """An upgrade that was interrupted, or was made by hand and not written down."""
+    """Describe an upgrade that was interrupted, or that was done manually and not recorded."""
     nodes = cluster.node_of
     has_it = [host for host in nodes if nodes[host].version.removeprefix("v") == kubernetes]
     if len(has_it) == count:
@@ -119,7 +123,7 @@ def _etcd(cluster: Cluster, was: str, now: str) -> Iterator[str]:
         )
         yield f"kubeadm may restart the etcd pods, one at a time.{downtime}"
     elif is_other or (was != now and not quorum.losses(len(cluster.etcd))):
-        # Before another minor release Kubespray restarts the old one, to empty its store of version 2.
+        # Before a minor upgrade, Kubespray restarts the old etcd version once to empty its v2 store.
         twice = " (this happens twice)" if is_other else ""
         yield f"The API is down for about 25 seconds while etcd restarts{twice}."
     elif was != now:

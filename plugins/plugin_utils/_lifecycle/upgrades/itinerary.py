@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""An upgrade as a person reads it: all releases in one table, then each step with what changes and its commands."""
+"""Format an upgrade path: a table of all releases, then each step with its changes and commands."""
 
 from __future__ import annotations
 
@@ -38,7 +38,10 @@ _MOST = 8
 
 
 class Step(NamedTuple):
-    """From one release to the next, and from one Kubernetes through others, one after the other."""
+    """An upgrade from one Kubespray release to the next.
+
+    `runs` is the Kubernetes version before the step, and `kubernetes` lists the versions to upgrade through, in order.
+    """
 
     before: Release
     after: Release
@@ -50,7 +53,10 @@ class Step(NamedTuple):
 def steps(
     stops: Sequence[Release], runs: str, given: Mapping[str, Any], folder: Path
 ) -> Iterator[Step]:
-    """stops begin with what made the cluster; runs is its Kubernetes, "" for that of the release."""
+    """Yield a step for each pair of consecutive releases in `stops`, which starts with the deployed release.
+
+    `runs` is the cluster's Kubernetes version, or "" for the default of that release.
+    """
     runs = runs or str(stops[0].kubernetes.wanted)
     for before, after in itertools.pairwise(stops):
         kubernetes = releases.minors(runs, after.kubernetes)
@@ -62,7 +68,11 @@ def steps(
 def lines(
     found: Sequence[Step], pins: Sequence[Unread], source: str, folder: Path, columns: int
 ) -> Iterator[str]:
-    """pins are versions that the inventory gives; source is Kubespray's repository, folder the inventory's."""
+    """Yield the output lines of an upgrade path.
+
+    `pins` are the versions pinned in the inventory, `source` is Kubespray's repository, and `folder` is the inventory
+    directory.
+    """
     first, last = found[0], found[-1]
     yield (
         f"UPGRADE PATH: Kubespray {first.before.tag} to {last.after.tag}, {counted(len(found), 'step')}. Nothing was "
@@ -124,7 +134,7 @@ def _sentences(step: Step) -> Iterator[str]:
         yield f"Set in your inventory, but no longer used by Kubespray: {_named(changes.settings)}."
     if changes.defaults:
         values = (
-            # Of a list or a mapping too little could be shown.
+            # Show only the name of a list or mapping, whose value would be too long.
             f"{name} (from {show(was)} to {show(now)})" if isinstance(now, (str, int)) else name
             for name, (was, now) in changes.defaults.items()
         )
@@ -147,7 +157,7 @@ def _etcd(old: Release, new: Release) -> str:
 
 
 def _named(variables: Sequence[Unread]) -> str:
-    """Each with the first line that sets it, and what may be meant now."""
+    """List the variables, each with the first line that sets it and its possible new name."""
 
     def named(each: Unread) -> str:
         meant = [f"possibly renamed to {each.meant}"] if each.meant else []
@@ -160,7 +170,7 @@ def _named(variables: Sequence[Unread]) -> str:
 def _commands(step: Step, source: str, folder: Path) -> Iterator[str]:
     repository = f" -e {shlex.quote(f'k8n_kubespray_source={source}')}" if source != SOURCE else ""
     tag = f"{WANTED}={step.after.tag}"
-    # What plan goes by.
+    # plan and apply need this record. Without it, the upgrade runs Kubespray's playbook directly.
     is_recorded = (folder / deployed.FILE).is_file()
     if not is_recorded:
         yield "ansible-playbook k8n.cluster.snapshot -b"

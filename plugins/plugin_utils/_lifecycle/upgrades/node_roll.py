@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Which nodes an upgrade has left to do, by its record and the live cluster."""
+"""Track which nodes still need upgrading, from the upgrade record and the live cluster."""
 
 from __future__ import annotations
 
@@ -18,27 +18,30 @@ from ..._live.cluster import Cluster
 
 
 class NodeRoll(NamedTuple):
-    """Host names, in Kubespray's order. Plain values, so that plan.json can hold it."""
+    """The order and progress of an upgrade.
+
+    Hosts are listed by name, in Kubespray's order. The fields are plain values, so that plan.json can store them.
+    """
 
     control_plane: Sequence[str] = ()
     workers: Sequence[str] = ()
     # etcd hosts without a kubelet.
     others: Sequence[str] = ()
     limits: Sequence[int] = (1,)
-    # The node of each host, and a digest of the versions and settings that it gets.
+    # By host: the Node name, and a digest of the target versions and settings.
     names: Mapping[str, str] = {}
     targets: Mapping[str, str] = {}
-    # The tags of Kubespray's roles that work on the cluster, such as the network plugin and the add-ons.
+    # The tags of Kubespray's cluster-wide roles, such as the network plugin and the add-ons.
     cluster_tags: Sequence[str] = ()
     done: Sequence[str] = ()
-    # Kubespray was working on these. They may be NotReady.
+    # The hosts that Kubespray was upgrading when it was interrupted. They may be NotReady.
     active: Sequence[str] = ()
-    # Cordoned by an earlier attempt, and by someone else since the upgrade began.
+    # `cordons` were cordoned by an earlier attempt, and `kept` by someone else since the upgrade began.
     cordons: Sequence[str] = ()
     kept: Sequence[str] = ()
-    # Workers that are down. The upgrade leaves them out, and stays unfinished.
+    # Workers that are down. The upgrade skips them, and stays unfinished.
     dead: Sequence[str] = ()
-    # As in operation.Upgrade. On prepared hosts, resume_tags select what is left.
+    # See operation.Upgrade. On prepared hosts, `resume_tags` selects the remaining tasks.
     prepared: Sequence[str] = ()
     outdated: Sequence[str] = ()
     resume_tags: Sequence[str] = ()
@@ -56,7 +59,10 @@ class NodeRoll(NamedTuple):
         )
 
     def after(self, earlier: operation.Upgrade, cluster: Cluster, kubernetes: str) -> NodeRoll:
-        """A new kubelet alone does not show that a node is finished, and neither does the record."""
+        """Return the roll with the progress of an `earlier` attempt.
+
+        A node is done only if it is recorded as done and also runs the new kubelet.
+        """
         nodes, ours = cluster.node_of, earlier.cordons
         new = {host for host, node in nodes.items() if node.version.removeprefix("v") == kubernetes}
         same = {host for host in nodes if earlier.targets.get(host) == self.targets.get(host)}
@@ -75,7 +81,11 @@ class NodeRoll(NamedTuple):
         )
 
     def towards(self, cluster: Cluster, kubernetes: str, etcd: str) -> NodeRoll:
-        """A recovery during the upgrade may have installed the old etcd again."""
+        """Return the roll with the nodes that do not run the target version marked as outdated.
+
+        Hosts no longer count as prepared if etcd is not at its target version: a recovery during the upgrade may have
+        reinstalled the old one.
+        """
         has_etcd = cluster.etcd_state.in_pods or {*cluster.etcd_state.versions.values()} == {etcd}
         return self._replace(
             prepared=self.prepared if has_etcd else [],
@@ -88,7 +98,7 @@ class NodeRoll(NamedTuple):
 
     @property
     def after_preparation(self) -> list[str]:
-        """The options of a run on prepared hosts."""
+        """The ansible-playbook arguments that skip the preparation, for a run on prepared hosts."""
         return ["--tags", ",".join(["facts", *self.resume_tags])] if self.resume_tags else []
 
     @property
@@ -100,7 +110,7 @@ class NodeRoll(NamedTuple):
         return [host for host in hosts if host not in skipped]
 
     def record(self, folder: Path) -> None:
-        """Before the first change of an attempt. Raises StateError."""
+        """Save the progress before an attempt makes its first change. Raises StateError."""
         with operation.editing(folder) as record:
             record.upgrade = operation.Upgrade(
                 dict(self.targets),

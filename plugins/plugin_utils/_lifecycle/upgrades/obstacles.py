@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What keeps a cluster from an upgrade."""
+"""The preconditions of an upgrade."""
 
 from __future__ import annotations
 
@@ -49,9 +49,10 @@ _DELETE_V2 = (
 
 
 class Release(NamedTuple):
-    """The versions that the installed Kubespray brings.
+    """The versions that the installed Kubespray deploys.
 
-    etcd_from are versions of etcd below which it refuses a member; problems are what it finds wrong with the settings.
+    `etcd_from` lists the minimum etcd versions that it accepts for existing members. `problems` are the findings about
+    the settings under this release.
     """
 
     kubespray: str
@@ -70,7 +71,7 @@ def of_cluster(
     release: Release,
     roll: NodeRoll,
 ) -> Iterator[Refusal]:
-    """All at once; the arguments are those of upgrade.make()."""
+    """Yield every reason to refuse the upgrade. The arguments are those of upgrade.make()."""
     made = record.versions.get("kubespray", "")
     yield from _too_far(made, kubernetes_version(cluster, record), release)
     if there := cluster.node_of:
@@ -88,13 +89,13 @@ def of_cluster(
 
 
 def kubernetes_version(cluster: Cluster, record: Deployed) -> str:
-    """The oldest Kubernetes of an API server, which is what an upgrade starts from."""
+    """Return the oldest API server version, from which an upgrade starts."""
     found = {version.removeprefix("v") for version in cluster.api_versions.values()}
     return min(found, key=versions.order, default=record.versions.get("kubernetes", ""))
 
 
 def _too_far(made: str, runs: str, release: Release) -> Iterator[Refusal]:
-    """Neither back, nor over a minor release."""
+    """Refuse a downgrade, or an upgrade that skips a minor release."""
     if not made:
         yield (
             f"{FILE} does not record which Kubespray release deployed this cluster.",
@@ -140,12 +141,12 @@ def _skips(was: str, now: str) -> bool:
 def _moves(
     cluster: Cluster, record: Deployed, groups: Mapping[str, Sequence[str]], made: str
 ) -> Iterator[Refusal]:
-    """Hosts that come or go, for which one release has to be that of all others."""
+    """Refuse to add or remove hosts during an upgrade: that requires all hosts to be on the same release."""
     there = cluster.node_of
     known = {member.name for member in record.hosts} or {*cluster.hosts}
     names = {node.name for node in there.values()}
     joins = [host for host in cluster.kubelets if host not in there or host not in known]
-    # A worker that is no node any more has left.
+    # Workers are not checked against the record: one that is no longer a node has already left.
     holders = {member.name for member in (*record.control_plane, *record.etcd)}
     leaves = [name for name in holders if name not in cluster.hosts]
     leaves += [
@@ -180,7 +181,7 @@ def _moves(
 
 
 def _unwell(cluster: Cluster, lost: Mapping[str, Problem], roll: NodeRoll) -> Iterator[Refusal]:
-    """Kubespray does not drain a cordoned node, so no upgrade begins with one."""
+    """Refuse hosts that are unreachable, not Ready or cordoned. Kubespray does not drain a cordoned node."""
     for host, node in cluster.node_of.items():
         if host in lost or host in roll.active or host in roll.dead:
             continue
@@ -230,7 +231,10 @@ def _dead(cluster: Cluster, lost: Mapping[str, Problem], roll: NodeRoll) -> Iter
 
 
 def _etcd_untold(cluster: Cluster) -> Iterator[Refusal]:
-    """A busy member may answer the others and not its own host. The steps would be those of an etcd without it."""
+    """Refuse if a responding member did not report its version or v2 keys, because the plan would overlook it.
+
+    A busy member may respond to its peers but not to the probe on its own host.
+    """
     etcd, runs = cluster.etcd_state, cluster.etcd_state.versions
     answering = [host for host, member in etcd.member_of.items() if member in etcd.answering]
     untold = {
@@ -253,7 +257,7 @@ def _etcd_untold(cluster: Cluster) -> Iterator[Refusal]:
 
 
 def _etcd_too_old(cluster: Cluster, release: Release, made: str) -> Iterator[Refusal]:
-    """Kubespray says so itself, in the middle of the run."""
+    """Refuse members that are too old for the target etcd. Kubespray would fail on them only in mid-run."""
     old: dict[str, list[str]] = {}
     for host, version in cluster.etcd_state.versions.items():
         was = versions.minor(version)
@@ -274,7 +278,7 @@ def _etcd_too_old(cluster: Cluster, release: Release, made: str) -> Iterator[Ref
 
 
 def _v2_store(cluster: Cluster, release: Release) -> Iterator[Refusal]:
-    """Kubespray clears the log of the old API, and leaves its keys."""
+    """Refuse etcd 3.6 or later while the v2 store has keys. Kubespray clears the v2 API's log, but not its keys."""
     for host in cluster.etcd if versions.minor(release.etcd) >= (3, 6) else ():
         report = cluster.etcd_reports.get(host)
         if report and (keys := report.v2_keys):
@@ -292,7 +296,10 @@ def _v2_store(cluster: Cluster, release: Release) -> Iterator[Refusal]:
 def _undrained(
     there: Mapping[str, Node], forecast: Mapping[str, Any], roll: NodeRoll
 ) -> Iterator[Refusal]:
-    """A budget may wait for a node that the upgrade has cordoned."""
+    """Refuse nodes whose drain would fail or cannot be predicted.
+
+    Budgets are ignored while an earlier attempt has nodes cordoned, because a budget may be waiting for those nodes.
+    """
     unknown = []
     for host, node in there.items():
         drain = forecast.get(node.name)

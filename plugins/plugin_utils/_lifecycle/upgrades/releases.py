@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What a release of Kubespray brings for an inventory, and what in it no longer means what it meant before."""
+"""Evaluate a Kubespray release for an inventory, and find the variables that change meaning between releases."""
 
 from __future__ import annotations
 
@@ -26,18 +26,19 @@ from ..._kubespray.settings.values import Values
 from ..._text import secrets
 from .route import MADE_BY
 
-# What a release is made of, and so differs in each.
+# Variables that describe a release's content, and therefore differ in every release.
 _CONTENT = re.compile(r"_(versions?|checksums?|image_tag|image_repo|url)$|^downloads$")
 _ADD_ON = re.compile(r"_enabled$|^(enable|deploy)_")
-# In the role etcd, which refuses members that are older.
+# Matches the version check with which Kubespray's etcd role refuses older members.
 _ETCD_FROM = re.compile(r"etcd_current_version is version\('([0-9.]+)', '<'\)")
 
 
 class Release(NamedTuple):
-    """A release as this inventory would use it.
+    """A Kubespray release, evaluated with this inventory.
 
-    engine is the container engine with its version; etcd_from are versions of etcd below which it does something else.
-    python is that of this machine, "" where none runs it; trouble says why, and what to do.
+    `engine` is the container engine and its version. `etcd_from` lists the minimum etcd versions for an upgrade.
+    `python` is the local Python that can run the release; if there is none, it is "" and `trouble` has the reason and
+    the fix.
     """
 
     tag: str
@@ -54,10 +55,11 @@ class Release(NamedTuple):
 
 
 class Changes(NamedTuple):
-    """From one release to the next: add-ons and other settings that are given and that nothing reads any longer.
+    """The differences between two releases that affect an inventory.
 
-    others counts those that nobody sets. defaults has each variable that is left to Kubespray and comes to another
-    value, with both, or None for a secret; plugin is a network plugin that is gone, or "".
+    `add_ons` and `settings` are variables that the inventory sets and the new release no longer reads. `others` counts
+    the removed variables that are not set. `defaults` maps each changed default that the inventory does not override to
+    (old, new), which are None for a secret. `plugin` is the network plugin if it was removed, or "".
     """
 
     add_ons: list[Unread]
@@ -68,7 +70,10 @@ class Changes(NamedTuple):
 
 
 def read(tag: str, root: Path, values: Values, search_path: str) -> Release:
-    """The release in root; values are what a control plane host has with it. Raises KubesprayError and OSError."""
+    """Read the release in `root`, with a control plane host's variables in `values`.
+
+    Raises KubesprayError and OSError.
+    """
     kubespray = collection.read(root)
     engine = values.text("container_manager") or ""
     python, trouble = "", ""
@@ -99,16 +104,16 @@ def read(tag: str, root: Path, values: Values, search_path: str) -> Release:
 
 
 def etcd_from(root: Path) -> tuple[str, ...]:
-    """The versions of etcd below which the Kubespray in root refuses a member. Raises KubesprayError and OSError."""
+    """Return the minimum etcd versions that the Kubespray in `root` accepts. Raises KubesprayError and OSError."""
     index = source.of(root)
     tasks = map(index.text, index.matching("roles/etcd/tasks/*.yml"))
     return tuple(each for text in tasks for each in _ETCD_FROM.findall(text))
 
 
 def changes(old: Release, new: Release, given: Mapping[str, Any], directory: Path) -> Changes:
-    """given are the variables of the inventory, whose directory this is, and of the command line."""
+    """Compare two releases. `given` holds the variables from the command line and the inventory in `directory`."""
     gone = variable_names.removed(old.known.names, new.known)
-    # Nothing is lost with a setting that switches something off. One of few hosts is only seen in its file.
+    # Ignore removed variables that only disable something. A variable set for some hosts only is found by its file.
     here = [
         each
         for each in _placed(gone, directory)
@@ -130,13 +135,13 @@ def changes(old: Release, new: Release, given: Mapping[str, Any], directory: Pat
 
 
 def pins(release: Release, given: Iterable[str], directory: Path) -> list[Unread]:
-    """Versions that the inventory gives, so that no release brings its own."""
+    """Return the version variables that the inventory pins, overriding every release's default."""
     names = (each for each in given if each.endswith("_version") and each in release.known.names)
     return _placed(dict.fromkeys(names, ()), directory)
 
 
 def _placed(names: Mapping[str, Iterable[str]], directory: Path) -> list[Unread]:
-    """Variables with the lines that set them, and what may be meant now."""
+    """Return each variable with the lines that set it and its possible new name."""
     places = unread.places(directory, names)
     return [
         Unread(name, next(iter(guesses), ""), tuple(places.get(name, ())))
@@ -145,7 +150,10 @@ def _placed(names: Mapping[str, Iterable[str]], directory: Path) -> list[Unread]
 
 
 def _defaults(old: Release, new: Release, plugin: str) -> Iterator[tuple[str, tuple[Any, Any]]]:
-    """What the inventory gives is the same in both, and what is another network plugin's does not matter."""
+    """Yield the defaults that differ between the releases, except those of other network plugins.
+
+    Variables that the inventory sets are equal in both releases, so they never appear.
+    """
     others = tuple(f"{each.replace('-', '_')}_" for each in new.plugins - {plugin})
     for name in sorted(old.known.names & new.known.names):
         before, after = old.values.raw(name), new.values.raw(name)
@@ -161,7 +169,7 @@ def _defaults(old: Release, new: Release, plugin: str) -> Iterator[tuple[str, tu
 
 
 def minors(runs: str, there: versions.Kubernetes) -> list[str]:
-    """Through which versions a release takes a cluster with this Kubernetes: kubeadm goes one minor at a time."""
+    """Return the Kubernetes versions to upgrade through, starting after `runs`. kubeadm cannot skip a minor release."""
     wanted = None if there.missing else there.wanted
     goal = wanted or (there.known or ("?",))[-1]
     between = {

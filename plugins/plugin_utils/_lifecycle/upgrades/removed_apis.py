@@ -36,7 +36,10 @@ def checked(
     target: str,
     confirmed: Collection[str],
 ) -> Plan:
-    """results are those of deprecated_apis, by host. target is the Kubernetes version."""
+    """Return the plan, refused or annotated according to the removed APIs that clients request.
+
+    `results` maps hosts to their deprecated_apis results. `target` is the new Kubernetes version.
+    """
     seen = {host: results[host]["requested"] for host in servers if fits(results.get(host), _SHAPE)}
     removed = {
         word(each["api"])

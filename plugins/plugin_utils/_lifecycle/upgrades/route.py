@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Through which releases of Kubespray an upgrade goes, by the tags of its repository."""
+"""Choose the Kubespray releases that an upgrade passes through, from the tags of its repository."""
 
 from __future__ import annotations
 
@@ -29,9 +29,9 @@ _RELEASE = re.compile(r"refs/tags/(v([0-9]+)\.([0-9]+)\.([0-9]+))")
 
 
 class Route(NamedTuple):
-    """The releases of a repository, from the one that made the cluster to the wanted one.
+    """The release tags from the deployed Kubespray release to the target one.
 
-    kubernetes is what the cluster runs, "" where that is not known.
+    `kubernetes` is the cluster's Kubernetes version, or "" if unknown.
     """
 
     source: str
@@ -40,13 +40,13 @@ class Route(NamedTuple):
 
 
 def find(folder: Path, made_by: str, version: str, source: str, proxy: str) -> Route:
-    """The way for the cluster whose inventory is in folder; the rest is what the user gives, "" for nothing.
+    """Return the upgrade route for the cluster whose inventory is in `folder`.
 
-    Raises MistakesError with every mistake.
+    The other arguments are user options, or "" if unset. Raises MistakesError with all errors.
     """
     current = release.record((folder / release.HOME / release.CURRENT).resolve()) or {}
     installed = current.get("origin", {})
-    # The repository that the role controller has taken the present one from.
+    # The repository from which the controller role installed the current release.
     known = installed["place"] if installed.get("kind") in ("tag", "branch") else ""
     source = source or known or collection.SOURCE
     mistakes = [*_proxy.mistakes(proxy), *origin.source_mistakes(source)]
@@ -65,9 +65,9 @@ def find(folder: Path, made_by: str, version: str, source: str, proxy: str) -> R
 def _made_by(
     folder: Path, given: str, current: Mapping[str, Any], mistakes: list[str]
 ) -> tuple[str, str]:
-    """The release that made the cluster, "" after a mistake, and the Kubernetes that runs.
+    """Return the deployed Kubespray tag and Kubernetes version, or empty strings after adding to `mistakes`.
 
-    current is what the role controller has written of the installed Kubespray.
+    `current` is the controller role's record of the installed Kubespray.
     """
     try:
         record = deployed.STATE.read(folder)
@@ -90,7 +90,7 @@ def _made_by(
             f"{MADE_BY}=v{found}."
         )
     else:
-        # After an upgrade by hand the record is of the time before.
+        # After a manual upgrade, the recorded Kubernetes version is out of date.
         is_present = versions.get("kubespray", found) == found
         return f"v{found}", versions.get("kubernetes", "") if is_present else ""
     return "", ""
@@ -99,9 +99,10 @@ def _made_by(
 def between(
     refs: Mapping[str, str], source: str, made_by: str, wanted: str, mistakes: list[str]
 ) -> tuple[str, ...]:
-    """From made_by, "" where it is unknown, to the wanted release, "" for the newest; what is wrong goes to mistakes.
+    """Return the release tags from `made_by` ("" if unknown) to `wanted` ("" for the newest).
 
-    Kubespray lets nobody leave out a minor release, so its newest patch release is gone through.
+    Kubespray cannot skip a minor release, so the route includes the newest patch of each one in between. Errors are
+    added to `mistakes`.
     """
     found = (each.groups() for each in map(_RELEASE.fullmatch, refs) if each)
     releases = {tuple(map(int, numbers)): tag for tag, *numbers in found}

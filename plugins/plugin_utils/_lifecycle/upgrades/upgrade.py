@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""An upgrade to the Kubespray that is installed: its steps, and what it interrupts.
+"""Plan an upgrade to the installed Kubespray: its steps and its interruptions.
 
 Nothing here contacts a host or changes anything.
 """
@@ -45,14 +45,14 @@ def make(
     release: Release,
     roll: NodeRoll,
 ) -> Plan:
-    """As plan.make(), for a cluster that was deployed with another Kubespray or Kubernetes.
+    """Like plan.make(), but for a cluster that was deployed with another Kubespray or Kubernetes version.
 
-    forecast is what drain_forecast said of every node.
+    `forecast` holds the drain_forecast result of every node.
     """
     refused: list[Refusal] = [
         (each["message"], fix_of(each))
         for each in (*differences, *(one for one in release.problems if one["severity"] == "block"))
-        # Hosts that leave are said below.
+        # Departing hosts are reported by obstacles.of_cluster() below.
         if each["id"] not in (*BY_UPGRADE, LEFT)
     ]
     refused += obstacles.of_cluster(cluster, lost, record, forecast, groups, release, roll)
@@ -68,6 +68,9 @@ def make(
 def problems(
     found: Iterable[Problem], wanted: Mapping[str, str], upgrades: bool = True
 ) -> list[Problem]:
-    """Those of the settings, with the user's levels. An unread variable blocks an upgrade: its effect may end."""
+    """Apply the user's check levels to the problems found in the settings.
+
+    By default, a variable that the new release does not read blocks an upgrade, because its effect may be lost.
+    """
     strict = {"variable_unread": levels.BLOCK} if upgrades else {}
     return levels.apply(Judged([*found]), {**strict, **wanted}).problems

@@ -7,7 +7,8 @@
 
 """Test whether a key decrypts the start of a value that an API server has encrypted.
 
-Kubespray calls every key "key", so the name in the value does not identify it. Nothing here protects data.
+Kubespray names every key "key", so the name stored in the value does not identify the key. This code is never used to
+protect data.
 """
 
 from __future__ import annotations
@@ -15,7 +16,7 @@ from __future__ import annotations
 import struct
 from collections.abc import Sequence
 
-# Protobuf, JSON and CBOR, as the API server stores them.
+# The leading bytes of Protobuf, JSON and CBOR objects as the API server stores them.
 _MAGIC = (b"k8s\0", b'{"ap', b'{"ki', b"\xd9\xd9\xf7")
 _CONSTANTS = struct.unpack("<4I", b"expand 32-byte k")
 _COLUMNS = ((0, 4, 8, 12), (5, 9, 13, 1), (10, 14, 2, 6), (15, 3, 7, 11))
@@ -24,7 +25,7 @@ _WORD = 2**32
 
 
 def decrypts(provider: str, key: bytes, start: str) -> bool:
-    """start is the value after its prefix, in hexadecimal."""
+    """Return whether `key` decrypts a stored value. `start` is the hex-encoded data after the value's prefix."""
     try:
         return _plaintext(provider, key, bytes.fromhex(start)).startswith(_MAGIC)
     except (ValueError, struct.error):
@@ -32,14 +33,15 @@ def decrypts(provider: str, key: bytes, start: str) -> bool:
 
 
 def _plaintext(provider: str, key: bytes, data: bytes) -> bytes:
-    # ansible-core requires it, but ansible-test imports this file without it.
+    # Imported here: ansible-core requires cryptography, but ansible-test imports this file without it.
     from cryptography.hazmat.primitives.ciphers import Cipher, algorithms, modes
 
     if provider == "aescbc":
         return Cipher(algorithms.AES(key), modes.CBC(data[:16])).decryptor().update(data[16:])
     if provider == "aesgcm":
         return Cipher(algorithms.AES(key), modes.GCM(data[:12])).decryptor().update(data[12:])
-    # secretbox is XSalsa20, which no library among Kubespray's requirements has. Its first 32 bytes key the tag.
+    # secretbox uses XSalsa20, which none of Kubespray's requirements implements. The first 32 bytes of the key stream
+    # are the key of the authentication tag.
     mixed = _rounds(_state(struct.unpack("<8I", key), data[:16]))
     state = _state([mixed[each] for each in (0, 5, 10, 15, 6, 7, 8, 9)], data[16:24] + bytes(8))
     (word,) = struct.unpack("<I", data[40:44])

@@ -20,17 +20,17 @@ from ..identity import ETCD_DATA
 
 
 class Mode(Enum):
-    """What a restore takes from the snapshot."""
+    """The kinds of restore, by what is taken from the snapshot."""
 
-    # The data, onto installed hosts.
+    # Restore the etcd data onto installed hosts.
     IN_PLACE = auto()
-    # Data and keys, onto a blank control plane.
+    # Restore the data and keys onto a blank control plane.
     REBUILD = auto()
-    # Data and the etcd CA, onto blank etcd hosts below an installed control plane.
+    # Restore the data and the etcd CA onto blank etcd hosts, while the control plane is still installed.
     NEW_ETCD = auto()
-    # The keys, onto a blank control plane. etcd still has the data.
+    # Restore only the keys onto a blank control plane, because etcd still has its data.
     KEEP_DATA = auto()
-    # Missing key files, onto installed hosts.
+    # Restore missing key files onto installed hosts.
     KEYS = auto()
 
 
@@ -51,7 +51,7 @@ class Request(NamedTuple):
     lost: Sequence[str] = ()
     kubelets: Sequence[str] = ()
     record: Deployed | None = None
-    # k8n_restore_data and k8n_confirm.
+    # The values of k8n_restore_data and k8n_confirm.
     replaces_data: bool = True
     confirmed: Sequence[str] = ()
     # The encryption key in kube_encrypt_token or its credentials file, if any.
@@ -129,7 +129,7 @@ STATE = StateFile(
 
 
 def _explains(saved: Progress, request: Request) -> bool:
-    """Whether this rebuild can have installed the control plane. Otherwise the record is obsolete."""
+    """Return whether the saved rebuild accounts for the installed control plane. If not, it is obsolete."""
     if request.servers == [*request.control_plane]:
         return False
     if request.having("control_plane", request.control_plane[1:]):
@@ -138,12 +138,15 @@ def _explains(saved: Progress, request: Request) -> bool:
 
 
 def rebuild_progress(request: Request, saved: Progress | None) -> Progress | None:
-    """Where the rebuild starts. None if the control plane is installed, or if etcd still has its own data."""
+    """Return the progress that a rebuild starts from.
+
+    Return None if no rebuild is needed: the control plane is installed, or etcd still has its own data.
+    """
     progress = _progress(request, saved)
     discards = request.replaces_data and ETCD_DATA in request.confirmed
     if progress and request.hosts.survivors and not (request.by_kubeadm or discards):
         resumes = "etcd" in progress.done and progress.snapshot == request.snapshot["sha256"]
-        # If the marker is missing, the old members are back.
+        # A member without the recovery marker is an old member that has come back.
         marked = request.having("recovering", request.members) == [*request.members]
         return progress if resumes and marked else None
     return progress
@@ -169,7 +172,7 @@ def _progress(request: Request, saved: Progress | None) -> Progress | None:
     if not request.is_blank:
         return saved if saved and _explains(saved, request) else None
     fresh = Progress(request.snapshot["sha256"], ())
-    # Without the keys, a host was reinstalled after the progress was saved.
+    # Start over if a host has no keys: it was reinstalled after the progress was saved.
     hosts = [*request.control_plane, *request.members]
     valid = saved and saved.snapshot == fresh.snapshot and "first" not in saved.done
     return saved if valid and request.having("fingerprints", hosts) == hosts else fresh

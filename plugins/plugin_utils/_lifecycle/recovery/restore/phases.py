@@ -7,8 +7,9 @@
 
 """The playbook runs of a restore. Each phase can be repeated.
 
-A worker's kubelet that reached an API server with an empty etcd would delete its pods. So a rebuild restores the data
-before it starts an API server. kubeadm starts both together, and the kubelets are stopped meanwhile.
+A kubelet that reaches an API server with an empty etcd deletes its pods, so a rebuild restores the data before it
+starts an API server. kubeadm starts etcd and the API server together, so in that case the workers' kubelets are stopped
+until the data is restored.
 """
 
 from __future__ import annotations
@@ -39,7 +40,7 @@ from ..reinstallation import BASE, IN_RECOVERY, NO_WAIT, Reinstallation, deploye
 from .model import STATE, Mode, Request
 from .survivors import upgrading
 
-# A snapshot has no kubeconfig, and the control node may be new.
+# Fetch the kubeconfig: snapshots do not contain it, and the control node may be new.
 _FETCH = extra_vars(k8n_fetch_kubeconfig=True)
 _NEW_ETCD = extra_vars(_k8n_replaces=[identity.ETCD_CLUSTER])
 
@@ -103,7 +104,7 @@ def in_place(request: Request) -> list[Phase]:
 def _verify(
     request: Request, installed: Sequence[str], *before: Command, fetch: bool = False
 ) -> Phase:
-    # The check of a step would also record the hosts that an unfinished apply has only partly installed.
+    # AFTER_STEP records all hosts, so omit it if an unfinished apply may have left some partly installed.
     recorded = [each.name for each in request.record.hosts] if request.record else request.probes
     as_step = AFTER_STEP if installed and {*request.probes} <= {*recorded, *installed} else []
     kubeconfig = _FETCH if fetch else []
@@ -151,7 +152,7 @@ def _keep_data(request: Request) -> list[Phase]:
             for host in work.hosts
             if host in request.kubelets and host not in request.control_plane
         ]
-        # The snapshot may have ca.crt, which kubeadm would take for an external CA.
+        # Do not seed from the snapshot: kubeadm would treat a ca.crt without its key as an external CA.
         plays.update(seed=[], stop=workers, unjoin=workers)
         new_ca = extra_vars(_k8n_replaces=[identity.KUBERNETES_CA])
         install = [*work.install(*new_ca), on_hosts(refresh=workers), [SNAPSHOT]]
@@ -210,7 +211,7 @@ def rebuild(request: Request) -> list[Phase]:
     def own(**parts: Sequence[str]) -> Command:
         return on_hosts(snapshot=request.snapshot["source"], **parts)
 
-    # The keys again: kubeadm reset, the fix for an interrupted kubeadm init, deletes them.
+    # Seed the keys again: kubeadm reset, which is the fix for an interrupted kubeadm init, deletes them.
     start = _phase(
         "first",
         f"Start the control plane on {first}",

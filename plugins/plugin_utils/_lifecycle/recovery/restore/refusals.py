@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Why a snapshot must not be restored on these hosts."""
+"""Reasons to refuse restoring a snapshot on these hosts."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ _SAME = (
 
 
 def find(request: Request, rebuild: Progress | None) -> Iterator[Refusal]:
-    """rebuild is None for a restore on installed hosts."""
+    """Yield all reasons to refuse the restore. `rebuild` is None for a restore on installed hosts."""
     chosen = mode(request, rebuild)
     needed = request.hosts.core if chosen in (Mode.IN_PLACE, Mode.KEYS) else [*request.probes]
     if silent := [host for host in request.probes if host in needed and not request.probes[host]]:
@@ -58,7 +58,7 @@ def find(request: Request, rebuild: Progress | None) -> Iterator[Refusal]:
     if chosen in (Mode.IN_PLACE, Mode.KEYS):
         yield from _in_place(request)
     if chosen is Mode.KEYS:
-        # Encryption is on, and its configuration is among the missing files.
+        # Encryption is enabled, and its configuration is one of the missing files.
         if any(request.probes[host].get("encryption_keys") == [] for host in request.servers):
             yield from survivors.unreadable(request)
         return
@@ -212,7 +212,10 @@ def _keys(request: Request) -> Iterator[Refusal]:
 
 
 def _encryption(path: Path, algorithm: str | None) -> Iterator[Refusal]:
-    """Kubespray rewrites the file with one provider and one key, named "key"."""
+    """Refuse an encryption configuration that Kubespray would not reproduce.
+
+    Kubespray rewrites the file with one provider and one key, named "key".
+    """
     try:
         keys = {
             (provider, key["name"])

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Describe a restore, have it confirmed, and run what is left of it."""
+"""Describe a restore, ask for confirmation, and run its remaining phases."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ def _phases(request: Request, rebuild: Progress | None) -> list[phases.Phase]:
 
 
 def describe(request: Request, rebuild: Progress | None) -> Iterator[str]:
-    """What is lost, and the steps."""
+    """Yield the output lines that describe the data loss and the phases of the restore."""
     snapshot = request.snapshot
     yield f"\nRESTORE: the cluster {request.settings['cluster_name']} from {snapshot['source']}"
     chosen = mode(request, rebuild)
@@ -65,7 +65,10 @@ def _losses(request: Request, rebuild: Progress | None) -> Iterator[str]:
 
 
 def confirm(name: str, given: object, display: Any) -> None:
-    """given is the extra variable, or None. Raises RefusedError unless the user names this cluster."""
+    """Raise RefusedError unless the user confirms with the cluster's name.
+
+    `given` is the value of the extra variable, or None to prompt for the name.
+    """
     try:
         answer = given or terminal.ask(display, "To restore it, type the name of the cluster:")
     except terminal.StoppedError as exc:
@@ -86,7 +89,10 @@ def execute(
     call: Callable[[Sequence[str]], int],
     say: Callable[[str], None],
 ) -> None:
-    """call runs ansible-playbook and returns its status. Raises RefusedError at the first failure."""
+    """Run the remaining phases, and raise RefusedError at the first failure.
+
+    `call` runs ansible-playbook and returns its exit status.
+    """
     planned = _phases(request, rebuild)
     done = [*rebuild.done] if rebuild else []
     git.protect(directory)

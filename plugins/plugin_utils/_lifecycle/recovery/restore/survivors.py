@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Whether a snapshot's keys, and the inventory's versions, fit the newer data that a restore keeps."""
+"""Check that a snapshot's keys and the inventory's versions match the surviving etcd data that a restore keeps."""
 
 from __future__ import annotations
 
@@ -40,7 +40,10 @@ _NEWER = "Use a newer snapshot if you have one; copies are below /var/backups/k8
 
 
 def version(request: Request) -> str:
-    """That of the control plane, by etcd's data. After a restore of older data, only the kubelets show it."""
+    """Return the cluster's Kubernetes version, from etcd's data and the kubelets.
+
+    After a restore of older data, only the kubelets show the current version.
+    """
     found = request.hosts.found
 
     def newest(part: str) -> str:
@@ -51,7 +54,11 @@ def version(request: Request) -> str:
 
 
 def upgrading(request: Request) -> Remaining | None:
-    """None unless the inventory is ahead of the record, and a host or the data has not caught up with it."""
+    """Return the remaining hosts' versions if an upgrade is unfinished, or None.
+
+    An upgrade is unfinished if the inventory's version is newer than the recorded one, and a host or the data still has
+    the recorded one.
+    """
     recorded = request.record.versions.get("kubernetes", "") if request.record else ""
     running, wanted = version(request), str(request.settings.get("kubernetes") or "")
     hosts = request.hosts
@@ -86,10 +93,13 @@ def other_version(request: Request) -> Iterator[Refusal]:
 
 
 def update_record(request: Request, directory: Path) -> None:
-    """A directory from before an upgrade would make the checks demand the old release. Raises StateError."""
+    """Update the state files to the running Kubernetes version. Raises StateError.
+
+    Otherwise, an inventory directory from before an upgrade would make the checks require the old release.
+    """
     record, running = request.record, version(request)
     if upgrading(request):
-        # The control node, with its record of the upgrade, may have been lost too.
+        # Record the upgrade again: the control node that had this record may have been lost too.
         with operation.editing(directory) as operations:
             operations.upgrade = operations.upgrade or operation.Upgrade(
                 waves=[[*request.control_plane]]
@@ -139,7 +149,7 @@ def unreadable(request: Request) -> Iterator[Refusal]:
 
 
 def _quoted(path: str) -> str:
-    """Ansible ends -e NAME=VALUE at a space."""
+    """Quote a path that contains a space, because Ansible splits -e NAME=VALUE at spaces."""
     return f'"{path}"' if " " in path else path
 
 
@@ -153,7 +163,10 @@ def _configuration(request: Request) -> str:
 
 
 def _keys(request: Request) -> Iterator[tuple[str, str, bytes]]:
-    """Kubespray prefers the file on the host, which comes from the snapshot, to kube_encrypt_token."""
+    """Yield (provider, name, key) for each encryption key that the restore would install.
+
+    Kubespray prefers the file on the host, which comes from the snapshot, to kube_encrypt_token.
+    """
     if configuration := _configuration(request):
         for provider, name, secret in encryption_secrets(configuration):
             with contextlib.suppress(ValueError):

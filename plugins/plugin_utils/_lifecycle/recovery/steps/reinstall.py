@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Install hosts again that got a new operating system under their old names."""
+"""Reinstall hosts that have a fresh operating system but keep their names."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ from ..reinstallation import Reinstallation, deployed_members, new_hosts
 
 @dataclass(frozen=True)
 class Reinstall(Step):
-    """work holds the fields of a Reinstallation."""
+    """A step that reinstalls lost hosts. `work` holds the fields of a Reinstallation."""
 
     what = "reinstall"
     heading = "Install {} again"
@@ -58,7 +58,10 @@ class Reinstall(Step):
         return self.hosts
 
     def left_of(self, saved: Step) -> Step | None:
-        """An interrupted run changes what is left to do. Losing quorum needs a new review."""
+        """Return this step if the saved one approves it, or None.
+
+        The remaining work may differ after an interruption, but additional hosts or a loss of quorum need a new review.
+        """
         if not isinstance(saved, Reinstall) or {*self.hosts} - {*saved.hosts}:
             return None
         return self if self.work["has_quorum"] or not saved.work["has_quorum"] else None

@@ -28,7 +28,7 @@ class Restore(Step):
 
     @classmethod
     def plan_recovery(cls, context: RecoveryContext) -> Planned | None:
-        # An etcd with a leader works, whatever its files look like.
+        # If etcd has a leader, it needs no restore, whatever the state of its files.
         if context.with_leader:
             return None
         cluster, record, snapshot = context.cluster, context.record, context.snapshot
@@ -80,7 +80,10 @@ class Restore(Step):
 
 
 def _may_have_data(cluster: Cluster, record: Deployed) -> Iterator[str]:
-    """Members that have left only the group etcd, and those in it: one may have joined and not be written down yet."""
+    """Yield the recorded or listed etcd hosts that are not known to be without data.
+
+    This includes members removed only from the etcd group, and hosts that may have joined but are not recorded yet.
+    """
     written = {member.name for member in record.etcd}
     for host in cluster.hosts:
         part = cluster.etcd_reports.get(host)
