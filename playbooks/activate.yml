@@ -1,7 +1,7 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# The last part of a step of apply that changes settings. Without k8n_step_settings it does nothing.
+# Finishes an apply step that changes settings. Does nothing unless k8n_step_settings is set.
 - name: Configure SSH access to the hosts
   ansible.builtin.import_playbook: k8n.cluster.reach
 
@@ -28,7 +28,7 @@
 
     - name: Restart the components, one host at a time
       ansible.builtin.include_tasks: tasks/restart.yml
-      # Ansible includes the file once for each different item, in turn.
+      # Looping over the host's own name serializes the hosts: Ansible runs one include per distinct item, in turn.
       loop: ["{{ inventory_hostname }}"]
       when:
         - k8n_step_settings.restart

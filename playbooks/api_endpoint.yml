@@ -1,7 +1,7 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# A step of apply, before the first control plane host leaves. It is no longer in the inventory then.
+# A step of apply that runs before the first control plane host is removed. That host is no longer in the inventory.
 - name: Configure SSH access to the hosts
   ansible.builtin.import_playbook: k8n.cluster.reach
 

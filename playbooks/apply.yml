@@ -4,13 +4,13 @@
 - name: Check the command line before any host is contacted
   ansible.builtin.import_playbook: k8n.cluster.check_kubespray
 
-# Before the plan, which another run would invalidate. If no host is reachable, the plan explains why.
+# Lock before planning, because another run could invalidate the plan. If no host is reachable, the plan explains why.
 - name: Lock the cluster if it is reachable
   ansible.builtin.import_playbook: k8n.cluster.lock
   vars:
     _k8n_lock_required: false
 
-# Always from where things are now: what is left of a plan that was interrupted is a plan of its own.
+# Always plan from the live state, so that resuming an interrupted plan needs no special case.
 - name: Plan the remaining steps and compare them with the saved plan
   ansible.builtin.import_playbook: k8n.cluster.plan
   vars:
@@ -19,7 +19,7 @@
 - name: Require the cluster lock
   ansible.builtin.import_playbook: k8n.cluster.lock
 
-# The hosts of the plan's play: all get the result, and after a failure none is left for later plays.
+# Same hosts as the play that plans: all of them get the result, and a failure leaves no host for later plays.
 - name: Apply the plan
   hosts: all:localhost
   gather_facts: false
@@ -27,7 +27,7 @@
   any_errors_fatal: true
   strategy: linear
   vars:
-    # If the plan was skipped. A fact of a host would override default().
+    # The default if planning was skipped. A play variable, because a host fact would override default().
     __k8n_plan: {}
   tasks:
     - name: Run the planned steps
@@ -40,7 +40,7 @@
       k8n.cluster.closing_snapshot:
         operation: apply
         force: "{{ k8n_apply_result is changed }}"
-        # The snapshots from before the change must outlive it.
+        # Rotate only if no step took a snapshot: the snapshots from before the change must be kept.
         rotate: "{{ k8n_apply_result is changed and not k8n_apply_result.took_snapshot | default(false) }}"
       run_once: true
 

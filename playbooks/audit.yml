@@ -9,19 +9,19 @@
 - name: Configure SSH access to the hosts
   ansible.builtin.import_playbook: k8n.cluster.reach
 
-# A host that cannot be looked at does not end this: the checks that need its facts are then unknown, never passed.
+# A host that cannot be inspected does not stop the play. The checks that need its facts are unknown, never passed.
 - name: Collect the inputs of Kubespray's own checks
   hosts: k8s_cluster:kube_control_plane:kube_node:etcd:calico_rr
   gather_facts: false
   ignore_errors: true
   ignore_unreachable: true
-  # What is made once reads what was measured on all hosts.
+  # The run_once tasks need the results of all hosts.
   strategy: linear
   tags: [always]
-  # Here and not with default(), since a fact of a host beats that.
+  # Defaults are play variables, because a host fact would override default().
   vars:
     _k8n_audited: ""
-    # Where a preflight ran before, as in deploy, its result counts.
+    # If preflight ran earlier, as in deploy, its registered result overrides this.
     __k8n_preflight: {}
   tasks:
     - name: Gather the facts that Kubespray gathers
@@ -40,7 +40,7 @@
       register: __k8n_commands
       when: inventory_hostname in (__k8n_plan.requests | default({}))
 
-    # Chosen before anything runs: a run that is no batch has no task for it.
+    # The file is chosen at parse time, so that a normal run contains no skipped batch tasks.
     - name: Evaluate the host results (k8n.cluster.merge does this for batches)
       ansible.builtin.import_tasks: "tasks/{{ 'keep' if k8n_batch | default(false) | bool else 'decide' }}.yml"
       vars:
@@ -49,7 +49,7 @@
         _k8n_unmeasured: __k8n_plan
         _k8n_started: ""
 
-# For all hosts, since Kubespray's first play is on all, and asks for the variable there. A batch decides nothing.
+# Runs on all hosts, because Kubespray's first play does and reads the variable there. Skipped in a batch run.
 - name: Kubespray's own checks stay on, unless every failing one is waived
   hosts: "{{ 'all:!all' if k8n_batch | default(false) | bool else 'all' }}"
   gather_facts: false
@@ -59,7 +59,7 @@
   tasks:
     - name: Decide ignore_assert_errors
       ansible.builtin.set_fact:
-        # Of a host of the play above, where the task has put it: another one's may be a fact of its own making.
+        # Read the decision only from a host of the play above. On any other host, it could be a forged fact.
         __k8n_ignore_assert_errors: >-
           {{ (ansible_play_hosts
               | intersect(query('ansible.builtin.inventory_hostnames',

@@ -4,7 +4,7 @@
 - name: Create Kubespray's groups
   ansible.builtin.import_playbook: k8n.cluster.dynamic_groups
 
-# It contacts no host. On localhost, since a fact of another host would decide where it writes.
+# Contacts no host. Runs on localhost, so that no host fact can choose where the files are written.
 - name: Split the inventory into batches
   hosts: localhost
   gather_facts: false

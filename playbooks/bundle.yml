@@ -4,7 +4,7 @@
 - name: Create Kubespray's groups
   ansible.builtin.import_playbook: k8n.cluster.dynamic_groups
 
-# Where there is internet; no host of the inventory is contacted.
+# Run this on a machine with internet access. No inventory host is contacted.
 - name: Create a bundle for an air-gapped installation
   hosts: localhost
   connection: local

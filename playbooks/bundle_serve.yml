@@ -4,7 +4,7 @@
 - name: Create Kubespray's groups
   ansible.builtin.import_playbook: k8n.cluster.dynamic_groups
 
-# In the closed place, on the machine that has the bundle.
+# Run this in the air-gapped environment, on the machine that has the bundle.
 - name: Serve an offline bundle
   hosts: localhost
   connection: local
@@ -23,5 +23,5 @@
         name: k8n.cluster.bundle_serve
       vars:
         bundle_serve_dir: "{{ k8n_bundle | default('') | expanduser | realpath }}"
-        # Of all hosts: those of etcd download, too, and need not be in k8s_cluster.
+        # For the group all: etcd hosts also download, and need not be in k8s_cluster.
         bundle_serve_group_vars: "{{ __k8n_inventory.directory }}/group_vars/all/offline_place.yml"

@@ -4,8 +4,8 @@
 - name: Create Kubespray's groups
   ansible.builtin.import_playbook: k8n.cluster.dynamic_groups
 
-# On one host only, without contacting it: also with --limit, and also where the inventory holds no cluster. Not on
-# localhost beside a cluster: it would run there on, after all hosts of the cluster have failed.
+# Runs once and contacts no host. It must also work with --limit, and with an inventory that has no cluster. localhost
+# is only a fallback: otherwise it would continue with later plays after all cluster hosts have failed.
 - name: Check Kubespray and the command line
   hosts: "{{ groups['all'] | default(['localhost'], true) }}"
   gather_facts: false

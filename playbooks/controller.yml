@@ -1,7 +1,7 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# On this machine, with the Python that runs this: whatever the inventory says of localhost, or of all.
+# Runs on this machine with Ansible's own Python, overriding any inventory variables for localhost or all.
 - name: Set up Kubespray on the control node
   hosts: localhost
   connection: local

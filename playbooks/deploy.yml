@@ -1,13 +1,13 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Only an extra variable is defined here. It is refused before any host is changed, by the audit, which knows the
-# waivers that do on this cluster what it was meant to do.
+# At parse time, only an extra variable can define ignore_assert_errors. The audit refuses it before any host is
+# changed, and names the waivers to use on this cluster instead.
 - name: Check the command line and the installed Kubespray
   ansible.builtin.import_playbook: >-
     {{ 'k8n.cluster.audit' if ignore_assert_errors is defined else 'k8n.cluster.check_kubespray' }}
 
-# Before preflight, which binds ports that another run may need. If no host is reachable, preflight explains why.
+# Lock before preflight, which binds ports that another run may need. If no host is reachable, preflight explains why.
 - name: Lock the cluster if it is reachable
   ansible.builtin.import_playbook: k8n.cluster.lock
   tags: [always]
@@ -33,7 +33,7 @@
 - name: Finish a step of apply
   ansible.builtin.import_playbook: k8n.cluster.activate
 
-# Kubespray can end with success and a member or a node missing.
+# Kubespray can succeed even though an etcd member or a node is missing.
 - name: Verify that the cluster matches the inventory
   ansible.builtin.import_playbook: k8n.cluster.verify
   vars:

@@ -1,7 +1,7 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# A step of apply, which gives k8n_leave. Kubespray takes a member out of etcd only together with its whole host.
+# A step of apply, which passes k8n_leave. Kubespray can remove an etcd member only by removing its whole host.
 - name: Configure SSH access to the hosts
   ansible.builtin.import_playbook: k8n.cluster.reach
 
@@ -11,7 +11,7 @@
   become: true
   any_errors_fatal: true
   vars:
-    # Where it was left out. Not with default(), since a fact of a host beats that.
+    # The default is a play variable, because a host fact would override default().
     k8n_leave: {}
   tasks:
     - name: Require the name of the member to remove
@@ -24,7 +24,7 @@
         member: "{{ k8n_leave.member }}"
         bin_dir: "{{ bin_dir | default(omit) }}"
 
-# Only where the host stays what it is besides. What is left would keep it from being a member again.
+# Runs only if the host stays in the cluster in other roles. Leftover files would prevent it from rejoining etcd.
 - name: Clean up the host of the removed etcd member
   hosts: "{{ (k8n_leave | default({})).host | default('all:!all', true) }}"
   gather_facts: false
@@ -44,7 +44,7 @@
       loop:
         - /etc/systemd/system/etcd.service
         - /etc/etcd.env
-        # The folder itself may be a disk of its own.
+        # Keep the data directory itself, which may be a mount point.
         - "{{ etcd_data_dir | default('/var/lib/etcd') }}/member"
 
     - name: Reload systemd

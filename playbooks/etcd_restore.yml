@@ -1,8 +1,8 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# A step of apply, which gives k8n_restore: the hosts of all members, those of which one becomes the new etcd (sources),
-# the control plane (heads), and a snapshot where no member has data.
+# A step of apply, which passes k8n_restore with these keys: `members` (all etcd hosts), `sources` (the candidates to
+# restore from), `heads` (the control plane hosts), and `snapshot` (used if no member has data).
 - name: Configure SSH access and lock the cluster
   ansible.builtin.import_playbook: k8n.cluster.lock
 
@@ -18,7 +18,7 @@
       kube_config_dir: "{{ kube_config_dir | default('/etc/kubernetes') }}"
       kube_cert_dir: "{{ kube_cert_dir | default(kube_config_dir | default('/etc/kubernetes') ~ '/ssl') }}"
   vars:
-    # Where it was left out. Not with default(), since a fact of a host beats that.
+    # The default is a play variable, because a host fact would override default().
     k8n_restore: {}
     _k8n_step: "{{ k8n_restore }}"
     _k8n_source: >-
@@ -103,7 +103,7 @@
             read_revision: "{{ not k8n_restore.snapshot and inventory_hostname in k8n_restore.sources }}"
           register: __k8n_stopped
 
-        # Before the new etcd starts: wherever this is cut off, the next plan finds one host with data.
+        # Done before the new etcd starts, so that after an interruption the next plan finds only one host with data.
         - name: Move the data of the other etcd members aside
           k8n.cluster.etcd_recovery:
             state: empty
@@ -144,7 +144,8 @@
       throttle: 1
       when: inventory_hostname != _k8n_source
 
-# All at once: none of them has worked. The kubelet may wait five minutes before it starts one that has failed often.
+# Restart all hosts at once, because none is serving. Otherwise the kubelet may back off for five minutes before it
+# restarts a component that has crashed repeatedly.
 - name: Reconnect the control plane to the restored etcd
   hosts: "{{ (k8n_restore | default({})).heads | default('all:!all', true) }}"
   gather_facts: false
@@ -162,7 +163,7 @@
        if k8n_restore.snapshot | default('') and k8n_restore.heads | default([]) else 'all:!all' }}
   gather_facts: false
   become: true
-  # A node that is down gets new addresses when it starts.
+  # The pods of a node that is down get new addresses when it starts.
   ignore_unreachable: true
   vars:
     k8n_restore: {}
@@ -173,7 +174,7 @@
         taken: "{{ hostvars[k8n_restore.members[0]].__k8n_opened.cluster.taken | default('') }}"
         bin_dir: "{{ bin_dir | default(omit) }}"
       register: __k8n_readdressed
-      # The kubelet is deleting the pods that the snapshot lacks.
+      # Retry, because the kubelet is concurrently deleting the pods that are not in the snapshot.
       until: __k8n_readdressed is not failed
       retries: 5
 

@@ -4,7 +4,7 @@
 - name: Configure SSH access to the hosts
   ansible.builtin.import_playbook: k8n.cluster.reach
 
-# One after another, and none while the API server of the one before does not answer.
+# One host at a time. The next host starts only after the previous API server responds.
 - name: Update the etcd endpoints of the API servers
   hosts: kube_control_plane
   gather_facts: false
@@ -19,7 +19,7 @@
         kube_config_dir: "{{ kube_config_dir | default(omit) }}"
       register: __k8n_told
 
-    # Kubespray's haproxy on the nodes looks every 15 s, and believes what it has seen twice.
+    # Kubespray's haproxy on the nodes needs two successful health checks, 15 s apart.
     - name: Wait for the nodes to reconnect before the next API server restarts
       ansible.builtin.wait_for:
         timeout: 30

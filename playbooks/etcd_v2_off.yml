@@ -1,8 +1,8 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# A step of apply, before members of etcd go from 3.5 to 3.6 one at a time. With the old API on, a member of 3.5 that is
-# asked for /health writes an entry at which one of 3.6 ends. Kubernetes does not use that API.
+# A step of apply, before etcd members are upgraded from 3.5 to 3.6 one at a time. With the v2 API enabled, a /health
+# request makes a 3.5 member write a log entry that crashes 3.6 members. Kubernetes does not use the v2 API.
 - name: Configure SSH access to the hosts
   ansible.builtin.import_playbook: k8n.cluster.reach
 
@@ -19,7 +19,7 @@
         regexp: ^ETCD_ENABLE_V2=.*
         replace: ETCD_ENABLE_V2=false
 
-    # Not by the file: an earlier run may have ended between the two.
+    # Check the process, not the file: an earlier run may have stopped between the edit and the restart.
     - name: Check whether the running member has the v2 API
       ansible.builtin.shell: |
         pids=$(pidof etcd) || echo unknown
@@ -29,7 +29,7 @@
       check_mode: false
       register: __k8n_v2
 
-    # It returns when the member serves.
+    # systemd returns only once the member is serving.
     - name: Restart the etcd member
       ansible.builtin.systemd_service:
         name: etcd

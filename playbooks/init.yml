@@ -1,8 +1,8 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# On this machine, with the Python that runs this: whatever the inventory says of localhost, or the cluster's own
-# group_vars/all of every host. Without an inventory Ansible has a localhost all the same.
+# Runs on this machine with Ansible's own Python, overriding the inventory and the cluster's group_vars/all. Without an
+# inventory, Ansible provides an implicit localhost.
 - name: Set up the cluster directory
   hosts: localhost
   connection: local

@@ -1,7 +1,7 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Any of Kubespray's playbooks (k8n_playbook), with its own checks audited and waived by name.
+# Runs any Kubespray playbook (k8n_playbook), after auditing Kubespray's own checks and applying the user's waivers.
 - name: Evaluate Kubespray's own checks
   ansible.builtin.import_playbook: k8n.cluster.audit
   vars:
@@ -13,14 +13,14 @@
        else 'k8s_cluster:kube_control_plane:kube_node:etcd:calico_rr' }}
   gather_facts: false
   become: true
-  # The guard decides what a host that cannot be inspected means.
+  # identity_guard decides how to treat a host that cannot be inspected.
   ignore_errors: true
   ignore_unreachable: true
   strategy: linear
   tags: [always]
   vars:
     _k8n_core: "{{ (groups['kube_control_plane'] + groups['etcd'] | default([])) | unique }}"
-    # If all of those are blank, only workers show that a cluster exists. A few are enough.
+    # If all control plane and etcd hosts are blank, only the workers show that a cluster exists. Three are enough.
     _k8n_witnesses: >-
       {{ (groups['kube_node'] | default([]) | reject('in', _k8n_core) | list)[:3]
          if _k8n_core | intersect(ansible_play_hosts) else [] }}
@@ -61,7 +61,7 @@
        else 'all:!all' }}
   gather_facts: false
   become: true
-  # Kubespray reports a host that cannot be read, and .k8n/settings.json stands in for it here.
+  # Kubespray reports a host that cannot be read. The guard then uses .k8n/settings.json instead.
   ignore_errors: true
   ignore_unreachable: true
   strategy: linear
@@ -82,7 +82,7 @@
       ignore_errors: false
       any_errors_fatal: true
 
-# With the host and the tags of Kubespray's task that deletes it, so Ansible selects both or neither.
+# Same host and tags as the Kubespray task that deletes the namespace, so that Ansible selects both or neither.
 - name: Guard the namespace of cert-manager
   hosts: >-
     {{ 'kube_control_plane[0]'
@@ -121,15 +121,15 @@
         deploy_container_engine
         | default('k8s_cluster' in group_names or etcd_deployment_type | default('host') == 'docker') is truthy
 
-# Where its kubelet.env is, Kubespray takes kubelet for installed, and restarts it after a change of resolv.conf. The
-# systemd unit comes later: a run that ended between the two has left nothing to restart, and the next one would fail.
+# If kubelet.env exists, Kubespray assumes that the kubelet is installed, and restarts it when resolv.conf changes. The
+# systemd unit is written later, so after a run that was interrupted between the two, that restart would fail.
 - name: Recover from an interrupted kubelet installation
   hosts: >-
     {{ 'k8s_cluster:kube_control_plane:kube_node'
        if k8n_playbook | default('cluster') in ['cluster', 'scale', 'upgrade_cluster'] else 'all:!all' }}
   gather_facts: false
   become: true
-  # Kubespray itself says what is wrong with a host that cannot be asked.
+  # Kubespray itself reports a host that cannot be reached.
   ignore_errors: true
   ignore_unreachable: true
   strategy: linear
@@ -141,14 +141,14 @@
         creates: /etc/systemd/system/kubelet.service
         removes: "{{ kube_config_dir | default('/etc/kubernetes') }}/kubelet.env"
 
-# Kubespray waits for Ready nodes wherever kubeadm has run before, and installs the network plugin, without which none
-# is Ready, after that. As in a first run it needs not wait: its own variable says how often it looks.
+# If kubeadm has run before, Kubespray waits for Ready nodes before it installs the network plugin, without which no
+# node becomes Ready. Skip that wait, as in a first run, by setting its retry count to 0.
 - name: Recover from an interrupted control plane installation
   hosts: >-
     {{ 'kube_control_plane' if k8n_playbook | default('cluster') in ['cluster', 'upgrade_cluster'] else 'all:!all' }}
   gather_facts: false
   become: true
-  # Kubespray itself says what is wrong with a host that cannot be asked.
+  # Kubespray itself reports a host that cannot be reached.
   ignore_errors: true
   ignore_unreachable: true
   strategy: linear
@@ -160,8 +160,8 @@
       {{ ansible_play_hosts | map('extract', hostvars) | selectattr('__k8n_kubeadm.without_network', 'defined')
          | selectattr('__k8n_kubeadm.without_network') | map(attribute='inventory_hostname') | list }}
   tasks:
-    # Kubespray would not run it again, and fail later at the hosts that are to join. Without --skip-phases kubeadm
-    # empties /var/lib/etcd below a member that Kubespray runs.
+    # Kubespray would skip kubeadm init, and fail later when other hosts join. Without --skip-phases, kubeadm reset
+    # would empty /var/lib/etcd of a running Kubespray-managed etcd member.
     - name: Stop if kubeadm init was interrupted
       k8n.cluster.fail_with_fix:
         msg: >-
@@ -290,7 +290,7 @@
       delegate_facts: true
       run_once: true
 
-# For all hosts or none: the download role lists the images of the workers on a control plane host.
+# Skip on all hosts or on none: the download role lists the workers' images on a control plane host.
 - name: Skip the downloads if all hosts have them
   hosts: >-
     {{ 'k8s_cluster:kube_control_plane:kube_node:etcd:calico_rr'
@@ -332,7 +332,7 @@
       k8n.cluster.argument_guard:
         bin_dir: "{{ bin_dir | default(omit) }}"
 
-# kubeadm would start the new version with the old ones.
+# Otherwise kubeadm would start the new version with the old arguments.
 - name: Drop stored arguments that are no longer configured
   hosts: "{{ 'kube_control_plane[0]' if k8n_playbook | default('cluster') == 'upgrade_cluster' else 'all:!all' }}"
   gather_facts: false
@@ -375,7 +375,7 @@
         post_upgrade_hooks: "{{ (post_upgrade_hooks | default([]) + [__k8n_roll.hook]) | unique }}"
         __k8n_upgraded: false
 
-# Resolved before anything runs: where Kubespray is not usable this names check_kubespray, which has then stopped the
+# Resolved at parse time. If Kubespray is unusable, the lookup returns check_kubespray, which has already stopped the
 # run above.
 - name: Run Kubespray
   ansible.builtin.import_playbook: >-
@@ -410,7 +410,7 @@
        }.get(k8n_playbook | default('cluster')) or 'all:!all' }}
   gather_facts: false
   become: true
-  # The reset itself has succeeded.
+  # The reset has already succeeded, so a failed cleanup is not an error.
   ignore_errors: true
   ignore_unreachable: true
   strategy: linear

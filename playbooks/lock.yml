@@ -4,7 +4,7 @@
 - name: Configure SSH access to the hosts
   ansible.builtin.import_playbook: k8n.cluster.reach
 
-# With localhost, so that a refusal leaves no host for later plays.
+# Includes localhost, so that a refusal leaves no host for later plays.
 - name: Lock the cluster
   hosts: all:localhost
   gather_facts: false
@@ -14,7 +14,7 @@
   vars:
     _k8n_lock_required: true
   tasks:
-    # Delegated, to include hosts outside --limit. Sorted, so that competing runs meet on the first host.
+    # Delegated, to include hosts outside --limit. Sorted, so that competing runs collide on the first host.
     - name: Acquire the lock on the control plane and etcd hosts
       k8n.cluster.cluster_lock:
         state: claimed

@@ -15,7 +15,7 @@
   strategy: linear
   tags: [always]
   vars:
-    # Given with -e. Not with default(), because a fact of a host would override that.
+    # Passed with -e. The default is a play variable, because a host fact would override default().
     _k8n_answers: ""
   tasks:
     - name: Read the DNS servers

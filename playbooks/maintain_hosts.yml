@@ -105,7 +105,7 @@
       ansible.builtin.include_tasks: "{{ _k8n_host.tasks }}"
       when: _k8n_host.tasks | length > 0
 
-# A play of its own: it follows the handlers of included roles, and a task file may use end_host.
+# A separate play, so that it runs after the handlers of included roles, and even if a task file uses end_host.
 - name: Determine whether to reboot
   hosts: "{{ _k8n_maintain.work | default('all:!all', true) }}"
   gather_facts: false
@@ -135,9 +135,9 @@
         msg: Reboot by k8n.cluster.maintain
         reboot_timeout: "{{ _k8n_host.reboot_timeout }}"
         connect_timeout: 10
-        # A container keeps the kernel's boot ID, but not the start time of its init.
+        # A container shares the kernel's boot ID, so also compare the start time of PID 1.
         boot_time_command: cat /proc/sys/kernel/random/boot_id && cut -d ' ' -f 22 /proc/1/stat
-      # For a connection that hangs. The module applies reboot_timeout twice.
+      # Guards against a hanging connection. The module can wait for reboot_timeout twice.
       timeout: "{{ 2 * _k8n_host.reboot_timeout + 120 }}"
 
 - name: Uncordon

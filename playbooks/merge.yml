@@ -16,12 +16,12 @@
 
     - name: Read the batch reports
       k8n.cluster.batch_reports:
-        # Not of this host, a fact of which would decide what is read.
+        # Read from localhost, so that no host fact can choose the directory.
         src: "{{ hostvars['localhost'].k8n_batches_dir | default('batches') }}"
       register: __k8n_parts
       run_once: true
 
-    # Apart from the answers, all of which a template would go through that reads any of this.
+    # Copy these out of __k8n_parts: a template that reads any part of it would traverse all host results.
     - name: Determine which playbook the batches ran
       ansible.builtin.set_fact:
         __k8n_batches:
@@ -34,8 +34,8 @@
 - name: Configure SSH access to the hosts
   ansible.builtin.import_playbook: k8n.cluster.reach
 
-# Of the next three plays that one has hosts whose playbook ran in the batches.
-# As preflight, except that the hosts have been looked at.
+# Only one of the next three plays has hosts: the one for the playbook that ran in the batches.
+# This play reports like preflight, from the results that the batches collected.
 - name: Merge the batches into one report
   hosts: >-
     {{ k8n_hosts | default('k8s_cluster:kube_control_plane:kube_node:etcd:calico_rr')
@@ -58,7 +58,7 @@
         _k8n_probes: __k8n_parts.probes
         _k8n_started: "{{ hostvars['localhost'].__k8n_batches.started }}"
 
-# As verify, except that the hosts have been asked.
+# Reports like verify, from the results that the batches collected.
 - name: Verify that the cluster matches the inventory
   hosts: >-
     {{ 'all:localhost'
@@ -86,7 +86,7 @@
     - name: Evaluate the host results
       ansible.builtin.import_tasks: tasks/judge.yml
 
-# As audit, except that the hosts have answered; their facts are in the cache that all batches share.
+# Decides like audit, from the results that the batches collected. The facts are in the cache that all batches share.
 - name: Collect the inputs of Kubespray's own checks
   hosts: >-
     {{ 'k8s_cluster:kube_control_plane:kube_node:etcd:calico_rr'

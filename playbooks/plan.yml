@@ -13,7 +13,7 @@
   hosts: k8s_cluster:kube_control_plane:kube_node:etcd:calico_rr
   gather_facts: false
   become: true
-  # As in verify: a host that cannot be asked does not end this, and the plan says what it keeps from being done.
+  # As in verify, a host that cannot be probed does not stop the play. The plan reports what that host blocks.
   ignore_errors: true
   ignore_unreachable: true
   strategy: linear
@@ -45,7 +45,7 @@
   become: false
   strategy: linear
   vars:
-    # In apply it is true. Not with default(), since a fact of a host beats that.
+    # apply sets this to true. The default is a play variable, because a host fact would override default().
     k8n_apply: false
     _k8n_cluster: >-
       {{ query('ansible.builtin.inventory_hostnames', 'k8s_cluster:kube_control_plane:kube_node:etcd:calico_rr') }}
@@ -55,8 +55,8 @@
     _k8n_left_out: "{{ groups['all'] | difference(ansible_play_hosts_all) }}"
     _k8n_probes: "{{ dict(_k8n_asked | zip(_k8n_asked | map('extract', hostvars, '__k8n_cluster_probe'))) }}"
     _k8n_wanted: "{{ hostvars[_k8n_asked | first | default(inventory_hostname)].__k8n_wanted | default({}) }}"
-    # Nodes that are none of the inventory's any longer; many still have such a host in the group all. An upgrade drains
-    # each node.
+    # The nodes to drain: all of them in an upgrade, otherwise those that are no longer in a cluster group (they may
+    # still be in the group all).
     _k8n_drained: >-
       {{ __k8n_cluster.nodes | map(attribute='name')
          | difference([] if __k8n_deployed.upgrade | default(false) else _k8n_cluster) }}
@@ -77,7 +77,7 @@
       k8n.cluster.deployed_check:
         probes: "{{ dict(_k8n_asked | zip(_k8n_asked | map('extract', hostvars, '__k8n_kubeadm'))) }}"
         settings: __k8n_settings
-        # How its members change is what the plan says.
+        # Do not report a change of etcd members as a conflict: the plan handles it.
         planned: "{{ {'etcd': groups['etcd'] | default([])} }}"
       run_once: true
       register: __k8n_deployed
@@ -85,7 +85,7 @@
     - name: Predict the effects of draining the nodes
       k8n.cluster.drain_forecast:
         nodes: "{{ _k8n_drained }}"
-        # Kubespray reads it only in an upgrade.
+        # Kubespray reads drain_pod_selector only in an upgrade.
         pod_selectors: >-
           {{ dict(_k8n_selective | zip(_k8n_selective | map('extract', hostvars, 'drain_pod_selector')))
              if __k8n_deployed.upgrade | default(false) else {} }}
@@ -112,7 +112,7 @@
       when:
         - __k8n_deployed.upgrade | default(false)
         - "'kube_control_plane' in group_names"
-      # The plan says which metrics could not be read.
+      # The plan reports the hosts whose metrics could not be read.
       ignore_unreachable: true
       register: __k8n_apis
 

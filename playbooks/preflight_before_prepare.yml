@@ -4,7 +4,7 @@
 - name: Create Kubespray's groups
   ansible.builtin.import_playbook: k8n.cluster.dynamic_groups
 
-# Without this an inventory that could not be read ends with "no hosts matched" and success.
+# Without this play, an unreadable inventory would succeed with "no hosts matched".
 - name: Check the inventory
   hosts: all:localhost
   gather_facts: false
@@ -18,12 +18,12 @@
 - name: Configure SSH access to the hosts
   ansible.builtin.import_playbook: k8n.cluster.reach
 
-# As in preflight, except for what prepare fixes.
+# Like preflight, except that problems which prepare fixes do not block.
 - name: Run the preflight checks before prepare
   hosts: "{{ k8n_hosts | default('k8s_cluster:kube_control_plane:kube_node:etcd:calico_rr') }}"
   gather_facts: false
   become: false
-  # Every host is looked at, whatever is wrong with another: a row of the table, not an abort.
+  # Inspect every host, even if others fail. A failed host becomes a row in the report.
   ignore_errors: true
   ignore_unreachable: true
   strategy: linear

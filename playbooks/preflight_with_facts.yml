@@ -4,7 +4,7 @@
 - name: Check the hosts
   ansible.builtin.import_playbook: k8n.cluster.preflight
 
-# What Kubespray's facts.yml caches, without its checks: the run with --limit repeats those.
+# Caches the same facts as Kubespray's facts.yml, but skips its checks, which the later run with --limit repeats.
 - name: Cache host facts for later runs with --limit
   hosts: k8s_cluster:kube_control_plane:kube_node:etcd:calico_rr
   gather_facts: false

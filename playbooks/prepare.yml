@@ -4,7 +4,7 @@
 - name: Create Kubespray's groups
   ansible.builtin.import_playbook: k8n.cluster.dynamic_groups
 
-# Without this hosts in groups with an outdated name are passed over, with success.
+# Without this play, hosts in groups with outdated names would be skipped, and the run would still succeed.
 - name: Check the inventory
   hosts: all:localhost
   gather_facts: false
@@ -20,7 +20,7 @@
 - name: Configure SSH access to the hosts
   ansible.builtin.import_playbook: k8n.cluster.reach
 
-# Facts are not gathered: that needs Python, and with become a sudo that answers in time.
+# Facts are not gathered: that needs Python and, with become, a sudo that responds in time.
 - name: Prepare the hosts
   hosts: "{{ k8n_hosts | default('k8s_cluster:kube_control_plane:kube_node:etcd:calico_rr') }}"
   gather_facts: false

@@ -4,16 +4,16 @@
 - name: Create Kubespray's groups
   ansible.builtin.import_playbook: k8n.cluster.dynamic_groups
 
-# Where the inventory has a host bastion, the defaults of Kubespray's roles send ssh through it. Ours run before them.
-# What the user has set is stronger, as it is there. A play, and none of any host where there is no bastion: a task
-# that is skipped costs each host a process.
+# If the inventory has a host named bastion, Kubespray's role defaults route SSH through it. Our plays run before those
+# roles, so this play does the same. As in Kubespray, the user's own setting takes precedence.
+# Without a bastion, the play matches no hosts, because even a skipped task costs one process per host.
 - name: Configure SSH through the bastion, as Kubespray does
   hosts: >-
     {{ ['k8s_cluster', 'kube_control_plane', 'kube_node', 'etcd', 'calico_rr', k8n_hosts | default('k8s_cluster'),
         '!bastion' if 'bastion' in groups['all'] | default([]) else '!all'] }}
   gather_facts: false
   become: false
-  # What is wrong with the bastion shows in the row of each host that is not reached.
+  # A problem with the bastion is reported for each host that cannot be reached.
   ignore_errors: true
   strategy: linear
   tags: [always, preflight, verify]
@@ -23,7 +23,7 @@
         ansible_ssh_common_args: "{{ lookup('k8n.cluster.kubespray_ssh_args') }}"
       when: ansible_ssh_common_args is undefined
 
-    # snapshot fetches keys there, renew has a certificate signed, and the lock is kept there.
+    # Tasks are delegated to these hosts: snapshot fetches keys, renew signs certificates, and lock holds the lock.
     - name: Also use the bastion for control plane and etcd hosts outside --limit
       ansible.builtin.set_fact:
         ansible_ssh_common_args: "{{ lookup('k8n.cluster.kubespray_ssh_args') }}"

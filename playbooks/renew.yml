@@ -1,12 +1,12 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Not Kubespray's k8s-certs-renew.sh: it ends without a word where everything lasts beyond its next turn.
+# Kubespray's k8s-certs-renew.sh is not used: it exits silently if all certificates outlast its next scheduled run.
 
 - name: Create Kubespray's groups
   ansible.builtin.import_playbook: k8n.cluster.dynamic_groups
 
-# Without this hosts in groups with an outdated name are passed over, with success.
+# Without this play, hosts in groups with outdated names would be skipped, and the run would still succeed.
 - name: Check the inventory
   hosts: all:localhost
   gather_facts: false
@@ -21,12 +21,13 @@
 - name: Configure SSH access and lock the cluster
   ansible.builtin.import_playbook: k8n.cluster.lock
 
-# First: such a kubelet does not start, and so starts no API server. Kubernetes' "Troubleshooting kubeadm" has this way.
+# Runs first: a kubelet with an expired certificate does not start, and so cannot start an API server. The procedure
+# follows "Troubleshooting kubeadm" in the Kubernetes documentation.
 - name: Replace expired kubelet client certificates
   hosts: k8s_cluster:kube_control_plane:kube_node:calico_rr
   gather_facts: false
   become: true
-  # The plays below say what is wrong with a host that cannot be asked.
+  # The later plays report unreachable hosts.
   ignore_unreachable: true
   vars:
     _k8n_signer: "{{ groups['kube_control_plane'] | first }}"
@@ -48,7 +49,7 @@
               - --org=system:nodes
               - "--client-name=system:node:{{ __k8n_locked_out.node }}"
           delegate_to: "{{ _k8n_signer }}"
-          # Else facts in its answer are those of the node.
+          # Otherwise any facts in the signer's result would be assigned to the node.
           delegate_facts: true
           changed_when: false
           # sshd allows ten sessions on one connection.
@@ -60,7 +61,7 @@
           k8n.cluster.kubelet_login:
             kubeconfig: "{{ __k8n_signed.stdout | default('') }}"
 
-# One after another, and none while the API server of the one before does not answer.
+# One host at a time. The next host starts only after the previous API server responds.
 - name: Renew control plane certificates that expire soon
   hosts: kube_control_plane
   gather_facts: false
@@ -71,7 +72,7 @@
     - name: Renew the certificates
       ansible.builtin.import_tasks: tasks/renew.yml
 
-    # Kubespray's haproxy on the nodes looks every 15 s, and believes what it has seen twice.
+    # Kubespray's haproxy on the nodes needs two successful health checks, 15 s apart.
     - name: Wait for the nodes to reconnect before the next API server restarts
       ansible.builtin.wait_for:
         timeout: 30

@@ -4,7 +4,7 @@
 - name: Check the command line and the installed Kubespray
   ansible.builtin.import_playbook: k8n.cluster.check_kubespray
 
-# Whatever the tags. What follows asks for its result, so that nothing goes where it did not run.
+# Runs regardless of --tags. The later plays require its result, so nothing is reset without confirmation.
 - name: Confirm the cluster reset
   hosts: all
   gather_facts: false
@@ -28,11 +28,11 @@
   ansible.builtin.import_playbook: k8n.cluster.lock
   tags: [always]
 
-# It has one host, so that a snapshot that fails ends the run.
+# The snapshot play has a single host, so a failed snapshot stops the run.
 - name: Take an etcd snapshot if requested
   ansible.builtin.import_playbook: k8n.cluster.snapshot
   when: __k8n_reset.snapshot | default(false)
-  # Where the question was left out. Not with default(), since a fact of a host beats that.
+  # The default if the confirmation was skipped. A variable, because a host fact would override default().
   vars:
     __k8n_reset: {}
 
@@ -57,7 +57,7 @@
   hosts: k8s_cluster:kube_control_plane:kube_node:etcd:calico_rr
   gather_facts: false
   become: true
-  # The reset itself has succeeded.
+  # The reset has already succeeded, so a failed cleanup is not an error.
   ignore_errors: true
   ignore_unreachable: true
   strategy: linear
@@ -76,7 +76,7 @@
   vars:
     __k8n_reset: {}
   tasks:
-    # A host that was not reached still has its part of the cluster, and the inventory must keep to that.
+    # Keep the state files if any host failed: it still runs its part of the cluster, and the inventory must match that.
     - name: Remove the cluster's state files
       ansible.builtin.file:
         path: "{{ __k8n_reset.directory }}/.k8n/{{ item }}"

@@ -39,7 +39,7 @@
   hosts: k8s_cluster:kube_control_plane:kube_node:etcd:calico_rr
   gather_facts: false
   become: true
-  # The next play reports the hosts that it needs and could not inspect.
+  # The next play reports any required host that could not be inspected.
   ignore_errors: true
   ignore_unreachable: true
   strategy: linear
@@ -72,7 +72,7 @@
       k8n.cluster.closing_snapshot:
         operation: restore
         force: true
-        # The user may yet need another of the snapshots.
+        # The user may still need one of the other snapshots.
         rotate: false
       run_once: true
 

@@ -1,7 +1,7 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Steps of a recovery, which passes k8n_rebuild: the snapshot, and the hosts of each play.
+# The steps of a recovery. The caller passes k8n_rebuild, with the snapshot and the hosts for each play.
 - name: Configure SSH access to the hosts
   ansible.builtin.import_playbook: k8n.cluster.reach
 
@@ -21,7 +21,7 @@
       vars:
         _k8n_address: "{{ ip | default(ansible_host) }}"
 
-# On the host, so that every control node sees it and it cannot outlive the installation.
+# The marker is stored on the host, so that every control node sees it and a reinstallation removes it.
 - name: Mark the hosts whose recovery starts
   hosts: "{{ (k8n_rebuild | default({})).begin | default('all:!all', true) }}"
   gather_facts: false
@@ -63,7 +63,7 @@
   any_errors_fatal: true
   strategy: linear
   vars: &directories
-    # A fact of a host would override default().
+    # The default is a play variable, because a host fact would override default().
     k8n_rebuild: {}
     _k8n_by_kubeadm: "{{ etcd_deployment_type | default('host') == 'kubeadm' }}"
     _k8n_kubernetes: "{{ kube_cert_dir | default(kube_config_dir | default('/etc/kubernetes') ~ '/ssl') }}"
@@ -102,7 +102,7 @@
       diff: false
       when: _k8n_by_kubeadm | bool or 'etcd' in group_names
 
-# The play that starts the survivors follows.
+# A later play starts the surviving members again.
 - name: Load the restored etcd certificates
   hosts: "{{ (k8n_rebuild | default({})).reload | default('all:!all', true) }}"
   gather_facts: false
@@ -175,7 +175,7 @@
       ansible.builtin.systemd_service:
         name: etcd
         state: started
-        # It reports that it has started only once it has quorum.
+        # etcd reports that it has started only once it has quorum.
         no_block: true
 
 - name: Remove the members with unusable data
@@ -216,7 +216,7 @@
         kube_config_dir: "{{ kube_config_dir | default(omit) }}"
       when: inventory_hostname == ansible_play_hosts | first
 
-# Kubespray cannot start a blank member that the others still remember.
+# Kubespray cannot start a blank member while the other members still list it.
 - name: Stop the remaining etcd members and move their data aside
   hosts: "{{ (k8n_rebuild | default({})).empty | default('all:!all', true) }}"
   gather_facts: false
@@ -344,7 +344,7 @@
         taken: "{{ k8n_rebuild.taken }}"
         bin_dir: "{{ bin_dir | default(omit) }}"
       register: __k8n_readdressed
-      # The kubelet is deleting the pods that the snapshot lacks.
+      # Retry, because the kubelet is concurrently deleting the pods that are not in the snapshot.
       until: __k8n_readdressed is not failed
       retries: 5
 

@@ -4,7 +4,7 @@
 - name: Create Kubespray's groups
   ansible.builtin.import_playbook: k8n.cluster.dynamic_groups
 
-# On localhost, since a fact of another host would decide what it runs.
+# Runs on localhost, so that no host fact can choose what is run.
 - name: Run the batches on runner machines
   hosts: localhost
   gather_facts: false

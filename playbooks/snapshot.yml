@@ -32,11 +32,12 @@
       when: __k8n_installed.etcd_data | default(false) and not __k8n_installed.etcd_damaged
       changed_when: false
 
-# A member with a leader has the newest data.
-# On a member that is control plane, too, where there is one: that has all certificates. A limit chooses another one,
-# such as where the first is lost. Never on no host, which Ansible passes over with success: kubeadm's etcd needs no
-# group, and reset goes on after this. Here ansible_play_hosts_all is all that the limit leaves; the lookup
-# inventory_hostnames would find no host for --limit @FILE.
+# Choose one host. Prefer a member with a leader, which has the newest data, and among those a control plane host, which
+# has all certificates. --limit can select another one, for example if the first is lost.
+# The pattern must never be empty, because Ansible would skip the play and succeed, and reset would continue. Hence the
+# fallbacks: kubeadm-managed etcd needs no etcd group.
+# Here, ansible_play_hosts_all is every host that --limit allows. The inventory_hostnames lookup would find no host for
+# --limit @FILE.
 - name: Take an etcd snapshot
   hosts: >-
     {{ (groups['kube_control_plane'] | default([]) | select('in', groups['_k8n_etcd_serving'] | default([])) | list
@@ -73,7 +74,8 @@
             kube_cert_dir: "{{ kube_cert_dir | default(kube_config_dir | default('/etc/kubernetes') ~ '/ssl') }}"
           register: __k8n_snapshot
 
-        # With become fetch takes a file into memory, eight times its size, on a host that needs that for etcd itself.
+        # Fetch as the SSH user: with become, fetch needs eight times the file's size in memory, which etcd itself
+        # needs.
         - name: Determine the SSH user
           ansible.builtin.command: id -u
           changed_when: false
@@ -94,7 +96,7 @@
             flat: true
           vars:
             ansible_become: false
-          # Where it is taken into memory after all, -vvv would print every secret of the cluster.
+          # If fetch does read the file into memory, -vvv would print every secret of the cluster.
           no_log: true
 
         - name: Back up the Kubernetes CAs and keys from the control plane

@@ -1,7 +1,8 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# A step of apply. _k8n_uncordon has the hosts that an unfinished upgrade has cordoned; if it is empty, all count.
+# A step of apply. Uncordons the hosts in _k8n_uncordon, which an unfinished upgrade has cordoned. If that list is
+# empty, uncordons all nodes.
 - name: Configure SSH access to the hosts
   ansible.builtin.import_playbook: k8n.cluster.reach
 
@@ -22,7 +23,7 @@
         argv: ["{{ _k8n_kubectl }}", "{{ _k8n_login }}", get, nodes, --field-selector=spec.unschedulable=true, -o, name]
       register: __k8n_cordoned
       changed_when: false
-      # Until it succeeds: its API server may be restarting.
+      # Retry until it succeeds: the API server may be restarting.
       retries: 24
       delay: 5
 

@@ -1,7 +1,7 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# As in init: on this machine, with the Python that runs this, whatever an inventory says of localhost.
+# As in init, this runs on this machine with Ansible's own Python, overriding any inventory variables for localhost.
 - name: Set up the cluster directory
   hosts: localhost
   connection: local
@@ -12,7 +12,8 @@
     ansible_connection: local
     ansible_become: false
     ansible_python_interpreter: "{{ ansible_playbook_python }}"
-    # The first installation takes minutes. init_overwrite may name files of Kubespray's sample.
+    # Test the SSH login before the first installation of Kubespray, which takes minutes. Not with init_overwrite, which
+    # may name files of Kubespray's sample.
     _k8n_hosts_first: >-
       {{ __k8n_up.controller and __k8n_up.new and not ansible_check_mode and not init_overwrite | default([]) }}
   tasks:
@@ -56,7 +57,7 @@
         init_goes_on: true
         _init_without_sample: "{{ _k8n_hosts_first }}"
 
-# Its child run would inherit the vars of the play above.
+# A separate play, because the child run of first_login would inherit the vars of the play above.
 - name: Check the access to the hosts
   hosts: localhost
   strategy: linear

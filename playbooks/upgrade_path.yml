@@ -4,7 +4,7 @@
 - name: Create Kubespray's groups
   ansible.builtin.import_playbook: k8n.cluster.dynamic_groups
 
-# It contacts no host: what it says comes from the inventory and from Kubespray's repository.
+# Contacts no host. The result is computed from the inventory and Kubespray's repository.
 - name: Compute the Kubespray upgrade path
   hosts: localhost
   gather_facts: false

@@ -13,11 +13,11 @@
   strategy: linear
   tags: [always, verify]
   vars:
-    # In deploy and adopt these are true. Not with default(), since a fact of a host beats that.
+    # deploy and apply set these two. The defaults are play variables, because a host fact would override default().
     k8n_verify_after_deploy: false
-    # After a step of apply. Most change some of the hosts only; where all of Kubespray has run, both are true.
+    # True after a step of apply. Most steps change only some hosts; after a full Kubespray run, both are true.
     k8n_verify_after_step: false
-    # Pods of a cluster that was just made are still starting.
+    # The pods of a newly deployed or changed cluster are still starting.
     _k8n_settle_seconds: "{{ 120 if k8n_verify_after_deploy | bool or k8n_verify_after_step | bool else 0 }}"
     _k8n_wait: "{{ __k8n_wanted.run.verify_wait_seconds | default(_k8n_settle_seconds | int, true) }}"
   tasks:
@@ -27,8 +27,7 @@
     - name: Test that the cluster runs pods and carries traffic
       ansible.builtin.import_tasks: tasks/workload.yml
 
-# With localhost, which is still there when every host of the cluster has failed: the plays after that are empty, and
-# nobody would say so.
+# Includes localhost, so that the failure is still reported if every cluster host has failed.
 - name: Verify that the cluster matches the inventory
   hosts: all:localhost
   gather_facts: false
@@ -39,11 +38,11 @@
     k8n_verify_after_deploy: false
     k8n_verify_after_step: false
     k8n_adopt: false
-    # Whether all that is there now counts as deployed. Some steps of apply adopt, too, and must still find later what
-    # somebody has changed by hand, and the settings that another step brings.
+    # Whether to record the entire current state as deployed. Some apply steps also run adopt, but must leave manual
+    # changes, and settings that a later step applies, to be detected afterwards.
     _k8n_take_all: "{{ k8n_adopt | bool and not k8n_verify_after_step | bool }}"
-    # Only those that were in the play above: of another host it may be a fact of its own making. Not with intersect,
-    # which keeps no order.
+    # Use only hosts of the play above: on any other host, a result could be a forged fact. select() is used because
+    # intersect does not keep the order.
     _k8n_cluster: >-
       {{ query('ansible.builtin.inventory_hostnames', 'k8s_cluster:kube_control_plane:kube_node:etcd:calico_rr') }}
     _k8n_hosts: >-
@@ -56,12 +55,12 @@
       {{ (hostvars[_k8n_asked | first | default(inventory_hostname)].__k8n_wanted | default({})).started
          | default('') }}
     _k8n_asked_since: "{{ _k8n_started }}"
-    # By name: what templates yield of many hosts costs seconds. Where no host was asked, none has such a result.
+    # Passed by variable name, because templating the results of many hosts takes seconds. Empty if no host was probed.
     _k8n_probes: "{{ '__k8n_cluster_probe' if _k8n_asked else {} }}"
     _k8n_states: "{{ '__k8n_kubeadm' if _k8n_asked else {} }}"
     _k8n_workload: "{{ '__k8n_traffic' if _k8n_asked else {} }}"
   tasks:
-    # Chosen before anything runs: a run that is no batch has no task for it.
+    # The file is chosen at parse time, so that a normal run contains no skipped batch tasks.
     - name: Evaluate the host results (k8n.cluster.merge does this for batches)
       ansible.builtin.import_tasks: "tasks/{{ 'keep' if k8n_batch | default(false) | bool else 'judge' }}.yml"
       vars:

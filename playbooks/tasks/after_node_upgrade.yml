@@ -1,7 +1,8 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# The last of Kubespray's post_upgrade_hooks. Kubespray has no hook after its own uncordon.
+# Runs as the last of Kubespray's post_upgrade_hooks. It uncordons the node itself, because Kubespray has no hook after
+# its own uncordon.
 - name: Uncordon the node
   k8n.cluster.node_drain:
     node: "{{ __k8n_roll.nodes[inventory_hostname] }}"
@@ -26,7 +27,7 @@
   ansible.builtin.set_fact:
     __k8n_upgraded: true
 
-# The evicted pods have moved to them.
+# Record them again, because the evicted pods have moved to those nodes.
 - name: Note the workloads of the remaining nodes
   ansible.builtin.import_tasks: record_workloads.yml
   vars:

@@ -1,7 +1,7 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# What verify and plan ask each host of a cluster; _k8n_wait says for how long what is still starting may do so.
+# Probes each host, for verify and plan. _k8n_wait is how many seconds to wait for components that are starting.
 - name: Determine which checks are enabled
   k8n.cluster.preflight_settings:
     hosts: "{{ ansible_play_hosts_all }}"
@@ -26,8 +26,8 @@
     container_manager: "{{ container_manager | default(omit) }}"
     containerd_cfg_dir: "{{ containerd_cfg_dir | default(omit) }}"
     wait: "{{ _k8n_wait }}"
-  # More than all questions together, each of which has a bound of its own. A host that lets the login in and then
-  # hangs, or dies, would hold up all others for ever.
+  # Longer than all of the probe's own timeouts combined. Without it, a host that accepts the SSH login and then hangs
+  # or dies would block all others forever.
   timeout: "{{ _k8n_wait | float | round(0, 'ceil') | int + __k8n_wanted.run.probe_timeout }}"
   register: __k8n_cluster_probe
 

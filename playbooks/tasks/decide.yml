@@ -1,9 +1,10 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# What audit makes of what the hosts answered. Who imports it gives _k8n_audited, the playbook of Kubespray, and
-# _k8n_measured, what kubespray_commands returned of each host, or the name of that. _k8n_unmeasured names the
-# result of an earlier evaluation in this play, or is empty.
+# Evaluates the host results for audit. The importing play sets:
+# _k8n_audited: the Kubespray playbook.
+# _k8n_measured: the kubespray_commands result of each host, or the name of the variable that holds it.
+# _k8n_unmeasured: the name of an earlier evaluation's result in this play, or empty.
 - name: Evaluate Kubespray's own checks
   k8n.cluster.kubespray_assertions:
     playbook: "{{ _k8n_audited }}"

@@ -12,7 +12,7 @@
     fail_msg: "k8n_hosts is '{{ _k8n_pattern }}', which is neither a host nor a group of this inventory."
     quiet: true
   vars:
-    # Not of this host, which may have a fact of that name.
+    # Read from localhost, because this host could have a fact of that name.
     _k8n_pattern: "{{ hostvars['localhost'].k8n_hosts }}"
   when: hostvars['localhost'].k8n_hosts is defined
   run_once: true

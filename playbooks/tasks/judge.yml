@@ -1,15 +1,15 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# What verify makes of what the hosts said. Who imports it gives
-# _k8n_hosts: those that were asked, or were to be,
-# _k8n_probes and _k8n_states: what cluster_probe and kubeadm_state returned of each, or the name of that,
-# _k8n_workload: likewise, the results of the workload test,
-# _k8n_take_all: whether all that is there now counts as deployed,
-# _k8n_left_out: the hosts of the inventory that were not to be asked,
-# _k8n_started: when the run began, and _k8n_asked_since: since when the hosts were asked.
+# Evaluates the host results for verify. The importing play sets:
+# _k8n_hosts: the hosts selected for probing.
+# _k8n_probes, _k8n_states: each host's cluster_probe and kubeadm_state result, or the name of that variable.
+# _k8n_workload: the results of the workload test, in the same form.
+# _k8n_take_all: whether to record the entire current state as deployed.
+# _k8n_left_out: the inventory hosts that were not selected.
+# _k8n_started, _k8n_asked_since: when the run started, and when probing started.
 
-# Anew, since this play's own first host may be none of the cluster.
+# Load them again, because the first host of this play may not belong to the cluster.
 - name: Load the cluster-wide check settings
   k8n.cluster.preflight_settings:
     hosts: "{{ _k8n_hosts }}"
@@ -38,18 +38,18 @@
   k8n.cluster.deployed_check:
     probes: "{{ _k8n_states }}"
     settings: __k8n_settings
-    # What adopt is about to write cannot be wrong.
+    # adopt does not compare with the record, which it is about to replace.
     recorded: "{{ not k8n_adopt | bool }}"
   run_once: true
   register: __k8n_deployed
 
-# Before anything can block: what Kubespray has changed must not be found as a change later.
+# Runs before any finding can stop the play, so that Kubespray's own changes are not reported as drift later.
 - name: Check the hosts for configuration drift
   k8n.cluster.host_drift:
     probes: "{{ _k8n_probes }}"
     installed: "{{ k8n_verify_after_deploy | bool }}"
     adopt: "{{ _k8n_take_all | bool }}"
-  # What somebody else has changed is taken only where nothing blocks: below.
+  # Do not adopt manual changes yet. A later task does, if no finding blocks.
   check_mode: "{{ _k8n_take_all | bool or omit }}"
   run_once: true
   register: __k8n_drift
@@ -79,20 +79,20 @@
     - __k8n_cluster.api_server is not none
   run_once: true
   vars:
-    # From 2.19 on ansible-core looks whom to delegate to before it looks whether to skip.
+    # ansible-core 2.19 and later evaluate delegate_to before `when`, so this needs a fallback.
     _k8n_source: "{{ (__k8n_cluster.api_server or {}).host | default(inventory_hostname) }}"
   block:
     - name: Read admin.conf
       ansible.builtin.slurp:
         src: "{{ hostvars[_k8n_source].kube_config_dir | default('/etc/kubernetes') }}/admin.conf"
       delegate_to: "{{ _k8n_source }}"
-      # Else facts in its answer are those of all hosts and of this machine, too, where they are kept for a day.
+      # Otherwise any facts in the result would be assigned to all hosts and localhost, and cached for a day.
       delegate_facts: true
       become: true
       no_log: true
       register: __k8n_kubeconfig
 
-    # By its name, so that no argument of a task has it.
+    # The result is passed by name, so that no task argument contains the credentials.
     - name: Write the kubeconfig on the control node
       k8n.cluster.admin_kubeconfig:
         slurped: __k8n_kubeconfig
@@ -124,7 +124,7 @@
     - k8n_verify_after_deploy | bool or _k8n_take_all | bool
     - _k8n_left_out | length == 0
 
-# Of a cluster that was looked at as a whole, and with which nothing is wrong.
+# Only if the whole cluster was probed and no finding blocks.
 - name: Record the deployed hosts and settings in the state files
   k8n.cluster.cluster_record:
     settings: __k8n_settings

@@ -1,13 +1,13 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# What a batch does in place of judging, which takes the answers of all hosts. Who imports it gives _k8n_kept, the names
-# of the answers, and _k8n_started, when the hosts began to be asked.
+# Saves a batch's results instead of evaluating them, because evaluation needs all hosts. The importing play sets
+# _k8n_kept (the names of the result variables) and _k8n_started (when probing started).
 - name: Save the host results of this batch
   k8n.cluster.batch_answers:
     results: "{{ _k8n_kept }}"
     started: "{{ _k8n_started }}"
-    # Not of this host, a fact of which would decide what is written.
+    # Read from localhost, so that no host fact can choose where the file is written.
     dest: "{{ hostvars['localhost'].k8n_report_dir }}"
   run_once: true
   ignore_errors: false

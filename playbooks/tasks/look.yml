@@ -1,7 +1,7 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# What preflight does on each host.
+# The preflight tasks that run on each host.
 - name: Load the check settings
   ansible.builtin.import_tasks: wanted.yml
 
@@ -16,7 +16,7 @@
       https_proxy: "{{ https_proxy | default('') }}"
       no_proxy: "{{ no_proxy | default(__k8n_settings.no_proxy | default('', true)) }}"
       ssl_cert_file: "{{ https_proxy_cert_file | default('') }}"
-  # More than all waits together that have a bound of their own. A host that lets the login in and then hangs, or
-  # dies, would hold up all others for ever.
+  # Longer than all of the probe's own timeouts combined. Without it, a host that accepts the SSH login and then hangs
+  # or dies would block all others forever.
   timeout: "{{ __k8n_wanted.run.probe_timeout }}"
   register: __k8n_probe

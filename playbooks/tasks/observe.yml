@@ -20,13 +20,13 @@
     containerd_cfg_dir: "{{ containerd_cfg_dir | default(omit) }}"
   become: true
   vars:
-    # merge contacts no host.
+    # merge has no probe results and contacts no host, so this default skips the task.
     __k8n_cluster_probe: {}
     _k8n_reads_addons: "{{ _k8n_stage != 'record' and 'kube_control_plane' in group_names }}"
   when:
     - inventory_hostname in __k8n_expected.hosts or _k8n_reads_addons | bool
     - __k8n_cluster_probe.clock is defined
-  # What cannot be read is reported as not observable.
+  # A setting that cannot be read is reported as not observable.
   ignore_errors: true
   ignore_unreachable: true
   timeout: 300

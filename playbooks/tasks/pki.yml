@@ -1,9 +1,9 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# What cannot be made again of the keys on the control plane hosts _k8n_heads, into the folder _k8n_pki of the control
-# node. Not through the member of etcd that this runs for, which is not to have them. With delegate_facts, since facts
-# in an answer would otherwise be those of the member.
+# Fetches the irreplaceable keys from the control plane hosts (_k8n_heads) into the directory _k8n_pki on the control
+# node. They do not pass through the etcd member that runs this play, which must not have them. delegate_facts keeps any
+# facts in the results from being assigned to that member.
 
 - name: Fetch the Kubernetes CAs and keys if available
   ignore_errors: true  # noqa: ignore-errors # a snapshot is needed most when the control plane is ill
@@ -25,7 +25,7 @@
         src: "{{ hostvars[_k8n_head].kube_cert_dir | default(_k8n_config ~ '/ssl') }}/{{ item }}"
         dest: "{{ _k8n_pki }}/{{ item }}"
         flat: true
-        # Not each cluster has all of them.
+        # Not every cluster has all of these files.
         fail_on_missing: false
       loop: [ca.crt, ca.key, front-proxy-ca.crt, front-proxy-ca.key, sa.key, sa.pub, secrets_encryption.yaml]
       delegate_to: "{{ _k8n_head }}"

@@ -1,12 +1,12 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Before the nodes in _k8n_nodes are drained, by maintain or by an upgrade.
+# Runs before maintain or an upgrade drains the nodes in _k8n_nodes.
 - name: Note how ready the workloads are
   k8n.cluster.node_drain:
     state: recorded
     progress: true
-    # Nothing would replace the evicted pods, or take them out of their Services.
+    # Wait for a controller manager leader, which replaces evicted pods and removes them from their Services.
     leader_wait: "{{ 120 if 'kube_control_plane' in group_names else 0 }}"
     nodes: "{{ _k8n_nodes }}"
     bin_dir: "{{ hostvars[groups['kube_control_plane'][0]].bin_dir | default(omit) }}"

@@ -1,8 +1,8 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# What preflight makes of what was found on each host. Who imports it gives _k8n_fixed_by_prepare, _k8n_probes and
-# _k8n_started: without that, facts of these names would say what does not block.
+# Evaluates the host results for preflight. The importing play must set _k8n_fixed_by_prepare, _k8n_probes and
+# _k8n_started: otherwise host facts with those names could decide which findings block.
 - name: Check etcd quorum and fault tolerance
   k8n.cluster.quorum:
   register: __k8n_quorum
@@ -28,7 +28,7 @@
     settings: __k8n_settings
     planned: "{{ k8n_planned }}"
   vars:
-    # What apply is about to change, by -e. Not with default(), since a fact of a host beats that.
+    # The change that apply is about to make, passed with -e. A host fact would override default().
     k8n_planned: {}
   register: __k8n_deployed
   run_once: true
@@ -45,8 +45,8 @@
     - not __k8n_wanted.run.batch
   run_once: true
 
-# One host that answered looks for all: it fetches as much as Kubespray's downloads on it will. In deploy the preflight
-# before prepare has done so, and what was whole then is not fetched again.
+# One reachable host checks on behalf of all, and fetches as much as Kubespray will download there. In deploy, items
+# that were intact in the preflight before prepare are not fetched again.
 - name: Check that the offline mirrors have all files and images
   k8n.cluster.mirror_check:
     probes: "{{ _k8n_probes }}"
@@ -83,7 +83,7 @@
     host_checks: "{{ __k8n_wanted.levels }}"
     thresholds: "{{ __k8n_wanted.run.thresholds }}"
     started: "{{ _k8n_started }}"
-    # In deploy the hosts were looked at before prepare.
+    # In deploy, these are the findings of the preflight before prepare.
     before: "{{ __k8n_preflight.problems | default(omit) }}"
     dest: "{{ __k8n_wanted.run.report_dir | default(omit, true) }}"
   vars:

@@ -26,7 +26,7 @@
         before: "# Ansible entries END"
         regexp: "{{ _k8n_line }}\n"
 
-    # remove_node.yml deletes its configuration file without a restart.
+    # remove_node.yml deletes the configuration file of systemd-resolved without restarting the service.
     - name: Check whether systemd-resolved still uses it
       ansible.builtin.command:
         argv: [grep, -qsE, "{{ _k8n_line }}", /run/systemd/resolve/resolv.conf]

@@ -1,7 +1,7 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Of a playbook that only apply may run; _k8n_step is what apply has given to it.
+# Guards a playbook that only apply may run. _k8n_step is the data that apply passed to it.
 - name: Check that k8n.cluster.apply started this step
   ansible.builtin.assert:
     that: _k8n_step | length > 0

@@ -1,9 +1,9 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# What a preflight is to look for.
-# A wrong name of a check would else be found out after minutes, or never. From here on it is the inventory's word that
-# counts, in __k8n_wanted, since a fact of a host is a variable of any name that the host likes.
+# Loads the settings of the preflight checks.
+# This runs first, so that a misspelled check name is reported at once. Later tasks read the settings only from
+# __k8n_wanted, because a host can return a fact with any variable name.
 - name: Determine which checks are enabled
   k8n.cluster.preflight_settings:
     hosts: "{{ ansible_play_hosts_all }}"
