@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A role's argument_specs are its documentation: they agree with its defaults and README."""
+"""Check that each role's argument_specs agree with its defaults and its README."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ def documented(role: Path) -> dict[str, dict[str, Any]]:
     return options
 
 
-# A role and one of its variables.
+# Pairs of a role and one of its variables.
 VARIABLES = [pytest.param(role, name, id=name) for role in ROLES for name in documented(role)]
 
 
@@ -39,15 +39,15 @@ def is_required(role: Path, name: str) -> bool:
 
 
 @pytest.mark.parametrize("role", ROLES, ids=lambda role: role.name)
-def test_every_variable_that_is_not_required_has_a_default_in_the_same_order(role: Path) -> None:
+def test_optional_variables_have_defaults_in_the_same_order(role: Path) -> None:
     optional = [name for name in documented(role) if not is_required(role, name)]
     assert optional == list(load(role, "defaults/main.yml"))
 
 
 @pytest.mark.parametrize(("role", "name"), VARIABLES)
-def test_documented_default_is_the_default(role: Path, name: str) -> None:
+def test_documented_default_matches_the_role_default(role: Path, name: str) -> None:
     default = load(role, "defaults/main.yml").get(name)
-    # What another variable decides is said in words.
+    # A default that depends on another variable is explained in the description instead.
     wanted = None if "{{" in str(default) else default
     assert documented(role)[name].get("default") == wanted
 
@@ -65,7 +65,7 @@ def test_default_is_of_the_documented_type_and_choices(role: Path, name: str) ->
     ("role", "name"),
     [variable for variable in VARIABLES if str(variable.id).endswith(("password", "proxy"))],
 )
-def test_what_may_hold_a_password_is_not_logged(role: Path, name: str) -> None:
+def test_password_and_proxy_variables_set_no_log(role: Path, name: str) -> None:
     assert documented(role)[name]["no_log"] is True
 
 
@@ -76,7 +76,7 @@ def test_every_variable_is_used(role: Path, name: str) -> None:
 
 
 def shown(default: Any) -> str:
-    """A default as the README's table writes it."""
+    """Format a default as in the README's table."""
     if default is None:
         return "unset"
     return f"`{json.dumps(default).strip(chr(34))}`" if default != "" else "empty"
@@ -93,7 +93,7 @@ def test_readme_lists_each_variable_with_its_default(role: Path) -> None:
     assert dict(rows) == wanted
 
 
-def test_the_help_of_a_playbook_starts_with_an_example_and_names_only_its_options():
+def test_playbook_help_starts_with_an_example_and_names_only_its_options():
     file = Path(__file__).parents[3] / "roles/playbooks/meta/argument_specs.yml"
     for name, entry in yaml.safe_load(file.read_text())["argument_specs"].items():
         assert entry["description"][0].startswith(f"Example: C(ansible-playbook k8n.cluster.{name}")

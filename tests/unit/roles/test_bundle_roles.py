@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The roles bundle and bundle_serve before they do anything; tests/e2e/test_bundle.py has the rest."""
+"""Test the input checks of the roles bundle and bundle_serve. tests/e2e/test_bundle.py covers the rest."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from ansible_collections.k8n.cluster.tests.unit import apart
 
 
 def refused(folder: Path, role: str, **variables: str) -> str:
-    """What a role prints that refuses these variables and has changed nothing."""
+    """Run a role, check that it fails without any change, and return its output."""
     (folder / "home").mkdir()
     play = {
         "hosts": "localhost",
@@ -30,7 +30,7 @@ def refused(folder: Path, role: str, **variables: str) -> str:
     return done.stdout
 
 
-def test_a_folder_that_is_no_bundle_and_no_place_for_the_variables(tmp_path: Path) -> None:
+def test_missing_manifest_and_group_vars_directory_are_reported(tmp_path: Path) -> None:
     folder = tmp_path / "group_vars" / "all"
     said = refused(
         tmp_path,
@@ -43,7 +43,7 @@ def test_a_folder_that_is_no_bundle_and_no_place_for_the_variables(tmp_path: Pat
     assert f"There is no directory {folder} for Kubespray's variables" in said
 
 
-def test_no_login_gets_into_a_bundle(tmp_path: Path) -> None:
+def test_kubespray_source_with_credentials_is_rejected(tmp_path: Path) -> None:
     source = "https://token@git.example.com/kubespray.git"
     said = refused(
         tmp_path, "bundle", bundle_dir=f"{tmp_path}/bundle", bundle_kubespray_source=source
@@ -54,14 +54,14 @@ def test_no_login_gets_into_a_bundle(tmp_path: Path) -> None:
     assert not (tmp_path / "bundle").exists()
 
 
-def test_without_kubespray_nobody_knows_what_belongs_into_a_bundle(tmp_path: Path) -> None:
+def test_bundle_requires_an_active_kubespray(tmp_path: Path) -> None:
     said = refused(tmp_path, "bundle", bundle_dir=f"{tmp_path}/bundle")
     assert "No Kubespray is active, and the bundle's contents depend on its version." in said
     assert not (tmp_path / "bundle").exists()
 
 
-def test_the_variables_are_those_of_all_hosts() -> None:
-    """Hosts that only have etcd are not in k8s_cluster, and download, too."""
+def test_offline_variables_are_written_for_the_group_all() -> None:
+    """Dedicated etcd hosts are not in k8s_cluster, but also download files."""
     play = yaml.safe_load((apart.CHECKOUT / "playbooks/bundle_serve.yml").read_text())[-1]
     path = play["tasks"][-1]["vars"]["bundle_serve_group_vars"]
     assert path == "{{ __k8n_inventory.directory }}/group_vars/all/offline_place.yml"

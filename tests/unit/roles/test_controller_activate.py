@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The file to source, in a copy of a cluster directory: it must not lead to the cluster that was copied."""
+"""Test that the `activate` script in a copied cluster directory does not activate the original cluster."""
 
 from __future__ import annotations
 
@@ -21,11 +21,11 @@ TEMPLATE = apart.CHECKOUT / "roles" / "controller" / "templates" / "activate.j2"
 
 @pytest.fixture
 def prod(tmp_path: Path) -> Path:
-    """A cluster directory with all that the file looks for."""
+    """A cluster directory with every file that `activate` checks for."""
     directory = tmp_path / "my prod"
     (directory / ".k8n" / "controller" / "current").mkdir(parents=True)
     (directory / "ansible.cfg").touch()
-    # As Ansible has it.
+    # The same Jinja settings as in Ansible.
     jinja = jinja2.Environment(trim_blocks=True, keep_trailing_newline=True, autoescape=False)
     jinja.filters |= {"quote": shlex.quote, "basename": os.path.basename}
     text = jinja.from_string(TEMPLATE.read_text()).render(
@@ -50,7 +50,7 @@ def source(shell: str, cwd: Path, file: str) -> subprocess.CompletedProcess[str]
 
 
 @pytest.mark.parametrize("shell", ["dash", "bash", "zsh"])
-def test_a_copy_leads_nowhere(shell: str, prod: Path) -> None:
+def test_activate_fails_in_a_copied_directory(shell: str, prod: Path) -> None:
     staging = prod.parent / "staging"
     shutil.copytree(prod, staging)
     done = source(shell, staging, "./activate")
@@ -59,14 +59,16 @@ def test_a_copy_leads_nowhere(shell: str, prod: Path) -> None:
         f"./activate was copied or moved, and still points to {prod}. To use this directory, "
         "run k8n.cluster.controller, then k8n.cluster.init, each with -e k8n_dir=.\n"
     )
-    # Where the shell says which file it reads.
+    # Only bash and zsh expose the path of the sourced file.
     if shell != "dash":
         done = source(shell, prod.parent, f"{staging}/activate")
         assert done.stderr.endswith(f" each with -e k8n_dir={staging}\n")
 
 
 @pytest.mark.parametrize("shell", ["dash", "bash", "zsh"])
-def test_the_directory_itself_by_any_way(shell: str, prod: Path) -> None:
+def test_activate_works_through_relative_absolute_and_symlinked_paths(
+    shell: str, prod: Path
+) -> None:
     (prod.parent / "link").symlink_to(prod)
     other = prod.parent / "other"
     other.mkdir()

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""With which addresses a host stands in its own hosts file."""
+"""Test which addresses prepare writes for a host in that host's /etc/hosts."""
 
 from __future__ import annotations
 
@@ -28,13 +28,15 @@ VARIABLES = yaml.safe_load(
         ({"ansible_host": "192.0.2.1"}, ["192.0.2.1"]),
         ({"ip": "10.1.1.1", "ip6": "fd00::1"}, ["10.1.1.1", "fd00::1"]),
         ({"ip6": "fd00::1", "ansible_host": "192.0.2.1"}, ["192.0.2.1", "fd00::1"]),
-        # IPv6 only, reached by a name.
+        # An IPv6-only host that is reached by its DNS name.
         ({"ip6": "fd00::1", "ansible_host": "n1.example.org", "ipv4_stack": False}, ["fd00::1"]),
         ({"ansible_host": "fd00::1", "ipv4_stack": False}, ["fd00::1"]),
         ({}, []),
     ],
 )
-def test_the_addresses(given: dict[str, object], addresses: list[str]) -> None:
+def test_hosts_file_addresses_follow_ip_ip6_and_ansible_host(
+    given: dict[str, object], addresses: list[str]
+) -> None:
     names = ("_prepare_addresses", "_prepare_address6")
     variables = {name: trusted(VARIABLES[name]) for name in names}
     templar = Templar(DataLoader(), variables={**variables, **given})

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What prepare cannot do on a system that it does not know, and Kubespray does not need, is said and left."""
+"""Test that on an unknown OS, prepare reports and skips the work that Kubespray does not require."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from pathlib import Path
 from ansible_collections.k8n.cluster.tests.unit import apart
 
 
-def test_a_system_without_a_time_service_that_can_be_installed(tmp_path: Path) -> None:
+def test_time_service_that_cannot_be_installed_is_reported_without_failing(tmp_path: Path) -> None:
     play = {
         "hosts": "localhost",
         "connection": "local",
@@ -22,7 +22,7 @@ def test_a_system_without_a_time_service_that_can_be_installed(tmp_path: Path) -
             "__prepare_host": {"os": "other 1", "packages": "", "container": "none"},
             "ansible_become": False,
             "ansible_python_interpreter": sys.executable,
-            # No package manager at all, so that this machine stays as it is.
+            # A nonexistent package manager, so that the test cannot change this machine.
             "ansible_package_use": "k8n.cluster.nothing",
         },
         "tasks": [

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Which Python the role prepare finds on a host, which one it installs, and what it says where it can install none."""
+"""Test which Python the prepare role finds or installs, and its message if it cannot install one."""
 
 import json
 import os
@@ -28,14 +28,14 @@ def templated(name: str, **variables: Any) -> str:
 
 
 def program(path: Path, ends_with: int) -> Path:
-    """One that is called as Python is, and ends as Python does with the question for its age."""
+    """Write a fake Python that answers the version check with the exit code `ends_with`."""
     path.write_text(f"#!/bin/sh\necho talks\nexit {ends_with}\n", encoding="utf-8")
     path.chmod(0o755)
     return path
 
 
 def found(folder: Path, interpreter: str = "auto_silent") -> str:
-    # Not the default list, which has the one in /usr/bin by its path.
+    # Override the default list, which contains the absolute path of the Python in /usr/bin.
     command = templated(
         "_prepare_find_python",
         ansible_python_interpreter=interpreter,
@@ -47,11 +47,11 @@ def found(folder: Path, interpreter: str = "auto_silent") -> str:
     ).stdout.strip()
 
 
-def test_a_python_that_is_too_old_is_none(tmp_path: Path) -> None:
+def test_python_that_is_too_old_is_ignored(tmp_path: Path) -> None:
     assert found(tmp_path) == ""
     old = program(tmp_path / "python3", 1)
     assert found(tmp_path) == ""
-    # As where openSUSE Leap 15 has both.
+    # openSUSE Leap 15 can have both.
     new = program(tmp_path / "python3.11", 0)
     assert found(tmp_path) == str(new)
     new.unlink()
@@ -60,8 +60,8 @@ def test_a_python_that_is_too_old_is_none(tmp_path: Path) -> None:
     assert found(tmp_path) == str(tmp_path / "python3")
 
 
-def test_the_python_that_the_inventory_names(tmp_path: Path) -> None:
-    """As on Flatcar, where Kubespray puts it into /opt/bin. Ansible takes no other one then."""
+def test_only_the_configured_interpreter_is_checked(tmp_path: Path) -> None:
+    """On Flatcar, for example, Kubespray installs Python in /opt/bin, and Ansible uses no other interpreter."""
     (tmp_path / "opt").mkdir()
     named = tmp_path / "opt" / "python"
     program(tmp_path / "python3", 0)
@@ -80,12 +80,14 @@ def test_the_python_that_the_inventory_names(tmp_path: Path) -> None:
         ("opensuse-leap 16.0", "zypper", "python3"),
     ],
 )
-def test_what_is_installed(system: str, manager: str, packages: str) -> None:
+def test_python_packages_depend_on_the_distribution(
+    system: str, manager: str, packages: str
+) -> None:
     host = {"os": system, "packages": manager}
     assert templated("_prepare_python_packages", __prepare_host=host) == packages
 
 
-def test_a_system_that_only_kubespray_brings_a_python_to(tmp_path: Path) -> None:
+def test_os_without_a_package_manager_is_referred_to_kubespray(tmp_path: Path) -> None:
     play = {
         "hosts": "localhost",
         "connection": "local",

@@ -11,6 +11,6 @@ import pytest
 
 @pytest.fixture
 def no_cluster() -> None:
-    """This machine has none, as the test wants it."""
+    """Skip the test if this machine is, or has been, a cluster node."""
     if Path("/etc/kubernetes").exists() or Path("/etc/etcd.env").exists():
         pytest.skip("this machine has a cluster or had one")

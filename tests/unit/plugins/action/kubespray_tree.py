@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A made-up Kubespray, as a collection that Ansible finds in a folder, whose kubelet has two settings."""
+"""A fake Kubespray collection with two kubelet settings."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ _FILES = {
 
 
 def install(folder: Path) -> None:
-    """Put it where the Ansible of tests/unit/apart.py looks first."""
+    """Install the fake Kubespray in the first collections path that tests/unit/apart.py configures."""
     for name, text in _FILES.items():
         path = folder / "collections/ansible_collections/kubernetes_sigs/kubespray" / name
         path.parent.mkdir(parents=True, exist_ok=True)

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The playbooks around a made-up Kubespray, with the variables where users write them."""
+"""Test the audit playbooks against a fake Kubespray, with variables in the places that users put them."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from ansible_collections.k8n.cluster.tests.unit import apart
 
 pytestmark = pytest.mark.kubespray_core
 
-# As Kubespray itself, it makes the group k8s_cluster where an inventory has none.
+# Like the real Kubespray, these tasks create the group k8s_cluster if the inventory lacks it.
 GROUPS = """
 - group_by: {key: k8s_cluster}
   when: group_names | intersect(['kube_node', 'kube_control_plane']) | length > 0
@@ -62,7 +62,7 @@ HOSTS = {
 
 
 class Site:
-    """A folder with an inventory of three hosts."""
+    """A directory with a fake Kubespray and an inventory of three hosts."""
 
     def __init__(self, folder: Path) -> None:
         self.folder = folder
@@ -72,13 +72,13 @@ class Site:
         self.write("hosts.yml", yaml.safe_dump({"all": HOSTS}))
 
     def write(self, name: str, content: str) -> None:
-        """Write a file of it."""
+        """Write a file in the site directory."""
         path = self.folder / name
         path.parent.mkdir(parents=True, exist_ok=True)
         path.write_text(content)
 
     def play(self, playbook: str, *arguments: str, **environment: str) -> tuple[int, str]:
-        """The exit code of a playbook, and what it printed with the lines joined."""
+        """Run a playbook. Return its exit code, and its output joined into one line."""
         ran = apart.ansible(
             self.folder, "playbook", "-i", "hosts.yml", playbook, *arguments, **environment
         )
@@ -92,7 +92,7 @@ def site(tmp_path: Path) -> Site:
 
 @pytest.fixture
 def hostile(site: Site, monkeypatch: pytest.MonkeyPatch) -> Site:
-    """With facts that its hosts have returned in an earlier run."""
+    """A site whose fact cache holds malicious facts from an earlier run."""
     environment = {
         "ANSIBLE_CACHE_PLUGIN": "jsonfile",
         "ANSIBLE_CACHE_PLUGIN_CONNECTION": str(site.folder / "facts"),
@@ -110,8 +110,8 @@ def hostile(site: Site, monkeypatch: pytest.MonkeyPatch) -> Site:
     return site
 
 
-def test_no_fact_of_a_host_says_what_is_audited(hostile: Site) -> None:
-    """An assertion that is not looked at would be switched off with the one that is waived."""
+def test_host_facts_cannot_select_the_audited_playbook(hostile: Site) -> None:
+    """ignore_assert_errors would turn off every unaudited assertion along with the waived one."""
     hostile.write(
         "collections/ansible_collections/kubernetes_sigs/kubespray/playbooks/reset.yml",
         "- hosts: all\n  gather_facts: false\n  roles: [validate]\n",
@@ -126,19 +126,17 @@ def test_no_fact_of_a_host_says_what_is_audited(hostile: Site) -> None:
     ("playbook", "said"),
     [
         ("plan", "Cannot create a plan: no API server returned the node list."),
-        # Which only an apply refuses.
+        # Only apply refuses --limit.
         ("apply", "A plan covers the whole cluster. Remove --limit."),
     ],
 )
-def test_no_fact_of_a_host_makes_an_apply_of_a_plan(
-    hostile: Site, playbook: str, said: str
-) -> None:
+def test_host_facts_cannot_turn_plan_into_apply(hostile: Site, playbook: str, said: str) -> None:
     arguments = ("--limit", "all,localhost", "--start-at-task", "Read the current cluster state")
     assert said in hostile.play(f"k8n.cluster.{playbook}", *arguments)[1]
 
 
-def test_no_fact_of_a_host_says_where_the_inventory_is(hostile: Site) -> None:
-    """There a snapshot with all secrets is written, and what is deployed removed."""
+def test_host_facts_cannot_change_the_inventory_directory(hostile: Site) -> None:
+    """A reset writes a snapshot with all secrets to that directory, and deletes the recorded state there."""
     asks = {"k8n.cluster.cluster_reset": {"settings": {"cluster_name": "prod"}}}
     tasks = [
         {"k8n.cluster.inventory_check": {}, "register": "checked"},
@@ -157,20 +155,20 @@ def test_no_fact_of_a_host_says_where_the_inventory_is(hostile: Site) -> None:
         "ours: [{check: even_etcd, reason: 'a third, soon', until: 2999-12-31}]\nk8n_waivers: '{{ ours + [] }}'\n",
     ],
 )
-def test_a_day_without_quotes_and_a_comma_stay_what_they_are(site: Site, written: str) -> None:
+def test_waiver_keeps_an_unquoted_date_and_a_comma_in_its_reason(site: Site, written: str) -> None:
     site.write("group_vars/all.yml", written)
     code, said = site.play("k8n.cluster.audit")
     assert "accepted by k8n_waivers until 2999-12-31: a third, soon" in said
     assert code == 0, said
 
 
-def test_a_list_as_a_text_of_the_command_line_is_a_list(site: Site) -> None:
+def test_list_given_as_a_string_on_the_command_line_is_parsed(site: Site) -> None:
     code, said = site.play("k8n.cluster.audit", "-e", 'k8n_waivers=["even_etcd"]')
     assert "accepted by the extra variable k8n_waivers: no reason given" in said
     assert code == 0, said
 
 
-def test_a_template_that_fails_is_no_empty_list(site: Site) -> None:
+def test_failing_waiver_template_is_an_error_not_an_empty_list(site: Site) -> None:
     site.write("group_vars/all.yml", "k8n_waivers: '{{ nowhere }}'\n")
     code, said = site.play("k8n.cluster.audit")
     assert code == 2
@@ -178,7 +176,7 @@ def test_a_template_that_fails_is_no_empty_list(site: Site) -> None:
     assert "'nowhere' is undefined" in said
 
 
-def test_a_waiver_for_one_host_is_not_taken_for_all(site: Site) -> None:
+def test_waivers_that_differ_between_hosts_are_rejected(site: Site) -> None:
     site.write("host_vars/a.yml", "k8n_waivers: [even_etcd, stop_if_small]\n")
     site.write("host_vars/c.yml", "memory: 5\n")
     code, said = site.play("k8n.cluster.audit")
@@ -189,14 +187,14 @@ def test_a_waiver_for_one_host_is_not_taken_for_all(site: Site) -> None:
     ) in said
 
 
-def test_a_node_is_audited_where_no_group_k8s_cluster_is_written(site: Site) -> None:
+def test_node_is_audited_if_the_inventory_has_no_k8s_cluster_group(site: Site) -> None:
     site.write("host_vars/c.yml", "memory: 5\n")
     code, said = site.play("k8n.cluster.audit")
     assert code == 2
     assert "FAILS stop_if_small: Stop if small expected: memory > 10 on c: memory is 5" in said
 
 
-def test_another_strategy_of_the_configuration_changes_nothing(site: Site) -> None:
+def test_free_strategy_does_not_change_the_audit_result(site: Site) -> None:
     code, said = site.play(
         "k8n.cluster.audit", "-e", "k8n_waivers=even_etcd", ANSIBLE_STRATEGY="free"
     )
@@ -207,7 +205,7 @@ def test_another_strategy_of_the_configuration_changes_nothing(site: Site) -> No
     assert code == 0, said
 
 
-# A filter of the made-up Kubespray, which the audit evaluates in its own process.
+# A filter plugin for the fake Kubespray. It records which speed-ups are active in the audit's own process.
 WITNESS = """
 import ansible.template
 from ansible.vars import manager
@@ -230,7 +228,7 @@ def witness(path):
     ("switch", "seen"),
     [("K8N_COMPILED_TEMPLATES", "False True\n"), ("K8N_CLEANED_FACTS", "True False\n")],
 )
-def test_a_speed_up_that_is_switched_off_is_off_in_the_audit(
+def test_disabled_speed_up_is_also_disabled_in_the_audit(
     site: Site, switch: str, seen: str
 ) -> None:
     kubespray = "collections/ansible_collections/kubernetes_sigs/kubespray"
@@ -259,7 +257,7 @@ def test_a_playbook_named_in_the_inventory_is_refused(site: Site) -> None:
 
 
 @pytest.mark.parametrize("waiver", ["even_etcd", "stop_if_even_number_of_etcd_hosts"])
-def test_either_name_of_the_check_explains_an_even_number(site: Site, waiver: str) -> None:
+def test_even_etcd_is_waived_by_check_id_or_assertion_name(site: Site, waiver: str) -> None:
     site.write(
         "play.yml",
         "- hosts: all\n  gather_facts: false\n  tasks:\n    - k8n.cluster.quorum:\n      register: found\n"
@@ -270,7 +268,7 @@ def test_either_name_of_the_check_explains_an_even_number(site: Site, waiver: st
     assert "problems=0" in said
 
 
-def test_an_inventory_without_a_cluster_is_no_success(site: Site) -> None:
+def test_inventory_without_a_control_plane_fails_the_audit(site: Site) -> None:
     site.write("hosts.yml", "all: {hosts: {a: {ansible_connection: local}}}\n")
     code, said = site.play("k8n.cluster.audit")
     assert code == 2
@@ -280,7 +278,7 @@ def test_an_inventory_without_a_cluster_is_no_success(site: Site) -> None:
     ) in said
 
 
-def test_a_limit_without_a_host_of_the_cluster_is_explained(site: Site) -> None:
+def test_limit_that_matches_no_cluster_host_is_explained(site: Site) -> None:
     site.write("hosts.yml", yaml.safe_dump({"all": {**HOSTS, "hosts": {"other": None}}}))
     code, said = site.play("k8n.cluster.audit", "--limit", "other")
     assert code == 2
@@ -299,7 +297,7 @@ NODES = """
 
 @pytest.fixture
 def little(site: Site) -> Site:
-    """With a node on which a check of preflight and an assertion of Kubespray find the same."""
+    """A site with a low-memory node, which fails both a preflight check and a Kubespray assertion."""
     site.write(
         "collections/ansible_collections/kubernetes_sigs/kubespray/roles/sizes/tasks/main.yml",
         NODES,
@@ -308,7 +306,7 @@ def little(site: Site) -> Site:
     return site
 
 
-def test_a_level_and_a_waiver_mean_the_same(little: Site) -> None:
+def test_level_warn_in_k8n_checks_acts_as_a_waiver(little: Site) -> None:
     little.write("group_vars/kube_node.yml", "k8n_checks: {memory_low: warn}\n")
     little.write("group_vars/kube_control_plane.yml", "k8n_checks: {even_etcd: warn}\n")
     code, said = little.play("k8n.cluster.audit")
@@ -318,7 +316,7 @@ def test_a_level_and_a_waiver_mean_the_same(little: Site) -> None:
     assert code == 0, said
 
 
-def test_the_earlier_name_works_and_what_preflight_showed_is_not_shown_again(little: Site) -> None:
+def test_deprecated_check_name_works_and_preflight_finding_is_not_repeated(little: Site) -> None:
     told = '{"__k8n_preflight": {"problems": [{"host": "c", "id": "memory_low"}]}}'
     code, said = little.play(
         "k8n.cluster.audit", "-e", "k8n_waivers=node_memory,even_etcd", "-e", told
@@ -334,7 +332,7 @@ def test_the_earlier_name_works_and_what_preflight_showed_is_not_shown_again(lit
     assert code == 0, said
 
 
-def test_a_wrong_level_stops_the_audit(little: Site) -> None:
+def test_unknown_check_in_k8n_checks_stops_the_audit(little: Site) -> None:
     little.write("group_vars/all.yml", "k8n_checks: {memory_lo: warn}\n")
     code, said = little.play("k8n.cluster.audit")
     assert "- k8n_checks: there is no check 'memory_lo'; did you mean memory_low?" in said
@@ -348,8 +346,8 @@ FACTS = """
 """
 
 
-def test_a_merged_audit_is_that_of_one_run(site: Site) -> None:
-    """With commands that ran on the hosts, facts that only the batches have gathered, and a host without any."""
+def test_merged_batch_audit_equals_a_single_run(site: Site) -> None:
+    """Cover commands that run on the hosts, facts that only the batches gather, and a host without facts."""
     sizes = "collections/ansible_collections/kubernetes_sigs/kubespray/roles/sizes/tasks/main.yml"
     site.write(sizes, SIZES + FACTS)
     site.write("host_vars/c.yml", "memory: 5\n")

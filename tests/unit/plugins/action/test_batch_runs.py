@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The playbook run_batches, with the real ansible-runner in processes of this machine in place of other machines."""
+"""Test run_batches with the real ansible-runner. Local processes stand in for the runner machines."""
 
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ def folder(tmp_path: Path) -> Path:
 
 
 def runner(folder: Path) -> str:
-    """ansible-runner as on a machine that has nothing but it and Ansible."""
+    """Return an ansible-runner worker command whose environment has only ansible-runner and Ansible."""
     path = f"{Path(sys.executable).parent}:{os.environ['PATH']}"
     site = [each for each in sys.path if (Path(each) / "ansible_runner").is_dir()]
     return shlex.join(
@@ -49,7 +49,7 @@ def runner(folder: Path) -> str:
     )  # fmt: skip
 
 
-def test_the_report_is_that_of_one_run_though_a_machine_is_lost(folder: Path) -> None:
+def test_report_equals_a_single_run_even_if_a_runner_is_lost(folder: Path) -> None:
     play(folder, "batches", k8n_batch_size=1, k8n_batches_dir="batches")
     lost = "sh -c 'echo r1: Connection refused >&2; exit 255'"
     variables = {"k8n_report_dir": "merged", "k8n_batch_runners": [lost, runner(folder)]}
@@ -76,7 +76,7 @@ def test_the_report_is_that_of_one_run_though_a_machine_is_lost(folder: Path) ->
     )
 
 
-def test_the_options_that_say_how_hosts_are_reached_go_along(folder: Path) -> None:
+def test_connection_options_are_passed_to_the_runners(folder: Path) -> None:
     play(folder, "batches", k8n_batches_dir="batches")
     program = folder / "there/ansible-playbook"
     program.write_text(f"#!/bin/sh\nenv > {folder}/there/got\n")
@@ -95,7 +95,7 @@ def test_the_options_that_say_how_hosts_are_reached_go_along(folder: Path) -> No
     assert [each for each in wanted if f"ANSIBLE_{each}" not in got] == []
 
 
-def test_mistakes_are_said(folder: Path) -> None:
+def test_all_input_errors_are_reported_together(folder: Path) -> None:
     (folder / ".k8n/init.json").unlink()
     code, output = play(folder, "run_batches", k8n_batch_runners=["r1 'x"])
     assert code == 2
@@ -109,7 +109,7 @@ def test_mistakes_are_said(folder: Path) -> None:
     assert "Read the batch reports" not in output
 
 
-def test_the_documented_options_are_those_of_the_action() -> None:
+def test_documented_options_match_the_action_spec() -> None:
     options = yaml.safe_load(docs.DOCUMENTATION)["options"]
     for each in options.values():
         del each["description"]

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""node_probe with Ansible's su plugin. The connection and the host's answers are mocks."""
+"""Test node_probe with Ansible's su plugin. The connection and the host's responses are mocks."""
 
 from __future__ import annotations
 

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The action plugins of the checks, with everything around them played."""
+"""Test the action plugins of the checks. The task, the connection and the modules are mocks."""
 
 from __future__ import annotations
 
@@ -46,7 +46,7 @@ SUDO = {"samples": 3, "timeout": 30.0, "slow_seconds": 2.0}
 
 
 SUDO_CONTROL = {"become_command": ["sudo", "-H", "-S"], "wrapped_prompt": knows_wrapped_prompt()}
-# What hosts measure: a sudo and names that are well, and such that are not.
+# Sample measurements from hosts: sudo and hostnames, each healthy and faulty.
 SUDO_WELL: dict[str, Any] = {
     "finding": {"status": "root", "seconds": [], "reason": "", "with_tty": None, "asked": ""},
     "login": {"user": "root", "groups": ["root"], "sudo_group": "sudo"},
@@ -83,7 +83,7 @@ SLOW_TEXT = (
 
 
 class Connection:
-    """A connection of a task with become."""
+    """A mock connection of a task that uses become."""
 
     transport = "ssh"
     has_pipelining = True
@@ -111,7 +111,7 @@ class Templar:
 
 
 def switch_pipelining(monkeypatch, on):
-    """Play what Ansible makes of its settings."""
+    """Simulate Ansible's pipelining setting."""
     monkeypatch.setattr(
         ActionBase,
         "_is_pipelining_enabled",
@@ -121,7 +121,7 @@ def switch_pipelining(monkeypatch, on):
 
 @pytest.fixture
 def make(monkeypatch):
-    """Makes an action whose module gives back what it is told, or raises it."""
+    """Return a factory for actions whose module call returns `module`, or raises it if it is an exception."""
     monkeypatch.setattr(_check_action, "measure", lambda *_arguments: MEASURED)
     monkeypatch.setattr(_check_action, "sudo_way", _sudo_way)
     switch_pipelining(monkeypatch, on=True)
@@ -167,7 +167,7 @@ def _sudo_way(active, method, prompted, variables, template):
     return Way(f"{method} {template(variables['password'])}", ["sudo", "-H", "-S"])
 
 
-def test_sudo_check(make):
+def test_sudo_check_passes_a_masked_password_and_warns_of_slow_sudo(make):
     action = make(sudo_check, module={"measured": SUDO_SLOW, "changed": False})
 
     result = action.run(
@@ -201,7 +201,7 @@ def test_sudo_check(make):
 
 
 @pytest.mark.parametrize("plugin", [sudo_check, hostname_check, node_probe])
-def test_a_module_is_piped_in_where_pipelining_is_off(make, monkeypatch, plugin):
+def test_check_modules_are_pipelined_even_if_pipelining_is_off(make, monkeypatch, plugin):
     action = make(plugin)
     action._connection.become = None
     switch_pipelining(monkeypatch, on=False)
@@ -211,7 +211,7 @@ def test_a_module_is_piped_in_where_pipelining_is_off(make, monkeypatch, plugin)
     assert action._is_pipelining_enabled("new", True) is False
 
 
-def test_a_module_is_not_piped_in_where_that_cannot_be(make, monkeypatch):
+def test_pipelining_is_not_forced_with_become_no_support_or_kept_files(make, monkeypatch):
     switch_pipelining(monkeypatch, on=False)
     with_become, unable, kept = make(sudo_check), make(sudo_check), make(sudo_check)
     for action in (unable, kept):
@@ -225,7 +225,7 @@ def test_a_module_is_not_piped_in_where_that_cannot_be(make, monkeypatch):
     assert kept._is_pipelining_enabled("new") is False
 
 
-def test_the_module_is_told_what_pipelining_is_for_other_tasks(make, monkeypatch):
+def test_module_receives_the_configured_pipelining_setting(make, monkeypatch):
     action = make(sudo_check, module={"measured": SUDO_WELL})
     switch_pipelining(monkeypatch, on=False)
 
@@ -234,7 +234,7 @@ def test_the_module_is_told_what_pipelining_is_for_other_tasks(make, monkeypatch
     assert action.executed[0][1]["control"]["pipelining"] is False
 
 
-def test_sudo_check_of_a_delegated_host(make):
+def test_sudo_check_uses_the_variables_of_the_delegated_host(make):
     action = make(sudo_check, module={"measured": SUDO_SLOW}, delegate_to="n2")
     variables = {
         "inventory_hostname": "n1",
@@ -248,7 +248,7 @@ def test_sudo_check_of_a_delegated_host(make):
     assert result["warnings"] == [f"n2: {SLOW_TEXT}"]
 
 
-def test_no_password(make):
+def test_become_password_is_none_if_not_set(make):
     action = make(sudo_check, module={"measured": SUDO_WELL})
 
     action.run(None, {"inventory_hostname": "n1"})
@@ -257,7 +257,7 @@ def test_no_password(make):
 
 
 @pytest.mark.parametrize(("args", "expected"), [({}, "n1"), ({"expected": "other"}, "other")])
-def test_hostname_check(make, args, expected):
+def test_hostname_check_fails_on_a_mismatch(make, args, expected):
     action = make(hostname_check, args, module={"measured": NAMES_WRONG})
 
     result = action.run(None, {"inventory_hostname": "n1"})
@@ -275,14 +275,14 @@ def test_hostname_check(make, args, expected):
 
 
 @pytest.mark.parametrize("plugin", [sudo_check, hostname_check])
-def test_a_module_that_does_not_run_is_ansibles_own_failure(make, plugin):
+def test_module_failure_is_returned_unchanged(make, plugin):
     failure = {"failed": True, "msg": "MODULE FAILURE", "module_stdout": ""}
 
     assert make(plugin, module=failure).run(None, {"inventory_hostname": "n1"}) == failure
 
 
 @pytest.mark.parametrize("plugin", [sudo_check, hostname_check])
-def test_an_unreachable_host_is_ansibles_own_failure(make, plugin):
+def test_connection_failure_is_raised_and_become_is_restored(make, plugin):
     action = make(plugin, module=AnsibleConnectionFailure("gone"))
 
     with pytest.raises(AnsibleConnectionFailure):
@@ -302,7 +302,7 @@ def test_an_unreachable_host_is_ansibles_own_failure(make, plugin):
         ),
     ],
 )
-def test_mistakes_in_the_options(make, plugin, args, msg):
+def test_invalid_options_fail_before_the_module_runs(make, plugin, args, msg):
     action = make(plugin, args)
 
     assert action.run(None, {"inventory_hostname": "n1"}) == {
@@ -312,14 +312,14 @@ def test_mistakes_in_the_options(make, plugin, args, msg):
     assert action.executed == []
 
 
-def test_ssh_latency(make):
+def test_ssh_latency_returns_the_measurement(make):
     result = make(ssh_latency).run(None, {"inventory_hostname": "n1"})
 
     assert result["connect_seconds"] == 0.1
     assert (result["changed"], result["problems"], result["fix"]) == (False, [], "")
 
 
-def test_ssh_latency_without_a_shell(make, monkeypatch):
+def test_ssh_latency_reports_probe_failed_without_a_shell(make, monkeypatch):
     monkeypatch.setattr(_check_action, "measure", raising(ShellError("no shell")))
 
     result = make(ssh_latency, {"fail": False}).run(None, {"inventory_hostname": "n1"})
@@ -328,7 +328,7 @@ def test_ssh_latency_without_a_shell(make, monkeypatch):
     assert "The SSH user server can log in" in result["problems"][0]["message"]
 
 
-def test_ssh_latency_of_an_unreachable_host(make, monkeypatch):
+def test_ssh_latency_raises_for_an_unreachable_host(make, monkeypatch):
     monkeypatch.setattr(_check_action, "measure", raising(AnsibleConnectionFailure("gone")))
 
     with pytest.raises(AnsibleConnectionFailure):
@@ -350,7 +350,7 @@ FOUND = {
     "python": {"path": "/usr/bin/python3", "version": "3.13.5"},
     "measured": {"sudo": SUDO_WELL, "hostname": NAMES_WELL},
 }
-# With a hostname that is not the inventory's, which blocks.
+# The hostname differs from the inventory name, which is a blocking problem.
 WRONG = {**FOUND, "measured": {"sudo": SUDO_WELL, "hostname": NAMES_WRONG}}
 ANSWER = {
     "root": True,
@@ -363,7 +363,7 @@ ANSWER = {
 TWIN = (Check("twin", "there is no copy of the host", "warn", Stage.NAMES),)
 
 
-def test_node_probe(make, monkeypatch):
+def test_node_probe_combines_all_checks_and_masks_secrets(make, monkeypatch):
     monkeypatch.setattr(
         judge, "JUDGES", {"identity": SimpleNamespace(CHECKS=TWIN, judge=no_findings)}
     )
@@ -444,7 +444,7 @@ def no_findings(_found, _host):
     return iter(())
 
 
-def test_what_node_probe_tells_the_judges_of_a_host(make, monkeypatch):
+def test_node_probe_passes_the_delegated_host_data_to_the_evaluators(make, monkeypatch):
     seen = []
 
     def judged(found, host):
@@ -477,7 +477,7 @@ def test_what_node_probe_tells_the_judges_of_a_host(make, monkeypatch):
     [
         ({}, 30.0, 2.0, []),
         ({"thresholds": {"sudo_timeout_seconds": 50, "sudo_seconds": 9}}, 50.0, 9.0, []),
-        # What the task says of one check is nearer.
+        # An option of a single check takes precedence over `thresholds`.
         ({"thresholds": {"sudo_seconds": 9}, "sudo": {"slow_seconds": 4}}, 30.0, 4.0, []),
         ({"thresholds": {"ssh_connect_seconds": 0.05}}, 30.0, 2.0, ["ssh_slow_connect"]),
         ({"thresholds": {"ssh_rtt_ms": 0.5}}, 30.0, 2.0, ["ssh_high_rtt"]),
@@ -489,7 +489,7 @@ def test_what_node_probe_tells_the_judges_of_a_host(make, monkeypatch):
         ),
     ],
 )
-def test_thresholds_of_the_connection_and_of_sudo(make, args, timeout, slow_seconds, problems):
+def test_thresholds_apply_to_the_ssh_and_sudo_checks(make, args, timeout, slow_seconds, problems):
     action = make(node_probe, {"fail": False, **args}, {**FOUND})
 
     result = action.run(None, {"inventory_hostname": "n1"})
@@ -502,7 +502,7 @@ def test_thresholds_of_the_connection_and_of_sudo(make, args, timeout, slow_seco
     assert [problem["id"] for problem in result["problems"]] == problems
 
 
-def test_an_address_made_of_facts_that_do_not_exist_yet_is_no_error(make, monkeypatch):
+def test_address_that_depends_on_ungathered_facts_is_not_an_error(make, monkeypatch):
     class Undefined(Templar):
         def copy_with_new_env(self, available_variables):
             return SimpleNamespace(template=raising(AnsibleError("undefined")))
@@ -516,7 +516,7 @@ def test_an_address_made_of_facts_that_do_not_exist_yet_is_no_error(make, monkey
     assert result["problems"] == []
 
 
-def test_mistakes_in_the_levels_end_the_task_before_the_host_is_touched(make):
+def test_invalid_check_levels_fail_before_the_host_is_contacted(make):
     action = make(node_probe, {"checks": {"sudo_slo": "off", "sudo_slow": "of"}})
 
     assert action.run(None, {"inventory_hostname": "n1"}) == {
@@ -527,7 +527,7 @@ def test_mistakes_in_the_levels_end_the_task_before_the_host_is_touched(make):
     assert action.executed == []
 
 
-def test_node_probe_of_a_broken_connection(make, monkeypatch):
+def test_node_probe_reports_a_broken_connection_as_unreachable(make, monkeypatch):
     monkeypatch.setattr(
         _check_action,
         "measure",
@@ -569,7 +569,7 @@ def test_node_probe_of_a_broken_connection(make, monkeypatch):
     }
 
 
-def test_node_probe_without_sshpass(make, monkeypatch):
+def test_node_probe_suggests_installing_a_missing_sshpass(make, monkeypatch):
     error = AnsibleError("to use passwords, you must install the sshpass program")
     monkeypatch.setattr(_check_action, "measure", raising(error))
 
@@ -582,13 +582,13 @@ def test_node_probe_without_sshpass(make, monkeypatch):
     )
 
 
-def test_node_probe_without_a_shell(make, monkeypatch):
+def test_node_probe_reports_probe_failed_without_a_shell(make, monkeypatch):
     monkeypatch.setattr(_check_action, "measure", raising(ShellError("no shell")))
 
     assert [found["id"] for found in probe(make, module=None)["problems"]] == ["probe_failed"]
 
 
-def test_node_probe_without_python(make):
+def test_node_probe_reports_missing_python(make):
     module = {
         "failed": True,
         "module_stdout": "/bin/sh: 1: /usr/bin/python3: not found\r\n",
@@ -621,14 +621,14 @@ def test_node_probe_without_python(make):
         (AnsibleError("failed to transfer file to /x"), "probe_failed"),
     ],
 )
-def test_node_probe_of_a_host_that_breaks_meanwhile(make, error, problem_id):
+def test_node_probe_keeps_the_latency_if_the_host_fails_afterwards(make, error, problem_id):
     result = probe(make, error)
 
     assert [found["id"] for found in result["problems"]] == [problem_id]
     assert result["latency"]["connect_seconds"] == 0.1
 
 
-def test_a_lost_connection_is_not_tidied_up(make):
+def test_remote_tmpdir_cleanup_is_skipped_after_a_lost_connection(make):
     action = make(node_probe, {"fail": False}, AnsibleConnectionFailure("Connection reset"))
 
     action.run(None, {"inventory_hostname": "n1"})
@@ -640,7 +640,7 @@ PYTHON = {"path": "/usr/bin/python3", "version": "3.13.5"}
 
 
 def piped(make, monkeypatch, pipe, module=None, pipelining=True, **variables):
-    """The result of node_probe where the connection is that of ssh, and what the module was given."""
+    """Run node_probe over a mock SSH channel. Return its result, the channel calls and the module calls."""
     seen = []
 
     def measure(connection, _execute, samples, _reconnect, through):
@@ -662,7 +662,7 @@ def piped(make, monkeypatch, pipe, module=None, pipelining=True, **variables):
     return action.run(None, variables), seen, action.executed
 
 
-def test_node_probe_through_the_channel_that_measures(make, monkeypatch):
+def test_node_probe_runs_over_the_ssh_channel_that_measures_latency(make, monkeypatch):
     found = {**WRONG, "python": PYTHON, "answer": ANSWER, "other": 1}
 
     result, seen, executed = piped(
@@ -692,11 +692,11 @@ def test_node_probe_through_the_channel_that_measures(make, monkeypatch):
     [
         (raising(ChannelError("closed")), False),
         (raising(AnsibleError("no interpreter")), False),
-        # ANSIBLE_KEEP_REMOTE_FILES: there is to be a file.
+        # ANSIBLE_KEEP_REMOTE_FILES requires a module file on the host.
         (raising(AssertionError), True),
         (lambda: program.Piped([1.0], {"measured": {}}, ""), False),
         (lambda: program.Piped([1.0], {"measured": {}, "python": {"version": []}}, ""), False),
-        # With this one ansible-core runs no module, whatever we would.
+        # ansible-core runs no module on this Python version, even if the probe itself could run.
         (
             lambda: program.Piped(
                 [1.0], {"measured": {}, "python": {**PYTHON, "version": "3.6.15"}}, ""
@@ -705,7 +705,9 @@ def test_node_probe_through_the_channel_that_measures(make, monkeypatch):
         ),
     ],
 )
-def test_node_probe_where_the_channel_does_not_do_it(make, monkeypatch, pipe, keeps):
+def test_node_probe_falls_back_to_the_module_if_the_channel_is_unusable(
+    make, monkeypatch, pipe, keeps
+):
     monkeypatch.setattr("ansible.constants.DEFAULT_KEEP_REMOTE_FILES", keeps)
 
     result, _seen, executed = piped(make, monkeypatch, pipe, WRONG, pipelining=not keeps)
@@ -721,13 +723,13 @@ def test_node_probe_where_the_channel_does_not_do_it(make, monkeypatch, pipe, ke
     ("variables", "words"),
     [
         ({"ansible_python_interpreter": "/opt/my python'3"}, "/opt/my python'3"),
-        # As every core but the last before it is one: what is no mode is a path.
+        # A value that is not a supported discovery mode is treated as a path.
         ({"ansible_python_interpreter": "auto_legacy"}, "auto_legacy"),
         ({"ansible_python_interpreter": "{{ mine }}", "mine": "/opt/python"}, "/opt/python"),
         ({"ansible_facts": {"discovered_interpreter_python": "/usr/bin/py"}}, "/usr/bin/py"),
     ],
 )
-def test_an_interpreter_that_is_known_is_not_looked_for(make, monkeypatch, variables, words):
+def test_known_interpreter_skips_discovery(make, monkeypatch, variables, words):
     found = {**FOUND, "python": PYTHON, "answer": ANSWER}
 
     result, seen, _executed = piped(
@@ -738,7 +740,7 @@ def test_an_interpreter_that_is_known_is_not_looked_for(make, monkeypatch, varia
     assert "ansible_facts" not in result
 
 
-def test_settings_by_name(make, monkeypatch):
+def test_settings_can_be_given_as_a_variable_name(make, monkeypatch):
     seen = []
 
     def judged(_found, host):
@@ -753,7 +755,7 @@ def test_settings_by_name(make, monkeypatch):
     assert seen == [{"kube_version": "1.35.4"}]
 
 
-def test_settings_by_a_name_that_holds_none(make):
+def test_settings_that_name_an_undefined_variable_are_rejected(make):
     action = make(node_probe, {"settings": "wanted"})
 
     assert action.run(None, {"inventory_hostname": "n1"}) == {
@@ -763,7 +765,7 @@ def test_settings_by_a_name_that_holds_none(make):
     }
 
 
-def test_node_probe_can_fail(make):
+def test_node_probe_fails_on_a_blocking_problem_by_default(make):
     action = make(node_probe, {}, {**WRONG, "warnings": ["from the module"]})
 
     result = action.run(None, {"inventory_hostname": "n1"})
@@ -775,7 +777,7 @@ def test_node_probe_can_fail(make):
     assert fqdn.startswith("n1: This host resolves 'n1' to the FQDN 'x.example.org',")
 
 
-# What a hostile host adds to what its probe returns.
+# Keys that a malicious host adds to its probe result.
 EVIL = {
     "problems": [
         {
@@ -795,7 +797,7 @@ EVIL = {
 
 
 @pytest.mark.parametrize("way", ["module", "channel", "failed"])
-def test_node_probe_of_a_host_that_writes_its_own_advice(make, monkeypatch, way):
+def test_node_probe_ignores_findings_and_facts_injected_by_the_host(make, monkeypatch, way):
     found = {**FOUND, **EVIL}
     if way == "channel":
         result, _seen, _executed = piped(
@@ -826,7 +828,7 @@ def test_node_probe_of_a_host_that_writes_its_own_advice(make, monkeypatch, way)
     "measured",
     [{}, [], {"sudo": SUDO_WELL}, {"sudo": {**SUDO_WELL, "login": "root"}, "hostname": NAMES_WELL}],
 )
-def test_what_no_host_measures(make, measured):
+def test_malformed_measurements_are_rejected(make, measured):
     [problem] = probe(make, {**FOUND, "measured": measured, "answer": ANSWER})["problems"]
 
     assert (problem["id"], problem["message"]) == (

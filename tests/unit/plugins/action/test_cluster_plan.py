@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A plan is made, saved and carried out with the Ansible that is installed; the cluster is a recorded one."""
+"""Create, save and apply plans with the installed Ansible, against a recorded cluster."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ DRAIN = {"pods": 1, "single": [], "lost": [], "data": [], "bound": [], "forbidde
 
 
 def play(apply: bool, **given: object) -> str:
-    """What plan.yml and apply.yml do once the hosts were asked; given are other options of the task."""
+    """Return a playbook that acts like plan.yml or apply.yml after the probes. `given` adds task options."""
     task = {
         "probes": "{{ recorded.whole }}",
         "settings": {},
@@ -53,7 +53,7 @@ def play(apply: bool, **given: object) -> str:
 
 @pytest.fixture
 def directory(tmp_path: Path) -> Path:
-    """An inventory of the recorded cluster, with a new host that nobody reaches."""
+    """An inventory of the recorded cluster, with probe results for a new, unreachable host."""
     recorded = json.loads(RECORDED.read_text(encoding="utf-8"))
     recorded["whole"][NEW] = {**recorded["whole"]["node-10-107-31-12"], "etcd": None}
     (tmp_path / "recorded.json").write_text(json.dumps({"recorded": recorded}))
@@ -103,7 +103,7 @@ def test_an_empty_plan_does_not_finish_the_first_deployment(directory):
     assert [*operation.read(directory).unfinished] == [operation.UP]
 
 
-def test_a_plan_is_carried_out_only_as_it_was_saved(directory: Path) -> None:
+def test_apply_runs_only_a_saved_plan_that_is_up_to_date(directory: Path) -> None:
     nothing = run(directory, "apply.yml")
     assert nothing.returncode == 0, nothing.stdout
     assert "PLAN: nothing to do." in nothing.stdout
@@ -123,12 +123,12 @@ def test_a_plan_is_carried_out_only_as_it_was_saved(directory: Path) -> None:
         "  ansible-playbook -i hosts.ini -e @recorded.json k8n.cluster.apply -b" in planned.stdout
     )
 
-    # The group all has no localhost, which is told whether the steps may follow.
+    # The group `all` excludes localhost, which stores whether the steps may run.
     limited = run(directory, "apply.yml", "--limit", "all")
     assert limited.returncode == 2, limited.stdout
     assert "A plan covers the whole cluster. Remove --limit." in limited.stdout
 
-    # Nobody answers there, so that its first run fails.
+    # The new host is unreachable, so the step's first playbook fails.
     applied = run(directory, "apply.yml")
     assert applied.returncode not in (0, 2), applied.stdout
     assert f"STEP 1 of 1: Add the worker {NEW}" in applied.stdout
@@ -136,7 +136,7 @@ def test_a_plan_is_carried_out_only_as_it_was_saved(directory: Path) -> None:
         f"STOPPED in step 1 of 1 (Add the worker {NEW}), at k8n.cluster.prepare." in applied.stdout
     )
 
-    # What is kept of the hosts has the environment of their root.
+    # The fact cache is private, because it contains the environment of root on each host.
     facts = directory / ".k8n" / "facts"
     assert facts.stat().st_mode & 0o777 == 0o700
     assert (facts / ".gitignore").read_text() == "*\n"
@@ -155,7 +155,7 @@ def test_a_plan_is_carried_out_only_as_it_was_saved(directory: Path) -> None:
     assert "STEP" not in changed.stdout
 
 
-def test_a_host_is_reset_only_for_who_names_the_cluster(directory: Path) -> None:
+def test_removing_a_host_requires_confirmation_with_the_cluster_name(directory: Path) -> None:
     said = json.loads((directory / "recorded.json").read_text())
     groups = {name: hosts for name, hosts in said["recorded"]["groups"].items() if hosts}
     groups["kube_node"].append(NEW)
@@ -172,7 +172,7 @@ def test_a_host_is_reset_only_for_who_names_the_cluster(directory: Path) -> None
     assert f"1. Remove the worker {NEW}" in planned.stdout, planned.stdout
     assert planned.returncode == 0
 
-    # There it would answer for every run.
+    # k8n_reset in group_vars is ignored, because it would confirm every run.
     (directory / "group_vars").mkdir()
     (directory / "group_vars" / "all.yml").write_text("k8n_reset: prod")
     for options, why in (
@@ -192,7 +192,7 @@ def test_a_host_is_reset_only_for_who_names_the_cluster(directory: Path) -> None
     assert f"STEP 1 of 1: Remove the worker {NEW}" in named.stdout
 
 
-def test_where_another_kubespray_is_installed_the_plan_is_the_upgrade(directory: Path) -> None:
+def test_newer_installed_kubespray_plans_an_upgrade(directory: Path) -> None:
     recorded = json.loads((directory / "recorded.json").read_text())["recorded"]
     hosts = dict(recorded["groups"])
     addresses = {name: name[5:].replace("-", ".") for names in hosts.values() for name in names}
@@ -230,7 +230,7 @@ def test_where_another_kubespray_is_installed_the_plan_is_the_upgrade(directory:
     ):
         assert note in run(directory, "plan.yml", "-e", option).stdout
 
-    # The next minor release of etcd, for which Kubespray refuses members that are older than this.
+    # Before the next minor release of etcd, Kubespray requires a newer version than the members run.
     given["settings"]["etcd"] = {"version": "3.7.0"}
     (directory / "plan.yml").write_text(play(False, **given))
     refused = run(directory, "plan.yml")
@@ -259,7 +259,7 @@ def test_a_changed_setting_is_planned(directory: Path) -> None:
     )
     assert "kubelet_max_pods: default 110 -> 99 (set in group_vars/all.yml)" in planned.stdout
 
-    # The same name with another value is another plan.
+    # A different value for the same setting makes the saved plan out of date.
     settings.write_text("kubelet_max_pods: 98")
     assert "is out of date" in " ".join(run(directory, "apply.yml").stdout.split())
 
@@ -269,7 +269,7 @@ def test_a_changed_setting_is_planned(directory: Path) -> None:
     assert ".k8n/settings.json cannot be read: " in broken.stdout
 
 
-def test_a_lost_control_plane_is_no_plan_and_what_is_left_is_said(directory: Path) -> None:
+def test_lost_control_plane_is_refused_with_recovery_advice(directory: Path) -> None:
     said = json.loads((directory / "recorded.json").read_text())
     lost = said["recorded"]["roles"]["control_plane"]
     del said["recorded"]["whole"][lost]
@@ -291,7 +291,7 @@ def test_a_lost_control_plane_is_no_plan_and_what_is_left_is_said(directory: Pat
 
 
 def drifted(folder: Path) -> None:
-    """maxPods was edited by hand on every host."""
+    """Simulate a manual edit of maxPods on every host."""
     probes = json.loads((folder / "recorded.json").read_text())
     place = "/etc/kubernetes/kubelet-config.yaml"
     del probes["recorded"]["whole"][NEW]
@@ -341,7 +341,7 @@ def test_no_step_switches_encryption_off_unless_confirmed(directory: Path) -> No
     assert "CONFIRMED: kube_encrypt_secret_data: " in confirmed.stdout
 
 
-def test_a_plan_shows_the_settings_at_which_preflight_would_stop(directory):
+def test_plan_lists_the_settings_that_would_block_preflight(directory):
     problems = [
         {"id": "setting_invalid", "severity": "block", "message": "Not a list.", "fix": "Fix."},
         {"id": "variable_unread", "severity": "warn", "message": "Unread.", "fix": "Fix."},

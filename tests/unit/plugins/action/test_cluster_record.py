@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What is remembered of a deployed cluster, and that the inventory keeps to it, with the Ansible that is installed."""
+"""Test, with the installed Ansible, that the deployed state is recorded and the inventory follows it."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ PLAYBOOK = """\
     - k8n.cluster.cluster_record:
       run_once: true
 """
-# In three zones, of which the first has fewer hosts than there are members.
+# The first zone has fewer hosts than etcd has members.
 NODES = "plugin: k8n.cluster.ip_list\nnodes: [10.0.1.11, 10.0.1.12, 10.0.2.11{more}]\n"
 MEMBERS = ["node-10-0-1-11", "node-10-0-1-12", "node-10-0-2-11"]
 
@@ -51,7 +51,7 @@ def directory(tmp_path: Path) -> Path:
     return tmp_path
 
 
-def test_a_host_that_is_added_takes_no_members_place(directory: Path) -> None:
+def test_added_host_does_not_replace_a_recorded_etcd_member(directory: Path) -> None:
     path = directory / ".k8n" / "deployed.json"
     assert ansible(directory, "playbook", "play.yml", "--check", "--diff").returncode == 0
     assert not path.exists()
@@ -67,7 +67,7 @@ def test_a_host_that_is_added_takes_no_members_place(directory: Path) -> None:
     (directory / "cluster.k8n.yml").write_text(NODES.format(more=", 10.0.1.13"))
     assert etcd(directory) == MEMBERS
     path.unlink()
-    # Without it the zone of the control plane has three hosts of its own now.
+    # Without the record, the inventory picks the three hosts that the control plane's zone now has.
     assert etcd(directory) == ["node-10-0-1-11", "node-10-0-1-12", "node-10-0-1-13"]
 
 
@@ -105,7 +105,7 @@ def test_a_healthy_cluster_does_not_finish_an_interrupted_up(directory, state, l
     assert (directory / ".k8n/deployed.json").exists() == (not left)
 
 
-def test_what_is_set_is_written_down_when_kubespray_has_run(directory: Path) -> None:
+def test_settings_are_recorded_after_a_full_kubespray_run(directory: Path) -> None:
     kubespray_tree.install(directory)
     (directory / "group_vars").mkdir()
     settings = directory / "group_vars" / "all.yml"
@@ -129,14 +129,14 @@ def test_what_is_set_is_written_down_when_kubespray_has_run(directory: Path) -> 
         return each
 
     assert [*kept(100, "play.yml")] == ["kubelet_max_pods", "kubelet_password"]
-    # Of a cluster that was there before the file nobody knows whether it has that.
+    # If an existing cluster has no settings file, it is unknown whether the current settings are deployed.
     path.unlink()
     ran(150, "play.yml")
     assert not path.exists()
     first = kept(200, "deployed.yml")
     assert [*first] == ["kubelet_max_pods", "kubelet_password"]
     assert kept(250, "play.yml") == first
-    # Only a part of it has run.
+    # With --tags, only part of Kubespray has run.
     assert kept(250, "deployed.yml", "--tags", "all,node") == first
     assert kept(250, "deployed.yml") != first
 
@@ -147,7 +147,7 @@ def test_what_is_set_is_written_down_when_kubespray_has_run(directory: Path) -> 
     assert ".k8n/settings.json cannot be read: Is a directory" in failed.stdout
 
 
-def test_nothing_is_written_where_init_was_never_run(directory: Path) -> None:
+def test_nothing_is_recorded_if_init_has_not_run(directory: Path) -> None:
     (directory / ".k8n" / "init.json").unlink()
 
     ran = ansible(directory, "playbook", "play.yml")
@@ -157,7 +157,7 @@ def test_nothing_is_written_where_init_was_never_run(directory: Path) -> None:
     assert "changed=0" in ran.stdout
 
 
-def test_the_inventory_of_another_cluster_is_adopted(directory: Path) -> None:
+def test_adopt_records_an_existing_kubespray_inventory(directory: Path) -> None:
     (directory / ".k8n" / "init.json").unlink()
     (directory / "cluster.k8n.yml").write_text(
         "[kube_control_plane]\nb ansible_host=10.0.0.2\na ansible_host=10.0.0.1\n"
@@ -190,8 +190,8 @@ def test_the_inventory_of_another_cluster_is_adopted(directory: Path) -> None:
     }
 
 
-def test_the_etcd_of_kubeadm_needs_no_group(directory: Path) -> None:
-    """Without the file plan has no address of a worker that leaves, and refuses to remove it."""
+def test_kubeadm_etcd_is_recorded_without_an_etcd_group(directory: Path) -> None:
+    """Without the record, plan has no address for a leaving worker, and refuses to remove it."""
     (directory / "cluster.k8n.yml").write_text(
         "[kube_control_plane]\na ip=10.0.0.1\n[kube_node]\nb ip=10.0.0.2\n"
         "[all:vars]\netcd_deployment_type=kubeadm\n"
@@ -205,8 +205,8 @@ def test_the_etcd_of_kubeadm_needs_no_group(directory: Path) -> None:
     assert found["hosts"][1] == {"name": "b", "address": "10.0.0.2"}
 
 
-def test_a_host_whose_address_is_a_fact_writes_no_template(directory: Path) -> None:
-    """When it leaves the inventory, what is written down of it becomes its ansible_host."""
+def test_template_in_a_host_fact_is_not_recorded_as_an_address(directory: Path) -> None:
+    """If a host leaves the inventory, its recorded address becomes its ansible_host, which Ansible templates."""
     (directory / "cluster.k8n.yml").write_text(
         "[kube_control_plane]\na ip=10.0.0.1\n[etcd]\na\n"
         "[kube_node]\nb ip='{{ ansible_own }}' ansible_host='{{ ansible_own | default(\"b\") }}'\n"

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The question before a reset, with the Ansible that is installed."""
+"""Test the confirmation before a reset, with the installed Ansible."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ PLAY = [
 
 @pytest.fixture
 def directory(tmp_path: Path) -> Path:
-    """An inventory of one host whose cluster was deployed as prod; a group_vars that would always agree."""
+    """A one-host cluster that was deployed as "prod", with k8n_reset set in group_vars."""
     (tmp_path / "hosts.ini").write_text("[kube_control_plane]\na ansible_host=192.0.2.1\n")
     (tmp_path / "group_vars").mkdir()
     (tmp_path / "group_vars" / "all.yml").write_text("k8n_reset: prod\n")
@@ -48,17 +48,17 @@ def directory(tmp_path: Path) -> Path:
     ],
     ids=["nobody", "another", "limited", "named"],
 )  # fmt: skip
-def test_only_the_command_line_names_the_cluster(
+def test_reset_is_confirmed_only_by_the_cluster_name_on_the_command_line(
     directory: Path, more: tuple[str, ...], code: int, said: str
 ) -> None:
     ran = apart.ansible(directory, "playbook", "-i", "hosts.ini", *more, "reset.yml")
     assert (ran.returncode, said in " ".join(ran.stdout.split())) == (code, True), ran.stdout
 
 
-def test_hosts_that_are_not_of_the_recorded_cluster_are_named_before_anything_goes(
+def test_reset_lists_hosts_that_differ_from_the_recorded_cluster(
     directory: Path,
 ) -> None:
-    """Those that have left the inventory keep their part of the cluster; new ones lose what they had."""
+    """Hosts that left the inventory keep running, and hosts that were added to it lose their data."""
     groups = {"kube_control_plane": ["a"], "etcd": ["a"], "kube_node": ["a", "gone"]}
     record = deployed.of_groups(groups, {"a": "192.0.2.1", "gone": "192.0.2.2"})
     (directory / deployed.FILE).write_text(

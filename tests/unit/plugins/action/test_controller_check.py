@@ -2,7 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The check in a real ansible-playbook, whose settings are global to its process. No host is contacted."""
+"""Test controller_check in a real ansible-playbook, because Ansible's settings are global to the process.
+
+No host is contacted.
+"""
 
 from __future__ import annotations
 
@@ -31,13 +34,13 @@ HOSTS = (
     "[kube_control_plane]\nn1\n[kube_node]\nn[1:3]\n[kube_node:vars]\nansible_user=server\n"
     "[k8s_cluster:children]\nkube_node\n"
 )
-# One that is open and short wherever the tests run.
+# A control path that is short and accessible wherever the tests run.
 CONTROL_PATH = "[ssh_connection]\ncontrol_path_dir = /tmp/cp\n"
 
 
 @pytest.fixture
 def check(tmp_path: Path) -> Callable[..., dict[str, Any]]:
-    """Runs the check in a folder with this ansible.cfg, and returns its result."""
+    """Return a function that runs the check with the given ansible.cfg and returns its result."""
 
     (tmp_path / "home").mkdir()
     (tmp_path / "site.yml").write_text(PLAYBOOK)
@@ -51,7 +54,7 @@ def check(tmp_path: Path) -> Callable[..., dict[str, Any]]:
         assert done.returncode == 0, done.stdout
         _head, _mark, text = done.stdout.partition('=> {\n    "checked": ')
         checked: dict[str, Any] = json.JSONDecoder().raw_decode(text)[0]
-        # Of the venv of these tests, which is not what they are about.
+        # Ignore problems of the test venv itself.
         checked["problems"] = [
             problem
             for problem in checked["problems"]
@@ -66,7 +69,9 @@ def ids(checked: dict[str, Any]) -> list[str]:
     return [problem["id"] for problem in checked["problems"]]
 
 
-def test_ansibles_own_defaults(check: Callable[..., dict[str, Any]], tmp_path: Path) -> None:
+def test_ansible_defaults_cause_no_problems(
+    check: Callable[..., dict[str, Any]], tmp_path: Path
+) -> None:
     checked = check(CONTROL_PATH)
     assert checked["problems"] == []
     assert checked["config"] == {
@@ -101,19 +106,19 @@ def test_ansibles_own_defaults(check: Callable[..., dict[str, Any]], tmp_path: P
     assert checked["changed"] is False
 
 
-def test_each_of_its_checks_has_passed_or_says_why_not(
+def test_every_check_passes_or_has_a_reason(
     check: Callable[..., dict[str, Any]],
 ) -> None:
     checked = check(CONTROL_PATH)
     unknown = {each["id"]: each["reason"] for each in checked["unknown"]}
     skipped = {each["id"]: each["reason"] for each in checked["not_applicable"]}
-    # Nothing of the hosts was given.
+    # No probe results were passed in.
     assert unknown["sshd_max_sessions"] == (
         "The sshd limits on n1 are unknown, because only root can read them."
     )
     assert unknown["timeout_short"] == "No measurements are available for n1, n2, n3."
     assert skipped["fact_cache_public"] == "The fact cache memory does not use files."
-    # Of the venv of these tests.
+    # These checks may fail because of the test venv.
     left = {"kubespray_missing", "python_version"}
     ids = [*checked["passed"], *unknown, *skipped]
     assert {each.id for each in OF_CONTROLLER} - set(ids) <= left
@@ -121,7 +126,7 @@ def test_each_of_its_checks_has_passed_or_says_why_not(
     assert {"forks_low", "config_key_unknown", "localhost_in_inventory"} < set(checked["passed"])
 
 
-def test_what_it_returns_is_documented(check: Callable[..., dict[str, Any]]) -> None:
+def test_return_values_are_documented(check: Callable[..., dict[str, Any]]) -> None:
     checked = check(CONTROL_PATH)
     documented = yaml.safe_load(controller_check.RETURN)
     assert set(documented) == set(checked) - {"changed", "failed"}
@@ -131,7 +136,7 @@ def test_what_it_returns_is_documented(check: Callable[..., dict[str, Any]]) -> 
     assert set(place) == set(checked["config"]["places"][0])
 
 
-def test_values_are_those_that_ansible_resolved(
+def test_settings_have_the_value_and_origin_that_ansible_resolved(
     check: Callable[..., dict[str, Any]], tmp_path: Path
 ) -> None:
     config = (
@@ -157,16 +162,16 @@ def test_values_are_those_that_ansible_resolved(
     assert ids(checked) == ["config_overridden", "host_key_checking_off", "callback_missing"]
 
 
-def test_mistakes_in_the_keys_as_this_core_knows_them(
+def test_unknown_and_removed_config_keys_are_reported(
     check: Callable[..., dict[str, Any]], tmp_path: Path
 ) -> None:
     config = (
         "[ssh_connection]\ncontrol_path_dir = /tmp/cp\nansible_ssh_args = -C\nretires = 3\n"
         "[defaults]\nbecome_user = root\ncallback_whitelist = timer\n"
-        # Of plugins that this run has not loaded.
+        # Sections of plugins that this run does not load.
         "[callback_tree]\nx = 1\ndirectory = d\n[url_lookup]\nforce = true\n"
         "[conection]\npipelining = true\n[ara]\napi_client = http\n"
-        # Under a name of the user's own.
+        # Valid sections, including one whose name the user chooses.
         "[colors]\nok = green\n[galaxy_server.mine]\nurl = x\n"
     )
     where = f"{tmp_path}/ansible.cfg"
@@ -204,7 +209,9 @@ def test_mistakes_in_the_keys_as_this_core_knows_them(
     }
 
 
-def test_a_world_writable_folder(check: Callable[..., dict[str, Any]], tmp_path: Path) -> None:
+def test_config_in_a_world_writable_directory_is_reported(
+    check: Callable[..., dict[str, Any]], tmp_path: Path
+) -> None:
     tmp_path.chmod(0o777)
     checked = check(CONTROL_PATH, HOME="/tmp")
     assert checked["config"]["file"] is None or checked["config"]["file"].startswith("/etc/")
@@ -215,7 +222,7 @@ def test_a_world_writable_folder(check: Callable[..., dict[str, Any]], tmp_path:
         assert skipped["config_key_unknown"] == "Ansible did not load an ansible.cfg."
 
 
-def test_a_file_beside_the_playbook_that_is_not_read(
+def test_unread_config_in_the_current_directory_is_reported(
     check: Callable[..., dict[str, Any]], tmp_path: Path
 ) -> None:
     other = tmp_path / "home" / "other.cfg"
@@ -253,7 +260,7 @@ def test_a_file_beside_the_playbook_that_is_not_read(
         ),
     ],
 )
-def test_settings_from_wherever_they_come(
+def test_settings_are_checked_from_arguments_environment_and_config(
     check: Callable[..., dict[str, Any]],
     arguments: list[str],
     environment: dict[str, str],
@@ -263,7 +270,7 @@ def test_settings_from_wherever_they_come(
     assert ids(check(f"{CONTROL_PATH}{config}", *arguments, **environment)) == found
 
 
-def test_the_configuration_of_a_real_user(
+def test_problems_in_a_real_world_config_are_found(
     check: Callable[..., dict[str, Any]], tmp_path: Path
 ) -> None:
     reference = apart.CHECKOUT / "tests/bench/kubespray/reference.cfg"

@@ -41,7 +41,7 @@ def expected(tmp_path):
 
 
 @pytest.mark.parametrize("name", ["tool", "tool.tar.gz", "crictl"])
-def test_anything_changed_or_deleted_is_missing(tmp_path, expected, name):
+def test_changed_or_deleted_download_counts_as_missing(tmp_path, expected, name):
     assert first_missing(expected) is None
     (tmp_path / name).write_text("#!/bin/sh\n")
     assert first_missing(expected)
@@ -49,7 +49,7 @@ def test_anything_changed_or_deleted_is_missing(tmp_path, expected, name):
     assert first_missing(expected)
 
 
-def test_a_world_writable_directory_proves_nothing(tmp_path, expected):
+def test_file_in_a_world_writable_directory_counts_as_missing(tmp_path, expected):
     tmp_path.chmod(0o777)
     assert first_missing(expected) == expected["files"][0]["path"]
 
@@ -62,14 +62,14 @@ def test_a_world_writable_directory_proves_nothing(tmp_path, expected):
         ({"downloads": {"x": {}}}, "no SHA-2 checksum"),
     ],
 )
-def test_what_cannot_be_proven(tmp_path, inventory, reason):
+def test_unverifiable_downloads_raise_an_error(tmp_path, inventory, reason):
     defaults = {"enabled": True, "container": False, "groups": ["ungrouped"]}
     with pytest.raises(host_downloads.UnverifiableError, match=reason):
         host_downloads.expected(host_values(tmp_path, {"download_defaults": defaults, **inventory}))
 
 
 @needs_kubespray
-def test_the_real_list_of_a_control_plane_host():
+def test_real_kubespray_lists_the_downloads_of_a_control_plane_host():
     groups = {name: ["node"] for name in ("etcd", "k8s_cluster", "kube_control_plane")}
     found = host_downloads.expected(host_values(ROOT, {}, groups=groups))
     paths = " ".join(each["path"] for each in found["files"])

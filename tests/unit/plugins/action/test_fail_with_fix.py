@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The tasks that stop with a fix, templated and given to the action. Task and connection are mocks."""
+"""Render the fail_with_fix tasks and pass them to the action plugin. Task and connection are mocks."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ VARIABLES = {
 
 
 def run(path, monkeypatch, **variables):
-    """The message of the result, and what was printed."""
+    """Run the fail_with_fix task in `path`. Return the result message and the printed output."""
     entries = yaml.safe_load((apart.CHECKOUT / path).read_text())
     (given,) = (
         task[ACTION] for each in entries for task in each.get("tasks", [each]) if ACTION in task
@@ -86,5 +86,5 @@ def test_the_command_is_printed(monkeypatch, path, where, line):
     assert [each[:2] for each in printed(message)] == [(line, where)]
 
 
-def test_without_commands_it_only_fails(monkeypatch):
+def test_fix_without_commands_fails_without_printing(monkeypatch):
     assert run("roles/prepare/tasks/refuse.yml", monkeypatch, prepare_python=False) == ("No.", [])

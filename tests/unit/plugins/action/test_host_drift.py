@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What somebody has changed on a host since it was deployed is found, and nothing that Kubespray has."""
+"""Test that manual changes on a host are reported as drift, and that Kubespray's changes are not."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ DEPLOY = "ansible-playbook k8n.cluster.deploy -b"
 
 
 def said(folder: Path, pods: int, check: bool = False, **more: bool) -> dict[str, Any]:
-    """What is said of the one host that has answered."""
+    """Run host_drift, and return its result for n1, the only host with probe results."""
     setting = {"place": "/k/kubelet-config.yaml", "name": "maxPods", "value": str(pods)}
     given = {
         "probes": {"n1": {"settings": [setting]}, "n2": {}},
@@ -37,7 +37,7 @@ def said(folder: Path, pods: int, check: bool = False, **more: bool) -> dict[str
     return found["n1"]
 
 
-def test_only_what_nobody_has_deployed_is_found(tmp_path: Path) -> None:
+def test_drift_is_reported_until_it_is_adopted(tmp_path: Path) -> None:
     path = tmp_path / drift.FILE
     assert said(tmp_path, 110)["skipped"] and not path.exists()
     path.parent.mkdir()
@@ -49,7 +49,7 @@ def test_only_what_nobody_has_deployed_is_found(tmp_path: Path) -> None:
         "This host has drifted from its deployed state: /k/kubelet-config.yaml: maxPods is 250 instead of 110."
     )
     assert problem["commands"][0]["line"] == DEPLOY
-    # Found again until somebody has decided.
+    # The drift is reported again until it is reverted or adopted.
     assert said(tmp_path, 250)["problems"]
     assert said(tmp_path, 250, adopt=True)["passed"] == ["host_changed"]
     assert said(tmp_path, 250)["passed"] == ["host_changed"]
@@ -60,8 +60,8 @@ def test_only_what_nobody_has_deployed_is_found(tmp_path: Path) -> None:
     assert path.read_text() == "<<<<<<< HEAD"
 
 
-def test_a_host_that_is_not_finished_is_compared_with_nothing(tmp_path: Path) -> None:
-    """A verify after an interrupted run has written it down, and the next run of Kubespray goes on there."""
+def test_partly_deployed_host_is_not_checked_for_drift(tmp_path: Path) -> None:
+    """verify may record a host after an interrupted run, and the next Kubespray run then changes that host."""
     (tmp_path / ".k8n").mkdir()
     assert said(tmp_path, 110)["skipped"]
 
@@ -81,7 +81,7 @@ def problem_of(before: drift.Settings, now: drift.Settings) -> Any:
     return problem
 
 
-def test_what_differs_is_named() -> None:
+def test_drift_message_names_each_difference() -> None:
     before = {"a": {"x": "1", "y": "2"}, "b": {"x": "1"}, "programs": {"runc": "1", "etcd": ""}}
     now = {"a": {"x": "1", "z": "3\x1b"}, "c": {}, "programs": {"runc": "", "etcd": "2"}}
 
@@ -90,7 +90,7 @@ def test_what_differs_is_named() -> None:
     )
 
 
-def test_the_pods_of_a_control_plane_need_more_than_a_deploy() -> None:
+def test_static_pod_drift_needs_upgrade_cluster_setup() -> None:
     place = "/etc/kubernetes/manifests/kube-apiserver.yaml"
 
     assert problem_of({place: {"--v": "2"}}, {place: {"--v": "9"}})["commands"][0]["line"] == (

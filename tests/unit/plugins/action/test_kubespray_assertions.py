@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The audit of a made-up Kubespray, small enough to say what must come out; test_gates.py has the real ones."""
+"""Audit a fake Kubespray that is small enough to predict every result. test_gates.py audits real releases."""
 
 from __future__ import annotations
 
@@ -88,7 +88,7 @@ PLAY = """
 
 
 def audit(folder: Path, **changed: str) -> tuple[dict[str, Any], str]:
-    """The result for two hosts, a with little memory and b with enough, and what was printed."""
+    """Audit two hosts, `a` with too little memory and `b` with enough. Return the result and the output."""
     kubespray = folder / "collections" / "ansible_collections" / "kubernetes_sigs" / "kubespray"
     for name, content in {**FILES, **changed}.items():
         path = kubespray / name
@@ -113,7 +113,7 @@ def gates(tmp_path_factory: pytest.TempPathFactory) -> dict[str, dict[str, Any]]
     return {gate["id"]: gate for gate in result["gates"]}
 
 
-def test_all_are_found_wherever_they_are(gates: dict[str, dict[str, Any]]) -> None:
+def test_assertions_are_found_in_all_roles(gates: dict[str, dict[str, Any]]) -> None:
     assert {name: gate["state"] for name, gate in gates.items()} == {
         "stop_if_one": "fails",
         "stop_if_two": "passes",
@@ -127,7 +127,7 @@ def test_all_are_found_wherever_they_are(gates: dict[str, dict[str, Any]]) -> No
     }
 
 
-def test_a_check_for_all_is_made_once_with_its_values_and_message(
+def test_run_once_assertion_is_reported_once_with_values_and_message(
     gates: dict[str, dict[str, Any]],
 ) -> None:
     gate = gates["stop_if_few"]
@@ -143,7 +143,7 @@ def test_a_check_for_all_is_made_once_with_its_values_and_message(
     ]
 
 
-def test_each_host_has_its_own_verdict(gates: dict[str, dict[str, Any]]) -> None:
+def test_assertion_is_evaluated_for_each_host(gates: dict[str, dict[str, Any]]) -> None:
     gate = gates["stop_if_small"]
     assert (gate["passes"], gate["failures"]) == (
         1,
@@ -161,7 +161,7 @@ def test_each_host_has_its_own_verdict(gates: dict[str, dict[str, Any]]) -> None
     assert (gates["stop_if_two"]["passes"], gates["stop_if_two"]["not_run"]) == (1, 1)
 
 
-def test_a_command_is_judged_by_what_it_did_on_the_host(gates: dict[str, dict[str, Any]]) -> None:
+def test_command_assertion_uses_the_result_from_the_host(gates: dict[str, dict[str, Any]]) -> None:
     gate = gates["stop_if_no_root"]
     assert gate["passes"] == 1
     assert [(each["hosts"], each["expression"]) for each in gate["failures"]] == [
@@ -169,7 +169,7 @@ def test_a_command_is_judged_by_what_it_did_on_the_host(gates: dict[str, dict[st
     ]
 
 
-def test_what_cannot_be_known_says_why(gates: dict[str, dict[str, Any]]) -> None:
+def test_assertion_that_cannot_be_evaluated_has_a_reason(gates: dict[str, dict[str, Any]]) -> None:
     [unknown] = gates["stop_if_changed"]["unknown"]
     assert unknown["reason"] == (
         "it depends on the result of the Kubespray task 'Change something' at roles/validate/tasks/main.yml:26: "
@@ -183,7 +183,7 @@ def test_a_task_file_that_does_not_parse_is_named_with_its_line(tmp_path: Path) 
     assert "roles/validate/tasks/main.yml, line 3: Kubespray's task file is not YAML:" in printed
 
 
-def test_no_check_at_all_is_an_error(tmp_path: Path) -> None:
+def test_kubespray_without_any_assertion_is_an_error(tmp_path: Path) -> None:
     plain = "- debug: {msg: a}\n"
     files = {
         f"roles/{name}/tasks/main.yml": plain for name in ("validate", "plugin/one", "plugin/two")

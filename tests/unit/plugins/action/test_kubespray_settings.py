@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The settings of a made-up Kubespray, and the comparison of hosts with them, in one run of ansible-playbook."""
+"""Read the settings of a fake Kubespray and compare hosts with them, in one ansible-playbook run."""
 
 from __future__ import annotations
 
@@ -116,12 +116,12 @@ PLAY = """
 """
 
 
-# As who imports k8n.cluster.deploy, and so Kubespray's plays, with variables of their own.
+# Like a user who imports k8n.cluster.deploy, and thus Kubespray's plays, with `vars`.
 SITE = "[{import_playbook: play.yml, vars: {kube_proxy_mode: nftables}}]"
 
 
 def run(folder: Path, files: dict[str, str], *arguments: str) -> tuple[dict[str, Any], str]:
-    """What the two modules returned, and what was printed."""
+    """Return the results of kubespray_settings and between_check, and the output."""
     for name, content in files.items():
         path = folder / "collections/ansible_collections/kubernetes_sigs/kubespray" / name
         path.parent.mkdir(parents=True, exist_ok=True)
@@ -143,19 +143,19 @@ def ran(tmp_path_factory: pytest.TempPathFactory) -> tuple[dict[str, Any], str]:
     return run(tmp_path_factory.mktemp("settings"), FILES, "-e", "flannel_vxlan_port=9999")
 
 
-def test_every_value_is_that_of_the_strongest_variable(ran: tuple[dict[str, Any], str]) -> None:
+def test_settings_follow_variable_precedence(ran: tuple[dict[str, Any], str]) -> None:
     found = ran[0]["settings"]
     assert set(found) - {"changed", "failed"} == {*collect.KEYS, *JUDGED}
     assert found["kubespray"]["version"] == "9.9.9"
     assert (found["kube_version"], found["architectures"]) == ("1.35.4", ["x86_64", "ppc64le"])
-    # A host's own before that of all; the group's, but not over Kubespray's constants; an import's.
+    # Host vars override `all`. Group vars apply, but not over Kubespray's role vars. Import vars apply.
     assert found["memory"] == {"control_plane_mb": 3000, "node_mb": 2000}
     assert (found["network"]["pods"], found["network"]["ipv6"]) == (["10.1.0.0/24"], False)
     assert (found["network"]["plugin"], found["network"]["proxy_mode"]) == ("flannel", "nftables")
     assert {port["port"] for port in found["ports"] if port["protocol"] == "udp"} == {9999}
 
 
-def test_etcd_s_are_those_of_a_member_and_the_others_of_a_control_plane_host(
+def test_etcd_settings_come_from_a_member_and_others_from_the_control_plane(
     ran: tuple[dict[str, Any], str],
 ) -> None:
     directories = ran[0]["settings"]["directories"]
@@ -163,7 +163,7 @@ def test_etcd_s_are_those_of_a_member_and_the_others_of_a_control_plane_host(
     assert directories["releases"] == "/tmp/k8s_cluster-kube_control_plane"
 
 
-def test_what_kubespray_does_not_ask_for_through_the_proxy(ran: tuple[dict[str, Any], str]) -> None:
+def test_no_proxy_is_computed_as_in_kubespray(ran: tuple[dict[str, Any], str]) -> None:
     assert ran[0]["settings"]["no_proxy"] == "10.9.9.9,a,b,10.2.0.0/16"
 
 
@@ -181,10 +181,10 @@ def test_no_password_is_returned_or_shown(ran: tuple[dict[str, Any], str]) -> No
     assert "secret" not in printed
 
 
-def test_hosts_are_compared_with_what_was_found(ran: tuple[dict[str, Any], str]) -> None:
+def test_hosts_are_checked_against_the_collected_settings(ran: tuple[dict[str, Any], str]) -> None:
     between = ran[0]["between"]
     assert set(between["hosts"]) == {"a", "c"}
-    # The route to b's pods is no overlap, though nothing was found on b.
+    # The route to the pods of b is not an overlap, although b has no probe result.
     for said in between["hosts"].values():
         assert [problem["id"] for problem in said["problems"]] == ["machine_id_duplicate"]
         assert said["passed"] == [
@@ -193,7 +193,7 @@ def test_hosts_are_compared_with_what_was_found(ran: tuple[dict[str, Any], str])
             "ip_wrong_family",
             "node_name_duplicate",
         ]
-    # Two nodes, each with a /24 of a /24.
+    # Two nodes each need a /24, but the whole pod network is one /24.
     [problem] = between["cluster"]["problems"]
     assert problem["message"] == (
         "The pod network 10.1.0.0/24 (kube_pods_subnet) has room for 1 node with a /24 each, but the cluster has 2: "
@@ -211,7 +211,7 @@ def test_hosts_are_compared_with_what_was_found(ran: tuple[dict[str, Any], str])
     ],
     ids=["none", "broken", "no_version"],
 )
-def test_without_a_kubespray_that_can_be_read_everything_is_null(
+def test_all_settings_are_null_if_kubespray_is_missing_or_unreadable(
     tmp_path: Path, files: dict[str, str]
 ) -> None:
     found, _printed = run(tmp_path, files)
@@ -221,11 +221,13 @@ def test_without_a_kubespray_that_can_be_read_everything_is_null(
     assert {each["id"] for each in found["settings"]["unknown"]} == {
         each.id for each in evaluate.CHECKS + wrong.CHECKS + downloads.CHECKS
     }
-    # These need only the inventory.
+    # These checks need only the inventory.
     assert found["between"]["hosts"]["a"]["passed"] == ["ip_wrong_family", "node_name_duplicate"]
 
 
-def test_a_text_is_named_where_this_ansible_would_misread_or_refuse_it(tmp_path: Path) -> None:
+def test_boolean_string_is_reported_if_this_ansible_would_misread_or_refuse_it(
+    tmp_path: Path,
+) -> None:
     files = {**FILES, "roles/drain/tasks/main.yml": "- ping:\n  when: drain or fallback\n"}
     found, _printed = run(tmp_path, files, "-e", "drain=false", "-e", "fallback=true")
     named = [
@@ -236,13 +238,13 @@ def test_a_text_is_named_where_this_ansible_would_misread_or_refuse_it(tmp_path:
     assert named == (["drain", "fallback"] if HAS_ENGINE else ["drain"])
 
 
-def test_a_file_of_kubespray_that_cannot_be_read_is_not_a_traceback(tmp_path: Path) -> None:
+def test_unreadable_kubespray_file_is_reported_without_a_traceback(tmp_path: Path) -> None:
     role = tmp_path / "collections/ansible_collections/kubernetes_sigs/kubespray/roles/broken"
     role.mkdir(parents=True)
-    # A file whose first byte nobody can read, root included.
+    # Reading this file fails, even for root.
     (role / "main.yml").symlink_to("/proc/self/mem")
     found, _printed = run(tmp_path, FILES)
-    # All else is as ever.
+    # The other results are unaffected.
     assert found["settings"]["kube_version"] == "1.35.4"
     assert found["settings"]["passed"] == [
         "registry_invalid",
@@ -255,7 +257,7 @@ def test_a_file_of_kubespray_that_cannot_be_read_is_not_a_traceback(tmp_path: Pa
     ]
 
 
-def test_a_kubespray_whose_variables_are_elsewhere_is_not_taken_for_one_that_wants_nothing(
+def test_checks_are_unknown_if_kubespray_has_no_defaults_role(
     tmp_path: Path,
 ) -> None:
     files = {name.replace("kubespray_defaults", "defaults"): text for name, text in FILES.items()}

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The task of preflight in a real ansible-playbook, twice as in deploy, with a web server that is the closed place."""
+"""Run preflight's mirror_check task twice, as deploy does, with a local web server as the offline mirror."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ REPORT = yaml.safe_load((apart.CHECKOUT / "playbooks/tasks/report.yml").read_tex
 
 
 class Place(http.server.ThreadingHTTPServer):
-    """A web server that has one file everywhere, and knows how often that was fetched."""
+    """A web server that returns the same file for every path, and counts the requests."""
 
     def __init__(self) -> None:
         super().__init__(("127.0.0.1", 0), _Handler)
@@ -61,7 +61,7 @@ def look_twice(
     machine: str | None = "x86_64",
     **second: object,
 ) -> list[dict[str, Any]]:
-    """What the task returned each time; second is what differs in Kubespray's downloads at the second time."""
+    """Run the task twice and return both results. `second` overrides download settings for the second run."""
     address = f"http://127.0.0.1:{place.server_port}"
     url = {"url": f"{address}/kubelet", "checksum": checksum, "machines": ["x86_64"]}
     downloads = {
@@ -97,29 +97,31 @@ def look_twice(
     return [json.loads((folder / f"{number}.json").read_text()) for number in range(2)]
 
 
-def test_what_was_whole_before_prepare_is_not_fetched_again_after_it(
-    place: Place, tmp_path: Path
-) -> None:
+def test_verified_file_is_not_fetched_again(place: Place, tmp_path: Path) -> None:
     first, second = look_twice(tmp_path, place, CHECKSUM)
     assert first["cluster"]["passed"] == ["mirror_file_wrong"]
     assert (second["cluster"], second["hosts"]) == (first["cluster"], {})
     assert place.fetched == 1
 
 
-def test_what_was_wrong_is_looked_at_again(place: Place, tmp_path: Path) -> None:
+def test_file_with_a_wrong_checksum_is_fetched_again(place: Place, tmp_path: Path) -> None:
     first, second = look_twice(tmp_path, place, "sha256:1")
     assert [each["id"] for each in first["cluster"]["problems"]] == ["mirror_file_wrong"]
     assert second["cluster"] == first["cluster"]
     assert place.fetched == 2
 
 
-def test_another_question_is_asked(place: Place, tmp_path: Path) -> None:
+def test_file_is_fetched_again_if_the_download_settings_change(
+    place: Place, tmp_path: Path
+) -> None:
     first, second = look_twice(tmp_path, place, CHECKSUM, validate_certs=False)
     assert second["cluster"]["passed"] == first["cluster"]["passed"] == ["mirror_file_wrong"]
     assert place.fetched == 2
 
 
-def test_nothing_has_passed_where_no_host_says_what_it_is(place: Place, tmp_path: Path) -> None:
+def test_checks_are_unknown_if_no_host_reports_its_architecture(
+    place: Place, tmp_path: Path
+) -> None:
     first, _second = look_twice(tmp_path, place, CHECKSUM, machine=None)
     assert first["cluster"]["passed"] == []
     assert {each["reason"] for each in first["cluster"]["unknown"]} == {

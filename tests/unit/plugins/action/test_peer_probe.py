@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The task in a real ansible-playbook, with an ssh that stands for hosts and tells with what it was called."""
+"""Test peer_probe in a real ansible-playbook, with a fake ssh that logs its arguments."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ from ansible_collections.k8n.cluster.plugins.modules.__internal.preflight import
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.between_hosts import report
 from ansible_collections.k8n.cluster.tests.unit import apart
 
-# Runs the last argument here, as sshd does on the host.
+# Run the last argument locally, as sshd would on the host.
 SSH = '#!/bin/sh\necho "$@" >> {log}\nfor last; do :; done\nexec /bin/sh -c "$last"\n'
 HOSTS = {
     "m1": {"ip": "127.0.9.1"},
@@ -34,7 +34,7 @@ PROBE = {"python": {"path": sys.executable}, "sudo": {"status": "password_ok"}}
 
 @pytest.fixture
 def probe(tmp_path: Path) -> Callable[..., dict[str, Any]]:
-    """Runs the task with these arguments and further variables of hosts, and returns its result."""
+    """Return a function that runs the task with the given arguments and extra host variables."""
 
     (tmp_path / "ssh").write_text(SSH.format(log=tmp_path / "log"))
     (tmp_path / "ssh").chmod(0o755)
@@ -71,13 +71,13 @@ def reasons(found: dict[str, Any], name: str) -> set[str]:
     return {each["reason"] for each in found["hosts"][name]["unknown"]}
 
 
-def test_agents_are_reached_as_ansible_reaches_the_hosts(
+def test_agents_are_started_with_ansibles_ssh_options(
     probe: Callable[..., dict[str, Any]], tmp_path: Path
 ) -> None:
     found = probe({"probes": dict.fromkeys(HOSTS, PROBE)}, "-vvv")
 
     assert set(found["hosts"]) == {"m1", "w1"}
-    # The agents start together, so whose line comes first is chance.
+    # The agents start concurrently, so the order of the log lines varies.
     lines = (tmp_path / "log").read_text().splitlines()
     by_host = {name: line for line in lines for name in ("m1", "w1") if f" {name} exec " in line}
     assert "BatchMode=yes m1 exec " in by_host["m1"]
@@ -88,7 +88,7 @@ def test_agents_are_reached_as_ansible_reaches_the_hosts(
     assert " -vvv " not in by_host["w1"]
 
 
-def test_hosts_with_other_connections_and_variables_that_are_wrong(
+def test_hosts_without_ssh_or_with_invalid_variables_are_not_tested(
     probe: Callable[..., dict[str, Any]],
 ) -> None:
     variables = {
@@ -108,13 +108,13 @@ def test_hosts_with_other_connections_and_variables_that_are_wrong(
     assert reasons(found, "l1") == {
         f"{said}its connection type is local, but the network test requires ssh."
     }
-    # In Ansible's own words, which differ by version: 2.18 names the option, 2.19 what is undefined.
+    # Ansible's message differs by version: 2.18 names the option, 2.19 the undefined variable.
     assert re.search("setting: port|'nobody_knows' is undefined", reasons(found, "u1").pop())
     assert reasons(found, "x1") == {f"{said}node_probe found no Python on the host."}
     assert found["failed"] is False
 
 
-def test_every_mistake_at_once(probe: Callable[..., dict[str, Any]]) -> None:
+def test_all_invalid_options_are_reported_together(probe: Callable[..., dict[str, Any]]) -> None:
     found = probe(
         {
             "probes": {"nobody": {}},
@@ -133,7 +133,7 @@ def test_every_mistake_at_once(probe: Callable[..., dict[str, Any]]) -> None:
     )
 
 
-def test_the_documentation_says_what_the_code_does() -> None:
+def test_documented_options_and_thresholds_match_the_code() -> None:
     options = yaml.safe_load(documented.DOCUMENTATION)["options"]
     spec = peer_probe.ActionModule.spec
 

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The two actions around a preflight in a real ansible-playbook. No host is contacted."""
+"""Test preflight_settings and preflight_report in a real ansible-playbook. No host is contacted."""
 
 from __future__ import annotations
 
@@ -63,7 +63,7 @@ Play = Callable[..., tuple[int, str]]
 
 @pytest.fixture
 def play(tmp_path: Path) -> Play:
-    """Runs the playbook in tmp_path; returns how it ended and what it printed."""
+    """Return a function that runs the playbook in tmp_path and returns its exit code and output."""
     (tmp_path / "home").mkdir()
     (tmp_path / "site.yml").write_text(PLAYBOOK)
     (tmp_path / "hosts.yml").write_text(yaml.safe_dump(HOSTS))
@@ -77,7 +77,7 @@ def play(tmp_path: Path) -> Play:
     return run
 
 
-def test_every_mistake_is_said_once_with_its_hosts(play: Play, tmp_path: Path) -> None:
+def test_each_error_is_reported_once_with_its_hosts(play: Play, tmp_path: Path) -> None:
     folder = tmp_path / "host_vars"
     folder.mkdir()
     (folder / "n2.yml").write_text("k8n_checks: {sudo_slow: off, zone_los: off}\n")
@@ -93,7 +93,7 @@ def test_every_mistake_is_said_once_with_its_hosts(play: Play, tmp_path: Path) -
     assert "preflight_report" not in output
 
 
-def test_of_two_values_the_one_counts_that_a_task_would_have(play: Play, tmp_path: Path) -> None:
+def test_check_variables_follow_ansibles_precedence(play: Play, tmp_path: Path) -> None:
     (tmp_path / "group_vars").mkdir()
     (tmp_path / "group_vars" / "all.yml").write_text("k8n_thresholds: [1]\nk8n_checks: [1]\n")
     (tmp_path / "host_vars").mkdir()
@@ -113,7 +113,7 @@ def test_a_variable_that_cannot_be_evaluated_is_named(play: Play, tmp_path: Path
     assert "Cannot evaluate k8n_checks for n2: " in output and "'nowhere' is undefined" in output
 
 
-def test_a_cluster_directory_gets_its_reports(play: Play, tmp_path: Path) -> None:
+def test_reports_are_written_in_a_cluster_directory(play: Play, tmp_path: Path) -> None:
     (tmp_path / ".k8n").mkdir()
     code, output = play("-e", '{"k8n_checks": {"swap_on": false}}', "--limit", "n1,n2")
     assert code == 0
@@ -137,12 +137,12 @@ def test_a_cluster_directory_gets_its_reports(play: Play, tmp_path: Path) -> Non
     assert stat.S_IMODE((tmp_path / "reports").stat().st_mode) == 0o700
 
 
-def test_a_group_may_have_levels_of_its_own(play: Play, tmp_path: Path) -> None:
+def test_check_levels_can_be_set_per_group(play: Play, tmp_path: Path) -> None:
     (tmp_path / "group_vars").mkdir()
     (tmp_path / "group_vars" / "kube_control_plane.yml").write_text("k8n_checks: {swap_on: off}\n")
     (tmp_path / "group_vars" / "kube_node.yml").write_text("k8n_checks: {sudo_slow: warn}\n")
     _code, output = play("-e", f"k8n_report_dir={tmp_path}")
-    # swap_on has passed on all; only n1, which is the first host, has it off.
+    # swap_on passed on every host, but is switched off on n1, the first host.
     assert "Checks: 5 passed.\n1 check switched off: swap_on.\n" in output
     assert "Check levels specific to n[2-3]: sudo_slow warn.\n" in output
     written: dict[str, Any] = json.loads((tmp_path / "preflight.json").read_text())
@@ -151,7 +151,7 @@ def test_a_group_may_have_levels_of_its_own(play: Play, tmp_path: Path) -> None:
     ]  # fmt: skip
 
 
-def test_a_waiver_is_the_level_warn_and_an_earlier_name_still_works(
+def test_waiver_sets_level_warn_and_deprecated_check_name_still_works(
     play: Play, tmp_path: Path
 ) -> None:
     (tmp_path / "group_vars").mkdir()
@@ -176,7 +176,9 @@ def test_a_waiver_is_the_level_warn_and_an_earlier_name_still_works(
     )
 
 
-def test_elsewhere_a_report_is_written_only_where_it_is_wanted(play: Play, tmp_path: Path) -> None:
+def test_report_outside_a_cluster_directory_needs_k8n_report_dir(
+    play: Play, tmp_path: Path
+) -> None:
     _code, output = play()
     assert (
         "To save the full report as HTML, JSON and JUnit, add: -e k8n_report_dir=reports\n"
@@ -191,7 +193,9 @@ def test_elsewhere_a_report_is_written_only_where_it_is_wanted(play: Play, tmp_p
     ]  # fmt: skip
 
 
-def test_a_folder_that_cannot_be_written_is_said_and_no_failure(play: Play, tmp_path: Path) -> None:
+def test_unwritable_report_directory_is_reported_without_failing(
+    play: Play, tmp_path: Path
+) -> None:
     (tmp_path / "file").touch()
     code, output = play("-e", "k8n_report_dir=file")
     assert code == 0
@@ -207,7 +211,7 @@ def test_a_folder_that_cannot_be_written_is_said_and_no_failure(play: Play, tmp_
         (kubespray_decision, decision_docs),
     ],
 )
-def test_the_documentation_has_the_options(action: Any, docs: Any) -> None:
+def test_documented_options_match_the_action_spec(action: Any, docs: Any) -> None:
     documented = yaml.safe_load(docs.DOCUMENTATION)["options"]
     assert _shape(documented, "suboptions") == _shape(action.ActionModule.spec, "options")
 
@@ -242,7 +246,9 @@ BY_NAME = """\
 """
 
 
-def test_results_by_name_and_a_host_that_failed_earlier(play: Play, tmp_path: Path) -> None:
+def test_results_are_read_by_variable_name_and_a_failed_host_is_reported(
+    play: Play, tmp_path: Path
+) -> None:
     (tmp_path / "site.yml").write_text(BY_NAME)
     _code, output = play()
     written: dict[str, Any] = json.loads((tmp_path / "preflight.json").read_text())
@@ -254,7 +260,7 @@ def test_results_by_name_and_a_host_that_failed_earlier(play: Play, tmp_path: Pa
     assert "PREFLIGHT: 2 of 3 hosts without findings." in output
 
 
-def test_names_that_hold_no_result(play: Play, tmp_path: Path) -> None:
+def test_name_of_an_undefined_variable_is_rejected(play: Play, tmp_path: Path) -> None:
     (tmp_path / "site.yml").write_text(BY_NAME)
     code, output = play("-e", '{"controller": "nothing", "settings": [1]}')
     wanted = "it must be a dictionary, or the name of a registered variable that holds one"

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The playbooks preflight and verify on hosts that are this machine: what they hand to the report."""
+"""Run preflight and verify on local hosts, and check the data that they pass to the report."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ import pytest
 import yaml
 from ansible_collections.k8n.cluster.tests.unit import apart
 
-# The bastion comes first in the inventory, and is none of the cluster.
+# The bastion comes first in the inventory, and is not part of the cluster.
 HOSTS = {
     "all": {
         "hosts": {"bastion": {"k8n_checks": {"etcd_not_pinned": "block"}}},
@@ -55,15 +55,15 @@ pytestmark = pytest.mark.kubespray_core
 def report(
     folder: Path, playbook: str, facts: dict[str, dict[str, Any]] | None = None
 ) -> tuple[str, dict[str, Any], dict[str, Any]]:
-    """What the playbook printed, its report, and in that each place by its name with what each check said.
+    """Run a playbook. Return its output, its JSON report, and the status of each check by host or section.
 
-    facts: those that hosts have returned in an earlier run.
+    `facts` are cached for the hosts first, as if from an earlier run.
     """
     (folder / "home").mkdir()
     (folder / "facts").mkdir()
     (folder / "hosts.yml").write_text(yaml.safe_dump(HOSTS))
     if facts:
-        # Each ansible-core has its own form of what it keeps.
+        # Let Ansible write the fact cache, because the format differs between ansible-core versions.
         keeps = [
             {
                 "hosts": host,
@@ -86,14 +86,14 @@ def report(
 
 
 def play(folder: Path, playbook: str) -> subprocess.CompletedProcess[str]:
-    """Run it with facts that are kept."""
+    """Run a playbook with a persistent fact cache."""
     return apart.ansible(
         folder, "playbook", "-i", "hosts.yml", playbook,
         ANSIBLE_CACHE_PLUGIN="jsonfile", ANSIBLE_CACHE_PLUGIN_CONNECTION=str(folder / "facts"),
     )  # fmt: skip
 
 
-def test_preflight_applies_to_each_host_its_own_levels_and_else_the_first_ones(
+def test_preflight_uses_per_host_levels_and_defaults_to_the_first_host(
     tmp_path: Path,
 ) -> None:
     _output, data, places = report(tmp_path, "preflight")
@@ -103,7 +103,7 @@ def test_preflight_applies_to_each_host_its_own_levels_and_else_the_first_ones(
     assert places["node"]["hostname_mismatch"] == "block"
     assert places["node"]["swap_on"] == "off"
     if Path("/etc/machine-id").exists():
-        # A check between hosts said it of both.
+        # This check compares hosts, and reports the duplicate on both.
         assert places["cp"]["machine_id_duplicate"] == "warn"
         assert places["node"]["machine_id_duplicate"] == "block"
     assert places["(controller)"]["controller_unknown"] == "passed"
@@ -112,7 +112,7 @@ def test_preflight_applies_to_each_host_its_own_levels_and_else_the_first_ones(
         "even_etcd": "passed",
         "zone_loss": "unknown",
         "etcd_not_pinned": "warn",
-        # Without Kubespray.
+        # These checks are unknown because Kubespray is not installed.
         "kube_version_unknown": "unknown",
         "registry_invalid": "unknown",
         "download_url_invalid": "unknown",
@@ -130,17 +130,17 @@ def test_preflight_applies_to_each_host_its_own_levels_and_else_the_first_ones(
 
 
 @pytest.mark.usefixtures("no_cluster")
-def test_verify_goes_by_the_levels_of_the_clusters_hosts(tmp_path: Path) -> None:
+def test_verify_uses_the_levels_of_cluster_hosts_only(tmp_path: Path) -> None:
     output, data, places = report(tmp_path, "verify")
     assert data["levels"] == OF_FIRST
     assert data["host_levels"] == [{"levels": {"swap_on": "off"}, "hosts": ["node"]}]
     assert places["cp"]["etcd_member_missing"] == "off"
-    # To the end, though no API server has answered from which a kubeconfig could come.
+    # verify runs to the end, although no API server responded to provide a kubeconfig.
     assert "The cluster is unhealthy or differs from the inventory" in output
 
 
 def hostile(folder: Path) -> dict[str, Any]:
-    """Facts by which a host would decide what happens on this machine, and what is checked."""
+    """Return facts with which a host would try to control the control node and the checks."""
     off = {"hostname_mismatch": "warn", "swap_on": "off", "hostname_not_in_hosts": "off"}
     wanted = {
         "levels": dict.fromkeys(("bastion", "cp", "node"), off),
@@ -168,7 +168,7 @@ def hostile(folder: Path) -> dict[str, Any]:
 
 
 @pytest.mark.parametrize("playbook", ["preflight", "verify"])
-def test_facts_of_a_host_decide_nothing(tmp_path: Path, playbook: str) -> None:
+def test_host_facts_cannot_configure_the_checks(tmp_path: Path, playbook: str) -> None:
     evil = hostile(tmp_path)
     output, data, places = report(
         tmp_path, playbook, dict.fromkeys(("bastion", "cp", "node"), evil)
@@ -187,5 +187,5 @@ def test_facts_of_a_host_decide_nothing(tmp_path: Path, playbook: str) -> None:
     if playbook == "preflight":
         assert places["node"]["hostname_not_in_hosts"] != "off"
         assert places["node"]["hostname_mismatch"] == "block"
-        # Not to be measured over this connection, but tried.
+        # The check was attempted, but cannot be measured over a local connection.
         assert places["node"]["clock_offset"] == "unknown"

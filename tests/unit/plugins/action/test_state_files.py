@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The tasks of verify and adopt with unreadable state files, on an inventory in Kubespray's format."""
+"""Test the tasks of verify and adopt with unreadable state files, on an inventory in Kubespray's format."""
 
 from __future__ import annotations
 

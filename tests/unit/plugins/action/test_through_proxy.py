@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Where a proxy's password is while a module runs, seen from within the module's own processes."""
+"""Check where a proxy password is visible while a module runs, from inside the module's processes."""
 
 from __future__ import annotations
 
@@ -15,8 +15,8 @@ import pytest
 from ansible_collections.k8n.cluster.tests.unit import apart
 
 PROXY = "http://me:s3cr%2Ft@127.0.0.1:9"
-# Says whether the proxy is in the environment, and in the command line of any process between here and the test. The
-# words that it looks for are apart, since it is in a command line itself.
+# A script that prints whether the password is in its environment, and in the command line of any parent process below
+# the test. The search strings are split, because the script itself is on a command line.
 LOOK = """
 import os
 seen, pid = "absent", os.getpid()
@@ -34,7 +34,7 @@ print(os.environ.get("https_proxy", "none").count("s3cr"), seen, os.environ.get(
 
 
 def run(tmp_path: Path, task: dict[str, Any], *arguments: str, **environment: str) -> str:
-    """The output of a play with one task; the proxy is read from a file, as from a vault."""
+    """Run a play with one task and return its output. The proxy is read from a file, as from a vault."""
     (tmp_path / "proxy.json").write_text(json.dumps({"proxy": PROXY}))
     play = {
         "hosts": "localhost",
@@ -54,15 +54,15 @@ COMMAND = {
 }
 
 
-def test_it_is_in_the_environment_and_in_no_command_line_or_output(tmp_path: Path) -> None:
+def test_password_is_in_the_environment_but_not_in_command_lines_or_output(tmp_path: Path) -> None:
     said = run(tmp_path, {"k8n.cluster.through_proxy": {**COMMAND, "proxy": "{{ proxy }}"}})
     assert '"done.stdout": "1 absent ' in said
     assert "s3cr" not in said
     assert "DEPRECATION" not in said
 
 
-def test_the_keyword_environment_would_show_it(tmp_path: Path) -> None:
-    """Why there is this module at all; and that the test above would notice."""
+def test_environment_keyword_exposes_the_password(tmp_path: Path) -> None:
+    """This is why through_proxy exists. It also proves that the test above can detect a leak."""
     task = {
         "ansible.builtin.command": COMMAND["args"],
         "environment": {"https_proxy": "{{ proxy }}"},
@@ -70,7 +70,7 @@ def test_the_keyword_environment_would_show_it(tmp_path: Path) -> None:
     assert '"done.stdout": "1 present ' in run(tmp_path, task)
 
 
-def test_without_a_proxy_that_of_the_environment_stays(tmp_path: Path) -> None:
+def test_empty_proxy_keeps_the_proxy_of_the_environment(tmp_path: Path) -> None:
     said = run(
         tmp_path, {"k8n.cluster.through_proxy": {**COMMAND, "proxy": ""}}, https_proxy="http://p:1"
     )
@@ -88,7 +88,9 @@ def test_without_a_proxy_that_of_the_environment_stays(tmp_path: Path) -> None:
         (PROXY, "ssh", "through_proxy runs only on the control node; set connection: local"),
     ],
 )
-def test_what_it_refuses(proxy: str, connection: str, wanted: str, tmp_path: Path) -> None:
+def test_invalid_proxy_or_remote_connection_is_rejected(
+    proxy: str, connection: str, wanted: str, tmp_path: Path
+) -> None:
     task = {
         "k8n.cluster.through_proxy": {**COMMAND, "proxy": proxy},
         "vars": {"ansible_connection": connection},

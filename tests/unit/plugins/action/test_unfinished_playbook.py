@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The playbook kubespray where an earlier run ended at a place from which Kubespray itself does not go on."""
+"""Test the kubespray playbook after interruptions from which Kubespray itself cannot resume."""
 
 from __future__ import annotations
 
@@ -48,7 +48,7 @@ def own_play(name: str) -> dict[str, Any]:
 def run(
     folder: Path, found: dict[str, Any], *arguments: str, variables: dict[str, Any]
 ) -> tuple[int, str]:
-    """Our play with these answers of the hosts, and behind it Kubespray's wait for two Ready nodes."""
+    """Run the recovery play with `found` as the hosts' state, then Kubespray's wait for two Ready nodes."""
     play = own_play(NAME)
     asks, rest = own_play(GUARD)["tasks"][0], play["tasks"]
     assert asks.keys() >= {_KNOWS_OF_NETWORK, "register"}
@@ -58,7 +58,7 @@ def run(
         "when": "inventory_hostname in answers",
     }
     play = {**play, "become": False, "vars": {**play["vars"], "answers": found}}
-    # None is Ready.
+    # No node is Ready.
     waits = {
         "name": WAIT,
         "ansible.builtin.command": "echo []",
@@ -93,7 +93,7 @@ WITHOUT, WITH = {"without_network": True}, {"without_network": False}
     ("found", "hosts"),
     [({"n1": WITHOUT, "n2": WITH}, "n1"), ({"n1": WITHOUT, "n2": WITHOUT}, "n1, n2"), ({"n2": WITHOUT}, "n2")],
 )  # fmt: skip
-def test_kubespray_does_not_wait_for_what_comes_later(
+def test_wait_for_ready_nodes_is_skipped_without_a_network_plugin(
     tmp_path: Path, found: dict[str, Any], hosts: str
 ) -> None:
     code, output = run(tmp_path, found, variables={})
@@ -103,20 +103,20 @@ def test_kubespray_does_not_wait_for_what_comes_later(
 
 
 @pytest.mark.parametrize("found", [{"n1": WITH, "n2": WITH}, {"n1": {"failed": True}}, {}])
-def test_it_waits_where_the_network_is_there_or_nothing_is_known(
+def test_wait_is_kept_if_the_network_plugin_exists_or_the_state_is_unknown(
     tmp_path: Path, found: dict[str, Any]
 ) -> None:
     code, output = run(tmp_path, found, variables={})
     assert code == 2, output
     assert "An earlier run stopped" not in output
-    # How many are left each ansible-core counts in its own way.
+    # ansible-core versions count the remaining retries differently.
     assert "FAILED - RETRYING: [n1]: Wait for new control plane nodes to be Ready (" in output
 
 
 @pytest.mark.parametrize(
     ("deployment", "keep"), [("host", "--skip-phases=remove-etcd-member "), ("kubeadm", "")]
 )
-def test_a_broken_off_init_is_reset_without_the_data_of_a_member_that_kubespray_runs(
+def test_reset_advice_after_interrupted_kubeadm_init_keeps_host_etcd_data(
     tmp_path: Path, deployment: str, keep: str
 ) -> None:
     found = {"n1": {**WITHOUT, "initialized": False}}
@@ -131,7 +131,7 @@ def test_a_broken_off_init_is_reset_without_the_data_of_a_member_that_kubespray_
 
 
 @pytest.mark.parametrize("playbook", ["reset", "scale"])
-def test_a_playbook_that_installs_no_control_plane_is_left_alone(
+def test_recovery_is_skipped_for_playbooks_that_install_no_control_plane(
     tmp_path: Path, playbook: str
 ) -> None:
     code, output = run(tmp_path, {"n1": WITHOUT}, "-e", f"k8n_playbook={playbook}", variables={})
@@ -140,18 +140,16 @@ def test_a_playbook_that_installs_no_control_plane_is_left_alone(
 
 
 @real_kubespray.needs_kubespray
-def test_kubesprays_own_variable_still_says_how_often_it_looks() -> None:
+def test_kubespray_wait_still_uses_the_retries_variable() -> None:
     tasks = yaml.safe_load((real_kubespray.ROOT / SECONDARY).read_text())
     waits = [task for task in tasks if re.search(NODES_READY, task["name"], re.I)]
-    # Before 2.30 it did not wait.
+    # Kubespray before 2.30 has no such wait.
     assert {task["retries"] for task in waits} <= {"{{ control_plane_node_become_ready_tries }}"}
     assert not any("failed_when" in task for task in waits)
 
 
 @pytest.mark.parametrize("unit", [True, False])
-def test_a_kubelet_without_its_unit_is_installed_as_if_it_were_new(
-    tmp_path: Path, unit: bool
-) -> None:
+def test_kubelet_env_is_removed_if_the_systemd_unit_is_missing(tmp_path: Path, unit: bool) -> None:
     play = own_play(OF_KUBELET)
     (task,) = play["tasks"]
     module = {**task["ansible.builtin.command"], "creates": str(tmp_path / "kubelet.service")}
@@ -163,7 +161,7 @@ def test_a_kubelet_without_its_unit_is_installed_as_if_it_were_new(
     (tmp_path / "kubelet.env").touch()
     if unit:
         (tmp_path / "kubelet.service").touch()
-    # Where it is done, the second run finds nothing to do.
+    # The second run changes nothing.
     for changes in (int(not unit), 0):
         done = apart.ansible(tmp_path, "playbook", "-i", "hosts.yml", "site.yml")
         assert done.returncode == 0, done.stdout
@@ -172,7 +170,7 @@ def test_a_kubelet_without_its_unit_is_installed_as_if_it_were_new(
 
 
 @real_kubespray.needs_kubespray
-def test_kubespray_still_takes_kubelet_for_installed_before_it_writes_the_unit() -> None:
+def test_kubespray_still_writes_kubelet_env_before_the_systemd_unit() -> None:
     (task,) = own_play(OF_KUBELET)["tasks"]
     settings = "{{ kube_config_dir }}/kubelet.env"
     facts = yaml.safe_load((real_kubespray.ROOT / FACTS).read_text())

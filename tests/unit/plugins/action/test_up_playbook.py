@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The playbook up: a directory is made, and a child run deploys from it."""
+"""Test the up playbook, which creates a cluster directory and deploys from it in a child run."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ KUBESPRAY = {
     "inventory/sample/group_vars/all/all.yml": "bin_dir: /usr/local/bin\n",
 }
 KEY = "AAAAC3NzaC1lZDI1NTE5AAAAIEefW1TBnt2IXbm8L10n2MYnnEytI+wo9pEPxAOE2b4a"
-# Where another Ansible reads its configuration, what it made is not followed.
+# A site.yml that prints the variables and configuration that the child run sees, and then fails.
 GOES_ON = """\
 - name: What goes on
   hosts: all
@@ -47,14 +47,14 @@ def up(folder: Path, *arguments: str, **more: str) -> subprocess.CompletedProces
 
 
 def kubespray_inside(directory: Path) -> None:
-    """As k8n.cluster.controller leaves it, but for what no test here runs."""
+    """Install a minimal Kubespray at the path that k8n.cluster.controller uses."""
     for name, text in KUBESPRAY.items():
         path = directory / ".k8n" / "controller" / "current" / "kubespray" / name
         path.parent.mkdir(parents=True, exist_ok=True)
         path.write_text(text)
 
 
-def test_without_a_terminal_it_says_which_variable_decides(tmp_path: Path) -> None:
+def test_without_a_terminal_errors_name_the_variable_to_set(tmp_path: Path) -> None:
     done = up(tmp_path)
     assert done.returncode == 2, done.stdout
     assert "k8n_nodes: not set, and cluster.k8n.yml does not exist yet" in done.stdout
@@ -73,7 +73,7 @@ def test_without_a_terminal_it_says_which_variable_decides(tmp_path: Path) -> No
     assert not (tmp_path / "cluster").exists()
 
 
-def test_hosts_without_a_key_end_it_before_anything_is_written(tmp_path: Path) -> None:
+def test_unknown_host_keys_fail_before_anything_is_written(tmp_path: Path) -> None:
     kubespray_inside(tmp_path / "cluster")
     done = up(tmp_path, "-e", "k8n_nodes=10.1.1.2-3")
     assert done.returncode == 2
@@ -84,11 +84,11 @@ def test_hosts_without_a_key_end_it_before_anything_is_written(tmp_path: Path) -
     assert not (tmp_path / "cluster" / "site.yml").exists()
 
 
-def test_the_run_in_the_directory_takes_its_place(tmp_path: Path) -> None:
+def test_child_run_uses_the_new_directory_and_sets_the_exit_code(tmp_path: Path) -> None:
     directory = tmp_path / "cluster"
     kubespray_inside(directory)
     (tmp_path / "keys").write_text(f"10.1.1.2,10.1.1.3 ssh-ed25519 {KEY}\n")
-    # The user's own, which init leaves alone.
+    # The user's own site.yml, which init does not overwrite.
     (directory / "site.yml").write_text(GOES_ON)
     given = ("-e", "k8n_nodes=10.1.1.2-3", "-e", "k8n_known_hosts=keys", "-u", "admin")
     done = up(tmp_path, *given)
@@ -100,7 +100,7 @@ def test_the_run_in_the_directory_takes_its_place(tmp_path: Path) -> None:
     assert "node-10-1-1-2: node-10-1-1-2 /usr/local/bin True True 2\n" in done.stdout
     assert "with its own status" in done.stdout
     assert "\nnode-10-1-1-2  10.1.1.2  control plane, etcd, worker\n" in done.stdout
-    # How to go on is the command that was typed, as it works from here.
+    # The suggested next command is the one that the user typed, valid from the current directory.
     (again,) = re.findall(r"^TO GO ON.*:\n  (.*)$", done.stdout, re.M)
     assert again.endswith(
         " k8n.cluster.up -e k8n_nodes=10.1.1.2-3 -e k8n_known_hosts=keys -u admin"
@@ -108,7 +108,7 @@ def test_the_run_in_the_directory_takes_its_place(tmp_path: Path) -> None:
     assert list((tmp_path / "tmp").glob("*")) == [], "what the first run had is left"
 
 
-def test_check_mode_writes_nothing_and_goes_nowhere(tmp_path: Path) -> None:
+def test_check_mode_writes_nothing_and_starts_no_child_run(tmp_path: Path) -> None:
     directory = tmp_path / "cluster"
     kubespray_inside(directory)
     (tmp_path / "keys").write_text(f"10.1.1.2 ssh-ed25519 {KEY}\n")
@@ -119,7 +119,7 @@ def test_check_mode_writes_nothing_and_goes_nowhere(tmp_path: Path) -> None:
     assert after_the_recap(done.stdout) == ""
 
 
-def test_a_host_that_is_not_named_any_more_ends_it(tmp_path: Path) -> None:
+def test_k8n_nodes_that_omits_an_existing_host_is_refused(tmp_path: Path) -> None:
     directory = tmp_path / "cluster"
     kubespray_inside(directory)
     (tmp_path / "keys").write_text(f"10.1.1.2,10.1.1.3 ssh-ed25519 {KEY}\n")
@@ -134,12 +134,12 @@ def test_a_host_that_is_not_named_any_more_ends_it(tmp_path: Path) -> None:
         in done.stdout
     )
     assert "with its own status" not in done.stdout
-    # In the directory, and with what it has.
+    # Inside the cluster directory, up uses the existing inventory.
     done = up(directory)
     assert "node-10-1-1-3: node-10-1-1-3 /usr/local/bin True True 2\n" in done.stdout
 
 
-def test_a_host_that_the_users_own_inventory_has_not_ends_it(tmp_path: Path) -> None:
+def test_host_missing_from_a_user_written_inventory_is_refused(tmp_path: Path) -> None:
     directory = tmp_path / "cluster"
     kubespray_inside(directory)
     (tmp_path / "keys").write_text(f"10.1.1.2,10.1.1.3 ssh-ed25519 {KEY}\n")
@@ -149,7 +149,7 @@ def test_a_host_that_the_users_own_inventory_has_not_ends_it(tmp_path: Path) -> 
     done = up(tmp_path, *given)
     assert "- k8n_nodes lists hosts that are not in cluster.k8n.yml: node-10-1-1-3." in done.stdout
     assert "with its own status" not in done.stdout
-    # It may be overwritten, with wishes; and an even number of members is accepted where it is waived.
+    # init_overwrite replaces the inventory using the given options, and a waiver allows an even member count.
     even = ("-e", '{"k8n_waivers": ["even_etcd"], "k8n_etcd": 2}')
     done = up(tmp_path, *given, "-e", "init_overwrite=cluster.k8n.yml", *even)
     assert "node-10-1-1-3: node-10-1-1-3 /usr/local/bin True True 2\n" in done.stdout
@@ -173,7 +173,7 @@ SITE = """\
 
 
 @pytest.mark.slow
-def test_an_import_deploys_in_its_place_with_its_variables(tmp_path: Path) -> None:
+def test_imported_up_runs_in_order_with_the_import_variables(tmp_path: Path) -> None:
     kubespray_inside(tmp_path / "cluster")
     (tmp_path / "home").mkdir()
     (tmp_path / "keys").write_text(f"10.1.1.2 ssh-ed25519 {KEY}\n")
@@ -187,7 +187,7 @@ def test_an_import_deploys_in_its_place_with_its_variables(tmp_path: Path) -> No
     assert after_the_recap(done.stdout) == ""
 
 
-def test_a_silent_host_is_not_blamed_on_its_key(tmp_path, monkeypatch):
+def test_unresponsive_host_is_not_reported_as_a_host_key_problem(tmp_path, monkeypatch):
     kubespray_inside(tmp_path / "cluster")
     (tmp_path / "bin").mkdir()
     for name in ("ssh", "ssh-keyscan"):
@@ -198,7 +198,7 @@ def test_a_silent_host_is_not_blamed_on_its_key(tmp_path, monkeypatch):
 
 
 def with_mock_ssh(folder, monkeypatch, script, *options):
-    """The Kubespray repository is empty, so the run ends at the installation."""
+    """Run up with a mock ssh. The Kubespray source is empty, so the run fails at the installation."""
     (folder / "bin").mkdir(exist_ok=True)
     (folder / "bin/ssh").write_text(f"#!/bin/sh\n{script}\n")
     (folder / "bin/ssh").chmod(0o755)
@@ -209,7 +209,7 @@ def with_mock_ssh(folder, monkeypatch, script, *options):
 
 
 @pytest.mark.slow
-def test_a_password_only_login_is_on_the_last_screen_before_the_installation(tmp_path, monkeypatch):
+def test_password_only_ssh_fails_before_installation_with_visible_advice(tmp_path, monkeypatch):
     output = with_mock_ssh(
         tmp_path, monkeypatch, "echo 'Permission denied (password).' >&2; exit 255"
     )
@@ -234,7 +234,7 @@ def test_a_password_only_login_is_on_the_last_screen_before_the_installation(tmp
         ("", ("-e", "{upstream_dns_servers: []}"), False),
     ],
 )
-def test_only_a_new_cluster_without_settings_gets_upstream_servers(
+def test_upstream_dns_is_written_only_for_a_new_cluster_without_the_setting(
     tmp_path, monkeypatch, extra, options, is_written
 ):
     output = with_mock_ssh(
@@ -287,14 +287,14 @@ def test_the_summary_of_a_successful_run_follows_the_recap(tmp_path):
     assert done.stdout.count("DONE") == 1
 
 
-def test_a_child_run_that_cannot_start_has_a_result_too(tmp_path):
+def test_child_run_that_cannot_start_is_reported_as_failed(tmp_path):
     done = with_site(tmp_path, "- {hosts: all, taks: []}\n")
     end = after_the_recap(done.stdout)
     assert end.startswith("FAILED.\n"), done.stdout
     assert "site.yml exited with status 4" in end
 
 
-def test_another_callback_gets_the_refusal_from_the_task(tmp_path):
+def test_refusal_is_printed_by_the_task_with_another_callback(tmp_path):
     output = up(tmp_path, "-e", "k8n_nods=x", ANSIBLE_STDOUT_CALLBACK="minimal").stdout
     assert "did you mean k8n_nodes?" in output.partition("localhost | FAILED!")[0]
     assert "TO GO ON" not in output

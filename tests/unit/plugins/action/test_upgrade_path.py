@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The playbook upgrade_path with Kubespray's real repository, for a made-up cluster."""
+"""Test upgrade_path with Kubespray's real repository and a fake cluster."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ ingress_nginx_enabled=true
 """
 
 
-def test_the_documented_options_are_those_of_the_action() -> None:
+def test_documented_options_match_the_action_spec() -> None:
     options = yaml.safe_load(upgrade_path.DOCUMENTATION)["options"]
     assert {name: (each["type"], each["default"]) for name, each in options.items()} == {
         name: (each["type"], each["default"]) for name, each in ActionModule.spec.items()
@@ -48,7 +48,7 @@ def run(folder: Path, *arguments: str) -> tuple[int, str]:
 
 
 @needs_tags
-def test_the_way_from_2_29_to_2_31(tmp_path: Path) -> None:
+def test_upgrade_path_from_2_29_to_2_31(tmp_path: Path) -> None:
     status, said = run(
         tmp_path, "-e", f"k8n_kubespray_source={REPOSITORY}", "-e", "k8n_upgrade_from=v2.29.0",
         "-e", "kubespray_version=v2.31.0",
@@ -56,7 +56,7 @@ def test_the_way_from_2_29_to_2_31(tmp_path: Path) -> None:
     assert status == 0, said
     rows = [line.split()[:4] for line in said.splitlines() if " containerd " in line]
     assert rows[0] == ["now", "v2.29.0", "1.33.5", "3.5.23"]
-    # A later patch release of 2.30 would be gone through in its place.
+    # Ignore the patch version: the path uses the newest patch release of 2.30.
     assert [re.sub(r"\.\d+$", "", row[1]) for row in rows] == ["v2.29", "v2.30", "v2.31"]
     assert rows[2] == ["2.", "v2.31.0", "1.35.4", "3.6.10"]
     plain = " ".join(said.split())
@@ -72,7 +72,7 @@ def test_the_way_from_2_29_to_2_31(tmp_path: Path) -> None:
     assert not (tmp_path / ".k8n").exists()
 
 
-def test_mistakes_are_said_together(tmp_path: Path) -> None:
+def test_all_errors_are_reported_together(tmp_path: Path) -> None:
     status, said = run(tmp_path, "-e", "k8n_kubespray_source=/nowhere", "-e", "k8n_upgrad_from=v1")
     assert status == 2
     assert (

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The callback that starts a task's processes together: which ansible-core it knows, and what they inherit."""
+"""Test which ansible-core versions grouped_forks supports, and the state that its workers inherit."""
 
 from __future__ import annotations
 
@@ -23,11 +23,11 @@ HOOKS = (
 
 
 def enabled(monkeypatch: pytest.MonkeyPatch) -> tuple[list[str], int]:
-    """What it warns of, and how many of Ansible's functions it has replaced."""
+    """Enable the callback. Return its warnings, and the number of Ansible functions that it replaced."""
     warnings: list[str] = []
     monkeypatch.setattr(Display, "warning", lambda _self, text: warnings.append(text))
     monkeypatch.setattr(known_hooks, "__version__", "2.99.0")
-    # So that later tests find Ansible and Python as they were.
+    # Restore the state of Ansible and Python for later tests.
     monkeypatch.setattr(grouped_forks, "_enabled", False)
     monkeypatch.setattr(os, "register_at_fork", lambda **_hooks: None)
     before = {hook: getattr(*hook) for hook in HOOKS}
@@ -37,7 +37,7 @@ def enabled(monkeypatch: pytest.MonkeyPatch) -> tuple[list[str], int]:
     return warnings, sum(getattr(*hook) is not function for hook, function in before.items())
 
 
-def test_this_ansible_is_known(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_installed_ansible_is_supported(monkeypatch: pytest.MonkeyPatch) -> None:
     assert enabled(monkeypatch) == ([], 3)
 
 
@@ -46,7 +46,7 @@ def test_this_ansible_is_known(monkeypatch: pytest.MonkeyPatch) -> None:
     [(WorkerProcess, "start"), (linear.StrategyModule, "run")],
     ids=["other parameters", "waits in another way"],
 )
-def test_an_unknown_ansible_is_left_as_it_is(
+def test_unsupported_ansible_is_not_patched(
     owner: type, name: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(owner, name, lambda self, iterator, play_context: self._queue_task())
@@ -57,7 +57,7 @@ def test_an_unknown_ansible_is_left_as_it_is(
     assert enabled(monkeypatch) == ([warning], 0)
 
 
-def test_a_worker_starts_with_pythons_answers_about_abstract_classes() -> None:
+def test_abc_subclass_cache_is_filled_before_a_worker_starts() -> None:
     happened: list[object] = []
 
     class Asked(Mapping):
@@ -67,7 +67,7 @@ def test_a_worker_starts_with_pythons_answers_about_abstract_classes() -> None:
             return False
 
     class Worker:
-        """In place of a process, whose questions this one would not hear."""
+        """A stand-in for a worker process, whose subclass checks the test could not observe."""
 
         def start(self) -> None:
             happened.append("started")
@@ -75,7 +75,7 @@ def test_a_worker_starts_with_pythons_answers_about_abstract_classes() -> None:
 
     strategy = StrategyBase.__new__(StrategyBase)
     for _task in range(2):
-        # An import that does this makes Python forget each "no".
+        # Registering a subclass, as some imports do, clears Python's cache of negative subclass checks.
         Mapping.register(type("Imported", (), {}))
         grouped_forks._held[strategy] = [Worker()]
         grouped_forks._fork(strategy)

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The callback that loads filter and test plugins, on an ansible-core that it does not know."""
+"""Test the callback that preloads filter and test plugins, also on an unsupported ansible-core."""
 
 from __future__ import annotations
 
@@ -19,11 +19,11 @@ Calls = list[Any]
 
 
 def two_tasks(monkeypatch: pytest.MonkeyPatch, enabled: bool = True) -> list[str]:
-    """What it warns of in a run of two tasks."""
+    """Simulate a run of two tasks, and return the callback's warnings."""
     warnings: list[str] = []
     monkeypatch.setattr(Display, "warning", lambda _self, text: warnings.append(text))
     monkeypatch.setattr(known_hooks, "__version__", "2.99.0")
-    # So that later tests find Ansible as it was.
+    # Restore Ansible's state for later tests.
     monkeypatch.setattr(found_plugins, "_found", [])
     for loader in (filter_loader, test_loader):
         monkeypatch.setattr(loader, "get_with_context", loader.get_with_context)
@@ -35,7 +35,7 @@ def two_tasks(monkeypatch: pytest.MonkeyPatch, enabled: bool = True) -> list[str
     return warnings
 
 
-def test_each_task_finds_them_loaded(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_plugins_are_loaded_before_each_task(monkeypatch: pytest.MonkeyPatch) -> None:
     calls = Calls()
 
     def all_(self: Jinja2Loader, *args: Any, **kwargs: Any) -> Iterator[Any]:
@@ -49,7 +49,7 @@ def test_each_task_finds_them_loaded(monkeypatch: pytest.MonkeyPatch) -> None:
     assert calls == ["filter", "test"] * 2
 
 
-def test_an_unknown_ansible_is_left_as_it_is(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_unsupported_ansible_is_not_patched(monkeypatch: pytest.MonkeyPatch) -> None:
     calls = Calls()
     monkeypatch.setattr(Jinja2Loader, "all", lambda self, kind=None: calls.append(kind))
     assert two_tasks(monkeypatch) == [

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The glue; what it does is tested with the real ansible-playbook in tests/integration."""
+"""Test the events and options of the progress callback. tests/integration tests its behaviour."""
 
 from __future__ import annotations
 
@@ -16,12 +16,12 @@ def events(plugin: type) -> set[str]:
 
 
 def test_every_event_of_the_default_callback_reaches_the_log() -> None:
-    # Ansible itself never sends this one.
+    # Ansible never sends this event.
     wanted = events(default.CallbackModule) - {"v2_playbook_on_cleanup_task_start"}
     assert wanted - events(progress.CallbackModule) == set()
 
 
-def test_the_option_that_others_set() -> None:
+def test_log_dir_option_keeps_its_ini_key_and_environment_variable() -> None:
     options = yaml.safe_load(progress.DOCUMENTATION)["options"]
     assert list(options) == ["log_dir"]
     assert options["log_dir"]["ini"] == [{"section": "callback_progress", "key": "log_dir"}]

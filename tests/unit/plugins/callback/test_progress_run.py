@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Whole runs with the callback, on this machine: what is on the screen and what in the log alone."""
+"""Run local playbooks with the progress callback, and check what is printed and what is only logged."""
 
 from __future__ import annotations
 
@@ -49,7 +49,7 @@ SUMMARY = "NODES\nNAME  STATUS  ROLES   VERSION  ADDRESS\nn1    Ready   <none>  
 
 
 def run(folder: Path, *arguments: str, callback: str = "k8n.cluster.progress") -> tuple[str, str]:
-    """What is on the screen, and in the log."""
+    """Run the playbook, and return the screen output and the log."""
     role = folder / "roles" / "noise" / "tasks"
     role.mkdir(parents=True)
     (folder / "roles" / "kubespray_defaults").mkdir()
@@ -63,7 +63,7 @@ def run(folder: Path, *arguments: str, callback: str = "k8n.cluster.progress") -
     return done.stdout, logs[0].read_text() if logs else ""
 
 
-def test_what_says_nothing_is_in_the_log_alone(tmp_path: Path) -> None:
+def test_uninformative_output_is_only_logged(tmp_path: Path) -> None:
     screen, log = run(tmp_path)
     for text in (
         "required is: False",
@@ -77,7 +77,7 @@ def test_what_says_nothing_is_in_the_log_alone(tmp_path: Path) -> None:
     assert 'localhost: {"mine": true}' in screen
 
 
-def test_a_run_that_ended_well_ends_with_the_nodes(tmp_path: Path) -> None:
+def test_successful_run_ends_with_the_node_summary(tmp_path: Path) -> None:
     screen, log = run(tmp_path, "-u", "admin")
     assert "  ansible-playbook -u admin k8n.cluster.verify -b" in screen
     end = "\n" + SUMMARY + "\nTo use the cluster, run on n1 as root:\n  kubectl get pods -A\n"
@@ -86,7 +86,7 @@ def test_a_run_that_ended_well_ends_with_the_nodes(tmp_path: Path) -> None:
     assert log.endswith(screen[screen.index(end) :])
 
 
-def test_one_that_did_not_ends_with_what_is_wrong(tmp_path: Path) -> None:
+def test_failed_run_prints_the_failure_instead_of_the_node_summary(tmp_path: Path) -> None:
     screen, _log = run(tmp_path, "-e", "broken=true")
     assert "FAILED after " in screen
     assert "NODES" not in screen
@@ -101,7 +101,7 @@ def test_a_registered_secret_is_masked_in_the_log(tmp_path: Path) -> None:
     assert "correct-horse" not in "".join([screen, *written])
 
 
-def test_with_another_callback_it_is_said_at_once(tmp_path: Path) -> None:
+def test_summary_is_printed_immediately_with_another_callback(tmp_path: Path) -> None:
     screen, _log = run(tmp_path, callback="default")
     assert f"\n{SUMMARY}" in screen
     assert screen.index("\nNODES") < screen.index("PLAY RECAP")

@@ -38,7 +38,7 @@ role_names: {control_plane: master, worker: node}
 
 @pytest.fixture(autouse=True, scope="session")
 def _definitions() -> None:
-    """What Ansible's plugin loader does with DOCUMENTATION before it makes a plugin."""
+    """Register the options in DOCUMENTATION, as Ansible's plugin loader does before it creates a plugin."""
     options = get_docstring(ip_list.__file__, fragment_loader)[0]["options"]
     constants.config.initialize_plugin_configuration_definitions("inventory", NAME, options)
 
@@ -62,7 +62,7 @@ def plugin() -> InventoryModule:
 
 @pytest.fixture
 def ansible(tmp_path: Path) -> Ansible:
-    """Runs one of Ansible's own commands the way a user does, without any configuration."""
+    """Return a function that runs an Ansible command as a user would, without any configuration."""
     config = tmp_path / "ansible.cfg"
     config.write_text("", encoding="utf-8")
     environment = apart.environment(tmp_path, ANSIBLE_CONFIG=str(config))
@@ -80,7 +80,7 @@ def ansible(tmp_path: Path) -> Ansible:
 
 
 def parse(path: Path, inventory: InventoryData | None = None) -> InventoryData:
-    """What the plugin alone makes of a source file."""
+    """Parse a source file with this plugin only, and return the inventory."""
     inventory = inventory or InventoryData()
     plugin().parse(inventory, DataLoader(), str(path))
     inventory.reconcile_inventory()
@@ -88,7 +88,7 @@ def parse(path: Path, inventory: InventoryData | None = None) -> InventoryData:
 
 
 def refusal(path: Path) -> str:
-    """The message, after checking that nothing of an inventory is left behind."""
+    """Return the parser error for a source file, after checking that the inventory is still empty."""
     inventory = InventoryData()
     with pytest.raises(AnsibleParserError) as caught:
         parse(path, inventory)
@@ -101,7 +101,7 @@ def hosts(inventory: InventoryData, group: str) -> list[str]:
     return [host.name for host in inventory.groups[group].get_hosts()]
 
 
-def test_the_inventory_that_was_typed_by_hand(tmp_path: Path) -> None:
+def test_generated_inventory_matches_a_hand_written_one(tmp_path: Path) -> None:
     inventory = parse(source(tmp_path, ACCEPTANCE))
     everyone = [
         "node10-2",
@@ -141,13 +141,13 @@ def test_the_inventory_that_was_typed_by_hand(tmp_path: Path) -> None:
     }
 
 
-def test_variables_of_the_group_all(tmp_path: Path) -> None:
+def test_etcd_pin_is_set_only_for_members_in_several_zones(tmp_path: Path) -> None:
     inventory = parse(source(tmp_path, "nodes: 10.1.1.1 10.2.1.1 10.3.1.1"))
     assert inventory.groups["all"].vars == {"k8n_etcd_pin": "etcd: [10.1.1.1, 10.2.1.1, 10.3.1.1]"}
     assert parse(source(tmp_path, "nodes: 10.1.1.1-3")).groups["all"].vars == {}
 
 
-def test_variables_of_many_hosts_and_a_bastion(tmp_path: Path, ansible: Ansible) -> None:
+def test_group_vars_host_vars_and_bastion_are_applied(tmp_path: Path, ansible: Ansible) -> None:
     path = source(
         tmp_path,
         "nodes: 10.1.1.1-2\nbastion: admin@10.9.9.9\nvars:\n  all: {ansible_port: 2222, list: [1]}\n"
@@ -175,7 +175,9 @@ def test_nodes_file_is_relative_to_the_source(tmp_path: Path) -> None:
     ]
 
 
-def test_the_environment(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_nodes_default_to_the_environment_variable(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.setenv("K8N_NODES", "10.9.1.1, 10.9.1.2")
     assert list(parse(source(tmp_path, "")).hosts) == ["node-10-9-1-1", "node-10-9-1-2"]
     assert list(parse(source(tmp_path, "nodes: 10.1.1.1")).hosts) == ["node-10-1-1-1"]
@@ -191,15 +193,15 @@ def test_the_environment(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Non
         ("k8n.json", False),
     ],
 )
-def test_verify_file(tmp_path: Path, name: str, wanted: bool) -> None:
+def test_verify_file_accepts_only_k8n_yml_names(tmp_path: Path, name: str, wanted: bool) -> None:
     assert plugin().verify_file(str(source(tmp_path, "nodes: 10.1.1.1", name))) is wanted
 
 
-def test_verify_file_that_is_missing(tmp_path: Path) -> None:
+def test_verify_file_rejects_a_missing_file(tmp_path: Path) -> None:
     assert plugin().verify_file(str(tmp_path / "k8n.yml")) is False
 
 
-def test_a_source_of_another_name_is_pointed_out(
+def test_source_with_an_unsupported_file_name_causes_a_warning(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     warnings: list[str] = []
@@ -224,7 +226,7 @@ def test_the_examples_work(tmp_path: Path, example: dict[str, object]) -> None:
     assert hosts(parse(path), "kube_node")
 
 
-def test_constructed_features(tmp_path: Path) -> None:
+def test_compose_groups_and_keyed_groups_are_applied(tmp_path: Path) -> None:
     inventory = parse(
         source(
             tmp_path,
@@ -250,7 +252,7 @@ workers: [10.1.1.1]
     assert [group.name for group in inventory.groups["racks"].child_groups] == ["rack_1", "rack_2"]
 
 
-def test_constructed_features_see_what_other_sources_say(tmp_path: Path) -> None:
+def test_constructed_features_see_variables_from_other_sources(tmp_path: Path) -> None:
     inventory = InventoryData()
     inventory.add_group("old")
     inventory.add_host("node-10-1-1-1", "old")
@@ -262,12 +264,12 @@ compose: {twice: size * 2}
 groups: {again: "'old' in group_names"}
 """
     parse(source(tmp_path, text), inventory)
-    # Before core 2.19 the result of an expression is a text.
+    # Before ansible-core 2.19, the result of an expression is a string.
     assert int(inventory.hosts["node-10-1-1-1"].vars["twice"]) == 14
     assert hosts(inventory, "again") == ["node-10-1-1-1"]
 
 
-def test_a_strict_expression_that_fails_leaves_nothing(tmp_path: Path) -> None:
+def test_failing_expression_in_strict_mode_leaves_the_inventory_empty(tmp_path: Path) -> None:
     message = refusal(
         source(tmp_path, "nodes: 10.1.1.1-2\nstrict: true\ncompose: {x: nothing_such}")
     )
@@ -307,7 +309,9 @@ def test_an_expression_that_fails_is_skipped(tmp_path: Path) -> None:
         ),
     ],
 )
-def test_mistakes_are_one_parser_error(tmp_path: Path, text: str, message: str) -> None:
+def test_all_errors_are_reported_in_one_parser_error(
+    tmp_path: Path, text: str, message: str
+) -> None:
     found = refusal(source(tmp_path, text))
     assert found == f"Cannot build the inventory from test.k8n.yml: {message}"
 
@@ -321,7 +325,9 @@ def test_mistakes_are_one_parser_error(tmp_path: Path, text: str, message: str) 
         ("", "the file contains nothing; expected a mapping of options"),
     ],
 )
-def test_a_file_that_is_no_source(tmp_path: Path, text: str, message: str) -> None:
+def test_file_that_is_not_an_ip_list_source_is_rejected(
+    tmp_path: Path, text: str, message: str
+) -> None:
     path = tmp_path / "test.k8n.yml"
     path.write_text(text, encoding="utf-8")
     assert refusal(path) == f"Cannot build the inventory from test.k8n.yml: {message}"
@@ -355,9 +361,7 @@ BOMB = "".join(
         ("compose: {x: *j}", "compose: more than 1000000 values"),
     ],
 )
-def test_few_lines_that_stand_for_millions_of_values(
-    tmp_path: Path, option: str, mistake: str | None
-) -> None:
+def test_yaml_bomb_is_rejected_quickly(tmp_path: Path, option: str, mistake: str | None) -> None:
     nodes = "" if option.startswith("nodes") else "nodes: [10.1.1.1]\n"
     started = time.process_time()
 
@@ -369,7 +373,7 @@ def test_few_lines_that_stand_for_millions_of_values(
         assert mistake in text
 
 
-def test_a_source_without_an_end(tmp_path: Path) -> None:
+def test_device_or_pipe_is_rejected_as_a_source(tmp_path: Path) -> None:
     zero = tmp_path / "zero.k8n.yml"
     zero.symlink_to("/dev/zero")
     pipe = tmp_path / "pipe.yml"
@@ -379,11 +383,11 @@ def test_a_source_without_an_end(tmp_path: Path) -> None:
         "Cannot build the inventory from zero.k8n.yml: it is a device or a pipe, not a regular file; expected a file "
         "with a mapping of options"
     )
-    # Looking whether it is meant for this plugin does not wait for somebody to write into it either.
+    # verify_file must not block on the pipe either.
     assert not plugin().verify_file(str(pipe))
 
 
-def test_a_source_cannot_write_to_the_terminal(tmp_path: Path) -> None:
+def test_control_characters_in_a_source_are_not_printed(tmp_path: Path) -> None:
     text = refusal(
         source(tmp_path, 'nodes: ["10.1.1.1"]\n"\\e]0;OWNED\\a": 1\nnodes_file: "\\e[2J"\n')
     )
@@ -392,12 +396,12 @@ def test_a_source_cannot_write_to_the_terminal(tmp_path: Path) -> None:
     assert text.replace("\n", "").isprintable()
 
 
-def test_a_file_that_is_no_yaml(tmp_path: Path) -> None:
+def test_invalid_yaml_is_rejected(tmp_path: Path) -> None:
     message = refusal(source(tmp_path, "nodes: ["))
     assert message.startswith("Cannot build the inventory from test.k8n.yml: ")
 
 
-def test_the_user_sees_the_inventory_without_any_configuration(
+def test_ansible_inventory_works_without_any_configuration(
     tmp_path: Path, ansible: Ansible
 ) -> None:
     result = ansible("inventory", "-i", source(tmp_path, ACCEPTANCE), "--list")
@@ -413,7 +417,9 @@ def test_the_user_sees_the_inventory_without_any_configuration(
     assert listed["k8s_cluster"] == {"children": ["kube_control_plane", "kube_node"]}
 
 
-def test_the_user_sees_each_mistake_on_a_line_of_its_own(tmp_path: Path, ansible: Ansible) -> None:
+def test_ansible_inventory_prints_each_error_on_its_own_line(
+    tmp_path: Path, ansible: Ansible
+) -> None:
     path = source(tmp_path, "nodes: [10.1.1.1, x, 10.1.1.1]\nworkerz: all")
     result = ansible("inventory", "-i", path, "--list")
     assert (
@@ -427,7 +433,7 @@ def test_the_user_sees_each_mistake_on_a_line_of_its_own(tmp_path: Path, ansible
     assert json.loads(result.stdout)["_meta"]["hostvars"] == {}
 
 
-def test_only_given_variables_are_templates(tmp_path: Path, ansible: Ansible) -> None:
+def test_host_variables_from_the_source_are_templated(tmp_path: Path, ansible: Ansible) -> None:
     path = source(tmp_path, 'nodes: [{ip: 10.1.1.1, name: n1, vars: {x: "{{ 6 * 7 }}"}}]')
     result = ansible(
         "adhoc", "-i", path, "n1", "-c", "local", "-m", "debug", "-a", "msg={{ x }}/{{ ip }}"
@@ -443,7 +449,7 @@ EVEN = "nodes: 10.1.1.1-4\netcd: 4\n"
     ("waiver", "accepted"),
     [("[even_etcd]", True), ("[{check: even_etcd, until: 2020-01-01}]", False), ("[os]", False)],
 )
-def test_a_waiver_beside_the_source_accepts_an_even_number(
+def test_waiver_in_group_vars_allows_an_even_etcd_count(
     tmp_path: Path, ansible: Ansible, waiver: str, accepted: bool
 ) -> None:
     path = source(tmp_path, EVEN)
@@ -453,7 +459,7 @@ def test_a_waiver_beside_the_source_accepts_an_even_number(
     assert ("node-10-1-1-4" in shown) == accepted
 
 
-def test_a_waiver_of_the_command_line_accepts_an_even_number(
+def test_waiver_on_the_command_line_allows_an_even_etcd_count(
     tmp_path: Path, ansible: Ansible
 ) -> None:
     path = source(tmp_path, EVEN)
@@ -466,12 +472,12 @@ def test_a_waiver_of_the_command_line_accepts_an_even_number(
     [
         ("etcd: 4", True),
         ("etcd: 3", False),
-        # Which may be kubeadm's members.
+        # With kubeadm-managed etcd, the control plane hosts are the members.
         ("etcd: 3\ncontrol_plane: 2", True),
         ("etcd: 3\ncontrol_plane: 3", False),
     ],
 )
-def test_the_inventorys_own_word_is_a_variable_where_the_number_is_even(
+def test_allow_even_etcd_sets_a_variable_only_if_a_count_is_even(
     tmp_path: Path, counts: str, said: bool
 ) -> None:
     path = source(tmp_path, f"nodes: 10.1.1.1-4\n{counts}\nallow_even_etcd: true\n")

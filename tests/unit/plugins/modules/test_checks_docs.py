@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The documentation of the check modules says what their code does."""
+"""Check that the documentation of the check modules matches their code."""
 
 from __future__ import annotations
 
@@ -47,7 +47,7 @@ SPECS = {
 
 
 def documented_options(module):
-    """What ansible-doc merges: the module's own text and the fragments that it names."""
+    """Return the module's options, merged from its doc fragments as ansible-doc does."""
     fragments = {
         "k8n.cluster.attributes.checks": Attributes.CHECKS,
         "k8n.cluster.checks": Fragment.DOCUMENTATION,
@@ -66,7 +66,7 @@ def documented_options(module):
 
 
 def shape(options, key):
-    """Names, types and defaults of options, whether documented or specified."""
+    """Return the names, types and defaults of options, from documentation or from an argument spec."""
     return {
         name: (option["type"], option.get("default"), shape(option.get(key, {}), key))
         for name, option in options.items()
@@ -74,7 +74,7 @@ def shape(options, key):
 
 
 @pytest.mark.parametrize("module", SPECS, ids=lambda module: module.__name__.rpartition(".")[2])
-def test_the_options(module):
+def test_documented_options_match_the_spec(module):
     assert shape(documented_options(module), "suboptions") == shape(SPECS[module], "options")
 
 
@@ -89,20 +89,20 @@ def assert_documented(documented, values):
             assert list(documented[name]["contains"]) == list(value)
 
 
-def test_what_sudo_check_returns():
+def test_sudo_check_return_values_are_documented():
     runs = SudoRuns(Finding("passwordless", [0.1], ""), Login("server", []), "n1", True)
     values, problems = judge_sudo(runs, Control(None, False, None), 30.0, 2.0)
 
     assert_documented(returned(sudo_check), {**values, "problems": problems, "fix": ""})
 
 
-def test_what_hostname_check_returns():
+def test_hostname_check_return_values_are_documented():
     values, problems = judge_names("a", Names("a", "a"), Lookup([], None, 0.1, True), True)
 
     assert_documented(returned(hostname_check), {**values, "problems": problems, "fix": ""})
 
 
-def test_what_ssh_latency_returns():
+def test_ssh_latency_return_values_are_documented():
     measured = Measured("ssh", False, 0.1, [0.1], "channel", Timeouts(10.0, "default", 12.0))
     values, problems = judge_latency(measured, 5.0, 300.0)
 
@@ -113,7 +113,7 @@ def test_what_ssh_latency_returns():
     ("name", "module"),
     [("latency", ssh_latency), ("sudo", sudo_check), ("hostname", hostname_check)],
 )
-def test_node_probe_says_once_whose_values_it_returns(name, module):
+def test_node_probe_docs_link_to_the_module_instead_of_repeating_its_values(name, module):
     documented = returned(node_probe)[name]
 
     module_name = module.__name__.rpartition(".")[2]
@@ -121,7 +121,7 @@ def test_node_probe_says_once_whose_values_it_returns(name, module):
     assert "contains" not in documented
 
 
-def test_node_probe_returns_the_limits_of_sshd():
+def test_node_probe_sshd_limits_are_documented():
     values = parse_sshd("maxsessions 10\nmaxstartups 10:30:100\n")
 
     documented = returned(node_probe)["sshd"]
@@ -130,7 +130,7 @@ def test_node_probe_returns_the_limits_of_sshd():
 
 
 @pytest.mark.parametrize("module", SPECS, ids=lambda module: module.__name__.rpartition(".")[2])
-def test_every_problem_is_documented_alike(module):
+def test_every_module_documents_problems_in_the_same_way(module):
     problems, fix = returned(module)["problems"], returned(module)["fix"]
 
     assert list(problems["contains"]) == ["id", "severity", "message", "fix", "commands"]

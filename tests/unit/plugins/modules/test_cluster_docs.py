@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The documentation of the modules of `verify` says what their code does."""
+"""Check that the documentation of the `verify` modules matches their code."""
 
 from __future__ import annotations
 
@@ -26,23 +26,23 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.deployed impor
 )
 
 
-def test_the_options_of_cluster_probe():
+def test_cluster_probe_options_are_documented():
     texts = (cluster_probe.DOCUMENTATION, places.ModuleDocFragment.DOCUMENTATION)
     options = [name for text in texts for name in yaml.safe_load(text)["options"]]
 
     assert options == [field.name for field in dataclasses.fields(Wanted)]
 
 
-def test_the_samples_of_cluster_probe_can_be_judged():
+def test_cluster_probe_samples_have_a_valid_format():
     returned = yaml.safe_load(cluster_probe.RETURN)
-    # What a host was set up with host_drift judges.
+    # host_drift evaluates `settings`, so shape.PROBE does not include it.
     del returned["settings"]
 
     assert list(returned) == list(shape.PROBE)
     assert shape.fits({name: each["sample"] for name, each in returned.items()}, shape.PROBE)
 
 
-def test_the_options_and_thresholds_of_cluster_check():
+def test_cluster_check_options_and_thresholds_are_documented():
     options = yaml.safe_load(cluster_check.DOCUMENTATION)["options"]
 
     assert list(options) == list(ActionModule.spec)

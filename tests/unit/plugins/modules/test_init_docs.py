@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The documentation of the modules of init names the options that their actions take."""
+"""Check that the init modules document the options that their action plugins accept."""
 
 from __future__ import annotations
 
@@ -32,11 +32,11 @@ ACTIONS = {
 
 
 class Specified(Exception):
-    """Carries an argument spec out of an action."""
+    """Raised to capture the argument spec of an action plugin."""
 
 
 def shape(options, key):
-    """Names, types and defaults of options, whether documented or specified."""
+    """Return the names, types and defaults of options, from documentation or from an argument spec."""
     return {
         name: (
             option["type"],
@@ -50,7 +50,7 @@ def shape(options, key):
 
 
 @pytest.mark.parametrize("module", ACTIONS, ids=lambda module: module.__name__.rpartition(".")[2])
-def test_the_options(module, monkeypatch):
+def test_documented_options_match_the_spec(module, monkeypatch):
     def specified(self, argument_spec):
         raise Specified(argument_spec)
 

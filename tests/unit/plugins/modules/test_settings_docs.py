@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The documentation of kubespray_settings and between_check has what their code returns."""
+"""Check that kubespray_settings and between_check document the values that they return."""
 
 from __future__ import annotations
 
@@ -25,12 +25,12 @@ from packaging.specifiers import SpecifierSet
 
 
 def shape(documented: dict[str, Any]) -> dict[str, Any]:
-    """The keys that are documented, with those below them."""
+    """Return the documented keys as a nested dictionary."""
     return {str(key): shape(value.get("contains", {})) for key, value in documented.items()}
 
 
 def keys(value: object) -> dict[str, Any]:
-    """The keys of a result, with those of the first of each list of dictionaries."""
+    """Return the keys of a result as a nested dictionary. The first item represents a list."""
     if isinstance(value, list):
         value = value[0] if value else {}
     if not isinstance(value, dict):
@@ -60,7 +60,7 @@ def test_every_value_of_kubespray_settings_is_documented(tmp_path: Path) -> None
     kubespray = collection.Kubespray(tmp_path, "9.9.9", SpecifierSet(">=2.17"))
     found = collect.settings(kubespray, collect.Cluster(values, values, {}))
     documented = shape(yaml.safe_load(kubespray_settings.RETURN))
-    # Only the images of add-ons have it, and this Kubespray has no roles.
+    # Only add-on images have this key, and the fake Kubespray has no roles.
     del documented["downloads"]["images"]["optional"]
     judged = {"problems", "passed", "unknown", "not_applicable"}
     assert {key: documented[key] for key in documented if key not in judged} == keys(found)

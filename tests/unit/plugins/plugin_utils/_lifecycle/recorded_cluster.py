@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A real cluster by what its hosts said (recorded), for plans to be made of it."""
+"""Helpers that build plans from the recorded probe results of a real cluster."""
 
 from __future__ import annotations
 
@@ -42,7 +42,7 @@ def ip(name: str) -> str:
 
 
 def cluster(names: Sequence[str] = HOSTS, found: dict[str, Any] | None = None) -> Cluster:
-    """The inventory has these hosts; of the live cluster this was found."""
+    """Return a cluster whose inventory has the hosts `names`. `found` overrides recorded probe results."""
     hosts = {
         name: Host(
             name,
@@ -58,7 +58,7 @@ def cluster(names: Sequence[str] = HOSTS, found: dict[str, Any] | None = None) -
 
 
 def with_etcd(**said: object) -> Cluster:
-    """Each member has said this of etcd, in place of what was recorded."""
+    """Return the recorded cluster with these values in the etcd probe result of every member."""
     whole = RECORDED["whole"]
     return cluster(
         found={host: {**whole[host], "etcd": {**whole[host]["etcd"], **said}} for host in HOSTS}
@@ -79,7 +79,7 @@ def planned(
     groups: dict[str, Sequence[str]] | None = None,
     changed: changes.Changes = changes.NOTHING,
 ) -> model.Plan:
-    """groups are those of the inventory, where another order than that of its hosts is meant."""
+    """Build a plan. `groups` overrides the inventory's groups, to list their hosts in another order."""
     own = {"etcd": inventory.etcd, "kube_control_plane": inventory.control_plane}
     return plan.make(
         inventory,
@@ -94,7 +94,7 @@ def planned(
 
 
 def with_worker(ready: str = "True") -> dict[str, Any]:
-    """What the control plane says of a cluster that has a worker more."""
+    """Return the control plane host's probe result, with one extra worker node."""
     said = json.loads(json.dumps(RECORDED["whole"][HEAD]))
     node = {
         **said["kubernetes"]["nodes"][-1],
@@ -108,7 +108,7 @@ def with_worker(ready: str = "True") -> dict[str, Any]:
 
 
 def without(*gone: str, up: bool = False, inventory: Cluster | None = None) -> Cluster:
-    """The recorded cluster without these hosts, or, where they are up, without the data of etcd on them."""
+    """Return the recorded cluster with these hosts down, or, if `up` is true, up but without etcd data."""
     inventory = inventory or cluster()
     said = json.loads(json.dumps({**inventory.found}))
     majority = len([host for host in GROUPS["etcd"] if host not in gone]) > len(GROUPS["etcd"]) // 2

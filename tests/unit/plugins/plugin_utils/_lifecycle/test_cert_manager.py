@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""No step of a plan runs the task that deletes the namespace of cert-manager."""
+"""Check that no plan step runs the Kubespray task that deletes the cert-manager namespace."""
 
 from __future__ import annotations
 

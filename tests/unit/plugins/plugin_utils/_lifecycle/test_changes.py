@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What is planned for settings that have changed, and what is written down once it was done."""
+"""Test the steps that are planned for changed settings, and the settings that are recorded afterwards."""
 
 from __future__ import annotations
 
@@ -52,7 +52,7 @@ KUBELET = "The kubelet restarts if its configuration changes; pods keep running.
 
 
 class Settings:
-    """What is set on two hosts, alike."""
+    """A fake settings source with the same values on two hosts."""
 
     def __init__(self, root: Path, **given: Any) -> None:
         self.root, self.given = root, given
@@ -106,7 +106,7 @@ def steps(now: Chosen, before: Chosen, drifted: Sequence[str] = ()) -> tuple[mod
     return made.steps
 
 
-def test_the_smallest_part_runs_on_all_hosts(root: Path, tmp_path: Path) -> None:
+def test_only_the_tags_of_changed_settings_run_on_all_hosts(root: Path, tmp_path: Path) -> None:
     now = set_to(root, mirrors=1, max_pods=2, registry_on=True)
     made = planned(cluster(), changed=found(now, set_to(root)))
     (step,) = made.steps
@@ -125,14 +125,16 @@ def test_the_smallest_part_runs_on_all_hosts(root: Path, tmp_path: Path) -> None
     assert model.read(made.text()) == made
 
 
-def test_what_others_read_takes_a_whole_run(root: Path, tmp_path: Path) -> None:
+def test_setting_of_a_role_that_cannot_run_alone_needs_a_full_run(
+    root: Path, tmp_path: Path
+) -> None:
     (step,) = steps(set_to(root, mtu=1, max_pods=2), set_to(root))
     assert (step.tags, step.variables, step.effects) == ("", {}, (messages.WHOLE_RUN,))
     ran = commands(step, ["a.yml"], tmp_path)
     assert ran == [["k8n.cluster.snapshot"], ["k8n.cluster.deploy"]]
 
 
-def test_the_control_plane_is_told_to_take_it(root: Path) -> None:
+def test_control_plane_setting_enables_upgrade_cluster_setup(root: Path) -> None:
     (step,) = steps(set_to(root, feature_gates="X=true"), set_to(root))
     assert step.variables == {"upgrade_cluster_setup": True}
     assert step.effects[1] == (
@@ -141,7 +143,7 @@ def test_the_control_plane_is_told_to_take_it(root: Path) -> None:
     )
 
 
-def test_a_part_does_not_do_where_somebody_else_has_changed_a_host(root: Path) -> None:
+def test_drift_forces_a_full_run(root: Path) -> None:
     (step,) = steps(set_to(root, max_pods=2), set_to(root), ["b"])
     assert step.tags == ""
     assert step.effects == (
@@ -150,8 +152,8 @@ def test_a_part_does_not_do_where_somebody_else_has_changed_a_host(root: Path) -
     )
 
 
-def test_a_part_that_was_interrupted_goes_on(root: Path) -> None:
-    """It has changed some hosts, which are then no longer what was deployed."""
+def test_interrupted_tagged_run_resumes_with_the_same_tags(root: Path) -> None:
+    """The interrupted run has changed some hosts, so they appear to have drifted."""
     before, now = set_to(root), set_to(root, max_pods=2)
     saved = planned(cluster(), changed=found(now, before))
     left = planned(cluster(), changed=found(now, before, ["b"])).left_of(saved)
@@ -159,7 +161,7 @@ def test_a_part_that_was_interrupted_goes_on(root: Path) -> None:
     assert left.steps == saved.steps
 
 
-def test_an_addon_that_is_switched_off_stays(root: Path) -> None:
+def test_disabling_an_addon_that_kubespray_cannot_uninstall_is_refused(root: Path) -> None:
     off = set_to(root, registry_on=False)
     made = planned(cluster(), changed=found(off, set_to(root, registry_on=True)))
     assert made.steps == ()
@@ -176,12 +178,12 @@ def test_an_addon_that_is_switched_off_stays(root: Path) -> None:
     )
 
 
-def test_what_only_another_playbook_reads_is_no_step(root: Path) -> None:
+def test_setting_read_only_by_another_playbook_needs_no_step(root: Path) -> None:
     assert steps(set_to(root, flush=True), set_to(root)) == ()
 
 
-def test_settings_come_with_a_whole_run_that_is_planned_anyway(root: Path) -> None:
-    """What has a step of its own is what the record has as before, so that the next plan says it, too."""
+def test_planned_full_run_also_applies_changed_settings(root: Path) -> None:
+    """A setting with its own step keeps its old value in the record, so that the next plan still includes it."""
     before, now = set_to(root, mtu=1), set_to(root, mtu=2, max_pods=2, feature_gates="X=true")
     inventory = cluster([*HOSTS, NEW])
     head = replace(inventory.hosts[NEW], groups=frozenset({"kube_control_plane", "k8s_cluster"}))
@@ -192,23 +194,23 @@ def test_settings_come_with_a_whole_run_that_is_planned_anyway(root: Path) -> No
     ]  # fmt: skip
     assert saved.steps[0].effects[-1] == "The same run applies the changed settings: mtu, max_pods."
     assert saved.steps[1].rolling
-    # Interrupted after that.
+    # Simulate an interruption after the first step.
     written = changes.to_record(now, before.digests, True)
     left = planned(inventory, changed=changes.find(now, written, ()))
-    # The recorded cluster does not gain the host.
+    # Drop the add step, because the recorded cluster never gains the host.
     left = left._replace(steps=left.steps[1:])
     assert len(left.steps) == 1
     assert left.left_of(model.read(saved.text())) == left
 
 
-def test_a_step_without_a_whole_run_brings_no_setting(root: Path) -> None:
+def test_scale_step_applies_no_changed_settings(root: Path) -> None:
     changed = found(set_to(root, max_pods=2), set_to(root))
     added, applied = planned(cluster([*HOSTS, NEW]), changed=changed).steps
     assert (added.playbook, len(added.effects)) == ("scale", 1)
     assert (applied.settings, applied.tags) == (("max_pods",), "node")
 
 
-def test_only_hosts_with_another_value_run(root, tmp_path):
+def test_run_is_limited_to_hosts_whose_value_changed(root, tmp_path):
     changed = found(set_to(root, max_pods=2), set_to(root))
     made = planned(cluster(), changed=changed._replace(hosts={"max_pods": [HEAD]}))
     assert f"   Kubespray's cluster.yml --limit {HEAD} --tags node" in text.lines(made, {})
@@ -273,7 +275,7 @@ def test_encryption_reaches_all_api_servers_together(root):
         ({}, "crio.sock", {"bin_dir"}),
     ],
 )
-def test_the_kubelet_files_rule_facts_out(environment, socket, unset):
+def test_kubelet_files_show_which_facts_are_unset(environment, socket, unset):
     files = {
         "/k/kubelet.env": environment,
         "/k/kubelet-config.yaml": {"containerRuntimeEndpoint": socket},
@@ -288,22 +290,22 @@ def after(now: Chosen, before: Chosen | None, installed: bool = True) -> dict[st
     return found["a"]
 
 
-def test_what_a_run_has_not_brought_is_not_written_down(root: Path) -> None:
+def test_settings_that_a_run_did_not_apply_are_not_recorded(root: Path) -> None:
     before = set_to(root, feature_gates="old", registry_on=True, max_pods=1)
     now = set_to(root, feature_gates="new", registry_on=False, max_pods=2)
     assert after(now, before) == {"feature_gates": "old", "registry_on": "True", "max_pods": "2"}
-    # Where there was none, there is none.
+    # An unapplied setting that had no recorded value stays unrecorded.
     assert after(now, set_to(root, max_pods=1)) == {"max_pods": "2"}
     now = set_to(root, feature_gates="new", upgrade_cluster_setup=True)
     assert after(now, set_to(root, feature_gates="old"))["feature_gates"] == "new"
 
 
-def test_only_a_deploy_changes_what_is_written_down(root: Path) -> None:
+def test_only_a_deploy_changes_the_recorded_settings(root: Path) -> None:
     before, now = set_to(root, max_pods=1), set_to(root, max_pods=2)
     assert after(now, before, installed=False) == {"max_pods": "1"}
 
 
-def test_a_plan_says_where_no_settings_were_written_down(root: Path) -> None:
+def test_plan_reports_that_no_settings_are_recorded(root: Path) -> None:
     unknown = changes.NOTHING._replace(compared=False)
     assert list(text.lines(planned(cluster(), changed=unknown), {}, unknown.compared)) == [
         "PLAN: nothing to do. The cluster matches the hosts in the inventory.",

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Kubespray's drain variables and accepted budgets decide whether a budget blocks a plan."""
+"""Test how Kubespray's drain variables and accepted PodDisruptionBudgets decide whether a plan is blocked."""
 
 from __future__ import annotations
 
@@ -48,7 +48,7 @@ def test_overlapping_budgets_and_unknown_forecasts_are_refused():
     assert "cannot be predicted" in removal({**DRAIN, "overlapping": 3}).refused[0][0]
 
 
-def test_the_inventory_can_accept_but_not_confirm_or_repair():
+def test_inventory_can_accept_budgets_but_not_confirm_or_repair():
     given = {"k8n_confirm": "a,b", "k8n_repair": "true", "k8n_accept_budgets": ["ns/a"]}
     assert options.read({}, given) == options.Options(budgets=("ns/a",))
     assert (

@@ -2,7 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Edits of API objects, against the real Kubespray's templates. addons.json is cut from a lab cluster's."""
+"""Test the detection of edited API objects, against the real Kubespray's templates.
+
+addons.json is an excerpt from a lab cluster.
+"""
 
 from __future__ import annotations
 
@@ -27,7 +30,7 @@ COREDNS = [Settings((), "cluster", tags="coredns")]
 
 @pytest.fixture(autouse=True)
 def without_files(monkeypatch):
-    """Rendering them takes seconds."""
+    """Skip the file templates, which take seconds to render."""
     monkeypatch.setattr(manual_edits.Templates, "_is_writer", lambda *_given: False)
 
 
@@ -43,7 +46,7 @@ def edits(old="", new="", manager="kubectl-edit", steps=COREDNS, **variables):
     )
 
 
-def test_the_defaults_of_the_api_and_a_field_that_kubespray_lacks_are_no_edits():
+def test_api_defaults_and_fields_that_kubespray_does_not_set_are_not_edits():
     assert not edits('"replicas": 2', '"replicas": 5', steps=None).lines
 
 
@@ -77,12 +80,12 @@ def test_the_printed_variable_keeps_the_edit(old, new, variable):
         (r"loop\n", r"loop\nlog {{ 6 * 7 }} x\n"),
     ],
 )
-def test_an_edit_without_a_safe_variable_is_named(old, new):
+def test_edit_without_a_safe_variable_is_reported(old, new):
     _heading, line = edits(old, new).lines
     assert line.endswith("no variable was found)")
 
 
-def test_only_a_step_that_applies_the_object_and_a_foreign_field_manager_need_confirmation():
+def test_confirmation_is_needed_only_if_a_step_overwrites_a_foreign_edit():
     edit = ('"300Mi"', '"1Gi"')
     assert not edits(*edit, steps=[Settings((), "cluster", tags="kubelet")]).lines
     assert edits(*edit).hosts
@@ -90,29 +93,29 @@ def test_only_a_step_that_applies_the_object_and_a_foreign_field_manager_need_co
     assert applied.lines and not applied.hosts
 
 
-def test_objects_that_cannot_be_read_are_not_passed():
+def test_unreadable_objects_are_reported_as_not_checked():
     found = manual_edits.find(
         history({}, {}), {"one": {"programs": {}}}, observed={"one": {"addons": None}}
     )
     assert found.lines == ["\nNot checked for manual edits: the API objects."]
 
 
-def test_what_kubeadm_has_written_needs_no_confirmation():
+def test_fields_written_by_kubeadm_need_no_confirmation():
     found = edits("strictARP: false", "strictARP: true", "kubeadm", None)
     assert found.lines and not found.hosts
 
 
-def test_a_quoted_text_of_the_corefile_is_kept_whole():
+def test_quoted_string_in_the_corefile_is_kept_intact():
     found = edits(r"loop\n", r"loop\nlog . \"query  #1\" # why\n")
     assert yaml.safe_load(found.lines[-1]) == {"coredns_additional_configs": 'log . "query  #1"'}
 
 
-def test_an_object_that_is_too_large_is_not_passed():
+def test_oversized_object_is_reported_as_not_checked():
     names = "".join(rf"2001:db8::{number} a\n" for number in range(501))
     found = edits(r"loop\n", rf"loop\nhosts {{\n{names}}}\n")
     assert found.lines == ["\nNot checked for manual edits: ConfigMap/kube-system/coredns."]
 
 
-def test_an_edited_object_whose_template_fails_is_not_passed():
+def test_object_whose_template_fails_is_reported_as_not_checked():
     (line,) = edits(coredns_external_zones=7).lines
     assert "Not checked" in line and "ConfigMap/kube-system/coredns" in line

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""From a changed setting to its follow-ups and its verdict, with the real Kubespray's templates."""
+"""Test the follow-up actions and the verdict for a changed setting, with the real Kubespray's templates."""
 
 from __future__ import annotations
 
@@ -79,7 +79,7 @@ def verdict(expectations, state):
         ("dns_nodes_per_replica", None, 4, "recreate ConfigMap/kube-system/dns-autoscaler"),
     ],
 )
-def test_follow_ups(name, old, new, follow_up):
+def test_changed_setting_has_the_expected_follow_up(name, old, new, follow_up):
     found = expected(*({} if each is None else {name: each} for each in (old, new)))[name]
     assert follow_up in [f"{each['action']} {each['target']}" for each in found["follow_ups"]]
 
@@ -93,7 +93,7 @@ def test_follow_ups(name, old, new, follow_up):
         "enable_nodelocaldns",
     ],
 )
-def test_what_holds_data_or_serves_pods_is_never_deleted(name):
+def test_addons_that_hold_data_or_serve_pods_are_never_deleted(name):
     found = expected({name: True}, {name: False})[name]
     assert [each for each in found["follow_ups"] if each["action"] != "rollout"] == []
     assert not any("Namespace" in each or "Secret" in each for each in found["commands"])
@@ -107,7 +107,7 @@ def test_what_holds_data_or_serves_pods_is_never_deleted(name):
         ("flannel_backend_type", "host-gw", False),
     ],
 )
-def test_a_variable_without_effect(name, value, stays):
+def test_variable_without_effect_gets_the_verdict_no_effect(name, value, stays):
     found = verdict(expected({}, {name: value}), None)
     assert (found.status.value, found.needs_run) == ("no effect", stays)
 
@@ -133,12 +133,12 @@ def test_a_deployed_variable_without_effect_stays_in_the_plan():
     assert ([*dict(effects.open({}))], effects.contradicted) == ([*given], {})
 
 
-def test_the_version_of_a_download_gets_a_run():
+def test_changed_download_version_needs_a_run():
     found = history({}, {"cilium_cli_version": "0.18.0"})
     assert [*changes.find(found, found.recorded.hosts, ()).reached] == ["cilium_cli_version"]
 
 
-def test_only_an_observation_counts_as_in_effect():
+def test_setting_is_in_effect_only_if_observed_as_active():
     found = expected({}, {"kube_scheduler_leader_elect_lease_duration": "25s"})
     states = {
         "active": "in effect",
@@ -184,7 +184,7 @@ def test_rendering_generates_no_key(tmp_path):
     assert [*tmp_path.iterdir()] == []
 
 
-def test_the_claim_of_the_registry_is_guarded():
+def test_changing_the_registry_volume_size_needs_confirmation():
     old = {"registry_enabled": True, "registry_storage_class": "fast"}
     risks = guard.recorded(history(old, {**old, "registry_disk_size": "1Gi"}), True)
     assert [each.variable for each in risks] == ["registry_disk_size"]

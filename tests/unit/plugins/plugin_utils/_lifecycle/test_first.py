@@ -2,7 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The first control plane host has left the inventory; tests/e2e/stages/stacked/lost_hosts.py carries that out."""
+"""Test the plan after the first control plane host has left the inventory.
+
+tests/e2e/stages/stacked/lost_hosts.py applies such a plan.
+"""
 
 from __future__ import annotations
 
@@ -27,7 +30,7 @@ def dead_first() -> dict[str, Any]:
     return found
 
 
-def test_the_next_one_takes_its_place_before_it_leaves(tmp_path: Path) -> None:
+def test_next_host_becomes_first_before_the_old_one_is_removed(tmp_path: Path) -> None:
     made = planned(cluster(found=dead_first()), known=KNOWN)
     assert [step.title for step in made.steps] == [
         f"Make {HEAD} the first control plane host",
@@ -39,7 +42,7 @@ def test_the_next_one_takes_its_place_before_it_leaves(tmp_path: Path) -> None:
     ]
 
 
-def test_that_is_written_down_so_that_the_rest_of_the_plan_still_fits(tmp_path: Path) -> None:
+def test_new_first_host_is_recorded_so_that_the_plan_can_resume(tmp_path: Path) -> None:
     (tmp_path / ".k8n").mkdir()
     (tmp_path / deployed.FILE).write_text(KNOWN.text())
     inventory = cluster(found=dead_first())
@@ -50,7 +53,7 @@ def test_that_is_written_down_so_that_the_rest_of_the_plan_still_fits(tmp_path: 
     assert now.left_of(saved) == now
 
 
-def test_it_stays_where_workers_know_no_other_api_server() -> None:
+def test_first_host_is_kept_if_workers_use_no_other_api_server() -> None:
     worker = json.loads(json.dumps(RECORDED["whole"][HOSTS[0]]))
     worker["kubelet"]["login"]["server"] = f"https://{ip(NEW)}:6443"
     made = planned(cluster(found={**dead_first(), HOSTS[0]: worker}), known=KNOWN)

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Changes that need confirmation, against the flags of a real API server and Kubespray's own defaults."""
+"""Test which changes need confirmation, using a real API server's flags and Kubespray's defaults."""
 
 from __future__ import annotations
 
@@ -86,12 +86,12 @@ def risks(server, variables):
         ),
     ],
 )
-def test_flags(tmp_path, flags, variables, expected):
+def test_risky_api_server_flag_change_names_its_variable(tmp_path, flags, variables, expected):
     assert risks(live(tmp_path, flags), variables) == expected
 
 
 @real_kubespray.needs_kubespray
-def test_encryption_as_kubesprays_template_writes_it(tmp_path):
+def test_changes_to_kubesprays_encryption_config_are_detected(tmp_path):
     template = (
         real_kubespray.ROOT / "roles/kubernetes/control-plane/templates/secrets_encryption.yaml.j2"
     )
@@ -129,7 +129,7 @@ def test_only_steps_that_reconfigure_the_control_plane_are_dropped(what, playboo
 
 
 @pytest.mark.slow
-def test_the_playbook_stops_before_kubespray(tmp_path):
+def test_unconfirmed_risk_stops_the_playbook_before_kubespray(tmp_path):
     def starts(*arguments):
         ran = apart.ansible(tmp_path, "playbook", "-i", "hosts", "play.yml", *arguments)
         refused = "REFUSED: kube_encrypt_secret_data: " in ran.stdout

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A plan without steps reports the health of the recorded cluster."""
+"""Test that a plan without steps reports the health of the recorded cluster."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ def test_a_healthy_cluster_has_nothing_to_do():
     assert shown(evaluate()).startswith("PLAN: nothing to do.")
 
 
-def test_a_stopped_runtime_is_reported_at_the_users_level():
+def test_stopped_runtime_is_reported_at_the_configured_level():
     probe = copy.deepcopy(RECORDED["whole"][HEAD])
     probe["kubelet"]["engine"] = [{"unit": "containerd", "state": "inactive"}]
     found = evaluate({HEAD: probe})
@@ -51,7 +51,7 @@ def test_drift_is_reported():
     assert "kube-scheduler.yaml: is gone" in output
 
 
-def test_any_check_id_is_shown_and_long_lists_are_counted():
+def test_any_check_id_is_shown_and_long_lists_are_truncated():
     many = [(host, block(f"new_{n}", "Broken.", "Fix.")) for n in range(12) for host in "ab"]
     output = shown(health.Health(many))
     assert "UNHEALTHY: new_0 on a, b: Broken.\n   Fix." in output

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What two made-up releases change for an inventory, and how a person reads it."""
+"""Test the upgrade path report for an inventory, using fake Kubespray releases."""
 
 from __future__ import annotations
 
@@ -42,7 +42,7 @@ NEW = {
     "kube_version": "1.35.4",
     "etcd_version": "3.6.10",
     "api_name": "localhost",
-    # Of a network plugin that this cluster has not.
+    # A variable of a network plugin that this cluster does not use.
     "kube_router_mode": "b",
     "log_format": "text",
     "node_taints": ["{{ api_name }}"],
@@ -66,7 +66,7 @@ def release(
     core: str = ">=2.18,<2.19",
     **given: Any,
 ) -> releases.Release:
-    """A release with these defaults, as an inventory that gives some of them has it."""
+    """Write a fake release with these defaults, and read it with `given` as the inventory's variables."""
     known = {f"{name}_checksums": {"amd64": dict.fromkeys(("1.34.3", defaults["kube_version"]), "0")}
              for name in ("kubeadm", "kubelet", "kubectl")}  # fmt: skip
     for name, content in {
@@ -94,7 +94,7 @@ def python(monkeypatch: pytest.MonkeyPatch) -> None:
 
 @pytest.fixture
 def folder(tmp_path: Path) -> Path:
-    """A cluster directory with a setting for one host only, and one for all."""
+    """A cluster directory with one host variable and one group variable."""
     (tmp_path / "prod" / "host_vars").mkdir(parents=True)
     (tmp_path / "prod" / "host_vars" / "b.yml").write_text("dashboard_skin: red\n")
     (tmp_path / "prod" / "group_vars").mkdir()
@@ -103,13 +103,13 @@ def folder(tmp_path: Path) -> Path:
 
 
 def text(stops: list[releases.Release], folder: Path, runs: str = "") -> str:
-    """What is said of them, without the tables and the first lines."""
+    """Return the upgrade path report for these releases."""
     steps = list(itinerary.steps(stops, runs, GIVEN, folder))
     pins = releases.pins(stops[0], {"etcd_version": "", "my_version": ""}, folder)
     return "\n".join(itinerary.lines(steps, pins, "/srv/k.git", folder, 1000))
 
 
-def test_what_changes_and_what_to_run(tmp_path: Path, folder: Path) -> None:
+def test_report_lists_the_changes_and_the_commands(tmp_path: Path, folder: Path) -> None:
     (folder / ".k8n").mkdir()
     (folder / ".k8n" / "init.json").touch()
     stops = [release(tmp_path, "v2.30.0", OLD, "weave"), release(tmp_path, "v2.31.0", NEW, "weave")]
@@ -144,8 +144,8 @@ stay installed and are no longer upgraded.
     )
 
 
-def test_what_the_inventory_sets_is_the_same_in_both(tmp_path: Path, folder: Path) -> None:
-    """A version that it keeps, an etcd that is too old for the next release, and a default that does not count."""
+def test_inventory_values_apply_to_both_releases(tmp_path: Path, folder: Path) -> None:
+    """Cover a pinned Kubernetes version, an etcd too old for the next release, and an overridden default."""
     mine = {"kube_version": "1.33.9", "api_name": "mine"}
     stops = [
         release(tmp_path, "v2.30.0", OLD, "weave", etcd_version="3.5.21", **mine),
@@ -170,9 +170,7 @@ def test_what_the_inventory_sets_is_the_same_in_both(tmp_path: Path, folder: Pat
     )
 
 
-def test_where_it_is_written_down_what_was_deployed_plan_and_apply_upgrade(
-    tmp_path: Path, folder: Path
-) -> None:
+def test_recorded_cluster_is_upgraded_with_plan_and_apply(tmp_path: Path, folder: Path) -> None:
     (folder / ".k8n").mkdir()
     (folder / ".k8n" / "deployed.json").touch()
     stops = [
@@ -191,10 +189,10 @@ def test_where_it_is_written_down_what_was_deployed_plan_and_apply_upgrade(
     )
 
 
-def test_an_etcd_that_depends_on_a_kubernetes_it_does_not_have_is_not_passed_over(
+def test_unknown_etcd_version_for_an_unsupported_kubernetes_is_reported(
     tmp_path: Path, folder: Path
 ) -> None:
-    """Kubespray takes it from a table by kube_version; the step to etcd 3.6 must not go unsaid."""
+    """Kubespray looks up the etcd version by kube_version. The report must not hide the upgrade to etcd 3.6."""
     new = {**NEW, "etcd_version": "{{ {'1.35.4': '3.6.10'}[kube_version] }}"}
     stops = [
         release(tmp_path, "v2.30.0", OLD, "weave", kube_version="1.33.9"),
@@ -207,11 +205,9 @@ def test_an_etcd_that_depends_on_a_kubernetes_it_does_not_have_is_not_passed_ove
     )
 
 
-def test_steps_that_cannot_be_taken_with_this_have_no_commands(
-    tmp_path: Path, folder: Path
-) -> None:
+def test_unsupported_steps_have_no_upgrade_commands(tmp_path: Path, folder: Path) -> None:
     stops = [
-        # What it installs of etcd is not known.
+        # The etcd version of this release cannot be evaluated.
         release(tmp_path, "v2.27.0", {**OLD, "etcd_version": "{{ nowhere }}"}, "weave"),
         release(tmp_path, "v2.28.0", OLD, "weave", core=">=2.16,<2.17"),
         release(tmp_path, "v2.29.0", OLD, "calico"),
@@ -238,11 +234,11 @@ cluster cannot upgrade to this release.
     )
 
 
-def test_kubernetes_goes_one_minor_release_at_a_time() -> None:
+def test_kubernetes_is_upgraded_one_minor_release_at_a_time() -> None:
     known = ("1.32.0", "1.32.9", "1.33.5", "1.33.7", "1.34.1", "1.34.3")
     there = versions.Kubernetes("2.30.0", "1.34.3", known)
     assert releases.minors("1.31.4", there) == ["1.32.9", "1.33.7", "1.34.3"]
     assert releases.minors("1.33.5", there) == ["1.34.3"]
-    # A version that the inventory keeps, and one that this release no longer has.
+    # A version that the inventory pins, and one that this release no longer supports.
     assert releases.minors("1.33.5", there._replace(wanted="1.33.5")) == ["1.33.5"]
     assert releases.minors("1.33.5", there._replace(wanted="1.31.5")) == ["1.34.3"]

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A JSON file matches Kubespray's template in any layout."""
+"""Test that a JSON file matches Kubespray's template regardless of its formatting."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from test_effects import expected
 
 @needs_kubespray
 @pytest.mark.parametrize(("hairpin", "indent"), [(True, None), (True, 2), (False, None)])
-def test_the_file_that_kube_router_rewrites(hairpin, indent):
+def test_file_reformatted_by_kube_router_is_compared_by_content(hairpin, indent):
     name, old = "kube_router_support_hairpin_mode", {"kube_network_plugin": "kube-router"}
     checks = expected(old, {**old, name: True})[name]["checks"]
     (check,) = (each for each in checks if each["kind"] == "file")

@@ -2,7 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Only what is still Kubespray's is deleted. The templates are real; the API is a mock."""
+"""Test that only objects and files that Kubespray still owns are deleted.
+
+The templates are real; the API is a mock.
+"""
 
 from __future__ import annotations
 
@@ -77,7 +80,7 @@ def test_an_untouched_addon_is_deleted():
     ],
     ids=str,
 )
-def test_one_object_of_another_owner_keeps_all_and_the_change_is_recorded(metadata):
+def test_one_foreign_object_keeps_the_whole_addon_and_counts_as_in_effect(metadata):
     cluster = host(Service={**APPLIED, **metadata}, ServiceAccount=APPLIED)
     step = planned(disabled(), cluster)
     assert not [each for each in step.follow_ups if each["target"].startswith("Service")]
@@ -95,7 +98,7 @@ def test_no_command_to_delete_the_objects_of_another_tool_is_printed():
     assert planning.Effects(found, observed(found, Observer(cluster).state)).removable == {*found}
 
 
-def test_what_could_not_be_read_is_kept():
+def test_unreadable_objects_are_kept():
     (step,) = planning.Effects(disabled(), {}).attach(
         [Settings(("one",), "cluster")], [*disabled()]
     )
@@ -147,6 +150,6 @@ def test_the_local_load_balancer_is_kept():
         ({"kube_vip_enabled": False}, "kube_vip_arp_enabled", False),
     ],
 )
-def test_an_address_of_kube_vip_that_is_in_use_needs_confirmation(more, switch, is_risk):
+def test_disabling_a_kube_vip_address_in_use_needs_confirmation(more, switch, is_risk):
     risks = guard.recorded(history({**VIP, **more}, {**VIP, **more, switch: False}), True)
     assert [each.variable for each in risks] == [switch] * is_risk

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Whole rolls, with a mock in place of the child runs."""
+"""Test complete rolling maintenance runs, with a mock in place of the child runs."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ class KilledError(Exception):
 
 
 class MockCluster:
-    """Each host is one letter. hooks has a function for an event such as "reboot a"."""
+    """A mock cluster with one-letter host names. `hooks` maps an event such as "reboot a" to a callback."""
 
     def __init__(self, directory, servers="abc", members="abc", workers=""):
         self.directory, self.groups = directory, mock.inventory(servers, members, workers)
@@ -144,7 +144,7 @@ def test_the_order_follows_a_new_leader(cluster):
 
 
 @pytest.mark.parametrize("most", [2, "50%"])
-def test_workers_go_by_zone_and_dedicated_etcd_hosts_are_not_drained(tmp_path, most):
+def test_workers_are_grouped_by_zone_and_dedicated_etcd_hosts_are_not_drained(tmp_path, most):
     cluster = MockCluster(tmp_path, "a", "def", "vwxyz")
     cluster.zones.update(w="two", y="two")
     cluster.run(max_unavailable=most)
@@ -158,14 +158,14 @@ def test_workers_go_by_zone_and_dedicated_etcd_hosts_are_not_drained(tmp_path, m
 
 
 @pytest.mark.parametrize(("hosts", "last"), [("a", "verify a"), ("ab", "uncordon a")])
-def test_only_the_only_node_is_uncordoned_before_its_test(tmp_path, hosts, last):
+def test_node_is_uncordoned_before_its_test_only_in_a_single_node_cluster(tmp_path, hosts, last):
     cluster = MockCluster(tmp_path, hosts, hosts)
     cluster.run()
     assert (cluster.events[-1], cluster.cordoned) == (last, set())
     assert "etcd then has no quorum" in cluster.output[0]
 
 
-def test_if_required_skips_only_a_definite_no(cluster):
+def test_if_required_skips_only_hosts_known_to_need_no_reboot(cluster):
     assert (cluster.run(reboot="if_required"), cluster.events) == ("", [])
     cluster.systems["a"]["reboot_required"] = None
     cluster.systems["b"]["reboot_required"] = True
@@ -185,7 +185,7 @@ def test_an_update_can_require_the_reboot(cluster):
 
 @pytest.mark.parametrize("before", ["", "c"])
 @pytest.mark.parametrize("phase", ["drain", "update", "shutdown", "reboot", "verify", "uncordon"])
-def test_a_resume_repeats_no_reboot_and_keeps_only_an_earlier_cordon(cluster, phase, before):
+def test_resume_repeats_no_reboot_and_keeps_only_preexisting_cordons(cluster, phase, before):
     cluster.cordoned = {*before}
     cluster.kill_at(f"{phase} {'a' if before and phase == 'uncordon' else 'c'}", update=True)
     assert "b" not in cluster.run(update=True)
@@ -193,7 +193,7 @@ def test_a_resume_repeats_no_reboot_and_keeps_only_an_earlier_cordon(cluster, ph
     assert cluster.order("update") == ("bcca" if phase == "update" else "bca")
 
 
-def test_different_work_needs_a_restart_which_still_uncordons(cluster):
+def test_changed_options_need_a_restart_that_still_uncordons(cluster):
     cluster.kill_at("drain c")
     assert "-e k8n_maintain_restart=true" in cluster.fails(update=True)
     assert (cluster.run(update=True, restart=True), cluster.cordoned) == ("cba", set())
@@ -222,7 +222,7 @@ def test_a_resume_does_not_reboot_while_another_member_is_down(cluster):
 
 
 @pytest.mark.parametrize("state", ["not_started", "skipped", "rejected"])
-def test_a_test_that_did_not_pass_stops_the_roll(cluster, state):
+def test_failed_workload_test_stops_the_roll(cluster, state):
     cluster.hooks["reboot b"] = partial(cluster.traffic.update, b={"state": state})
     assert "b did not pass verification" in cluster.fails()
     assert (cluster.order("drain"), cluster.cordoned) == ("b", {"b"})
@@ -268,7 +268,7 @@ def test_a_refusal_changes_nothing(cluster, message):
         {"drain_nodes": "false"},
     ],
 )
-def test_variables_that_pass_a_blocking_budget(cluster, variables):
+def test_drain_variables_override_a_blocking_budget(cluster, variables):
     cluster.drain["forbidden"] = ["default/db"]
     assert cluster.run(limit="b", variables=variables) == "b"
 
@@ -284,7 +284,7 @@ def test_all_invalid_variables_are_reported_before_any_child_run(cluster):
     assert not cluster.steps
 
 
-def test_damaged_progress_is_kept(cluster):
+def test_damaged_progress_file_is_not_overwritten(cluster):
     cluster.kill_at("drain b")
     path = cluster.directory / ".k8n/maintain.json"
     path.write_text('{"version": 1}')
@@ -294,7 +294,7 @@ def test_damaged_progress_is_kept(cluster):
 
 
 @pytest.mark.parametrize("next_month", [{}, {"update": True}])
-def test_a_roll_that_was_finished_by_hand_neither_shortens_nor_blocks_the_next(cluster, next_month):
+def test_manually_finished_roll_neither_shortens_nor_blocks_the_next(cluster, next_month):
     cluster.systems["b"].update(OWN)
     cluster.fails()
     cluster.systems["b"]["boot"] = "2"

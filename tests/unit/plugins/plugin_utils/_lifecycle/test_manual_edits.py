@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The cluster is compared with the real Kubespray's templates, and outranks the record."""
+"""Test that the live cluster is compared with the real Kubespray's templates, and overrides the record."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ RUNTIME = 'plugins."io.containerd.cri.v1.runtime".containerd.runtimes.gpu.runtim
 
 @pytest.fixture(autouse=True)
 def without_address_filters(monkeypatch):
-    """Unit tests load no collections."""
+    """Remove collection filters from the templates, because unit tests load no collections."""
     text = Index.text
     monkeypatch.setattr(
         Index,
@@ -80,7 +80,7 @@ def test_the_printed_variable_keeps_the_edit(path, name, value, variable):
     assert not manual_edits.find(history(pasted, pasted), files).lines
 
 
-def test_an_old_setting_and_what_the_run_decides_are_no_edits():
+def test_old_setting_and_values_computed_at_run_time_are_not_edits():
     kubelet = {
         "maxPods": "99",
         "resolvConf": '"/run/systemd/resolve/resolv.conf"',
@@ -99,7 +99,7 @@ def test_a_value_from_facts_needs_no_confirmation():
 
 
 @pytest.mark.parametrize(("tags", "hosts"), [("apps", []), ("kubelet", ["one"]), ("", ["one"])])
-def test_only_a_step_that_writes_the_file_counts(tags, hosts):
+def test_edit_needs_confirmation_only_if_a_step_writes_the_file(tags, hosts):
     files = {"one": {KUBELET: {"maxPods": "{{ 6 * 7 }}"}}}
     found = manual_edits.find(history({}, {}), files, [Settings((), "cluster", tags=tags)])
     assert found.hosts == hosts
@@ -117,12 +117,12 @@ def test_only_a_step_that_writes_the_file_counts(tags, hosts):
         ("crio_registries", "unused with containerd", False),
     ],
 )
-def test_shapes(name, value, blocks):
+def test_setting_of_the_wrong_type_blocks_if_it_is_used(name, value, blocks):
     found = chosen(**{name: value})
     assert bool([*shapes.find(found.root, found.own("one"), found.values("one"), None)]) is blocks
 
 
-def test_calico_in_etcd(tmp_path):
+def test_calico_etcd_datastore_must_be_set_before_adding_hosts(tmp_path):
     (tmp_path / "etc/cni/net.d").mkdir(parents=True)
     (tmp_path / "etc/cni/net.d/10-calico.conflist").write_text('{"etcd_endpoints": "a"}')
     states = {"one": {"storage": storage_settings.collect({}, tmp_path)}}
@@ -150,7 +150,7 @@ def findings(state, recorded=None, **settings):
         ("containerd_storage_dir", "/srv/c"),
     ],
 )
-def test_the_live_value_outranks_the_record(tmp_path, name, live):
+def test_live_value_takes_precedence_over_the_record(tmp_path, name, live):
     (tmp_path / "etc/containerd").mkdir(parents=True)
     (tmp_path / "etc/containerd/config.toml").write_text('root = "/srv/c"')
     (tmp_path / "etc/etcd.env").write_text("ETCD_DATA_DIR=/srv/etcd")
@@ -170,7 +170,7 @@ def test_the_live_value_outranks_the_record(tmp_path, name, live):
 @pytest.mark.parametrize(
     ("last", "keys", "blocks"), [(9, "", True), (1, "", False), (9, "/registry/pods", False)]
 )
-def test_the_peers_of_a_failed_first_deployment(tmp_path, last, keys, blocks):
+def test_changed_peer_address_in_an_unused_etcd_database_is_reported(tmp_path, last, keys, blocks):
     (tmp_path / "var/lib/etcd/member/snap").mkdir(parents=True)
     (tmp_path / "var/lib/etcd/member/snap/db").write_text(
         f'"peerURLs":["https://192.0.2.{last}:2380"]{keys}'
@@ -209,7 +209,7 @@ def test_a_deleted_line_is_listed_without_a_confirmation():
         ("--max-wals", "9", "etcd_extra_vars"),
     ],
 )
-def test_a_flag_of_the_etcd_pod_is_kept(flag, value, variable):
+def test_printed_variable_keeps_an_edited_etcd_pod_flag(flag, value, variable):
     flags = {"--name": "one", "--listen-metrics-urls": "http://127.0.0.1:2381", flag: value}
     files = {"one": {"/etc/kubernetes/manifests/etcd.yaml": flags}}
     given = {"etcd_deployment_type": "kubeadm"}
@@ -218,7 +218,7 @@ def test_a_flag_of_the_etcd_pod_is_kept(flag, value, variable):
     assert not manual_edits.find(history(given | pasted, given | pasted), files).lines
 
 
-def test_a_confirmation_says_whether_the_old_value_was_observed():
+def test_confirmation_states_whether_the_old_value_was_observed():
     changed = history({"containerd_snapshotter": "native"}, {"containerd_snapshotter": "zfs"})
     risks = [*guard.recorded(changed, True)]
     ((recorded, _fix),) = guard.refusals(risks, ())

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What is planned for a real cluster, by what its hosts said (recorded), when the members of etcd are to be others."""
+"""Test the plans for etcd membership changes, using the recorded probe results of a real cluster."""
 
 from __future__ import annotations
 
@@ -50,7 +50,7 @@ FRESH = {
         "errors": {},
     }
 }
-# What ip_list tells Kubespray.
+# The member names that ip_list passes to Kubespray.
 NAMES = {ONE: "etcd1", TWO: "etcd2", HEAD: "etcd3", NEW: "etcd4", OTHER: "etcd5"}
 IDS = {each["name"]: each["id"] for each in RECORDED["whole"][ONE]["etcd"]["members"]}
 WHOLE_RUN = (
@@ -66,7 +66,10 @@ def wanting(
     found: dict[str, Any] | None = None,
     **more: object,
 ) -> Cluster:
-    """The recorded cluster, with these hosts in the inventory, and these in its group etcd; more are variables."""
+    """Return the recorded cluster with `hosts` in the inventory and `members` in the etcd group.
+
+    `more` sets host variables.
+    """
     made = cluster(hosts, {NEW: FRESH, OTHER: FRESH, **(found or {})})
     changed = {
         name: replace(
@@ -80,14 +83,17 @@ def wanting(
 
 
 def plan(inventory: Cluster, *members: str, **more: Any) -> model.Plan:
-    """With the group etcd in this order."""
+    """Build a plan with the etcd group in the order of `members`."""
     return planned(inventory, groups={"etcd": members}, **more)
 
 
 def said(
     without: Sequence[str] = (), silent: Sequence[str] = (), never: Sequence[str] = ()
 ) -> dict[str, Any]:
-    """What the hosts say where etcd has lost some members, others do not answer, and some have never started."""
+    """Return probe results in which members are removed, not responding, or added but never started.
+
+    These are `without`, `silent` and `never`, respectively.
+    """
     found = json.loads(json.dumps(RECORDED["whole"]))
     for part in (found[host]["etcd"] for host in HOSTS):
         part["members"] = [each for each in part["members"] if each["name"] not in without]
@@ -103,8 +109,8 @@ def said(
     return found
 
 
-def test_the_id_of_a_member_is_no_template() -> None:
-    """apply would have Ansible evaluate it."""
+def test_member_id_that_is_a_template_is_refused() -> None:
+    """apply would pass the ID to Ansible, which would evaluate it."""
     found = json.loads(
         json.dumps(RECORDED["whole"]).replace(IDS["etcd2"], "{{ lookup('pipe', 'x') }}")
     )
@@ -120,7 +126,7 @@ def titles(made: model.Plan) -> list[str]:
     return [step.title for step in made.steps]
 
 
-def test_who_leaves_goes_first_and_who_comes_joins_in_a_whole_run(tmp_path: Path) -> None:
+def test_old_member_leaves_first_and_new_member_joins_in_a_full_run(tmp_path: Path) -> None:
     made = plan(wanting(ONE, HEAD, NEW), ONE, HEAD, NEW)
     assert list(text.lines(made, {})) == [
         "PLAN: 2 steps. Nothing was changed.",
@@ -146,7 +152,7 @@ def test_who_leaves_goes_first_and_who_comes_joins_in_a_whole_run(tmp_path: Path
     assert run.run(model.read(made.text()), [], tmp_path, call, told.append) == 0
     groups = f'{{"etcd": ["{ONE}", "{HEAD}", "{NEW}"], "kube_control_plane": ["{HEAD}"]}}'
     leaves = f'{{"member": "{IDS["etcd2"]}", "host": "{TWO}", "through": "{HEAD}"}}'
-    # Preflight comes before anybody leaves, and passes over this change alone.
+    # Preflight runs before any member leaves, and accepts only the planned change.
     assert ran == [
         ["k8n.cluster.prepare"],
         ["k8n.cluster.preflight", "-e", f'{{"k8n_planned": {groups}}}'],
@@ -163,11 +169,11 @@ def test_who_leaves_goes_first_and_who_comes_joins_in_a_whole_run(tmp_path: Path
     ]
 
 
-def test_what_was_interrupted_goes_on_where_it_was() -> None:
+def test_interrupted_replacement_resumes_at_the_add_step() -> None:
     saved = plan(wanting(ONE, HEAD, NEW), ONE, HEAD, NEW)
     for found in (
         said(without=["etcd2"]),
-        # Added, and killed before it has started: Kubespray starts it.
+        # The member was added, but the run was killed before it started. Kubespray starts it.
         said(without=["etcd2"], never=[NEW]),
     ):
         inventory = wanting(ONE, HEAD, NEW, found=found)
@@ -176,7 +182,7 @@ def test_what_was_interrupted_goes_on_where_it_was() -> None:
         assert now.left_of(model.read(saved.text())) == now
 
 
-def test_somebody_who_has_left_and_is_wanted_back_joins_again() -> None:
+def test_removed_member_can_be_added_again() -> None:
     found = {**said(without=["etcd2"]), TWO: {**RECORDED["whole"][TWO], **FRESH}}
     inventory = wanting(ONE, TWO, HEAD, hosts=HOSTS, found=found)
     assert titles(plan(inventory, ONE, TWO, HEAD)) == [f"Add {TWO} to etcd"]
@@ -190,7 +196,7 @@ def test_a_removed_member_does_not_join_with_its_old_data() -> None:
     assert "cannot join again with its old data" in made.refused[0][0]
 
 
-def test_several_api_servers_may_be_away_too_while_a_member_is_replaced() -> None:
+def test_downtime_during_a_replacement_is_announced_with_several_api_servers() -> None:
     inventory = wanting(ONE, HEAD, NEW)
     second = replace(inventory.hosts[ONE], groups=inventory.hosts[HEAD].groups)
     made = plan(replace(inventory, hosts={**inventory.hosts, ONE: second}), ONE, HEAD, NEW)
@@ -200,7 +206,7 @@ def test_several_api_servers_may_be_away_too_while_a_member_is_replaced() -> Non
     )
 
 
-def test_a_dead_member_and_its_node_go_before_the_new_one_comes(tmp_path: Path) -> None:
+def test_dead_member_and_its_node_are_removed_before_the_new_member_joins(tmp_path: Path) -> None:
     found = said(silent=[TWO])
     for node in found[HEAD]["kubernetes"]["nodes"]:
         node["ready"] = "Unknown" if node["name"] == TWO else node["ready"]
@@ -208,13 +214,13 @@ def test_a_dead_member_and_its_node_go_before_the_new_one_comes(tmp_path: Path) 
     assert titles(made) == [
         f"Take {TWO} out of etcd", f"Remove the dead worker {TWO}", f"Add {NEW} to etcd"
     ]  # fmt: skip
-    # Nothing can be done on it.
+    # `host` is empty, because nothing can run on a dead host.
     assert made.steps[0].variables == {"member": IDS["etcd2"], "host": ""}
-    # verify would miss the new member.
+    # The step skips verify, which would report the new member as missing.
     assert [each[0] for each in commands(made.steps[1], [], tmp_path)] == ["k8n.cluster.kubespray"]
 
 
-def test_a_living_member_that_leaves_the_inventory_is_reset_after_it_is_none() -> None:
+def test_live_host_is_reset_only_after_its_etcd_member_is_removed() -> None:
     inventory = wanting(ONE, HEAD, NEW, hosts=[ONE, HEAD, NEW])
     made = plan(inventory, ONE, HEAD, NEW, forecast={TWO: DRAIN})
     assert titles(made)[2] == f"Remove the worker {TWO}"
@@ -234,7 +240,7 @@ def test_members_join_one_after_another_in_one_run() -> None:
     )
 
 
-def test_without_a_new_member_all_hosts_are_told_who_is_left(tmp_path: Path) -> None:
+def test_removing_members_updates_the_etcd_endpoints_on_all_hosts(tmp_path: Path) -> None:
     made = plan(wanting(ONE, hosts=HOSTS), ONE)
     assert titles(made) == [
         f"Take {TWO} out of etcd", f"Take {HEAD} out of etcd", f"Set the etcd endpoints on all hosts to {ONE}"
@@ -251,11 +257,13 @@ def test_without_a_new_member_all_hosts_are_told_who_is_left(tmp_path: Path) -> 
         ([ONE, TWO, HEAD], True),
         ([ONE, HEAD, TWO], False),
         ([ONE, TWO], False),
-        # kubeadm's own, and one that no inventory knows.
+        # kubeadm's local endpoint, which is not in any inventory.
         (["node-127-0-0-1"], True),
     ],
 )
-def test_api_servers_with_other_members_are_told(servers: list[str], told: bool) -> None:
+def test_api_server_with_outdated_etcd_endpoints_needs_a_step(
+    servers: list[str], told: bool
+) -> None:
     value = ",".join(f"https://{ip(host)}:2379" for host in servers)
     row = {
         "place": "/etc/kubernetes/manifests/kube-apiserver.yaml",
@@ -296,13 +304,15 @@ def test_api_servers_with_other_members_are_told(servers: list[str], told: bool)
     ],
     ids=["all", "several", "new first", "order"],
 )  # fmt: skip
-def test_too_much_at_once_is_refused(members: list[str], why: str, fix: str) -> None:
+def test_replacing_several_members_or_reordering_them_is_refused(
+    members: list[str], why: str, fix: str
+) -> None:
     made = plan(wanting(*members, hosts=[*HOSTS, NEW, OTHER]), *members)
     assert made.steps == ()
     assert made.refused == ((why, fix),)
 
 
-def test_nothing_changes_while_somebody_who_stays_is_unwell() -> None:
+def test_change_is_refused_while_a_remaining_member_is_unhealthy() -> None:
     made = plan(wanting(ONE, HEAD, NEW, found=said(silent=[ONE])), ONE, HEAD, NEW)
     assert made.steps == ()
     assert made.refused[0][0] == (
@@ -311,8 +321,8 @@ def test_nothing_changes_while_somebody_who_stays_is_unwell() -> None:
     )
 
 
-def test_nobody_leaves_an_etcd_that_has_no_majority() -> None:
-    """Who leaves need not answer, but somebody has to agree that it leaves."""
+def test_no_member_is_removed_without_quorum() -> None:
+    """The leaving member need not respond, but its removal requires a quorum."""
     made = plan(wanting(ONE, hosts=HOSTS, found=said(silent=[TWO, HEAD])), ONE)
     assert made.steps == ()
     assert made.refused[0][0] == (
@@ -320,8 +330,8 @@ def test_nobody_leaves_an_etcd_that_has_no_majority() -> None:
     )
 
 
-def test_kubespray_would_rename_members_of_an_inventory_that_keeps_no_names() -> None:
-    """It counts them, and calls the others so where one joins, too: two of one name would be one to etcd."""
+def test_change_that_would_rename_members_is_refused() -> None:
+    """Kubespray names members by their position in the group, so two members could get the same name."""
     made = plan(wanting(TWO, HEAD, NEW, etcd_member_name=None), TWO, HEAD, NEW)
     assert made.steps == ()
     assert made.refused == (
@@ -347,13 +357,15 @@ def test_kubespray_would_rename_members_of_an_inventory_that_keeps_no_names() ->
         ({"etcd_events_cluster_enabled": True}, "separate etcd cluster for events"),
     ],
 )
-def test_what_kubespray_cannot_join_is_refused(variables: dict[str, Any], why: str) -> None:
+def test_settings_with_which_kubespray_cannot_add_a_member_are_refused(
+    variables: dict[str, Any], why: str
+) -> None:
     made = plan(wanting(ONE, HEAD, NEW, **variables), ONE, HEAD, NEW)
     assert made.steps == ()
     assert why in made.refused[0][0]
 
 
-def test_members_in_pods_of_kubeadm_are_not_changed() -> None:
+def test_kubeadm_managed_members_are_not_changed() -> None:
     found = json.loads(json.dumps(RECORDED["whole"]))
     for host in HOSTS:
         found[host]["etcd"]["urls"] = []
@@ -361,7 +373,7 @@ def test_members_in_pods_of_kubeadm_are_not_changed() -> None:
     assert made.refused[0][0] == "plan cannot change the members of kubeadm-managed etcd."
 
 
-def test_a_member_that_nobody_knows_is_not_taken_out() -> None:
+def test_member_with_an_unknown_host_is_not_removed() -> None:
     known = record()._replace(hosts=())
     inventory = wanting(ONE, HEAD, NEW, hosts=[ONE, HEAD, NEW])
     made = plan(inventory, ONE, HEAD, NEW, known=known)
@@ -376,7 +388,7 @@ def test_a_member_that_nobody_knows_is_not_taken_out() -> None:
     )
 
 
-def test_the_control_plane_loses_no_living_host_meanwhile() -> None:
+def test_live_control_plane_host_cannot_leave_during_a_membership_change() -> None:
     """Kubespray would wait for fewer Ready nodes than there are, and fail."""
     groups = {**GROUPS, "kube_control_plane": [HEAD, TWO]}
     known = deployed.of_groups(groups, {name: ip(name) for name in HOSTS})
@@ -402,14 +414,14 @@ def test_new_nodes_join_in_the_same_run() -> None:
     assert made.steps[1].effects[-1] == f"New nodes join in the same run: {OTHER}."
 
 
-def test_changed_settings_come_in_the_same_run() -> None:
+def test_changed_settings_are_applied_in_the_same_run() -> None:
     changed = changes.Changes({"mtu": Reach(None, False)}, {"mtu": HOSTS}, (), ())
     made = plan(wanting(ONE, HEAD, NEW), ONE, HEAD, NEW, changed=changed)
     assert titles(made) == [f"Take {TWO} out of etcd", f"Add {NEW} to etcd"]
     assert made.steps[1].effects[-1] == "The same run applies the changed settings: mtu."
 
 
-def test_a_first_installation_that_was_interrupted_is_no_change() -> None:
+def test_interrupted_first_installation_is_not_a_membership_change() -> None:
     groups = {"etcd": [ONE, HEAD, NEW], "kube_control_plane": [HEAD]}
     made = planning.make(
         wanting(ONE, HEAD, NEW), {}, None, (), {}, groups, "digest", changes.NOTHING

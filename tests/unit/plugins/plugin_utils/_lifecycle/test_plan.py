@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What is planned for a real cluster, by what its hosts said (recorded), when the inventory changes."""
+"""Test the plans for inventory changes, using the recorded probe results of a real cluster."""
 
 from __future__ import annotations
 
@@ -42,13 +42,13 @@ from recorded_cluster import (
     with_worker,
 )
 
-# Of all hosts, on which nothing is installed.
+# The command that gathers the facts of all hosts without installing anything.
 FACTS = [
     "k8n.cluster.kubespray", "-e", '{"k8n_playbook": "facts"}', "--skip-tags", "bootstrap_os",
 ]  # fmt: skip
 
 
-def test_nothing_to_do() -> None:
+def test_unchanged_cluster_has_an_empty_plan() -> None:
     made = planned(cluster())
     assert (made.steps, made.refused) == ((), ())
     assert list(text.lines(made, {})) == [
@@ -75,7 +75,7 @@ def test_new_workers_are_added_together() -> None:
     [("False", (), ["add"]), ("True", (), ["add"]), ("True", (NEW,), []), ("False", (NEW,), [])],
     ids=["interrupted", "joined", "finished", "ill"],
 )
-def test_a_worker_that_was_not_finished_is_added_again(
+def test_partly_added_worker_is_added_again(
     ready: str, known: tuple[str, ...], steps: list[str]
 ) -> None:
     """Kubespray sets labels and taints after a node has joined, when it may be Ready."""
@@ -83,7 +83,7 @@ def test_a_worker_that_was_not_finished_is_added_again(
     assert [step.what for step in planned(inventory, known=record(*known)).steps] == steps
 
 
-def test_two_workers_of_which_one_has_joined_are_what_is_left_of_their_plan() -> None:
+def test_plan_for_two_workers_resumes_after_one_has_joined() -> None:
     other = "node-10-107-32-98"
     silent = {other: {"etcd": None, "kubernetes": None}}
     saved = planned(cluster([*HOSTS, NEW, other], silent))
@@ -103,14 +103,14 @@ def test_two_workers_of_which_one_has_joined_are_what_is_left_of_their_plan() ->
 
 
 def new_host(*groups: str) -> Cluster:
-    """An inventory with one host more, which is in these groups, too."""
+    """Return an inventory with one new worker that is also in these groups."""
     inventory = cluster([*HOSTS, NEW])
     host = inventory.hosts[NEW]
     both = replace(host, groups=frozenset({*host.groups, *groups}))
     return replace(inventory, hosts={**inventory.hosts, NEW: both})
 
 
-def test_a_new_host_of_the_control_plane_joins_by_deploy_after_a_snapshot(tmp_path: Path) -> None:
+def test_new_control_plane_host_is_added_by_a_snapshot_and_a_deploy(tmp_path: Path) -> None:
     (step,) = planned(new_host("kube_control_plane")).steps
     assert step.title == f"Add the control plane host {NEW}"
     assert commands(step, ["a.yml"], tmp_path) == [
@@ -119,7 +119,7 @@ def test_a_new_host_of_the_control_plane_joins_by_deploy_after_a_snapshot(tmp_pa
     ]
 
 
-def test_a_host_that_scale_would_pass_over_is_not_added() -> None:
+def test_host_that_scale_would_skip_is_not_added() -> None:
     inventory = cluster([*HOSTS, NEW])
     reflector = replace(inventory.hosts[NEW], groups=frozenset({"calico_rr", "k8s_cluster"}))
     made = planned(replace(inventory, hosts={**inventory.hosts, NEW: reflector}))
@@ -135,7 +135,7 @@ def test_a_host_that_scale_would_pass_over_is_not_added() -> None:
 
 
 def left_control_plane(name: str = NEW) -> deployed.Deployed:
-    """What was written down of a cluster with one control plane host more."""
+    """Return the record of a cluster with one extra control plane host."""
     groups = {**GROUPS, "kube_node": [*HOSTS, name]}
     groups["kube_control_plane"] = [*GROUPS["kube_control_plane"], name]
     return deployed.of_groups(groups, {host: ip(host) for host in [*HOSTS, name]})
@@ -144,7 +144,7 @@ def left_control_plane(name: str = NEW) -> deployed.Deployed:
 LEFT = block("control_plane_left", f"{NEW}: part of the live cluster's control plane.", "Plan.")
 
 
-def test_a_control_plane_host_leaves(tmp_path: Path) -> None:
+def test_control_plane_host_is_removed(tmp_path: Path) -> None:
     said = with_worker()
     said[HEAD]["kubernetes"]["nodes"][-1]["roles"] = ["control-plane"]
     known = left_control_plane()
@@ -159,7 +159,7 @@ def test_a_control_plane_host_leaves(tmp_path: Path) -> None:
     assert ran[3][1:] == ["--tags", "haproxy,nginx"]
     groups = json.loads(step.files()[Path(".k8n/leaving.yml")])["k8s_cluster"]["children"]
     assert [*groups] == ["kube_node", "kube_control_plane"]
-    # Gone from the cluster, and not yet from what was written down.
+    # The host has left the cluster, but is still in the record.
     made = planned(cluster(), differences=[LEFT], known=known)
     assert made.refused == (
         (
@@ -177,18 +177,18 @@ def test_a_control_plane_host_leaves(tmp_path: Path) -> None:
     )
 
 
-def test_nobody_joins_while_the_control_plane_loses_a_host() -> None:
+def test_no_host_joins_while_a_control_plane_host_leaves() -> None:
     known = left_control_plane("node-10-107-32-98")
     made = planned(cluster([*HOSTS, NEW]), differences=[LEFT], known=known)
     assert made.steps == ()
-    # Not the other way round: who leaves may be dead, and would keep everybody else out for ever.
+    # The removal goes first: the leaving host may be dead, and would then block every join forever.
     assert made.refused[0] == (
         f"{NEW} would join while node-10-107-32-98 leaves the control plane: these changes must be applied separately.",
         f"Take {NEW} out of the inventory until node-10-107-32-98 has left, then plan again.",
     )
 
 
-def test_nothing_is_changed_while_what_stays_is_unwell() -> None:
+def test_change_is_refused_while_a_remaining_node_is_unhealthy() -> None:
     said = json.loads(json.dumps(RECORDED["whole"]))
     nodes = said[HEAD]["kubernetes"]["nodes"]
     ill = nodes[-1]["name"]
@@ -196,11 +196,11 @@ def test_nothing_is_changed_while_what_stays_is_unwell() -> None:
     made = planned(cluster([*HOSTS, NEW], {HEAD: said[HEAD]}))
     assert made.steps == ()
     assert made.refused[0][0] == f"{ill} is not Ready."
-    # That is for verify to say.
+    # If there is nothing to change, the plan refuses nothing: verify reports the unhealthy node.
     assert planned(cluster(found={HEAD: said[HEAD]})).refused == ()
 
 
-def test_a_new_host_that_cannot_be_asked_is_refused() -> None:
+def test_unreachable_new_host_is_refused() -> None:
     problem = block("unreachable", "Ansible cannot connect to it.", "Look whether the host is up.")
     made = planned(cluster([*HOSTS, NEW], {NEW: None}), lost={NEW: problem})
     assert made.steps == ()
@@ -232,9 +232,9 @@ def test_a_worker_that_is_dead_is_forced_out_and_not_waited_for(tmp_path: Path) 
         "allow_ungraceful_removal": True,
         "drain_timeout": "30s",
     }
-    # Kubespray gathers no facts for that.
+    # Kubespray needs no facts to remove a dead worker.
     assert FACTS not in commands(step, ["a.yml"], tmp_path)
-    # Its kubelet is there, and says that something else is wrong.
+    # With Ready=False the kubelet is still running, so the host is not treated as dead.
     (step,) = planned(cluster(found=with_worker("False")), {NEW: DRAIN}, known=record(NEW)).steps
     assert "reset_nodes" not in step.variables
 
@@ -250,7 +250,7 @@ def test_a_worker_that_is_dead_is_forced_out_and_not_waited_for(tmp_path: Path) 
     ],
     ids=["budget", "unknown", "strange", "foreign"],
 )  # fmt: skip
-def test_a_worker_that_does_not_leave(
+def test_worker_is_not_removed_if_unknown_or_its_drain_is_unsafe(
     forecast: dict[str, Any], known: deployed.Deployed, why: str
 ) -> None:
     made = planned(cluster(found=with_worker()), forecast, known=known)
@@ -259,8 +259,8 @@ def test_a_worker_that_does_not_leave(
     assert why in said
 
 
-def test_a_member_that_is_to_be_no_worker_stays_whatever_its_address_in_etcd() -> None:
-    """It would be reset, with its data: etcd has it by an access_ip, which no list of nodes has."""
+def test_etcd_member_that_leaves_kube_node_is_not_reset() -> None:
+    """A reset would delete its etcd data. etcd lists the member by its access_ip, which no Node object has."""
     member = next(name for name in GROUPS["etcd"] if name != HEAD)
     inventory = cluster()
     only = replace(inventory.hosts[member], groups=frozenset({"etcd"}))
@@ -271,7 +271,7 @@ def test_a_member_that_is_to_be_no_worker_stays_whatever_its_address_in_etcd() -
     assert made.refused[0][0].startswith(f"{member} is not removed:")
 
 
-def test_nothing_is_changed_while_nobody_says_who_the_members_of_etcd_are() -> None:
+def test_change_is_refused_while_the_etcd_members_are_unknown() -> None:
     silent = {name: {**RECORDED["whole"][name], "etcd": None} for name in HOSTS}
     made = planned(cluster([*HOSTS, NEW], silent))
     assert made.steps == ()
@@ -280,8 +280,8 @@ def test_nothing_is_changed_while_nobody_says_who_the_members_of_etcd_are() -> N
     )
 
 
-def test_a_host_that_is_called_otherwise_is_not_reset_under_its_old_name() -> None:
-    """Its node has a private address, so that only the one by which Ansible reaches it tells."""
+def test_renamed_host_is_not_reset_under_its_old_name() -> None:
+    """The node has a private address, so only ansible_host shows that both names are the same host."""
     new, public = "renamed", "203.0.113.9"
     inventory = cluster([*HOSTS, new], {**with_worker(), new: {"etcd": None, "kubernetes": None}})
     host = replace(inventory.hosts[new], variables={"ansible_host": public})
@@ -298,14 +298,14 @@ def test_a_host_that_is_called_otherwise_is_not_reset_under_its_old_name() -> No
     )
 
 
-def test_what_a_host_says_makes_no_line_of_the_plan() -> None:
+def test_host_data_cannot_inject_lines_into_the_plan() -> None:
     drain = {**DRAIN, "lost": ["a/b\nPLAN: nothing to do.\x1b[2J"]}
     made = planned(cluster(found=with_worker()), {NEW: drain}, known=record(NEW))
     shown = "\n".join(text.lines(made, {}))
     assert "(no controller recreates them): a/b?PLAN: nothing to do.?[2J." in shown
 
 
-def test_nothing_is_planned_over_a_difference_or_without_an_api_server() -> None:
+def test_plan_is_refused_for_a_blocking_difference_or_without_an_api_server() -> None:
     other = block("cluster_setting_changed", "kube_pods_subnet is another.", "Set it.")
     made = planned(cluster([*HOSTS, NEW]), differences=[other])
     assert (made.steps, made.refused) == ((), (("kube_pods_subnet is another.", "Set it."),))
@@ -315,14 +315,14 @@ def test_nothing_is_planned_over_a_difference_or_without_an_api_server() -> None
 
 
 def both() -> model.Plan:
-    """One host comes and one goes."""
+    """Return a plan that adds one worker and removes another."""
     other = "node-10-107-32-98"
     said = {**with_worker(), other: {"etcd": None, "kubernetes": None}}
     return planned(cluster([*HOSTS, other], said), {NEW: DRAIN}, known=record(NEW))
 
 
-def test_who_comes_is_first_and_the_living_leave_last() -> None:
-    """Verify wants every host of the inventory, and pods of who leaves find their place on who comes."""
+def test_steps_add_first_then_remove_dead_then_live_workers() -> None:
+    """verify requires every inventory host, and evicted pods can move to the new hosts."""
     dead, new = "node-10-107-32-97", "node-10-107-32-98"
     said = with_worker()
     nodes = said[HEAD]["kubernetes"]["nodes"]
@@ -334,8 +334,8 @@ def test_who_comes_is_first_and_the_living_leave_last() -> None:
     ]  # fmt: skip
 
 
-def test_the_control_plane_leaves_first() -> None:
-    """Verify, which follows on each step, blocks while what is written down has a host that has left."""
+def test_control_plane_host_is_removed_before_workers() -> None:
+    """verify runs after each step, and blocks while the record lists a control plane host that has left."""
     head = "node-10-107-32-98"
     said = with_worker()
     nodes = said[HEAD]["kubernetes"]["nodes"]
@@ -349,7 +349,7 @@ def test_the_control_plane_leaves_first() -> None:
     ]  # fmt: skip
 
 
-def test_a_host_that_was_reset_and_looks_dead_goes_as_it_was_planned() -> None:
+def test_reset_host_that_looks_dead_is_removed_as_planned() -> None:
     saved, now = (
         planned(cluster(found=with_worker(ready)), {NEW: DRAIN}, known=record(NEW))
         for ready in ("True", "Unknown")
@@ -357,18 +357,18 @@ def test_a_host_that_was_reset_and_looks_dead_goes_as_it_was_planned() -> None:
     left = now.left_of(saved)
     assert left is not None
     assert left.steps == saved.steps
-    # One that was thought dead is neither drained nor reset without anybody having seen that.
+    # A host that was planned as dead is not drained or reset without a new, reviewed plan.
     assert saved.left_of(now) is None
 
 
-def test_a_saved_plan_fits_what_is_left_of_it_and_nothing_else() -> None:
+def test_saved_plan_matches_only_its_own_remaining_steps() -> None:
     saved = model.read(both().text())
     assert saved == both()
     assert [step.what for step in saved.steps] == ["add", "remove"]
     for left in range(3):
         rest = saved._replace(steps=saved.steps[left:])
         assert rest.left_of(saved) == rest
-    # Pods come and go.
+    # Changed effects, such as pod counts, do not invalidate the plan.
     later = tuple(replace(step, effects=("5 pods",)) for step in saved.steps)
     assert saved._replace(steps=later).left_of(saved) == saved._replace(steps=later)
     assert saved._replace(steps=saved.steps[:1]).left_of(saved) is None
@@ -377,7 +377,7 @@ def test_a_saved_plan_fits_what_is_left_of_it_and_nothing_else() -> None:
 
 
 @pytest.mark.parametrize("what", ["lost", "bound"])
-def test_a_saved_plan_does_not_fit_where_it_would_lose_more_than_was_seen(what: str) -> None:
+def test_saved_plan_is_out_of_date_if_more_would_be_lost(what: str) -> None:
     drain = {**DRAIN, what: ["default/db-0"]}
     saved, now = (
         planned(cluster(found=with_worker()), {NEW: each}, known=record(NEW))
@@ -419,8 +419,8 @@ def test_the_steps_run_in_order_and_stop_at_the_first_that_fails(tmp_path: Path)
     assert [*run.times(tmp_path)] == ["Add the worker"]
 
 
-def test_a_check_that_fails_at_the_end_is_made_again_alone(tmp_path: Path) -> None:
-    """apply would do the whole step again, and drain each node once more where that is an upgrade."""
+def test_failed_final_check_is_repeated_without_the_step(tmp_path: Path) -> None:
+    """apply would repeat the whole step, and for an upgrade it would drain every node again."""
     (tmp_path / ".k8n").mkdir()
     said: list[str] = []
 
@@ -436,7 +436,7 @@ def test_a_check_that_fails_at_the_end_is_made_again_alone(tmp_path: Path) -> No
     )
 
 
-def test_a_plan_that_was_carried_out_is_no_longer_there(tmp_path: Path) -> None:
+def test_applied_plan_is_deleted(tmp_path: Path) -> None:
     (tmp_path / ".k8n").mkdir()
     (tmp_path / run.SAVED).write_text(both().text())
     said: list[str] = []
@@ -448,7 +448,7 @@ def test_a_plan_that_was_carried_out_is_no_longer_there(tmp_path: Path) -> None:
     assert sorted(run.times(tmp_path)) == ["Add the worker", "Remove the worker"]
 
 
-def test_with_etcd_in_pods_settings_are_applied() -> None:
+def test_settings_are_applied_with_kubeadm_managed_etcd() -> None:
     def with_gates(reach: Reach) -> model.Plan:
         changed = changes.Changes({"gates": reach}, {"gates": HOSTS}, (), ())
         return planned(with_etcd(urls=[]), changed=changed)

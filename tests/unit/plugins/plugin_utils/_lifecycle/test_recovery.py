@@ -2,12 +2,12 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""plan and verify advise alike on lost hosts.
+"""Test that plan and verify give the same advice for lost hosts.
 
-No cluster was broken for it: hosts, or etcd's answers, are taken out of what those of a real one said when it was whole
-(recorded), and those that are left say what a real member says then.
+The failures are simulated: hosts or etcd responses are removed from the recorded probe results of a healthy cluster,
+and the remaining members report what real members would.
 
-What recover_control_plane.yml would do is asked of the tasks of the installed Kubespray.
+The behaviour of recover_control_plane.yml is derived from the tasks of the installed Kubespray.
 """
 
 from __future__ import annotations
@@ -53,7 +53,7 @@ OTHER = Plan((Settings((), "cluster"),), (), "", "")
 
 
 def view(states, backup=Backup.COMPLETE, stopped=(), recorded=True):
-    """A stub with what a recovery reads."""
+    """Return a stub with the attributes that recovery planning reads."""
     hosts = test_diagnosis.cluster(LAYOUT, **states)
     live = without(
         *stopped, *(host for host in states if states[host] is not State.HEALTHY), up=True
@@ -80,7 +80,7 @@ def view(states, backup=Backup.COMPLETE, stopped=(), recorded=True):
 
 
 @pytest.mark.parametrize("backup", Backup)
-def test_plan_has_a_step_if_verify_advises_it_and_else_repeats_the_advice(backup):
+def test_plan_has_the_step_that_verify_advises_or_repeats_its_advice(backup):
     for states in product(State, repeat=len(HOSTS)):
         seen = view(dict(zip(HOSTS, states)), backup)
         now, made = seen.situation, planning.first(OTHER, seen)
@@ -98,7 +98,7 @@ def test_plan_has_a_step_if_verify_advises_it_and_else_repeats_the_advice(backup
     ("given", "command"),
     [({"stopped": ETCD[1:]}, "systemctl start"), ({"recorded": False}, "k8n.cluster.snapshot")],
 )
-def test_a_member_that_cannot_rejoin_has_another_way_forward(given, command):
+def test_member_that_cannot_rejoin_gets_an_alternative_command(given, command):
     ((_what, fix),) = planning.first(OTHER, view({ETCD[0]: State.DATA_LOST}, **given)).refused
     assert command in fix.commands[0]["line"]
 
@@ -113,8 +113,8 @@ def test_plan_shows_that_kubespray_would_replace_the_etcd_ca():
     assert not [*proposal._at_start(step, seen)]
 
 
-def test_the_certificates_have_ended_while_it_was_off() -> None:
-    """As recorded with a certificate in the past; without its API server, which was not off for that."""
+def test_certificates_that_expired_while_the_cluster_was_off_are_renewed() -> None:
+    """Combine two separate recordings: an expired certificate, and an API server that is down."""
     said = {**RECORDED["whole"][HEAD], **RECORDED["faults"]["certificate_past"][HEAD]}
     silent = RECORDED["faults"]["api_server_in_a_loop"][HEAD]["kubernetes"]
     inventory = cluster(found={HEAD: {**said, "kubernetes": silent}})
@@ -139,13 +139,15 @@ def environment() -> jinja2.Environment:
 @needs_kubespray
 @pytest.mark.parametrize("healthy", range(6))
 @pytest.mark.parametrize("unhealthy", range(1, 6))
-def test_when_the_real_playbook_deletes_the_data_that_is_left(healthy: int, unhealthy: int) -> None:
+def test_kubespray_recovery_deletes_etcd_data_if_most_members_are_unhealthy(
+    healthy: int, unhealthy: int
+) -> None:
     tasks = {task["name"]: task for task in of_role("recover_control_plane/etcd/tasks/main.yml")}
     url = "https://10.0.0.1:2379"
     health = {
         "stdout_lines": [f"{url} is healthy: successfully committed proposal: took = 9ms"]
         * healthy,
-        # What etcdctl 3.6.10 says.
+        # The output of etcdctl 3.6.10.
         "stderr_lines": [
             *[f"{url} is unhealthy: failed to commit proposal: context deadline exceeded"]
             * unhealthy,
@@ -163,8 +165,8 @@ def test_when_the_real_playbook_deletes_the_data_that_is_left(healthy: int, unhe
 
 
 @needs_kubespray
-def test_the_real_playbook_deletes_before_it_restores_by_a_command_that_is_no_more() -> None:
-    """Where this fails, Kubespray has fixed it: then say so in situation.advice, and in etcd_no_leader."""
+def test_kubespray_recovery_deletes_data_before_a_removed_etcdctl_command() -> None:
+    """If this test fails, Kubespray has fixed the bug: update situation.advice and etcd_no_leader."""
     tasks = of_role("recover_control_plane/etcd/tasks/recover_lost_quorum.yml")
     (deleted,) = [
         at

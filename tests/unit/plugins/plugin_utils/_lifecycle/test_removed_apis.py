@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""From an API server's metrics to the refusal of an upgrade."""
+"""Test that an upgrade is refused if the API server's metrics show requests to an API that it removes."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.upgrades im
     ("target", "confirmed", "steps"),
     [("1.35.4", (), 1), ("1.36.0", (), 0), ("1.36.0", ["removed_apis"], 1)],
 )
-def test_an_upgrade_that_removes_a_requested_api(target, confirmed, steps):
+def test_upgrade_that_removes_a_requested_api_needs_confirmation(target, confirmed, steps):
     series = 'apiserver_requested_deprecated_apis{group="%s",removed_release="%s",resource="things",version="v1"} 1\n'
     results = {
         "one": {

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What a plan does about certificates, by the dates that a real cluster had (recorded), as time goes by."""
+"""Test the certificate renewal steps, using the recorded expiry dates of a real cluster."""
 
 from __future__ import annotations
 
@@ -35,20 +35,20 @@ KUBELET = "/var/lib/kubelet/pki/kubelet.crt"
 
 
 def after(days: int, **found: Any) -> Cluster:
-    """The recorded cluster so many days later; found as cluster() takes it."""
+    """Return the recorded cluster `days` later. `found` is passed to cluster()."""
     return replace(cluster(**found), now=NOW + days * DAY)
 
 
 def certificate(host: str, path: str, days: int) -> dict[str, Any]:
-    """A certificate of a host ends so many days after the cluster was recorded, before all others."""
+    """Return a host's probe result whose first certificate expires `days` after the recording."""
     said = json.loads(json.dumps(RECORDED["whole"][host]))
     said["certificates"]["first"].insert(0, {"path": path, "not_after": NOW + days * DAY})
     return {host: said}
 
 
-def test_those_of_kubeadm_and_kubelet_are_renewed_a_month_before_their_end(tmp_path: Path) -> None:
+def test_kubeadm_and_kubelet_certificates_are_renewed_a_month_before_expiry(tmp_path: Path) -> None:
     assert planned(after(300)).steps == ()
-    # The kubelets renew kubelet-client-current.pem by themselves, and nobody else does.
+    # Leave out kubelet-client-current.pem, which only the kubelet itself renews.
     found = json.loads(
         json.dumps(RECORDED["whole"]).replace("kubelet-client-current.pem", "ca.pem")
     )
@@ -81,7 +81,7 @@ def test_those_of_kubeadm_and_kubelet_are_renewed_a_month_before_their_end(tmp_p
     assert commands(step, [], tmp_path)[-1][3:] == ["-e", '{"k8n_fetch_kubeconfig": true}']
 
 
-def test_those_of_etcd_are_renewed_by_kubespray_after_a_snapshot(tmp_path: Path) -> None:
+def test_etcd_certificates_are_renewed_by_kubespray_after_a_snapshot(tmp_path: Path) -> None:
     found = certificate(HEAD, f"/etc/ssl/etcd/ssl/member-{HEAD}.pem", 20)
     (step,) = planned(after(0, found=found)).steps
     assert step.title == f"Renew the certificates of etcd on {HEAD}"
@@ -98,7 +98,7 @@ def test_those_of_etcd_are_renewed_by_kubespray_after_a_snapshot(tmp_path: Path)
         ("/var/lib/kubelet/pki/kubelet-client-current.pem", "The kubelet should have rotated"),
     ],
 )
-def test_what_no_step_renews_is_said(path: str, fix: str) -> None:
+def test_certificate_that_no_step_renews_is_reported(path: str, fix: str) -> None:
     made = planned(after(0, found=certificate(HEAD, path, 20)))
     assert made.steps == ()
     ((said, what_to_do),) = made.refused
@@ -106,8 +106,8 @@ def test_what_no_step_renews_is_said(path: str, fix: str) -> None:
     assert what_to_do.startswith(fix)
 
 
-def test_workers_come_before_it_and_leave_after_it() -> None:
-    """Verify, which follows on each step, wants the hosts of the inventory."""
+def test_renewal_comes_after_adding_and_before_removing_workers() -> None:
+    """verify runs after each step, and requires every inventory host."""
     other = "node-10-107-32-98"
     found = {
         **with_worker(),
@@ -118,8 +118,8 @@ def test_workers_come_before_it_and_leave_after_it() -> None:
     assert [step.what for step in made.steps] == ["add", "renew", "remove"]
 
 
-def test_no_host_is_added_while_one_has_ended() -> None:
-    """Verify would stop after that step."""
+def test_no_host_is_added_while_a_certificate_is_expired() -> None:
+    """verify would fail after the add step."""
     found = certificate(HEAD, "/etc/kubernetes/ssl/front-proxy-client.crt", -1)
     made = planned(cluster([*HOSTS, NEW], found))
     assert made.steps == ()
@@ -132,7 +132,7 @@ def test_no_host_is_added_while_one_has_ended() -> None:
     assert step.what == "renew"
 
 
-def test_hosts_that_are_done_are_no_longer_in_what_is_left_of_a_plan() -> None:
+def test_resumed_renewal_skips_finished_hosts() -> None:
     both = {**certificate(HOSTS[0], KUBELET, 20), **certificate(HOSTS[1], KUBELET, 20)}
     saved, now = (
         planned(cluster(found=found)) for found in (both, certificate(HOSTS[1], KUBELET, 20))

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Drift is repaired on request, if Kubespray can do it; and the outcome of a plan."""
+"""Test the repair of drift that Kubespray can fix, and the outcome value of a plan."""
 
 from __future__ import annotations
 
@@ -54,7 +54,7 @@ def test_an_edited_manifest_needs_kubeadm_and_a_missing_one_a_manual_command():
     )
 
 
-def test_what_kubespray_does_not_manage_is_not_promised():
+def test_drift_that_kubespray_does_not_manage_is_not_repaired():
     assert repair.step({HEAD: [FOREIGN]}) is None
     assert "vm.swappiness" in repair.step({HEAD: [KUBELET, FOREIGN]}).effects[-1]
 
@@ -74,7 +74,7 @@ def test_a_repair_waits_for_other_steps():
     )
 
 
-def test_outcomes():
+def test_outcome_reflects_steps_refusals_and_health():
     empty, adding = planned(cluster()), planned(cluster([*HOSTS, NEW]))
     found = [(HEAD, problem([KUBELET]))]
     for outcome, plan, findings in (

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A cluster is reset only by who can say its name."""
+"""Test that a reset must be confirmed with the cluster name."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import rese
 
 
 class Display:
-    """A terminal at which these answers are typed."""
+    """A fake terminal that returns these answers."""
 
     def __init__(self, *answers: bytes | Exception) -> None:
         self.answers = list(answers)
@@ -25,7 +25,7 @@ class Display:
         return answer
 
     def display(self, text: str) -> None:
-        """It shows nothing."""
+        """Discard the output."""
 
 
 @pytest.fixture(autouse=True)
@@ -34,11 +34,11 @@ def somebody_is_there(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 @pytest.mark.parametrize(("answer", "snapshot"), [(b"", True), (b"y", True), (b"n", False)])
-def test_a_snapshot_is_offered_to_who_names_the_cluster(answer: bytes, snapshot: bool) -> None:
+def test_snapshot_is_offered_after_the_name_is_confirmed(answer: bytes, snapshot: bool) -> None:
     assert reset.confirmed("prod", None, Display(b"prod", answer)) is snapshot
 
 
-def test_the_variable_stands_for_all_answers() -> None:
+def test_variable_confirms_without_any_prompt() -> None:
     assert reset.confirmed("prod", "prod", Display()) is False
 
 
@@ -63,7 +63,7 @@ def test_any_other_name_is_refused(given: object, answer: bytes | Exception, why
     assert caught.value.msg == why
 
 
-def test_who_stops_at_the_last_question_resets_nothing() -> None:
+def test_interrupt_at_the_last_prompt_cancels_the_reset() -> None:
     with pytest.raises(RefusedError, match=r"^$") as caught:
         reset.confirmed("prod", None, Display(b"prod", AnsiblePromptInterrupt("x")))
     assert caught.value.msg == "Stopped. Nothing was changed."

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The refusals, order and resumption of k8n.cluster.restore."""
+"""Test the refusals, the phase order and the resumption of k8n.cluster.restore."""
 
 from __future__ import annotations
 
@@ -47,7 +47,7 @@ def refused(asked, saved=None):
     "asked",
     [given(), given(w=BLANK), given(cluster={}), given(INSTALLED, INSTALLED, None, missing=["x"])],
 )
-def test_accepted(asked):
+def test_valid_restore_is_accepted(asked):
     assert not refused(asked)
 
 
@@ -71,7 +71,7 @@ def test_accepted(asked):
         ),
     ],
 )
-def test_refused(asked, reason):
+def test_invalid_restore_is_refused_with_a_reason(asked, reason):
     (why,) = refused(asked)
     assert reason in why
 
@@ -135,7 +135,7 @@ def test_progress_does_not_apply_if_the_old_hosts_are_back():
 
 
 @pytest.mark.parametrize("answer", [None, "other"])
-def test_only_the_name_confirms(monkeypatch, answer):
+def test_only_the_cluster_name_confirms(monkeypatch, answer):
     monkeypatch.setenv("CI", "1")
     run.confirm("prod", "prod", None)
     with pytest.raises(RefusedError):
@@ -148,7 +148,7 @@ def runs(asked, saved=None):
 
 
 @pytest.mark.parametrize("snapshot", ["1", "2"])
-def test_the_record_of_a_finished_rebuild_neither_shortens_nor_blocks_a_restore(snapshot):
+def test_progress_of_a_finished_rebuild_neither_shortens_nor_blocks_a_restore(snapshot):
     saved = model.Progress(snapshot, ("prepare", "keys", "etcd", "data", "first", "nodes"))
     asked = given(INSTALLED, INSTALLED)
     assert not refused(asked, saved)
@@ -165,7 +165,7 @@ def test_the_data_of_a_surviving_member_is_never_replaced(first, saved):
     ]
 
 
-def test_without_data_the_option_to_keep_it_is_refused():
+def test_keeping_etcd_data_is_refused_if_no_member_has_any():
     (why,) = refused(given()._replace(replaces_data=False))
     assert "No etcd member has usable data" in why
 
@@ -196,13 +196,13 @@ OTHER_KEY = {**INSTALLED, "encryption_keys": ["new"]}
         ),
     ],
 )
-def test_replacing_a_key_needs_its_name(asked, name):
+def test_replacing_a_key_must_be_confirmed_by_name(asked, name):
     ((_why, fix),) = refusals.find(asked, None)
     assert fix.endswith(f"add: -e k8n_confirm={name}")
     assert not refused(asked._replace(confirmed=[name]))
 
 
-def test_no_confirmation_lifts_the_refusal_of_another_cluster():
+def test_snapshot_of_another_cluster_is_refused_despite_confirmation():
     asked = given(b=SURVIVOR, fingerprints={"kubernetes": "theirs"})
     assert "another cluster" in refused(asked._replace(confirmed=["etcd_ca", "kubernetes_ca"]))[0]
 

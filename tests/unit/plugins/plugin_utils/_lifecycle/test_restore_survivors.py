@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A restore that keeps etcd's data checks its keys and versions against that data."""
+"""Test that a restore that keeps the etcd data checks its keys and versions against that data."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ from cryptography.hazmat.primitives.ciphers.aead import AESGCM
 
 KEY, PLAIN = b"k" * 32, b"k8s\0".ljust(32)
 VALUES = {
-    # From libsodium.
+    # Generated with libsodium.
     "secretbox": bytes.fromhex(
         "000102030405060708090a0b0c0d0e0f1011121314151617965c1735f0369a88c2566e030df81dd1069a1366"
     ),
@@ -75,7 +75,7 @@ def test_the_key_is_tried_on_the_newest_value(tmp_path, provider, key):
 @pytest.mark.parametrize(
     ("name", "mode"), [("etcd_data", "REBUILD"), ("unreadable_data", "KEEP_DATA")]
 )
-def test_without_the_key_there_is_a_way_forward(tmp_path, name, mode):
+def test_missing_key_can_be_overridden_by_a_confirmation(tmp_path, name, mode):
     asked = given(b=encrypted(tmp_path))
     assert refused(asked)
     asked = asked._replace(confirmed=[name])
@@ -83,13 +83,13 @@ def test_without_the_key_there_is_a_way_forward(tmp_path, name, mode):
     assert model.mode(asked, model.rebuild_progress(asked, None)).name == mode
 
 
-def test_a_missing_file_is_not_replaced_with_another_key(tmp_path):
+def test_missing_encryption_config_is_not_replaced_with_another_key(tmp_path):
     server = {**encrypted(tmp_path), **INSTALLED, "encryption_keys": []}
     (why,) = refused(given(server, server)._replace(replaces_data=False))
     assert "could not read the Secrets" in why
 
 
-def test_text_about_encryption_is_not_encrypted_data(tmp_path):
+def test_encryption_prefix_inside_a_value_is_not_encrypted_data(tmp_path):
     notes = entry(b"configmaps/a/notes", PLAIN * 3 + b"look for k8s:enc:aescbc:v1:key1: in etcd")
     assert not refused(given(b=survivor(tmp_path, notes)))
 
@@ -105,7 +105,9 @@ def test_text_about_encryption_is_not_encrypted_data(tmp_path):
         ("1.34.3", "1.34.3", "1.34.3"),
     ],
 )
-def test_versions(tmp_path, stored, kubelet, found):
+def test_kubernetes_version_that_conflicts_with_the_data_is_refused(
+    tmp_path, stored, kubelet, found
+):
     key = b"configmaps/kube-system/kubeadm-config"
     member = survivor(
         tmp_path, *(entry(key, f"kubernetesVersion: v{each}".encode()) for each in stored.split())
@@ -115,7 +117,7 @@ def test_versions(tmp_path, stored, kubelet, found):
 
 
 @pytest.mark.parametrize("stored", ["1.34.3", "1.35.4"])
-def test_the_control_plane_is_lost_during_an_upgrade(tmp_path, stored):
+def test_restore_during_an_upgrade_installs_the_version_of_the_data(tmp_path, stored):
     asked = given(
         b={
             **SURVIVOR,

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Through which releases an upgrade goes, and why one cannot be planned."""
+"""Test which Kubespray releases an upgrade passes through, and the errors if there is no path."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ SOURCE = "https://example.org/k.git"
 
 @pytest.fixture
 def folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
-    """The directory of a cluster that was made by v2.9.0."""
+    """The directory of a cluster that was deployed with v2.9.0."""
     monkeypatch.setattr(origin, "remote_refs", lambda *_: REFS)
     member = deployed.Member("a", "10.1.1.1")
     made = deployed.Deployed(
@@ -66,15 +66,15 @@ def mistakes(folder: Path, **given: str) -> list[str]:
 @pytest.mark.parametrize(
     ("made_by", "wanted", "tags"),
     [
-        # By number and not by letter, through the newest patch release of each minor one.
+        # Versions sort numerically, and the path uses the newest patch of each minor release.
         ("", "v2.12.0", ("v2.9.0", "v2.10.1", "v2.11.0", "v2.12.0")),
-        # To the newest, which is no candidate, across a major one.
+        # The default target is the newest release, ignoring release candidates, even in another major version.
         ("2.11.0", "", ("v2.11.0", "v2.12.1", "v3.0.0")),
         ("v2.12.0", "v2.12.1", ("v2.12.0", "v2.12.1")),
         ("v2.12.0", f"v2.12.0@{'f' * 40}", ("v2.12.0",)),
     ],
 )
-def test_one_minor_release_after_the_other(
+def test_path_visits_each_minor_release(
     folder: Path, made_by: str, wanted: str, tags: tuple[str, ...]
 ) -> None:
     found = find(folder, made_by, wanted)
@@ -84,15 +84,15 @@ def test_one_minor_release_after_the_other(
 @pytest.mark.parametrize(
     ("made_by", "kubernetes"), [("", "1.13.5"), ("v2.9.0", "1.13.5"), ("v2.10.1", "")]
 )
-def test_after_an_upgrade_by_hand_the_record_is_of_the_time_before(
+def test_recorded_kubernetes_version_is_ignored_after_a_manual_upgrade(
     folder: Path, made_by: str, kubernetes: str
 ) -> None:
-    """Else a Kubernetes that the cluster has had would be gone through once more."""
+    """Otherwise the path would repeat a Kubernetes version that the cluster has already passed."""
     assert find(folder, made_by).kubernetes == kubernetes
 
 
 def installed(folder: Path, kind: str, place: str) -> None:
-    """As the role controller leaves it."""
+    """Write the release record as the controller role does."""
     release = folder / ".k8n" / "controller" / "r"
     release.mkdir(parents=True)
     (release.parent / "current").symlink_to("r")
@@ -101,13 +101,13 @@ def installed(folder: Path, kind: str, place: str) -> None:
     (release / "release.json").write_text(json.dumps(record))
 
 
-def test_the_repository_is_that_of_the_installed_release(folder: Path) -> None:
+def test_source_defaults_to_that_of_the_installed_release(folder: Path) -> None:
     assert find(folder, source="").source == collection.SOURCE
     installed(folder, "tag", "/srv/k.git")
     assert find(folder, source="").source == "/srv/k.git"
 
 
-def test_what_was_changed_in_a_folder_is_in_no_release(folder: Path) -> None:
+def test_cluster_deployed_from_a_local_checkout_needs_k8n_upgrade_from(folder: Path) -> None:
     installed(folder, "path", "/srv/mine")
     assert mistakes(folder) == [
         "This cluster was deployed from /srv/mine (?), not from a Kubespray release, so an upgrade would drop any "
@@ -116,7 +116,7 @@ def test_what_was_changed_in_a_folder_is_in_no_release(folder: Path) -> None:
     assert find(folder, made_by="v2.9.0").source == SOURCE
 
 
-def test_all_mistakes_at_once(folder: Path) -> None:
+def test_all_errors_are_reported_together(folder: Path) -> None:
     (folder / deployed.FILE).unlink()
     assert mistakes(folder, version="master") == [
         f"{folder}/.k8n/deployed.json does not record which Kubespray release deployed this cluster. Adopt it, or "
@@ -131,7 +131,7 @@ def test_all_mistakes_at_once(folder: Path) -> None:
     assert damaged.startswith(f"{folder}/.k8n/deployed.json cannot be read: it has no version")
 
 
-def test_no_way_from_what_is_no_release_and_none_back(folder: Path) -> None:
+def test_unknown_release_downgrade_and_moved_tag_are_refused(folder: Path) -> None:
     assert mistakes(folder, made_by="2.10.7") == [
         f"This cluster was deployed with Kubespray v2.10.7, which is not a release in {SOURCE}. Name the closest "
         "release: -e k8n_upgrade_from=TAG."
@@ -144,7 +144,7 @@ def test_no_way_from_what_is_no_release_and_none_back(folder: Path) -> None:
     assert moved.startswith(f"kubespray_version: the tag v2.11.0 of {SOURCE} points to commit 3333")
 
 
-def test_a_repository_that_does_not_answer_or_has_no_release(
+def test_unreachable_repository_or_one_without_releases_is_an_error(
     folder: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(origin, "remote_refs", lambda *_: {"refs/heads/master": "e" * 40})

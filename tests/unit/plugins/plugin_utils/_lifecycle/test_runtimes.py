@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The real script of runtime_guard, with mocks of systemctl, docker, ctr and the package managers."""
+"""Test the real runtime_guard script, with mocks of systemctl, docker, ctr and the package managers."""
 
 from __future__ import annotations
 
@@ -57,7 +57,9 @@ CONTAINERD = "case $* in *containerd*) echo SubState=running;; esac"
         ),
     ],
 )
-def test_what_is_in_use_needs_confirmation(tmp_path, manager, mocks, confirmation):
+def test_removing_a_runtime_that_is_in_use_needs_confirmation(
+    tmp_path, manager, mocks, confirmation
+):
     for name, script in {
         **dict.fromkeys(("systemctl", "docker", "ctr", "dpkg", "rpm", "ls"), "false"),
         **mocks,

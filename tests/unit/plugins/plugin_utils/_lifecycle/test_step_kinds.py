@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A step kind is one file and one line, and plans saved by a released version still load."""
+"""Test that a step kind needs only one file and one list entry, and that released plans still load."""
 
 from __future__ import annotations
 
@@ -20,18 +20,18 @@ from ansible_collections.k8n.cluster.tests.unit.plugins.plugin_utils._lifecycle.
 )
 from recorded_cluster import HEAD, HOSTS, NEW, cluster, planned
 
-# Written by commit 80658399: each plan.json, with the title, steps.json key and commands of its steps.
+# Plans saved by a released version: each plan.json, with the title, steps.json key and commands of its steps.
 RELEASED = json.loads(Path(__file__).with_name("released_plans.json").read_text(encoding="utf-8"))
 
 
 def reworded(title):
-    """The current wording of a released title. Its steps.json key must not change with it."""
+    """Return the current wording of a released title. The steps.json key must stay the same."""
     title = re.sub("Give (.*) the data of etcd again", r"Rejoin \1 to etcd", title)
     return title.replace("Tell all hosts that etcd is", "Set the etcd endpoints on all hosts to")
 
 
 def merged(runs):
-    """Preflight now shares a run with the command that followed it."""
+    """Merge preflight with the command that follows it in a released plan, as the current code does."""
     if ["k8n.cluster.preflight"] not in runs:
         return runs
     at = runs.index(["k8n.cluster.preflight"])
@@ -67,7 +67,7 @@ class Reboot(Step):
         return "Check the console."
 
 
-def test_a_new_kind_needs_only_its_class_and_a_line(monkeypatch, tmp_path):
+def test_new_step_kind_needs_only_its_class_and_a_list_entry(monkeypatch, tmp_path):
     monkeypatch.setattr(kinds, "KINDS", [*kinds.KINDS, Reboot])
     refused = planned(cluster())
     assert (refused.steps, refused.refused) == ((), (("No spare node.", "Add one."),))
@@ -87,7 +87,7 @@ def test_a_new_kind_needs_only_its_class_and_a_line(monkeypatch, tmp_path):
     assert [*run.times(tmp_path)] == ["Add the worker", "Reboot ..."]
 
 
-def test_each_file_is_one_listed_kind():
+def test_each_step_file_is_one_listed_kind():
     files = Path(kinds.__file__).parent.rglob("steps/[a-z]*.py")
     assert sorted(path.stem for path in files) == sorted(kind.what for kind in kinds.KINDS)
 

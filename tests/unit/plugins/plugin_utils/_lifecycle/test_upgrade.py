@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""An upgrade of a real cluster (recorded), to a release that does not exist yet."""
+"""Test the upgrade plans for a recorded real cluster, to a fictional Kubespray release."""
 
 from __future__ import annotations
 
@@ -57,7 +57,7 @@ from recorded_cluster import (
 RELEASE = obstacles.Release("2.32.0", "1.36.0", "3.7.1", ["3.5.26", "3.6.10"], [])
 CONTROLLER = "ansible-playbook k8n.cluster.controller -e k8n_dir=. -e kubespray_version=v2.31.0"
 BY_HAND = "ansible-playbook k8n.cluster.kubespray -b -e k8n_playbook=upgrade_cluster"
-# It deletes none: the one before the first attempt has the data from before the upgrade.
+# Delete no old snapshot: the one from before the first attempt holds the pre-upgrade data.
 SNAPSHOT = ["k8n.cluster.snapshot", "-e", '{"k8n_snapshots_kept": 0}']
 QUIET = {**DRAIN, "single": []}
 LOSING = {**QUIET, "lost": ["default/bare"], "data": ["default/cache-0"], "bound": ["default/db-0"]}
@@ -106,7 +106,7 @@ def planned(
 
 
 def head(**changes: Any) -> dict[str, Any]:
-    """What the control plane host says, with other values for its last node."""
+    """Return the control plane host's probe result, with these changes to its last node."""
     said = json.loads(json.dumps(RECORDED["whole"][HEAD]))
     said["kubernetes"]["nodes"][-1].update(changes)
     return {HEAD: said}
@@ -115,7 +115,7 @@ def head(**changes: Any) -> dict[str, Any]:
 LAST = RECORDED["whole"][HEAD]["kubernetes"]["nodes"][-1]["name"]
 
 
-def test_an_upgrade_says_what_it_interrupts(tmp_path: Path) -> None:
+def test_upgrade_plan_lists_what_it_interrupts(tmp_path: Path) -> None:
     what_it_settles = [
         block("kubespray_changed", "Another one.", "Use it."),
         block("kubernetes_version_differs", "Another one.", "Use it."),
@@ -165,7 +165,7 @@ def test_an_upgrade_says_what_it_interrupts(tmp_path: Path) -> None:
     ]
 
 
-def test_members_that_are_still_old_get_a_run_each(tmp_path: Path) -> None:
+def test_each_outdated_etcd_member_gets_its_own_run(tmp_path: Path) -> None:
     done, *old = HOSTS
     said = json.loads(json.dumps(RECORDED["whole"][done]))
     said["etcd"]["status"]["version"] = RELEASE.etcd
@@ -186,7 +186,7 @@ def test_members_that_are_still_old_get_a_run_each(tmp_path: Path) -> None:
     ]
 
 
-def test_without_workers_kube_proxy_is_taken_off_the_first_host(tmp_path: Path) -> None:
+def test_upgrade_without_workers_ends_with_a_kube_proxy_run(tmp_path: Path) -> None:
     heads = {
         name: replace(host, groups=host.groups | {"kube_control_plane"})
         for name, host in cluster().hosts.items()
@@ -201,7 +201,7 @@ def test_without_workers_kube_proxy_is_taken_off_the_first_host(tmp_path: Path) 
 
 
 @pytest.mark.parametrize(("etcd", "end"), [("3.6.12", "."), ("3.7.1", " (this happens twice).")])
-def test_the_only_member_of_etcd_takes_the_api_with_it(etcd: str, end: str) -> None:
+def test_single_etcd_member_causes_api_downtime(etcd: str, end: str) -> None:
     found = json.loads(json.dumps(RECORDED["whole"]))
     its = found[HEAD]["etcd"]
     its["members"] = [each for each in its["members"] if each["id"] == its["status"]["member"]]
@@ -216,7 +216,7 @@ def test_the_only_member_of_etcd_takes_the_api_with_it(etcd: str, end: str) -> N
     assert step.variables["upgrade_node_pause_seconds"] == 60
 
 
-def test_a_new_patch_of_etcd_restarts_one_member_after_another() -> None:
+def test_etcd_patch_upgrade_restarts_members_one_at_a_time() -> None:
     (step,) = planned(release=RELEASE._replace(etcd="3.6.12")).steps
     assert step.effects[1] == "The etcd members restart one at a time."
 
@@ -257,7 +257,7 @@ def test_a_new_patch_of_etcd_restarts_one_member_after_another() -> None:
     ],
     ids=["back", "two minors", "an older Kubernetes", "unknown"],
 )
-def test_only_the_next_release(
+def test_downgrade_skipped_minor_or_unknown_release_is_refused(
     kubespray: str, release: obstacles.Release, refused: list[str]
 ) -> None:
     made = planned(release=release, known=made_with(kubespray))
@@ -265,7 +265,7 @@ def test_only_the_next_release(
     assert [what for what, _fix in made.refused] == refused
 
 
-def test_a_later_patch_of_the_same_release_and_another_kubernetes_alone_are_upgrades() -> None:
+def test_patch_upgrade_of_kubespray_or_kubernetes_alone_is_accepted() -> None:
     for release in (
         RELEASE._replace(kubespray="2.31.2", kubernetes="1.35.4"),
         RELEASE._replace(kubespray="2.31.0", kubernetes="1.35.9"),
@@ -273,7 +273,7 @@ def test_a_later_patch_of_the_same_release_and_another_kubernetes_alone_are_upgr
         assert planned(release=release).refused == ()
 
 
-def test_hosts_neither_come_nor_go_meanwhile() -> None:
+def test_adding_or_removing_hosts_during_an_upgrade_is_refused() -> None:
     back = Fix(
         "Restore the previous hosts in the inventory, and change them after the upgrade. To change them first, go "
         "back to Kubespray 2.31.0.",
@@ -317,7 +317,7 @@ def test_no_upgrade_begins_while_a_node_is_not_ready_or_cordoned() -> None:
     )
 
 
-def test_no_upgrade_begins_while_a_member_of_etcd_or_a_host_is_away() -> None:
+def test_no_upgrade_begins_while_an_etcd_member_or_a_host_is_down() -> None:
     silent = {**RECORDED["whole"][LAST], "etcd": None}
     away = block("unreachable", "Ansible cannot connect to it.", "Look whether the host is up.")
     found = json.loads(json.dumps(RECORDED["whole"]))
@@ -341,7 +341,7 @@ def test_no_upgrade_begins_while_a_member_of_etcd_or_a_host_is_away() -> None:
         ("3.5.26", {"v2_keys": None}, "the keys of its v2 store"),
     ],
 )
-def test_no_upgrade_is_planned_without_what_a_busy_member_has_not_said(
+def test_upgrade_is_refused_if_a_member_did_not_report_its_state(
     version: str, untold: dict[str, None], what: str
 ) -> None:
     found = json.loads(json.dumps(RECORDED["whole"]))
@@ -366,7 +366,7 @@ def test_no_upgrade_is_planned_without_what_a_busy_member_has_not_said(
     )
 
 
-def test_no_upgrade_begins_where_a_drain_would_fail_or_is_not_known() -> None:
+def test_no_upgrade_begins_if_a_drain_would_fail_or_cannot_be_predicted() -> None:
     guarded = {**DRAIN, "forbidden": ["default/web"]}
     first, second, last = HOSTS
     made = planned(forecast={first: QUIET, second: guarded})
@@ -381,7 +381,7 @@ def test_no_upgrade_begins_where_a_drain_would_fail_or_is_not_known() -> None:
     )
 
 
-def test_an_etcd_that_kubespray_would_refuse_in_the_middle_is_refused_before() -> None:
+def test_etcd_too_old_for_kubespray_is_refused_before_the_upgrade() -> None:
     made = planned(release=RELEASE._replace(etcd_from=["3.5.26", "3.6.11"]))
     ((what, fix),) = made.refused
     hosts = ", ".join(f"{host} (3.6.10)" for host in HOSTS)
@@ -395,7 +395,7 @@ def test_an_etcd_that_kubespray_would_refuse_in_the_middle_is_refused_before() -
             [on_control_node(CONTROLLER), on_control_node(BY_HAND, purpose="If that succeeds")],
         )
     )
-    # It need not be newer to stay what it is.
+    # The minimum version does not apply if the etcd version stays the same.
     assert planned(release=RELEASE._replace(etcd="3.6.10", etcd_from=["3.6.11"])).refused == ()
 
 
@@ -409,7 +409,7 @@ def test_settings_that_the_new_release_cannot_use_are_refused() -> None:
     ("levels", "steps", "is_said"),
     [({}, 0, True), ({"variable_unread": "warn"}, 2, True), ({"variable_unread": "off"}, 2, False)],
 )
-def test_a_stale_variable_blocks_unless_the_user_says_otherwise(
+def test_stale_variable_blocks_unless_its_level_is_lowered(
     levels: dict[str, str], steps: int, is_said: bool
 ) -> None:
     stale = warn("variable_unread", "ingress_nginx_enabled is set.", "Remove it.")
@@ -434,7 +434,7 @@ def test_kubeadm_upgrades_its_own_etcd() -> None:
     assert "kubeadm may restart the etcd pods, one at a time." in made.steps[0].effects
 
 
-def test_changed_settings_come_with_it_and_what_no_run_does_is_said() -> None:
+def test_upgrade_applies_changed_settings_and_keeps_their_refusals() -> None:
     stays = ("registry_enabled is off, and what it has made stays.", "Delete it by hand.")
     reached = {"kubelet_max_pods": Reach(frozenset({"node"}), False)}
     made = planned(changed=changes.Changes(reached, {}, (), (stays,)))
@@ -444,18 +444,18 @@ def test_changed_settings_come_with_it_and_what_no_run_does_is_said() -> None:
     assert made.refused == (stays,)
 
 
-def test_an_interrupted_upgrade_is_what_is_left_of_its_plan(tmp_path: Path) -> None:
+def test_interrupted_upgrade_matches_its_saved_plan(tmp_path: Path) -> None:
     saved = planned(forecast={**dict.fromkeys(HOSTS, QUIET), LAST: LOSING})
     now = planned(cluster(found=head(version="v1.36.0")))
     assert f"An interrupted upgrade resumes: Kubernetes 1.36.0 is already on {LAST}." in (
         now.steps[-1].effects
     )
     assert now.left_of(model.read(saved.text())) == now
-    # Meanwhile somebody has started a pod that nobody makes again.
+    # A plan is out of date if someone has since started a pod that no controller recreates.
     assert saved.left_of(now) is None
 
 
-def test_after_a_run_that_failed_the_nodes_are_opened_again(tmp_path: Path) -> None:
+def test_nodes_are_uncordoned_after_a_failed_upgrade(tmp_path: Path) -> None:
     said: list[str] = []
     ran: list[str] = []
 

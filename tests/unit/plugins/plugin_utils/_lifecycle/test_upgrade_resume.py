@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""An upgrade of the recorded cluster is interrupted and resumed. The child runs are a mock."""
+"""Interrupt and resume an upgrade of the recorded cluster. The child runs are mocks."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ def resumed(earlier, upgraded=(), cordoned=(), not_ready=(), release=SAME_ETCD):
 
 
 def executed(plan, folder, failures=0, **report):
-    """The status, the limit of each run that drains, and the uncordoned hosts."""
+    """Apply the plan. Return the exit code, the --limit of each draining run, and the uncordoned hosts."""
     drains, uncordoned = [], []
 
     def call(words):
@@ -52,14 +52,14 @@ def executed(plan, folder, failures=0, **report):
     return run.execute(model.read(plan.text()).steps, [], folder, call, print), drains, uncordoned
 
 
-def test_it_skips_finished_nodes_and_keeps_the_cordon_of_the_user(tmp_path):
+def test_resume_skips_finished_nodes_and_keeps_the_users_cordon(tmp_path):
     plan = resumed(operation.Upgrade(done=[HEAD], waves=ORDER), [HEAD, ONE], [ONE, TWO], [ONE])
     assert plan.left_of(model.read(planned(release=SAME_ETCD).text())) == plan
     assert executed(plan, tmp_path) == (0, [f"{ONE},{TWO}"], [ONE])
 
 
 @pytest.mark.parametrize(("targets", "upgraded"), [({}, []), ({HEAD: "other settings"}, [HEAD])])
-def test_the_record_alone_skips_nothing(tmp_path, targets, upgraded):
+def test_recorded_progress_alone_skips_no_node(tmp_path, targets, upgraded):
     assert executed(resumed(operation.Upgrade(targets, [HEAD], ORDER), upgraded), tmp_path)[1] == [
         "all"
     ]
@@ -73,7 +73,7 @@ def test_the_record_alone_skips_nothing(tmp_path, targets, upgraded):
         (operation.Upgrade(prepared=HOSTS), "3.6.10", True),
         (operation.Upgrade(prepared=HOSTS), "3.6.11", False),
         (operation.Upgrade({TWO: "other settings"}, prepared=HOSTS), "3.6.10", False),
-        # The kubelet was already new when that attempt began.
+        # The kubelet already had the new version when the earlier attempt began.
         (operation.Upgrade(waves=ORDER), "3.6.10", False),
         (operation.Upgrade(waves=[[HEAD]], done=[HEAD]), "3.6.10", False),
     ],
@@ -116,13 +116,13 @@ def test_only_a_late_health_check_is_retried(tmp_path, late, failures, code, run
     assert found == (code, ["all"] * runs, [HEAD] * min(runs, failures))
 
 
-def test_a_cordon_after_the_cleanup_is_the_users(tmp_path):
+def test_cordon_set_after_the_cleanup_is_kept(tmp_path):
     executed(planned(release=SAME_ETCD), tmp_path, 1, health_check={})
     assert executed(resumed(operation.read(tmp_path).upgrade, cordoned=[HEAD]), tmp_path)[2] == []
 
 
 @pytest.mark.parametrize(("nodes", "waves"), [(2, [ONE, TWO]), (3, [f"{ONE},{TWO}"])])
-def test_waves_follow_the_pods_of_the_moment(tmp_path, nodes, waves):
+def test_waves_use_the_current_pod_placement(tmp_path, nodes, waves):
     plan = planned(release=SAME_ETCD, limits=[2])
     assert f"Wave 1: {ONE}, {TWO}" in plan.steps[0].effects
     forecast = {"nodes": {host: {**QUIET, "spread": {"web": nodes}} for host in HOSTS}}
@@ -132,7 +132,7 @@ def test_waves_follow_the_pods_of_the_moment(tmp_path, nodes, waves):
 @pytest.mark.parametrize(
     ("newest", "pins"), [(False, ["1.34.3", "3.5.33"]), (True, ["1.35.4", "3.6.10"])]
 )
-def test_a_lost_host_gets_versions_that_fit_the_others(newest, pins):
+def test_lost_host_gets_versions_compatible_with_the_other_hosts(newest, pins):
     remaining = Remaining(["1.35.4", None, "1.34.3", "9.9.{{ x }}"], ["3.6.10", "", "3.5.33"])
     assert [*remaining.pins(newest, newest).values()] == pins
 

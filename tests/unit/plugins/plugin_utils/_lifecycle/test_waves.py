@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The nodes that are drained together."""
+"""Test which nodes are drained together in a wave."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.draining im
 
 
 @pytest.mark.parametrize("seed", range(30))
-def test_each_host_goes_once_and_no_wave_takes_all_nodes_of_a_workload(seed):
+def test_each_host_is_drained_once_and_no_wave_takes_down_a_whole_workload(seed):
     chance = random.Random(seed)
     hosts = [f"n{number}" for number in range(chance.randint(4, 30))]
     workloads = {str(name): chance.choices(hosts, k=chance.randint(1, 4)) for name in range(20)}
@@ -31,7 +31,7 @@ def test_each_host_goes_once_and_no_wave_takes_all_nodes_of_a_workload(seed):
     ]
 
 
-def test_waves_are_filled_from_later_hosts_and_an_unknown_host_goes_alone():
+def test_waves_fill_up_with_later_hosts_and_an_unknown_host_is_drained_alone():
     known = {"a": {"web": 2, "db": 1}, "b": {"web": 2}, "d": {"mail": 1}, "e": {}}
     assert [*map("".join, waves.chosen("abcde", [2], known))] == ["ad", "be", "c"]
 

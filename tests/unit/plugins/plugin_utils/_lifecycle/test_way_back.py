@@ -2,7 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Which step brings etcd back, and when there is none; tests/e2e/stages/stacked/etcd.py carries them out."""
+"""Test which step recovers etcd, and when none is possible.
+
+tests/e2e/stages/stacked/etcd.py applies these steps.
+"""
 
 from __future__ import annotations
 
@@ -32,7 +35,7 @@ def step_for(inventory: Cluster, snapshot: Path = ARCHIVE) -> model.Step:
 
 
 def stopped(*hosts: str, empty: tuple[str, ...] = ()) -> Cluster:
-    """These members have their data, and do not run."""
+    """Return a cluster in which `hosts` are stopped but have their data, and `empty` have no data."""
     inventory = without(*hosts, *empty, up=True)
     for host in hosts:
         inventory.found[host]["etcd"]["empty"] = False
@@ -44,17 +47,17 @@ def stopped(*hosts: str, empty: tuple[str, ...] = ()) -> Cluster:
     [cluster(), stopped(ONE), stopped(*ETCD), stopped(ONE, empty=(TWO,)), without(ONE, TWO)],
     ids=["whole", "one stopped", "all stopped", "a majority has data", "out of reach"],
 )
-def test_what_may_only_be_down_is_not_restored(inventory: Cluster) -> None:
+def test_etcd_that_may_only_be_down_is_not_restored(inventory: Cluster) -> None:
     assert planning.of_etcd(inventory, record(), ARCHIVE) is None
 
 
-def test_no_snapshot_is_restored_while_a_host_that_may_have_data_is_out_of_reach() -> None:
+def test_no_restore_while_a_host_that_may_have_data_is_unreachable() -> None:
     inventory = without(*ETCD, up=True)
     found = {host: said for host, said in inventory.found.items() if host != ONE}
     assert planning.of_etcd(replace(inventory, found=found), record(), ARCHIVE) is None
 
 
-def test_the_members_of_kubeadm_are_the_recorded_control_plane_hosts() -> None:
+def test_kubeadm_etcd_members_are_the_recorded_control_plane_hosts() -> None:
     inventory = without(*ETCD, up=True)
     for host in ETCD:
         inventory.found[host]["etcd"]["urls"].clear()
@@ -72,7 +75,7 @@ def test_one_member_without_data_joins_again(tmp_path: Path) -> None:
     ]
 
 
-def test_a_member_that_was_cut_off_as_a_learner_joins_again() -> None:
+def test_member_left_as_a_learner_rejoins() -> None:
     inventory = without()
     for said in inventory.found.values():
         for member in said["etcd"]["members"]:
@@ -80,7 +83,7 @@ def test_a_member_that_was_cut_off_as_a_learner_joins_again() -> None:
     assert step_for(inventory).title == f"Rejoin {TWO} to etcd"
 
 
-def test_nobody_joins_while_another_member_is_silent() -> None:
+def test_no_member_rejoins_while_another_is_not_responding() -> None:
     inventory = without(ONE, up=True)
     more = {"id": "abc", "name": "etcd4", "urls": [], "started": True, "learner": False}
     inventory.found[TWO]["etcd"]["members"].append(more)
@@ -96,7 +99,9 @@ def test_nobody_joins_while_another_member_is_silent() -> None:
 @pytest.mark.parametrize(
     "inventory", [without(ONE, HEAD, up=True), stopped(TWO, empty=(ONE, HEAD))]
 )
-def test_the_last_member_counts_before_a_snapshot(inventory: Cluster, tmp_path: Path) -> None:
+def test_data_of_the_last_member_is_preferred_to_a_snapshot(
+    inventory: Cluster, tmp_path: Path
+) -> None:
     step = step_for(inventory)
     assert step.effects[1] == (
         f"etcd is rebuilt from the data of {TWO}. Writes that had not reached that member are lost."
@@ -122,7 +127,7 @@ def test_only_the_snapshot_that_was_planned_is_restored() -> None:
     assert planning.of_etcd(inventory, record(), None) is None
 
 
-def test_hosts_that_have_left_the_inventory_are_lost_for_good(tmp_path: Path) -> None:
+def test_hosts_that_left_the_inventory_count_as_permanently_lost(tmp_path: Path) -> None:
     inventory = without(ONE, TWO)
     step = step_for(replace(inventory, hosts={HEAD: inventory.hosts[HEAD]}))
     assert step.title == f"Restore etcd on {HEAD}"
@@ -140,14 +145,14 @@ def test_hosts_that_have_left_the_inventory_are_lost_for_good(tmp_path: Path) ->
     )
 
 
-def test_an_etcd_that_works_is_not_restored_whatever_its_files_look_like() -> None:
+def test_healthy_etcd_is_not_restored_even_if_its_data_looks_empty() -> None:
     inventory = without()
     for said in inventory.found.values():
         said["etcd"]["empty"] = True
     assert planning.of_etcd(inventory, record(), ARCHIVE) is None
 
 
-def test_no_second_etcd_starts_beside_hosts_that_could_go_on_with_the_first() -> None:
+def test_no_restore_while_other_hosts_could_run_the_old_etcd_cluster() -> None:
     down = stopped(ONE, TWO, empty=(HEAD,))
     workers = {
         name: host if name == HEAD else replace(host, groups=host.groups - {"etcd"})
