@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What the tests of several packages share."""
+"""Fixtures that the tests of several packages share."""
 
 from __future__ import annotations
 
@@ -13,5 +13,5 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray import coll
 
 @pytest.fixture
 def tested_core(monkeypatch: pytest.MonkeyPatch) -> None:
-    """The ansible-core of this run is the one that the tested Kubespray wants, whichever it is."""
+    """Treat the running ansible-core as the version that the tested Kubespray requires."""
     monkeypatch.setattr(collection, "TESTED_CORE", ".".join(CORE.split(".")[:2]))

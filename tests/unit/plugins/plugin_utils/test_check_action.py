@@ -9,17 +9,17 @@ from ansible_collections.k8n.cluster.plugins.module_utils._arguments import PROB
 from ansible_collections.k8n.cluster.plugins.plugin_utils._check_action import validate
 
 
-def test_defaults():
+def test_options_get_their_defaults():
     assert validate(SUDO, {}) == ({"samples": 3, "timeout": 30.0, "slow_seconds": 2.0}, [])
 
 
-def test_defaults_of_suboptions():
+def test_suboptions_get_their_defaults():
     options, mistakes = validate(PROBE, {"sudo": {"samples": "5"}, "latency": None})
 
     assert mistakes == []
     assert options == {
         "hostname": {"expected": None, "renamed": None, "timeout": 30.0},
-        # Those without a value are thresholds.
+        # Options that default to None take their value from the thresholds.
         "sudo": {"samples": 5, "timeout": None, "slow_seconds": None},
         "latency": {
             "samples": 10,
@@ -49,7 +49,7 @@ def test_defaults_of_suboptions():
                 "Supported parameters include: samples, slow_seconds, timeout"
             ],
         ),
-        # The action plugin fills it in; a task may not.
+        # The action plugin sets `control`; a task must not.
         (
             {"control": {"become_password": "x"}},
             [
@@ -59,11 +59,11 @@ def test_defaults_of_suboptions():
         ),
     ],
 )
-def test_one_mistake(given, mistakes):
+def test_invalid_option_is_reported(given, mistakes):
     assert validate(SUDO, given)[1] == mistakes
 
 
-def test_every_mistake_at_once():
+def test_all_invalid_options_are_reported_together():
     given = {"latency": 5, "sudo": {"samples": 0, "timeout": 0}, "hostname": "x", "also": 1}
 
     _options, mistakes = validate(PROBE, given)
@@ -78,7 +78,7 @@ def test_every_mistake_at_once():
     ]
 
 
-def test_numbers_within_what_another_module_returned_are_not_options():
+def test_numbers_inside_settings_are_not_validated_as_options():
     options, mistakes = validate(PROBE, {"settings": {"network": {"mtu": 0}}})
 
     assert mistakes == []

@@ -2,7 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The rooms of plugin_utils: who may import whom, read from the files. docs/docsite/site/rooms.py has their order."""
+"""Check the import rules between the packages ("rooms") of plugin_utils.
+
+docs/docsite/site/rooms.py defines their order.
+"""
 
 from __future__ import annotations
 
@@ -31,13 +34,13 @@ def circles(pairs: list[tuple[str, str]]) -> Any:
     return SITE["circles"](SITE["between"](pairs))
 
 
-def test_every_folder_is_a_room_and_every_room_a_folder() -> None:
+def test_package_order_lists_exactly_the_existing_packages() -> None:
     folders = {path.relative_to(PLUGIN_UTILS).parts[0] for path in PLUGIN_UTILS.rglob("*/*.py")}
     assert folders == set(ORDER)
 
 
 @pytest.mark.parametrize("room", ORDER)
-def test_a_room_imports_only_from_lower_ones(room: str) -> None:
+def test_package_imports_only_from_lower_packages(room: str) -> None:
     higher = ORDER[ORDER.index(room) + 1 :]
     assert [
         f"{importer} imports {imported}"
@@ -46,8 +49,8 @@ def test_a_room_imports_only_from_lower_ones(room: str) -> None:
     ] == []
 
 
-def test_there_is_no_circle_between_folders() -> None:
-    """A folder within a room and the room itself are one: what a check is lies above its judges, their list too."""
+def test_no_import_cycle_between_directories() -> None:
+    """Imports between a package and its own subpackages are allowed in both directions."""
     pairs = [(SITE["folder"](a), SITE["folder"](b)) for a, b in IMPORTS[PLUGIN_UTILS]]
     apart = [
         (a, b)
@@ -59,12 +62,12 @@ def test_there_is_no_circle_between_folders() -> None:
 
 
 @pytest.mark.parametrize("package", IMPORTS, ids=lambda package: package.name)
-def test_there_is_no_circle_between_modules(package: Path) -> None:
+def test_no_import_cycle_between_modules(package: Path) -> None:
     assert len(IMPORTS[package]) > 50
     assert circles(IMPORTS[package]) == []
 
 
-def test_only_the_bases_of_the_actions_are_in_no_room() -> None:
+def test_only_action_base_classes_are_outside_packages() -> None:
     loose = {
         path: ast.parse(path.read_text(encoding="utf-8")) for path in PLUGIN_UTILS.glob("*.py")
     }
@@ -99,8 +102,8 @@ def test_imports_inside_a_package_are_relative(package: Path) -> None:
 
 
 @pytest.mark.parametrize("package", IMPORTS, ids=lambda package: package.name)
-def test_no_import_leaves_the_package_by_dots_or_goes_to_nothing(package: Path) -> None:
-    """AnsiballZ packs what module_utils import; it would not look for more than a file that is there."""
+def test_relative_imports_resolve_to_files_inside_the_package(package: Path) -> None:
+    """AnsiballZ bundles the files that module_utils import, so each import must name an existing file."""
     assert [
         f"{importer} imports {imported}"
         for importer, imported in IMPORTS[package]
@@ -108,8 +111,8 @@ def test_no_import_leaves_the_package_by_dots_or_goes_to_nothing(package: Path) 
     ] == []
 
 
-def test_the_program_of_the_other_hosts_is_one_file() -> None:
-    """It is sent as it is, to a Python that has nothing of this collection."""
+def test_peer_agent_is_self_contained() -> None:
+    """The file is sent unchanged to hosts whose Python does not have this collection."""
     tree = ast.parse((MODULE_UTILS / "_peer_agent.py").read_text(encoding="utf-8"))
     modules = [
         node.module or "." * node.level
@@ -120,14 +123,14 @@ def test_the_program_of_the_other_hosts_is_one_file() -> None:
     assert [name for name in modules if name.startswith((".", "ansible"))] == []
 
 
-def test_the_picture_and_the_table_are_what_the_imports_say() -> None:
+def test_package_diagram_and_table_match_the_imports() -> None:
     page = (ROOT / "CONTRIBUTING.md").read_text(encoding="utf-8")
     assert SITE["PICTURE"].read_text(encoding="utf-8") == SITE["picture"](), f"run {COMMAND}"
     assert SITE["TABLE"].findall(page) == [SITE["table"]()], f"run {COMMAND}"
     assert "docs/images/rooms.svg" in page
 
 
-def test_why_sudo_is_reported_takes_few_files_and_they_are_there() -> None:
+def test_sudo_walkthrough_in_contributing_links_few_existing_files() -> None:
     found = SUDO.search((ROOT / "CONTRIBUTING.md").read_text(encoding="utf-8"))
     assert found is not None
     files = re.findall(r"\]\(([\w/.]+)\)", found[1])
@@ -150,7 +153,7 @@ def test_why_sudo_is_reported_takes_few_files_and_they_are_there() -> None:
         ("import os\nfrom pathlib import Path", []),
     ],
 )
-def test_what_counts_as_an_import(tmp_path: Path, line: str, imported: list[str]) -> None:
+def test_relative_imports_are_resolved(tmp_path: Path, line: str, imported: list[str]) -> None:
     for name in ("_a/b", "_a/c", "_d/e"):
         path = tmp_path / f"{name}.py"
         path.parent.mkdir(exist_ok=True)
@@ -168,11 +171,11 @@ def test_what_counts_as_an_import(tmp_path: Path, line: str, imported: list[str]
         (["ab", "ba", "cd", "dc", "bc"], [["a", "b"], ["c", "d"]]),
     ],
 )
-def test_what_counts_as_a_circle(pairs: list[str], found: list[list[str]]) -> None:
+def test_import_cycles_are_detected(pairs: list[str], found: list[list[str]]) -> None:
     assert circles([(pair[0], pair[1]) for pair in pairs]) == found
 
 
-def test_the_picture_has_every_room_above_what_it_imports() -> None:
+def test_diagram_shows_each_package_above_its_imports() -> None:
     text = SITE["picture"]()
     tops = {
         name: float(y)

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What this machine leaves to Ansible."""
+"""Test how the control node's available memory and open file limits are read."""
 
 from __future__ import annotations
 
@@ -22,17 +22,21 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible import machin
         (b"\xff\xfe", None),
     ],
 )
-def test_memory_that_is_free(tmp_path: Path, content: bytes, mb: int | None) -> None:
+def test_available_memory_is_read_from_meminfo(
+    tmp_path: Path, content: bytes, mb: int | None
+) -> None:
     (tmp_path / "meminfo").write_bytes(content)
     assert machine.available_mb(tmp_path / "meminfo") == mb
 
 
-def test_a_system_without_that_file(tmp_path: Path) -> None:
+def test_available_memory_is_none_without_meminfo(tmp_path: Path) -> None:
     assert machine.available_mb(tmp_path / "meminfo") is None
 
 
 @pytest.mark.parametrize(("soft", "files"), [(1024, 1024), (resource.RLIM_INFINITY, None)])
-def test_open_files(monkeypatch: pytest.MonkeyPatch, soft: int, files: int | None) -> None:
+def test_open_file_limits_are_none_if_unlimited(
+    monkeypatch: pytest.MonkeyPatch, soft: int, files: int | None
+) -> None:
     monkeypatch.setattr(resource, "getrlimit", lambda _which: (soft, resource.RLIM_INFINITY))
     assert machine.open_files() == (files, None)
     monkeypatch.setattr(resource, "getrlimit", lambda _which: (soft, 4096))

@@ -23,14 +23,14 @@ TASK = {
 
 
 @pytest.mark.parametrize("given", ["settings", {"a": 1}])
-def test_a_result_by_name_or_as_it_is(given: object) -> None:
+def test_result_is_given_by_name_or_as_a_dictionary(given: object) -> None:
     assert result(given, VARIABLES) == {"a": 1}
 
 
 @pytest.mark.parametrize(
     ("given", "shown"), [("none", "'none'"), ("text", "'text'"), (3, "3"), (None, "nothing")]
 )
-def test_what_is_no_result(given: object, shown: str) -> None:
+def test_value_that_is_not_a_result_is_rejected(given: object, shown: str) -> None:
     with pytest.raises(RegisteredError) as raised:
         result(given, VARIABLES)
 
@@ -39,18 +39,18 @@ def test_what_is_no_result(given: object, shown: str) -> None:
     )
 
 
-def test_by_name_those_of_all_the_plays_hosts() -> None:
+def test_variable_name_is_looked_up_on_every_host_of_the_play() -> None:
     assert list(of_hosts("probe", TASK).items()) == [("n3", 3), ("n2", None), ("n1", 1)]
 
 
-def test_what_one_task_has_returned_for_all() -> None:
+def test_dotted_name_reads_all_host_results_from_one_variable() -> None:
     known = {**TASK, "parts": {"probes": {"n1": 1, "gone": 2, "n3": 3}}}
     assert list(of_hosts("parts.probes", known).items()) == [("n3", 3), ("n1", 1)]
     with pytest.raises(RegisteredError):
         of_hosts("parts.others", known)
 
 
-def test_a_name_that_no_host_has() -> None:
+def test_name_that_no_host_defines_is_rejected() -> None:
     with pytest.raises(RegisteredError) as raised:
         of_hosts("prob", TASK)
 
@@ -60,7 +60,7 @@ def test_a_name_that_no_host_has() -> None:
     )
 
 
-def test_as_they_are() -> None:
+def test_dictionary_of_host_results_is_copied() -> None:
     given: dict[str, object] = {"other": {}}
 
     assert of_hosts(given, TASK) == given

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""An inventory may give a host the address that its facts have, also where nobody has gathered any yet."""
+"""Test inventories that take a host's address from its facts, before any facts are gathered."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from ansible.errors import AnsibleUndefinedVariable
 from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.settled import Settled
 from ansible_collections.k8n.cluster.tests.unit import apart
 
-# All that verify, plan and preflight ask of such an inventory, with the Ansible that is installed.
+# Every action of verify, plan and preflight that reads the addresses from the inventory.
 PLAYBOOK = """\
 - hosts: all
   gather_facts: false
@@ -26,7 +26,7 @@ PLAYBOOK = """\
 
 
 class Lazy(dict[str, str]):
-    """Variables as they are from ansible-core 2.19 on."""
+    """Variables that are templated on access, as in ansible-core 2.19 and later."""
 
     def __getitem__(self, name: str) -> str:
         if name == "ip":
@@ -34,13 +34,13 @@ class Lazy(dict[str, str]):
         return super().__getitem__(name)
 
 
-def test_a_variable_without_a_value_is_not_there() -> None:
+def test_variable_with_an_undefined_value_counts_as_unset() -> None:
     found = Settled(Lazy(ip="{{ ansible_default_ipv4.address }}", ansible_host="a.example"))
     assert (found.get("ip"), found.get("ip6"), found["ansible_host"]) == (None, None, "a.example")
     assert "ip" not in found
 
 
-def test_nothing_fails_before_there_are_facts(tmp_path: Path) -> None:
+def test_actions_succeed_before_facts_are_gathered(tmp_path: Path) -> None:
     ip = "ip='{{ ansible_default_ipv4.address }}'"
     (tmp_path / "hosts").write_text(
         f"[kube_control_plane]\na {ip}\n[etcd]\na\n[kube_node]\nb {ip}\n"

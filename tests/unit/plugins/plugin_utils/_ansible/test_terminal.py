@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Questions to a person, who may not be there; at a real terminal they are asked in tests/integration/test_up.py."""
+"""Test the prompts, with and without a terminal. tests/integration/test_up.py uses a real terminal."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ def no_ci(monkeypatch):
     monkeypatch.delenv("CI", raising=False)
 
 
-def test_an_answer_is_shown_without_what_moves_a_cursor():
+def test_answer_is_echoed_without_control_characters():
     display = Display(b" ab\x1b[2J \xff ", b"")
     assert terminal.ask(display, "Who?") == "ab\x1b[2J \ufffd"
     assert display.shown == ["> ab?[2J \ufffd"]
@@ -39,7 +39,7 @@ def test_an_answer_is_shown_without_what_moves_a_cursor():
     assert len(display.shown) == 1
 
 
-def test_nobody_is_there(monkeypatch):
+def test_prompt_returns_none_without_a_terminal_or_in_ci(monkeypatch):
     assert terminal.ask(Display(AnsiblePromptNoninteractive("x")), "Who?") is None
     assert terminal.agreed(Display(AnsiblePromptNoninteractive("x")), "Well?", True) is None
     monkeypatch.setenv("CI", "true")
@@ -48,7 +48,7 @@ def test_nobody_is_there(monkeypatch):
     assert display.asked == []
 
 
-def test_ctrl_c():
+def test_ctrl_c_raises_stopped_error():
     with pytest.raises(terminal.StoppedError):
         terminal.ask(Display(AnsiblePromptInterrupt("x")), "Who?")
 
@@ -63,7 +63,7 @@ def test_ctrl_c():
         ([b"perhaps", b"yes"], False, True),
     ],
 )
-def test_yes_or_no(answers, default, wanted):
+def test_yes_no_prompt_uses_the_default_and_repeats_on_invalid_input(answers, default, wanted):
     display = Display(*answers)
     assert terminal.agreed(display, "Well?", default) is wanted
     assert display.asked == [f"Well? {'[Y/n]' if default else '[y/N]'}"] * len(answers)

@@ -44,8 +44,8 @@ def hostvars(tmp_path: Path) -> Any:
     return found
 
 
-def test_what_counts_of_a_host(hostvars: Any, tmp_path: Path) -> None:
-    # So it is with Ansible alone.
+def test_facts_do_not_override_host_variables(hostvars: Any, tmp_path: Path) -> None:
+    # In plain Ansible, the fact overrides the inventory.
     assert hostvars["n1"]["ip"] == FACTS["ip"]
 
     own = without_facts.of_hosts(hostvars)["n1"]
@@ -54,20 +54,20 @@ def test_what_counts_of_a_host(hostvars: Any, tmp_path: Path) -> None:
     assert "access_ip" not in own
     assert own["k8n_checks"] == {"swap_on": "warn"}
     assert own["inventory_dir"] == str(tmp_path)
-    # What a task has registered, and what an inventory asks for by its own templates.
+    # Registered results stay visible, and so do facts that an inventory template reads explicitly.
     assert own["registered"] == 1
     assert own["mine"] == "called"
     assert own["ansible_facts"]["discovered_interpreter_python"] == "/usr/bin/python3"
-    # Ansible's own are as they were.
+    # The original hostvars are unchanged.
     assert hostvars["n1"]["ip"] == FACTS["ip"]
 
 
-def test_what_counts_of_a_task(hostvars: Any, tmp_path: Path) -> None:
+def test_facts_do_not_override_task_variables(hostvars: Any, tmp_path: Path) -> None:
     variables = {
         **hostvars.raw_get("n1"),
         "hostvars": hostvars,
         "inventory_hostname": "n1",
-        # Of the task, which beats facts.
+        # A task variable, which takes precedence over facts.
         "access_ip": "10.9.9.9",
     }
 
@@ -82,7 +82,7 @@ def test_what_counts_of_a_task(hostvars: Any, tmp_path: Path) -> None:
     assert variables["ip"] == FACTS["ip"]
 
 
-def test_names_that_do_not_count(hostvars: Any) -> None:
+def test_foreign_lists_the_ignored_facts(hostvars: Any) -> None:
     for seen in (hostvars, without_facts.of_hosts(hostvars)):
         assert without_facts.foreign(seen, "n1") == [
             "access_ip", "inventory_dir", "ip", "k8n_checks",
@@ -90,7 +90,7 @@ def test_names_that_do_not_count(hostvars: Any) -> None:
     assert without_facts.foreign(hostvars, "n2") == []
 
 
-def test_without_ansible_there_are_no_facts() -> None:
+def test_plain_dictionaries_are_passed_through() -> None:
     plain = {"n1": {"ip": "10.1.1.1"}}
 
     assert without_facts.of_hosts(plain) is plain

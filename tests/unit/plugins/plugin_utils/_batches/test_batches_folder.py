@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A folder of batches: what is written, and what of their reports is read."""
+"""Test the files that are written to a batches directory, and how the batch reports are read."""
 
 from __future__ import annotations
 
@@ -42,7 +42,7 @@ PROBES = {
 
 @pytest.fixture
 def folder(tmp_path: Path) -> Path:
-    """Two batches, of which none has run."""
+    """A directory with two batches that have not run."""
     plan = [["a", "b"], ["c", "d"]]
     batches.write(tmp_path / "x", plan, batches.PREFLIGHT, ["/i"], {})
     return tmp_path / "x"
@@ -51,7 +51,7 @@ def folder(tmp_path: Path) -> Path:
 def ran(
     folder: Path, number: int, hosts: str, hour: int, *beside: Problem, address: str = ""
 ) -> None:
-    """Leave the report of a batch, with what only all hosts together can show beside what each has."""
+    """Write the report of a batch. `beside` are cross-host problems, which are added to every host."""
     probes = {host: {**PROBES[host]} for host in hosts}
     for probe in probes.values():
         probe["problems"] = [*probe["problems"], *beside]
@@ -60,7 +60,7 @@ def ran(
     files.write(model.build(probes, {"a": ["sudo"]}, known=known, run=run), folder / str(number))
 
 
-def test_what_is_written(folder: Path) -> None:
+def test_host_lists_and_run_script_are_written(folder: Path) -> None:
     assert (folder / "2" / "hosts").read_text() == "c\nd\n"
     assert stat.S_IMODE(folder.stat().st_mode) == 0o700
     assert stat.S_IMODE((folder / "run.sh").stat().st_mode) == 0o700
@@ -78,7 +78,7 @@ def test_what_is_written(folder: Path) -> None:
     )
 
 
-def test_what_interrupts_hosts_ends_at_the_first_failure(tmp_path: Path) -> None:
+def test_script_for_a_disruptive_playbook_stops_at_the_first_failure(tmp_path: Path) -> None:
     batches.write(tmp_path, [["a"], ["b"]], "reboot.yml", [], {})
     assert (tmp_path / "run.sh").read_text().splitlines()[-2:] == [
         f'ansible-playbook "$@" reboot.yml --limit @{tmp_path}/{number}/hosts || exit'
@@ -110,7 +110,7 @@ def test_kubespray_gets_the_facts_of_all_hosts_first(
         assert (before, first) == ("export CACHE=here", [])
 
 
-def test_the_reports_together_are_that_of_one_run(folder: Path) -> None:
+def test_merged_reports_equal_a_single_run(folder: Path) -> None:
     ran(folder, 1, "ab", 10, TWIN, OTHER)
     ran(folder, 2, "cd", 9, TWIN)
 
@@ -120,7 +120,7 @@ def test_the_reports_together_are_that_of_one_run(folder: Path) -> None:
     assert document(model.build(found.results["probes"], {})) == document(model.build(PROBES, {}))
 
 
-def test_a_batch_that_is_missing_or_old_is_said(folder: Path) -> None:
+def test_missing_or_old_batch_is_reported(folder: Path) -> None:
     commands = [each["command"] for each in json.loads((folder / "batches.json").read_text())["batches"]]  # fmt: skip
     assert commands[0][:4] == ["ansible-playbook", "-i", "/i", "k8n.cluster.preflight"]
     ran(folder, 1, "a", 2)
@@ -139,7 +139,7 @@ def test_a_batch_that_is_missing_or_old_is_said(folder: Path) -> None:
     assert old.startswith(f"Batch 1 ran 7 h ago, and its hosts may have changed since.{run} @")
 
 
-def test_hosts_of_the_same_name_in_another_inventory_are_others(folder: Path) -> None:
+def test_report_for_the_same_name_at_another_address_is_ignored(folder: Path) -> None:
     ran(folder, 1, "ab", 9, address="10.0.0.1")
     ran(folder, 2, "cd", 9, address="10.0.0.2")
     found = batches.read(folder, {"a": "10.0.0.1", "b": "", "c": "10.0.0.2", "d": "10.9.0.2"}, NOW)
@@ -153,7 +153,7 @@ def test_hosts_of_the_same_name_in_another_inventory_are_others(folder: Path) ->
     )
 
 
-def test_a_run_that_fails_leaves_no_earlier_report(folder: Path) -> None:
+def test_failed_run_removes_the_earlier_report(folder: Path) -> None:
     ran(folder, 1, "ab", 9)
     program = folder / "ansible-playbook"
     program.write_text("#!/bin/sh\nexit 4\n")
@@ -165,15 +165,15 @@ def test_a_run_that_fails_leaves_no_earlier_report(folder: Path) -> None:
 
 
 @pytest.mark.parametrize("shell", ["sh", "bash"])
-def test_ctrl_c_ends_all_batches(folder: Path, shell: str) -> None:
-    """Ansible ends by itself then, after which bash would go on."""
+def test_ctrl_c_stops_all_batches(folder: Path, shell: str) -> None:
+    """Ansible handles SIGINT and exits by itself, so bash would continue with the next batch."""
     program = folder / "ansible-playbook"
     program.write_text(
         f"#!/bin/sh\necho run >> {folder}/runs\ntrap 'exit 99' INT\nkill -INT 0\nsleep 60 & wait\n"
     )
     program.chmod(0o700)
     path = f"{folder}:{os.environ['PATH']}"
-    # Tests that run in the background have SIGINT ignored, which no shell can undo for its own.
+    # Background jobs ignore SIGINT, and a shell cannot trap a signal that was ignored when it started.
     done = subprocess.run(
         ["env", "--default-signal=INT", shell, folder / "run.sh"],
         env={"PATH": path}, check=False, start_new_session=True,
@@ -215,14 +215,14 @@ def test_a_plan_without_a_version_loads(folder):
     assert batches.plan_in(folder) == expected
 
 
-def test_newer_answers_stop_the_merge(verified):
+def test_answers_in_a_newer_format_stop_the_merge(verified):
     asked(verified, 1, {"a": ASKED, "b": ASKED}, 30)
     (verified / "2" / "answers.json").write_text('{"version": 2}')
     with pytest.raises(MistakesError, match="format version 2"):
         batches.read(verified, HOSTS, NOW)
 
 
-def test_no_plan(tmp_path: Path) -> None:
+def test_missing_plan_is_reported(tmp_path: Path) -> None:
     why = "No such file or directory"
     with pytest.raises(MistakesError) as raised:
         batches.read(tmp_path, HOSTS, NOW)
@@ -245,7 +245,7 @@ HEAD = f'{{"schema_version": {SCHEMA_VERSION}, "started": "2026-12-19T09:30:00Z"
         "[" * 100_000,
     ],
 )
-def test_no_report(folder: Path, text: str) -> None:
+def test_invalid_report_counts_as_missing(folder: Path, text: str) -> None:
     (folder / "1" / "preflight.json").write_text(text)
     with pytest.raises(MistakesError) as raised:
         batches.read(folder, HOSTS, NOW)
@@ -255,19 +255,19 @@ def test_no_report(folder: Path, text: str) -> None:
 
 
 ASKED = {"clock": 1_000, "kubelet": None}
-# With what Ansible adds, which later releases have as an object.
+# Includes the keys that Ansible adds. In later releases, `exception` is an object.
 LOST = {"unreachable": True, "msg": "No route to host", "invocation": {}, "exception": object()}
 
 
 @pytest.fixture
 def verified(tmp_path: Path) -> Path:
-    """Two batches of verify, of which none has run."""
+    """A directory with two verify batches that have not run."""
     batches.write(tmp_path / "x", [["a", "b"], ["c"]], batches.VERIFY, ["/i"], {})
     return tmp_path / "x"
 
 
 def asked(folder: Path, number: int, hosts: dict[str, object], minute: int) -> None:
-    """Leave what the hosts of a batch answered within half a minute."""
+    """Write the host results of a batch that ran for 30 seconds."""
     ended = NOW.replace(minute=minute, second=30)
     said = {
         host: answers.Said("", {"probes": result, "states": {"ran": True}})
@@ -277,7 +277,7 @@ def asked(folder: Path, number: int, hosts: dict[str, object], minute: int) -> N
     (folder / str(number) / "answers.json").write_text(text)
 
 
-def test_answers_are_those_of_one_run(verified: Path) -> None:
+def test_merged_answers_equal_a_single_run(verified: Path) -> None:
     asked(verified, 1, {"a": ASKED, "b": LOST}, 14)
     asked(verified, 2, {"c": {**ASKED, "clock": "x"}}, 39)
 
@@ -285,7 +285,7 @@ def test_answers_are_those_of_one_run(verified: Path) -> None:
 
     assert found.results == {
         "probes": {
-            # The clocks as they are now, half an hour later, since those of all hosts are compared.
+            # Each host's clock is advanced by the time since its batch ran, so that all clocks are comparable.
             "a": {**ASKED, "clock": 1_000 + 30 * 60 + 30},
             "b": {"unreachable": True, "msg": "No route to host"},
             "c": {**ASKED, "clock": "x"},
@@ -299,8 +299,8 @@ def test_answers_are_those_of_one_run(verified: Path) -> None:
     )  # fmt: skip
 
 
-def test_a_batch_of_another_clock_ends_when_its_answers_arrive(verified: Path) -> None:
-    """Else the clocks of all its hosts would be as wrong as that machine's."""
+def test_end_time_of_a_remote_batch_is_the_arrival_of_its_answers(verified: Path) -> None:
+    """Otherwise an error in the runner's clock would shift the clocks of all its hosts."""
     path = verified / "1" / "answers.json"
     asked(verified, 1, {"a": ASKED, "b": ASKED}, 5)
     path.write_bytes(answers.arrived(path.read_bytes(), NOW))
@@ -310,7 +310,7 @@ def test_a_batch_of_another_clock_ends_when_its_answers_arrive(verified: Path) -
     assert answers.arrived(b"{", NOW) == b"{"
 
 
-def test_a_batch_that_ran_for_longer_than_there_are_dates(verified: Path) -> None:
+def test_absurd_batch_duration_is_capped_at_one_day(verified: Path) -> None:
     asked(verified, 1, {"a": ASKED, "b": ASKED}, 5)
     path = verified / "1" / "answers.json"
     data = {
@@ -337,7 +337,7 @@ def test_a_batch_that_ran_for_longer_than_there_are_dates(verified: Path) -> Non
         '"", "results": {"probes": 1, "states": {}}}}}',
     ],
 )  # fmt: skip
-def test_what_is_no_answer_is_missing(verified: Path, text: str) -> None:
+def test_invalid_answers_count_as_missing(verified: Path, text: str) -> None:
     asked(verified, 1, {"a": ASKED, "b": ASKED}, 30)
     (verified / "2" / "answers.json").write_text(text)
     found = batches.read(verified, {**dict.fromkeys("abc", ""), "new": ""}, NOW)
@@ -352,13 +352,13 @@ def test_what_is_no_answer_is_missing(verified: Path, text: str) -> None:
     )
 
 
-def test_an_audit_knows_the_facts_that_all_batches_have_gathered(tmp_path: Path) -> None:
+def test_audit_batches_share_a_fact_cache(tmp_path: Path) -> None:
     folder = tmp_path / "x y"
     environment = batches.shared_facts(batches.AUDIT, folder)
     batches.write(folder, [["a"]], batches.AUDIT, [], environment)
 
     _cd, removed, *lines = (folder / "run.sh").read_text().splitlines()[-6:]
-    # Nothing is known of a host that cannot be reached, whatever it said in an earlier run.
+    # The cache is cleared first, so that an unreachable host has no stale facts from an earlier run.
     assert removed == f"rm -rf '{folder}/1/answers.json' '{folder}/facts'"
     assert lines[:2] == [
         "export ANSIBLE_CACHE_PLUGIN=jsonfile",
@@ -373,7 +373,7 @@ def test_an_audit_knows_the_facts_that_all_batches_have_gathered(tmp_path: Path)
     assert batches.shared_facts(batches.VERIFY, folder) == {}
 
 
-def test_of_other_playbooks_there_is_nothing_to_merge(tmp_path: Path) -> None:
+def test_results_of_other_playbooks_cannot_be_merged(tmp_path: Path) -> None:
     batches.write(tmp_path, [["a"]], "reboot.yml", [], {})
     with pytest.raises(MistakesError) as raised:
         batches.read(tmp_path, HOSTS, NOW)

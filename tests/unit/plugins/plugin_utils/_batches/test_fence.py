@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The fence's real scripts. The host is a directory, and ssh is a mock that runs its command locally."""
+"""Test the real fencing scripts. The host is a directory, and ssh is a mock that runs commands locally."""
 
 from __future__ import annotations
 
@@ -67,7 +67,7 @@ def test_commands_pass_unchanged_until_the_token_is_revoked(host):
     assert os.listdir(host.tokens) == [other.token]
 
 
-def test_a_running_command_blocks_the_repeat_and_the_next_run(host):
+def test_running_command_blocks_the_retry_and_the_next_run(host):
     token = host.granted()
     with host.start(token, "w1", "echo started; cat") as process:
         process.stdout.readline()

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Waves of batches against a mock cluster and mock runners."""
+"""Test waves of batches against a mock cluster and mock runners."""
 
 from __future__ import annotations
 
@@ -87,7 +87,7 @@ def mock(tmp_path, monkeypatch):
 
 
 @pytest.mark.parametrize("seed", range(12))
-def test_the_limit_holds_across_runners_and_losses(mock, seed):
+def test_unavailable_limit_holds_across_runners_and_lost_runners(mock, seed):
     chance = random.Random(seed)
     limit = chance.randint(1, 6)
     runners = [*chance.choices(["lost", "good"], k=3), "good"]
@@ -140,7 +140,7 @@ def test_a_node_that_someone_else_cordoned_counts_and_is_left_alone(mock):
         (["lost"], rollout.FAILED, "No runner machine is available for w0"),
     ],
 )
-def test_no_further_wave_starts(mock, runners, code, message):
+def test_no_further_wave_starts_after_a_failure(mock, runners, code, message):
     assert mock.run(runners, size=1) == code
     assert len(mock.unavailable) == 1
     assert message in "\n".join(mock.output)

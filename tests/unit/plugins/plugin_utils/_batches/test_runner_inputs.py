@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What runners receive, and which inputs rule them out."""
+"""Test which variables runners receive, and which settings prevent the use of runners."""
 
 from __future__ import annotations
 
@@ -71,7 +71,7 @@ def test_kubesprays_control_plane_secrets_are_not_read_on_workers():
         {"kube_network_plugin": "macvlan"},
     ],
 )
-def test_settings_that_need_the_control_node(given):
+def test_settings_that_need_the_control_node_are_unsupported(given):
     with pytest.raises(variables.UnsupportedError):
         cluster.check(values(**given), upgrade=True)
 

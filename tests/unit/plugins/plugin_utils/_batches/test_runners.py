@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""How batches are shared between machines, and what each machine gets."""
+"""Test how batches are distributed among runner machines, and what each runner receives."""
 
 from __future__ import annotations
 
@@ -43,7 +43,7 @@ def here(tmp_path: Path) -> Path:
     return here
 
 
-def test_a_name_is_reached_with_ssh_and_a_command_is_taken_as_it_is() -> None:
+def test_host_name_becomes_an_ssh_command_and_a_command_is_kept() -> None:
     assert runners.command("admin@r1") == [
         "ssh", "-A", "-o", "BatchMode=yes", "-o", "ServerAliveInterval=15", "-o", "ServerAliveCountMax=4", "--",
         "admin@r1", "ansible-runner", "worker",
@@ -58,13 +58,13 @@ def test_a_name_is_reached_with_ssh_and_a_command_is_taken_as_it_is() -> None:
         runners.command(" ")
 
 
-def test_the_commands_are_right_wherever_the_directory_is(here: Path) -> None:
+def test_job_paths_are_relative_to_the_cluster_directory(here: Path) -> None:
     _first, second = runners.jobs(here / "batches", here)
     assert (second.number, second.playbook) == (2, "k8n.cluster.preflight")
     assert second.options[:5] == ("-i", "hosts.yml", "--limit", "@batches/2/hosts", "-e")
 
 
-def test_what_the_other_machines_would_not_have(here: Path) -> None:
+def test_inventory_outside_the_cluster_directory_is_refused(here: Path) -> None:
     batches.write(here / "batches", [["a"]], batches.PREFLIGHT, ["/etc/hosts.yml", "r1,"], {})
     with pytest.raises(MistakesError) as raised:
         runners.jobs(here / "batches", here)
@@ -86,7 +86,9 @@ def test_what_the_other_machines_would_not_have(here: Path) -> None:
         ("community.general.redis", "cache.example.org:6379:0", True),
     ],
 )
-def test_which_fact_cache_others_may_reach(plugin: str, connection: str, shared: bool) -> None:
+def test_only_an_external_fact_cache_counts_as_shared(
+    plugin: str, connection: str, shared: bool
+) -> None:
     assert runners.shares_facts(plugin, connection, Path("/home/me/prod")) is shared
 
 
@@ -107,7 +109,7 @@ def test_which_fact_cache_others_may_reach(plugin: str, connection: str, shared:
         ),
     ],
 )
-def test_what_may_change_hosts_or_needs_facts_stays_here(
+def test_playbook_that_changes_hosts_or_needs_shared_facts_is_refused(
     here: Path, playbook: str, shared: bool, why: str
 ) -> None:
     folder = here / "batches"
@@ -119,14 +121,14 @@ def test_what_may_change_hosts_or_needs_facts_stays_here(
     )
 
 
-def test_a_verify_runs_there_as_a_preflight_does(here: Path) -> None:
+def test_verify_batches_can_run_on_runners(here: Path) -> None:
     batches.write(here / "batches", [["a"]], batches.VERIFY, [], {})
     [job] = runners.jobs(here / "batches", here)
     assert job.playbook == "k8n.cluster.verify"
     assert runners.report(here / "batches", job) == here / "batches/1/answers.json"
 
 
-def test_no_plan(tmp_path: Path) -> None:
+def test_missing_plan_is_reported(tmp_path: Path) -> None:
     with pytest.raises(MistakesError) as raised:
         runners.jobs(tmp_path, tmp_path)
     assert raised.value.mistakes == (
@@ -135,14 +137,14 @@ def test_no_plan(tmp_path: Path) -> None:
     )
 
 
-def test_what_is_missing_runs_or_else_all(here: Path) -> None:
+def test_batches_without_a_report_run_or_all_if_none_is_missing(here: Path) -> None:
     folder = here / "batches"
     first, second = jobs = runners.jobs(folder, here)
     (folder / "1" / "preflight.json").touch()
     assert runners.without_report(folder, jobs) == [second]
     (folder / "2" / "preflight.json").touch()
     assert runners.without_report(folder, jobs) == [first, second]
-    # Of the hosts that the batch had before it was planned again.
+    # A report that is older than the plan may cover other hosts.
     os.utime(folder / "1" / "preflight.json", (0, 0))
     assert runners.without_report(folder, jobs) == [first]
 
@@ -150,7 +152,7 @@ def test_what_is_missing_runs_or_else_all(here: Path) -> None:
 def share(
     here: Path, machines: list[str], lost: dict[str, str]
 ) -> tuple[list[int], dict[str, str], list[str]]:
-    """The batches that are left, by which machine each was run, and what was said."""
+    """Distribute the batches. Return the unfinished batches, the runner of each batch, and the output."""
     ran: dict[str, str] = {}
     said: list[str] = []
 
@@ -164,19 +166,21 @@ def share(
     return [job.number for job in left], ran, said
 
 
-def test_a_machine_that_is_lost_gives_its_batch_back(here: Path) -> None:
+def test_batch_of_a_lost_runner_is_queued_again(here: Path) -> None:
     left, ran, said = share(here, ["r1", "r2"], {"r1": "No route to host"})
     assert (left, ran) == ([], {"1": "r2", "2": "r2"})
     assert "LOST: r1: No route to host. Its batch 1 is queued again." in said
     assert said[-1] == "2 of 2 batches | 0:00"
 
 
-def test_without_a_machine_the_batches_are_left(here: Path) -> None:
+def test_batches_stay_unfinished_if_all_runners_are_lost(here: Path) -> None:
     left, ran, _said = share(here, ["r1", "r2"], dict.fromkeys(["r1", "r2"], "No route to host"))
     assert (sorted(left), ran) == ([1, 2], {})
 
 
-def test_what_a_machine_gets(here: Path, tmp_path: Path) -> None:
+def test_payload_has_only_the_needed_files_and_keeps_secrets_private(
+    here: Path, tmp_path: Path
+) -> None:
     own = tmp_path / "k8n" / "cluster"
     for name in ("plugins", "tests"):
         (own / name).mkdir(parents=True)
@@ -189,7 +193,7 @@ def test_what_a_machine_gets(here: Path, tmp_path: Path) -> None:
     )
     root = tmp_path / "root"
     root.mkdir()
-    # Of a group that has the name of a folder that stays here.
+    # Variables of a group that has the same name as an excluded directory.
     (here / "group_vars/logs").mkdir()
     (here / "group_vars/logs/x.yml").touch()
 
@@ -221,7 +225,7 @@ def test_what_a_machine_gets(here: Path, tmp_path: Path) -> None:
     assert {stat.S_IMODE(path.stat().st_mode) for path in (root / "env").iterdir()} == {0o600}
 
 
-def test_nothing_is_left_of_it_where_ansible_ends_the_process() -> None:
+def test_payload_directory_is_removed_on_sigterm() -> None:
     script = f"""
 import os, signal
 from {payload.__name__} import folder
@@ -238,7 +242,7 @@ with folder() as root:
     assert not Path(done.stdout.strip()).exists()
 
 
-def test_why_a_machine_is_lost(here: Path, tmp_path: Path) -> None:
+def test_reason_for_a_lost_runner_is_reported(here: Path, tmp_path: Path) -> None:
     sender = runners.Sender(here / "batches", tmp_path)
     [job, _second] = runners.jobs(here / "batches", here)
     (here / "batches/1/preflight.json").write_text("of an earlier run")
@@ -257,14 +261,14 @@ def test_why_a_machine_is_lost(here: Path, tmp_path: Path) -> None:
     ("does", "why"),
     [
         ("kill -KILL $PPID", "the connection was closed"),
-        # As where it shuts down.
+        # As during a shutdown of the runner machine.
         ("kill $PPID; exec sleep 60", "ansible-runner was asked to stop ansible-playbook"),
         ("kill $$", "ansible-playbook was killed on the runner"),
         ("exit 127", "ansible-playbook was not found"),
         ("exit 2", ""),
     ],
 )
-def test_a_run_that_did_not_end_by_itself_is_given_back(
+def test_killed_run_counts_as_a_lost_runner_but_a_failed_one_does_not(
     here: Path, tmp_path: Path, does: str, why: str
 ) -> None:
     (tmp_path / "root/project").mkdir(parents=True)
@@ -276,8 +280,8 @@ def test_a_run_that_did_not_end_by_itself_is_given_back(
     assert runners.Sender(here / "batches", tmp_path / "root").run(worker, job) == why
 
 
-def test_a_machine_decides_no_place_where_something_is_written(here: Path, tmp_path: Path) -> None:
-    """Nor which batch runs next, and where: its hosts are beside its report."""
+def test_runner_cannot_write_files_other_than_its_report(here: Path, tmp_path: Path) -> None:
+    """In particular, it cannot replace the batch's host list, which is next to the report."""
     packed = io.BytesIO()
     link = zipfile.ZipInfo("home")
     link.external_attr = (stat.S_IFLNK | 0o777) << 16
@@ -309,13 +313,13 @@ def test_a_machine_decides_no_place_where_something_is_written(here: Path, tmp_p
     ["5", "[]", '{"zipfile": "x"}', '{"zipfile": 9}\nUEsDBBQA', '{"zipfile": 1e30}',
      '{"event": "playbook_on_task_start"}', '{"status": "x", "job_explanation": []}\n{', "[" * 100_000],
 )  # fmt: skip
-def test_what_no_runner_says_ends_in_no_traceback(said: str) -> None:
+def test_invalid_runner_output_causes_no_traceback(said: str) -> None:
     found = received.receive(io.BytesIO(said.encode()), ["rc"], print)
     assert found.files == {}
     assert found.why.startswith("its output is truncated or not from ansible-runner, at ")
 
 
-def test_an_archive_that_ansible_runner_does_not_write_is_not_unpacked() -> None:
+def test_archive_with_an_unexpected_compression_is_not_unpacked() -> None:
     packed = io.BytesIO()
     with zipfile.ZipFile(packed, "w", zipfile.ZIP_BZIP2) as archive:
         archive.writestr("rc", "0")

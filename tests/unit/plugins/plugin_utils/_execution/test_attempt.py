@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The record of operations, and what later runs say about it."""
+"""Test the record of operations, and the notices that later runs print about it."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ def stored(tmp_path):
     return tmp_path / operation.STATE.path
 
 
-def test_a_record_of_0_3_outlives_a_restore(tmp_path, stored):
+def test_record_of_release_0_3_survives_a_restore(tmp_path, stored):
     stored.write_text('{"version": 1, "started": 1798000000}')
     with pytest.raises(StoppedError), attempt.recorded(tmp_path, operation.RESTORE):
         raise StoppedError
@@ -51,7 +51,7 @@ def test_an_unreadable_record_is_kept(tmp_path, stored, text):
     assert (stored.read_text(), notice.of(tmp_path).text) == (text, "")
 
 
-def test_a_second_up_leaves_the_record_and_the_output_of_the_first(tmp_path, stored):
+def test_second_up_keeps_the_record_and_the_output_of_the_first(tmp_path, stored):
     with attempt.recorded(tmp_path, operation.UP):
         (tmp_path / operation.OUTPUT).touch()
         before = stored.read_text()

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Printed playbook commands repeat the inventory and credential options of the run."""
+"""Test that printed playbook commands repeat the inventory and credential options of the run."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ def typed(monkeypatch):
         ("-i a --of-another-program", ""),
     ],
 )
-def test_which_options_are_repeated(typed, given, repeated):
+def test_inventory_and_credential_options_are_repeated_without_secrets(typed, given, repeated):
     typed(given)
     once = fix_options.added(FIX.format(""))
     assert once == fix_options.added(once) == FIX.format(repeated)

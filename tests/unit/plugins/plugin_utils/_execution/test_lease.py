@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The lease protocol with a real shell. The control node's clock is simulated."""
+"""Test the lease protocol with a real shell. The control node's clock is simulated."""
 
 from __future__ import annotations
 
@@ -70,7 +70,7 @@ def test_a_run_that_writes_between_the_check_and_the_write_wins(host, tmp_path):
 
 
 @pytest.mark.parametrize("broken", [OTHER.id, "all"])
-def test_breaking_does_not_wait(host, broken):
+def test_breaking_a_lease_does_not_wait(host, broken):
     host.write(OTHER)
     lease.acquire(host, OWN, [broken], pytest.fail)
     assert holders(host) == ["me"]

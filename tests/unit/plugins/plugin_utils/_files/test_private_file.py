@@ -11,7 +11,7 @@ import pytest
 from ansible_collections.k8n.cluster.plugins.plugin_utils._files import private_file
 
 
-def test_a_file_is_written_where_it_differs_and_for_its_owner_only(tmp_path: Path) -> None:
+def test_file_is_private_and_rewritten_only_if_it_differs(tmp_path: Path) -> None:
     path = tmp_path / "artifacts" / "admin.conf"
     assert private_file.update(path, "a", check_mode=True) == ""
     assert not path.parent.exists()
@@ -27,7 +27,7 @@ def test_a_file_is_written_where_it_differs_and_for_its_owner_only(tmp_path: Pat
     assert list(path.parent.iterdir()) == [path]
 
 
-def test_what_is_no_text_stays(tmp_path: Path) -> None:
+def test_binary_file_is_not_overwritten(tmp_path: Path) -> None:
     path = tmp_path / "admin.conf"
     path.write_bytes(b"\xff")
     with pytest.raises(ValueError):

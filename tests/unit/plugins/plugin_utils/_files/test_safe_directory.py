@@ -23,7 +23,7 @@ OTHER = 4242
 
 @pytest.fixture
 def home(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
-    """A private directory, with nobody but its owner in the machine's lists of users and groups."""
+    """A private directory, with fake user and group databases."""
     users = [
         SimpleNamespace(pw_name="me", pw_uid=ME, pw_gid=1),
         SimpleNamespace(pw_name="other", pw_uid=OTHER, pw_gid=2),
@@ -43,7 +43,7 @@ def home(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
 def owned(
     monkeypatch: pytest.MonkeyPatch, path: Path, uid: int | None = None, gid: int = 2
 ) -> None:
-    """Let a directory belong to somebody else, whoever runs this test."""
+    """Fake the owner and group of a directory, so that the test works for any user."""
     stat = Path.stat
 
     def other(self: Path, **more: bool) -> os.stat_result:
@@ -56,14 +56,14 @@ def owned(
 
 
 @pytest.mark.parametrize("given", ["/", "//", "/./", "/tmp/..", "/usr/../.", "///"])
-def test_the_root_directory_in_every_spelling(given: str) -> None:
+def test_root_directory_is_recognized_in_every_spelling(given: str) -> None:
     assert is_root_directory(given)
     assert mistakes(Path(given), "k8n_dir") == [
         safe_directory.root_mistake("k8n_dir", str(Path(given)))
     ]
 
 
-def test_a_link_to_the_root_directory(tmp_path: Path) -> None:
+def test_symlink_to_the_root_directory_is_recognized(tmp_path: Path) -> None:
     (tmp_path / "link").symlink_to("/")
 
     assert is_root_directory(str(tmp_path / "link"))
@@ -73,12 +73,12 @@ def test_a_link_to_the_root_directory(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("below", ["", "prod", "a/b/prod"])
-def test_a_directory_of_ones_own(home: Path, below: str) -> None:
+def test_own_directory_is_accepted(home: Path, below: str) -> None:
     assert mistakes(home / below, "k8n_dir") == []
 
 
 @pytest.mark.parametrize("below", ["", "prod", "a/prod"])
-def test_one_that_everyone_may_write_into(home: Path, below: str) -> None:
+def test_world_writable_directory_is_rejected(home: Path, below: str) -> None:
     (home / "open").mkdir()
     (home / "open").chmod(0o777)
 
@@ -88,7 +88,7 @@ def test_one_that_everyone_may_write_into(home: Path, below: str) -> None:
     ]
 
 
-def test_a_sticky_one_is_well_where_the_next_is_ones_own(
+def test_sticky_directory_is_accepted_only_above_an_own_directory(
     home: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     (home / "tmp" / "prod").mkdir(parents=True)
@@ -96,7 +96,7 @@ def test_a_sticky_one_is_well_where_the_next_is_ones_own(
 
     assert mistakes(home / "tmp" / "prod", "k8n_dir") == []
     assert mistakes(home / "tmp" / "new", "k8n_dir") == []
-    # Others could make the files in it that are not there yet.
+    # The sticky directory itself is rejected: other users could create missing files in it.
     assert len(mistakes(home / "tmp", "k8n_dir")) == 1
     owned(monkeypatch, home / "tmp" / "prod", OTHER)
     assert [text.split(": ")[1] for text in mistakes(home / "tmp" / "prod", "k8n_dir")] == [
@@ -106,10 +106,12 @@ def test_a_sticky_one_is_well_where_the_next_is_ones_own(
     ]
 
 
-def test_a_group(home: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_group_writable_directory_is_rejected_if_the_group_has_other_users(
+    home: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     (home / "shared").mkdir()
     (home / "shared").chmod(0o770)
-    # As a umask of 002 has it, with a group of one's own.
+    # Typical with a umask of 002 and a per-user group.
     assert mistakes(home / "shared" / "prod", "k8n_dir") == []
 
     owned(monkeypatch, home / "shared")
@@ -121,7 +123,9 @@ def test_a_group(home: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     ]
 
 
-def test_who_has_become_root_with_sudo(home: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_directory_of_the_sudo_user_is_accepted_for_root(
+    home: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     # pytest's directories belong to the user who runs it, who need not be root.
     for parent in home.parents:
         owned(monkeypatch, parent, 0)

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A snapshot holds what Ansible loads or names it, and is compared with the cluster."""
+"""Test that a snapshot includes or lists the files that Ansible loads, and is compared with the cluster."""
 
 from __future__ import annotations
 
@@ -43,7 +43,7 @@ def options(directory, **variables):
     )
 
 
-def test_what_ansible_loads_is_held_or_named(tmp_path, monkeypatch):
+def test_files_that_ansible_loads_are_included_or_listed_as_missing(tmp_path, monkeypatch):
     prod = tmp_path / "prod"
     sources = {"a": {"1": "-e @hardening.yml"}, "b": {"1": "-e"}, "c": {"1": "-e @extra.json"}}
     held = {
@@ -108,12 +108,12 @@ def test_what_ansible_loads_is_held_or_named(tmp_path, monkeypatch):
         ({"ca_keys": {"kubernetes": ["new", *x509.ca_keys("ca.crt")]}}, ["Kubernetes CA"]),
     ],
 )
-def test_keys(tmp_path, changes, lacks):
+def test_keys_that_the_snapshot_lacks_are_reported(tmp_path, changes, lacks):
     held = coverage.read(tmp_path, take(tmp_path, 1)[0])
     assert backup.lacking(held, tmp_path, [SERVER._replace(**changes)]) == lacks
 
 
-def test_versions(tmp_path):
+def test_kubernetes_version_that_the_snapshot_lacks_is_reported(tmp_path):
     held = coverage.read(tmp_path, take(tmp_path, 1)[0])._replace(kubernetes="1.34.3")
     assert backup.lacking(held, tmp_path, [], ["v1.34.3", "v1.35.4"]) == [
         "Kubernetes version (1.35.4)"

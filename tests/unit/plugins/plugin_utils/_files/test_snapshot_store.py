@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Stored snapshots: integrity, encryption, retention, age, and the format of release 0.1.0."""
+"""Test stored snapshots: integrity, encryption, retention, age, and the format of release 0.1.0."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ def write_keys(directory):
 
 
 def stored(root, recipients=()):
-    """A snapshot of a dedicated etcd host."""
+    """Store a snapshot of a dedicated etcd host, and return its path."""
     (root / "db").write_text("the database")
     archive.write(root / "etcd.tar.gz", root / "db", ETCD, {"etcd": "e/ca.pem"}, {"taken": NAME})
     write_keys(root / "pki")
@@ -54,7 +54,7 @@ def released(root, files):
     return path
 
 
-def test_one_private_file_has_everything(tmp_path):
+def test_snapshot_is_one_complete_private_file(tmp_path):
     path = stored(tmp_path)
     content = archive.read(path)
     assert (content.missing, content.cluster) == ([], {"taken": NAME})
@@ -92,7 +92,7 @@ def test_a_released_snapshot_opens_with_the_keys_beside_it(tmp_path):
     assert store.load(released(tmp_path, ETCD), tmp_path, None)[1].missing == []
 
 
-def test_a_released_snapshot_without_etcd_certificates_is_matched_by_the_kubernetes_ca(tmp_path):
+def test_released_snapshot_without_etcd_certs_is_matched_by_kubernetes_ca(tmp_path):
     fingerprints = archive.read(released(tmp_path, {"k/ca.crt": b"ours"})).fingerprints
     cas = {"etcd": tmp_path / "ca.pem", "kubernetes": tmp_path / "ca.crt"}
     cas["kubernetes"].write_text("ours")

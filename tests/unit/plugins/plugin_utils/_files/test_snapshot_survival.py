@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Snapshots survive retries, bring the cluster directory back, and leave no keys behind."""
+"""Test that snapshots survive retries, restore the cluster directory, and leave no keys behind."""
 
 from __future__ import annotations
 
@@ -57,7 +57,7 @@ def test_a_snapshot_without_keys_displaces_no_complete_one(tmp_path):
     assert store.latest(tmp_path / "kept") == complete
 
 
-def test_the_cluster_directory_comes_back_and_never_goes_to_or_comes_from_a_host(tmp_path):
+def test_cluster_directory_is_restored_and_never_exchanged_with_hosts(tmp_path):
     wanted = {
         "cluster.k8n.yml": "nodes_file: lists/my hosts.csv\n",
         "lists/my hosts.csv": "192.0.2.1",

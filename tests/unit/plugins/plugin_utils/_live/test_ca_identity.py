@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A CA is recognized by its key, in any form of its file."""
+"""Test that a CA is recognized by its key, regardless of the format of its file."""
 
 from __future__ import annotations
 
@@ -56,7 +56,7 @@ def foreign(*files):
 
 
 @pytest.mark.parametrize("text", SAME.values(), ids=SAME)
-def test_the_same_ca(tmp_path, text):
+def test_same_ca_is_recognized_in_any_file_format(tmp_path, text):
     assert foreign(text, CA, CA, CA) == []
     (tmp_path / "ca").write_text(text)
     archive.check_cluster({"etcd": ca_keys(CA)}, {"etcd": tmp_path / "ca"})

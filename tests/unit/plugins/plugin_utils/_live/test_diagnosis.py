@@ -2,7 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Every combination of host states on the usual layouts. The actions are modelled; the life cycle runs them."""
+"""Test the diagnosis for every combination of host states on common layouts.
+
+The recovery actions are simulated here; the end-to-end tests run them.
+"""
 
 from __future__ import annotations
 
@@ -61,7 +64,7 @@ def names(layout):
 
 
 def cluster(layout, **states):
-    """A value is a State, or the host itself."""
+    """Return the layout with these host states. Each value is a State or a complete probe result."""
     given = {name: states.get(name, State.HEALTHY) for name in names(layout)}
     return replace(
         layout,
@@ -77,7 +80,7 @@ def known(layout, backup=Backup.COMPLETE):
 
 
 def after(layout, states, backup, found):
-    """What the operator, or the playbook, makes of the hosts and the snapshot directory."""
+    """Simulate the recommended action, and return the new host states and backup state."""
     if found.action is Action.SAVE_DATA:
         return states, Backup.WITHOUT_KEYS
     if found.action is Action.FIND_BACKUP:
@@ -93,7 +96,7 @@ def after(layout, states, backup, found):
         fixed = found.hosts(State.DOWN)
     elif found.action is not Action.RECOVER_MEMBERS:
         fixed += found.lost
-        # The only CA that was left is now that of all hosts.
+        # All hosts now use the only remaining CA.
         fixed += (name for name in states if states[name] is State.FOREIGN)
     return {**states, **dict.fromkeys(fixed, State.HEALTHY)}, backup
 
@@ -113,7 +116,7 @@ def restore_mode(hosts):
 
 @pytest.mark.parametrize("first_backup", Backup)
 @pytest.mark.parametrize("layout", LAYOUTS.values(), ids=LAYOUTS)
-def test_every_combination_leads_out_and_keeps_the_data_that_is_left(layout, first_backup):
+def test_every_combination_is_recoverable_without_losing_surviving_data(layout, first_backup):
     for combination in product(State, repeat=len(names(layout))):
         states, backup, taken = dict(zip(names(layout), combination)), first_backup, []
         while (
@@ -131,14 +134,14 @@ def test_every_combination_leads_out_and_keeps_the_data_that_is_left(layout, fir
             if found.action in (Action.RESTORE_KEYS, Action.REPLACE_KEYS):
                 assert restore_mode(hosts) is model.Mode.KEEP_DATA, combination
             states, backup = after(layout, states, backup, found)
-        # Either all hosts are installed, or nothing of the cluster is known to be left.
+        # Either all hosts are installed, or there is no sign of an existing cluster.
         assert not {*states.values()} & {State.BLANK, State.PARTIAL} or not hosts.established, (
             combination
         )
 
 
 @pytest.mark.parametrize("layout", LAYOUTS.values(), ids=LAYOUTS)
-def test_kubespray_never_starts_on_a_blank_first_host_while_another_belongs_to_the_cluster(layout):
+def test_blank_first_host_is_refused_if_another_host_belongs_to_the_cluster(layout):
     for combination in product((State.HEALTHY, State.BLANK), repeat=len(names(layout))):
         states = dict(zip(names(layout), combination))
         firsts = {states[layout.control_plane[0]], states[layout.members[0]]}
@@ -158,7 +161,7 @@ def test_kubespray_never_starts_on_a_blank_first_host_while_another_belongs_to_t
         ("one dedicated member", "d", Backup.COMPLETE, "restore -b -e k8n_snapshot=s"),
     ],
 )
-def test_one_finding_has_one_command(layout, blank, backup, command):
+def test_blank_host_yields_one_finding_with_one_command(layout, blank, backup, command):
     hosts = cluster(LAYOUTS[layout], **{blank: State.BLANK})
     found = diagnose(hosts, known(hosts, backup))
     (problem,) = situation.Situation(hosts, found, situation.advice(found, Path("s"))).problems

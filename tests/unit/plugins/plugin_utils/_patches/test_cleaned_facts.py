@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Facts that are made into variables once, and are what they are without that."""
+"""Test that facts are converted to variables only once, with the same result as in plain Ansible."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ FACTS = {
     "ansible_processor": ["0", "GenuineIntel"],
     "ansible_memtotal_mb": 2048,
     "ansible_local": {"mine": {"text": "{{ 1 + 1 }}", "_ansible_internal": 1}},
-    # Names that facts must not have.
+    # Names that Ansible does not allow for facts.
     "ansible_ssh_common_args": "-v",
     "ansible_become_password": "secret",
     "ansible_python_interpreter": "/bin/false",
@@ -50,7 +50,7 @@ Made = list[str]
 
 @pytest.fixture(autouse=True)
 def cache(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """From ansible-core 2.19 on only a cache that outlives the run keeps texts."""
+    """Use a persistent fact cache on ansible-core 2.19 and later, where only those store facts as text."""
     if not CACHE:
         monkeypatch.setattr(C, "CACHE_PLUGIN", "jsonfile")
         monkeypatch.setenv("ANSIBLE_CACHE_PLUGIN_CONNECTION", str(tmp_path / "facts"))
@@ -58,7 +58,7 @@ def cache(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
 
 @pytest.fixture(autouse=True)
 def made(monkeypatch: pytest.MonkeyPatch) -> Made:
-    """What Ansible makes of facts, each time it does; what a test enables ends with it."""
+    """Record each call of Ansible's fact conversion functions, and undo the patch after the test."""
     calls = Made()
     for name in ("namespace_facts", "clean_facts"):
         original = getattr(clean, name)
@@ -74,7 +74,7 @@ def made(monkeypatch: pytest.MonkeyPatch) -> Made:
 
 
 class Variables:
-    """Two hosts, the facts of the first, and Ansible's own variable manager."""
+    """Ansible's variable manager with two hosts, of which the first has facts."""
 
     def __init__(self, enable: bool = True, facts: Mapping[str, Any] | None = None) -> None:
         loader = DataLoader()
@@ -92,7 +92,7 @@ class Variables:
 
 
 def typed(value: Any) -> Any:
-    """A value with the types of all its parts and the order of its keys."""
+    """Return a value with the type of every part and the order of its keys, for exact comparison."""
     if isinstance(value, dict):
         return type(value), [(typed(key), typed(part)) for key, part in value.items()]
     if isinstance(value, (list, tuple)):
@@ -102,11 +102,11 @@ def typed(value: Any) -> Any:
 
 @pytest.mark.parametrize("injected", [True, False])
 @pytest.mark.parametrize("behaviour", ["replace", "merge"])
-def test_the_same_variables(
+def test_variables_are_the_same_as_without_the_patch(
     injected: bool, behaviour: str, monkeypatch: pytest.MonkeyPatch, made: Made
 ) -> None:
     monkeypatch.setattr(C, "INJECT_FACTS_AS_VARS", injected)
-    # Where ansible-core 2.20 and 2.21 look.
+    # ansible-core 2.20 and 2.21 read the setting from these places.
     monkeypatch.setenv("ANSIBLE_INJECT_FACT_VARS", str(injected))
     monkeypatch.setattr(manager, "_INJECT_FACTS", injected, raising=False)
     monkeypatch.setattr(C, "DEFAULT_HASH_BEHAVIOUR", behaviour)
@@ -118,11 +118,11 @@ def test_the_same_variables(
     assert ("_ansible_internal" in first["ansible_local"]["mine"]) is not injected
     assert first["ansible_facts"]["become_password"] == "secret"
     assert "ansible_become_password" not in first
-    # Cleaning warns of names, so it is not done without need.
+    # clean_facts warns about restricted names, so it must run only if needed.
     assert ("clean_facts" in made) is injected
 
 
-def test_once_for_each_change(made: Made) -> None:
+def test_facts_are_converted_once_per_change(made: Made) -> None:
     variables = Variables()
     for _task in range(3):
         assert variables.of()["ansible_hostname"] == "node1"
@@ -136,7 +136,7 @@ def test_once_for_each_change(made: Made) -> None:
 
 
 @needs_it
-def test_nothing_is_marked_again(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_unchanged_facts_are_not_marked_unsafe_again(monkeypatch: pytest.MonkeyPatch) -> None:
     variables = Variables()
     variables.of()
     marked = []
@@ -154,7 +154,7 @@ def test_nothing_is_marked_again(monkeypatch: pytest.MonkeyPatch) -> None:
     assert {"ssh.service"} in marked
 
 
-def test_facts_that_are_cleared() -> None:
+def test_cleared_facts_disappear() -> None:
     variables = Variables()
     assert "services" in variables.of()
     variables.manager.clear_facts("node1")
@@ -164,14 +164,14 @@ def test_facts_that_are_cleared() -> None:
 
 
 @needs_it
-def test_facts_that_the_cache_has_read_anew() -> None:
+def test_facts_reloaded_by_the_cache_are_converted_again() -> None:
     variables = Variables()
     variables.of()
     variables.manager._fact_cache._plugin._cache["node1"] = {"ansible_hostname": "from the disk"}
     assert variables.of()["ansible_facts"] == {"hostname": "from the disk"}
 
 
-def test_a_role_brings_a_connection_whose_settings_no_fact_may_be(
+def test_facts_are_cleaned_again_after_a_role_adds_a_connection_plugin(
     monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
     variables = Variables(facts={"ansible_own_host": "elsewhere"})
@@ -184,7 +184,7 @@ def test_a_role_brings_a_connection_whose_settings_no_fact_may_be(
 
 
 @needs_it
-def test_facts_that_change_while_they_are_made(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_change_during_the_conversion_is_not_lost(monkeypatch: pytest.MonkeyPatch) -> None:
     variables = Variables()
     original = unsafe_proxy.wrap_var
 
@@ -199,7 +199,7 @@ def test_facts_that_change_while_they_are_made(monkeypatch: pytest.MonkeyPatch) 
     assert variables.of()["ansible_hostname"] == "renamed"
 
 
-def test_what_a_task_adds_is_its_own() -> None:
+def test_variables_added_by_a_task_do_not_leak_to_the_next() -> None:
     variables = Variables()
     for _task in range(2):
         its = variables.of()
@@ -208,7 +208,9 @@ def test_what_a_task_adds_is_its_own() -> None:
         its["ansible_facts"]["added"] = its["added"] = True
 
 
-def test_a_worker_keeps_nothing(made: Made, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_worker_process_does_not_add_to_the_cache(
+    made: Made, monkeypatch: pytest.MonkeyPatch
+) -> None:
     variables = Variables()
     variables.of()
     variables.manager.set_host_facts("node2", {"ansible_hostname": "node2"})
@@ -222,8 +224,8 @@ def test_a_worker_keeps_nothing(made: Made, monkeypatch: pytest.MonkeyPatch) -> 
     assert made == ["namespace_facts", "clean_facts"] * 2
 
 
-def test_enabled_once() -> None:
-    """Not again for the next play, and not where Ansible could not load its cache."""
+def test_fact_cache_is_wrapped_only_once() -> None:
+    """The cache is not wrapped again for the next play, or if Ansible could not load it."""
     variables = Variables()
     caches: list[Any] = [variables.manager._fact_cache, {}]
     for cache in caches:
@@ -233,8 +235,8 @@ def test_enabled_once() -> None:
 
 
 @pytest.mark.skipif(bool(CACHE), reason="before ansible-core 2.19 there is but one kind of cache")
-def test_a_cache_of_this_run_alone_is_left_as_it_is(monkeypatch: pytest.MonkeyPatch) -> None:
-    """What it gives is what it has, and Ansible changes that."""
+def test_memory_cache_is_not_patched(monkeypatch: pytest.MonkeyPatch) -> None:
+    """The memory cache returns its own objects, and Ansible modifies them."""
     monkeypatch.setattr(C, "CACHE_PLUGIN", "memory")
     before = (manager.namespace_facts, manager.clean_facts)
     variables = VariableManager()
@@ -244,7 +246,7 @@ def test_a_cache_of_this_run_alone_is_left_as_it_is(monkeypatch: pytest.MonkeyPa
 
 
 @pytest.mark.skipif(bool(CACHE), reason="the hooks of ansible-core 2.17 and 2.18 are those")
-def test_an_unknown_ansible_is_left_as_it_is(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_unsupported_ansible_is_not_patched(monkeypatch: pytest.MonkeyPatch) -> None:
     warnings: list[str] = []
     monkeypatch.setattr(Display, "warning", lambda _self, text: warnings.append(text))
     monkeypatch.setattr(known_hooks, "__version__", "2.99.0")
@@ -258,8 +260,8 @@ def test_an_unknown_ansible_is_left_as_it_is(monkeypatch: pytest.MonkeyPatch) ->
     ]
 
 
-def test_facts_that_go_back_into_the_cache() -> None:
-    """As Ansible changes them, and as they are."""
+def test_facts_written_back_to_the_cache_give_the_same_variables() -> None:
+    """Cover facts that Ansible updates, and facts that are stored unchanged."""
     without, with_it = (Variables(enable) for enable in (False, True))
     for variables in (without, with_it):
         variables.of()

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What compiled_modules does to Ansible's wrapper of modules; tests/integration runs it."""
+"""Test how compiled_modules patches Ansible's module wrapper. tests/integration runs the result."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._patches import (
 WRAPPER = next(name for name in compiled_modules._WRAPPERS if hasattr(module_common, name))
 
 
-def test_a_second_playbook_of_a_run_adds_nothing_more(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_enabling_twice_patches_the_wrapper_once(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(module_common, WRAPPER, getattr(module_common, WRAPPER))
     compiled_modules.enable()
     compiled_modules.enable()
@@ -31,9 +31,7 @@ def test_a_second_playbook_of_a_run_adds_nothing_more(monkeypatch: pytest.Monkey
 @pytest.mark.parametrize(
     "wrapper", [None, b"bytes", "another program", compiled_modules._UNPACKED * 2]
 )
-def test_an_unknown_wrapper_is_left_as_it_is(
-    wrapper: object, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_unknown_wrapper_is_not_patched(wrapper: object, monkeypatch: pytest.MonkeyPatch) -> None:
     warnings: list[str] = []
     monkeypatch.setattr(Display, "warning", lambda _self, text: warnings.append(text))
     monkeypatch.setattr(known_hooks, "__version__", "2.99.0")
@@ -49,8 +47,8 @@ def test_an_unknown_wrapper_is_left_as_it_is(
 @pytest.mark.skipif(
     not compiled_templates.HAS_ENGINE, reason="before ansible-core 2.19 JSON has no profiles"
 )
-def test_a_worker_loads_nothing_for_the_json_of_a_module() -> None:
-    """In a new process, since other tests have loaded it here."""
+def test_worker_needs_no_imports_to_encode_module_json() -> None:
+    """Run in a new process, because other tests have already imported those modules."""
     program = f"""
 import sys
 from ansible.module_utils.common.json import Direction, get_module_decoder, get_module_encoder

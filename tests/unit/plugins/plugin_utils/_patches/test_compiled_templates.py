@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Templates that are compiled once for all processes of a run, and give what they give without that."""
+"""Test that templates are compiled once for all processes of a run, with unchanged results."""
 
 from __future__ import annotations
 
@@ -35,12 +35,12 @@ class NativeOnce(NativeEnvironment):
 
 
 class Compiled(list[str]):
-    """The texts that were really compiled."""
+    """The template sources that Jinja2 actually compiled."""
 
 
 @pytest.fixture
 def kept(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
-    """Where compiled templates are left, with nothing compiled yet."""
+    """An empty cache directory for compiled templates."""
     monkeypatch.setattr(C, "DEFAULT_LOCAL_TMP", str(tmp_path))
     another_process(monkeypatch)
     return tmp_path
@@ -60,12 +60,12 @@ def compiled(monkeypatch: pytest.MonkeyPatch) -> Compiled:
 
 
 def another_process(monkeypatch: pytest.MonkeyPatch) -> None:
-    """What was compiled before is only on the disk."""
+    """Simulate a new process: clear the in-memory cache, so that only the files remain."""
     monkeypatch.setattr(compiled_code, "_codes", {})
     monkeypatch.setattr(compiled_code, "_seen", 0)
 
 
-def test_one_process_compiles_for_all(
+def test_template_is_compiled_once_for_all_processes(
     kept: Path, compiled: Compiled, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     for name in ("a", "b"):
@@ -78,7 +78,7 @@ def test_one_process_compiles_for_all(
     assert file.stat().st_mode & 0o777 == 0o600
 
 
-def test_a_process_reads_a_file_once(kept: Path, compiled: Compiled) -> None:
+def test_process_reads_a_cache_file_once(kept: Path, compiled: Compiled) -> None:
     environment = Once()
     environment.from_string("{{ a }}")
     for file in kept.iterdir():
@@ -88,7 +88,7 @@ def test_a_process_reads_a_file_once(kept: Path, compiled: Compiled) -> None:
     assert not list(kept.iterdir())
 
 
-def test_other_options_and_environments_have_code_of_their_own(kept: Path) -> None:
+def test_different_options_and_environments_do_not_share_code(kept: Path) -> None:
     plain = Once()
     text = "{% if a %}\n[[ a ]]{{ a }}{% endif %}"
     assert plain.from_string(text).render(a=1) == "\n[[ a ]]1"
@@ -103,7 +103,7 @@ def test_other_options_and_environments_have_code_of_their_own(kept: Path) -> No
 
 
 @pytest.mark.parametrize("text", ["{{ 'a' | count }}", "{{ 'a' is count }}"])
-def test_what_differs_each_time_is_not_kept(text: str, kept: Path) -> None:
+def test_template_with_a_filter_or_test_on_a_constant_is_not_cached(text: str, kept: Path) -> None:
     numbers = itertools.count()
     for wanted in range(2):
         environment = Once()
@@ -135,14 +135,14 @@ def test_what_differs_each_time_is_not_kept(text: str, kept: Path) -> None:
         ("enable_async", True),
     ],
 )
-def test_each_option_has_code_of_its_own(option: str, value: Any, kept: Path) -> None:
+def test_each_jinja2_option_is_part_of_the_cache_key(option: str, value: Any, kept: Path) -> None:
     Once().from_string("a")
     options: dict[str, Any] = {option: value}
     Once().overlay(**options).from_string("a")
     assert len(list(kept.iterdir())) == 2
 
 
-def test_each_folder_of_filters_has_code_of_its_own(
+def test_plugin_directories_are_part_of_the_cache_key(
     kept: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     for number, loader in enumerate((loaders.filter_loader, loaders.test_loader), 1):
@@ -153,8 +153,8 @@ def test_each_folder_of_filters_has_code_of_its_own(
     assert len(list(kept.iterdir())) == 3
 
 
-def test_files_are_none_of_its_business(kept: Path) -> None:
-    """Their names are in what a mistake says, and Jinja2 keeps them by itself."""
+def test_template_files_are_not_cached(kept: Path) -> None:
+    """Error messages contain their file names, and Jinja2 caches them itself."""
     environment = Once(loader=DictLoader({"a": "{{ name }}", "b": "{{ name }}"}))
     for name in ("a", "b"):
         code = environment.get_template(name).root_render_func.__code__
@@ -198,7 +198,9 @@ def test_a_damaged_file_is_compiled_again(
         ("'%H'", False),  # no filter at all
     ],
 )
-def test_what_jinja2_may_evaluate_when_it_compiles(expression: str, constant: bool) -> None:
+def test_expressions_that_jinja2_may_evaluate_at_compile_time_are_detected(
+    expression: str, constant: bool
+) -> None:
     environment = Environment()
     environment.filters.update(dict.fromkeys(("strftime", "random", "hash", "to_json"), str))
     environment.tests["file"] = operator.truth
@@ -206,7 +208,7 @@ def test_what_jinja2_may_evaluate_when_it_compiles(expression: str, constant: bo
     assert any(compiled_templates._is_constant(node) for node in found) is constant
 
 
-def test_without_a_directory_it_compiles_each_time(
+def test_without_a_cache_directory_each_process_compiles(
     kept: Path, compiled: Compiled, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(C, "DEFAULT_LOCAL_TMP", str(kept / "gone"))
@@ -216,7 +218,7 @@ def test_without_a_directory_it_compiles_each_time(
     assert compiled == ["{{ a }}", "{{ a }}"]
 
 
-def test_a_mistake_is_what_it_always_was(kept: Path) -> None:
+def test_syntax_error_is_unchanged(kept: Path) -> None:
     said = []
     for environment in (Environment(), Once()):
         with pytest.raises(TemplateSyntaxError) as caught:
@@ -227,7 +229,7 @@ def test_a_mistake_is_what_it_always_was(kept: Path) -> None:
     assert not list(kept.iterdir())
 
 
-def test_texts_that_no_encoding_has(kept: Path) -> None:
+def test_template_with_a_lone_surrogate_works(kept: Path) -> None:
     assert Once().from_string("\udcff{{ a }}").render(a=1) == "\udcff1"
 
 
@@ -268,7 +270,7 @@ def test_ansible_gets_the_same_values(enabled: bool, kept: Path) -> None:
 
 
 @needs_it
-def test_a_copy_of_a_file_has_its_very_texts_and_lists_of_its_own(kept: Path) -> None:
+def test_deep_copy_of_yaml_shares_strings_but_not_lists(kept: Path) -> None:
     compiled_templates.enable()
     original = DataLoader().load("list:\n  - '{{ name }}'", "defaults.yml")
     copied = copy.deepcopy(original)
@@ -278,8 +280,8 @@ def test_a_copy_of_a_file_has_its_very_texts_and_lists_of_its_own(kept: Path) ->
 
 
 @needs_it
-def test_a_copy_of_an_environment_with_other_options(enabled: bool, kept: Path) -> None:
-    """What ansible.builtin.template does, for a file whose text is also a variable's."""
+def test_copied_environment_uses_its_own_options(enabled: bool, kept: Path) -> None:
+    """ansible.builtin.template copies the environment, and its file may have the same text as a variable."""
     templar = template.Templar(DataLoader(), {"name": None})
     text = "{{ name }}a\nb"
     for _again in range(2):
@@ -292,7 +294,7 @@ def test_a_copy_of_an_environment_with_other_options(enabled: bool, kept: Path) 
 
 
 @needs_it
-def test_the_main_process_takes_in_what_others_have_compiled(
+def test_main_process_loads_the_templates_that_workers_compiled(
     kept: Path, compiled: Compiled, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     for text in ("{{ a }}", "{{ b }}"):
@@ -320,7 +322,7 @@ def test_the_main_process_takes_in_what_others_have_compiled(
     assert len(looked) == 2
 
 
-def test_without_a_directory_there_is_nothing_to_take_in(
+def test_without_a_cache_directory_nothing_is_loaded(
     kept: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     Once().from_string("{{ a }}")

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Variables below a variable are evaluated once, and have the values that they have without that."""
+"""Test that nested variables are evaluated once, with the same values as in plain Ansible."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ def templar(**variables: Any) -> Any:
 
 
 def evaluated(its: Any, monkeypatch: pytest.MonkeyPatch) -> list[str]:
-    """The templates that it evaluates from now on."""
+    """Return a list that records each template that the templar evaluates from now on."""
     texts = []
     evaluate = its.do_template
 
@@ -46,7 +46,7 @@ def evaluated(its: Any, monkeypatch: pytest.MonkeyPatch) -> list[str]:
 
 
 @pytest.mark.parametrize("inner", ["{{ name | lower }}", "{{ lookup('vars', 'name') | lower }}"])
-def test_once_for_a_tasks_conditions_and_once_for_its_arguments(
+def test_variable_is_evaluated_once_for_conditions_and_once_for_arguments(
     inner: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     its = templar(inner=inner, name="A")
@@ -58,21 +58,21 @@ def test_once_for_a_tasks_conditions_and_once_for_its_arguments(
     task.post_validate(its)
     assert task.args == {"both": ["b", "b"]}
     assert texts.count(inner) == 2
-    # As `until` does with each try's result.
+    # Evaluate the conditions again, as `until` does after each attempt.
     assert not task.evaluate_conditional(its, its.available_variables)
 
 
-def test_what_the_lookup_vars_reads_may_differ() -> None:
+def test_volatile_variable_read_through_the_vars_lookup_is_not_cached() -> None:
     its = templar(outer=TWICE, inner="{{ lookup('vars', 'below') }}", below="{{ next() }}")
     its.environment.globals["next"] = itertools.count().__next__
     assert its.template("{{ outer }}") == ["0", "1"]
 
 
-def test_each_reading_evaluates_it_once(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_variable_is_evaluated_once_per_top_level_template(monkeypatch: pytest.MonkeyPatch) -> None:
     its = templar(outer=TWICE, inner="{{ name | lower }}", name="A")
     texts = evaluated(its, monkeypatch)
     assert its.template("{{ outer }}") == ["a", "a"]
-    # As a loop does with its item.
+    # Change a variable between templates, as a loop does with its item.
     its.available_variables["name"] = "B"
     assert its.template("{{ outer }}") == ["b", "b"]
     assert texts.count("{{ name | lower }}") == 2
@@ -89,7 +89,7 @@ def test_each_reading_evaluates_it_once(monkeypatch: pytest.MonkeyPatch) -> None
         "{{ [name] | select('next') | length }}",
     ],
 )
-def test_what_may_differ_is_evaluated_each_time(text: str) -> None:
+def test_volatile_expression_is_evaluated_each_time(text: str) -> None:
     its = templar(outer=TWICE, inner="{{ below }}", below=text, name="a")
     numbers = itertools.count()
     its.environment.globals["lookup"] = lambda _given: next(numbers)
@@ -97,32 +97,32 @@ def test_what_may_differ_is_evaluated_each_time(text: str) -> None:
     assert its.template("{{ outer }}") == ["0", "1"]
 
 
-def test_a_template_changes_its_own_copy() -> None:
+def test_template_modifies_only_its_own_copy_of_a_variable() -> None:
     changes = "{% set _ = inner.numbers.append(2) %}{{ inner.numbers }}"
     its = templar(outer=[changes, changes, "{{ inner.numbers }}"], inner={"numbers": [1]})
     assert its.template("{{ outer }}") == [[1, 2], [1, 2], [1]]
 
 
-def test_by_vars_a_template_changes_the_variable() -> None:
+def test_modification_through_vars_changes_the_variable() -> None:
     inner = [1]
     outer = ["{{ inner }}", "{{ vars.inner.append(2) }}", "{{ inner }}"]
     its = templar(outer=outer, inner=inner, vars={"inner": inner})
     assert its.template("{{ outer }}") == [[1], "", [1, 2]]
 
 
-def test_another_host_has_its_own() -> None:
+def test_values_are_not_shared_between_hosts() -> None:
     other = hostvars.HostVarsVars({"said": "{{ inner }}", "inner": "there"}, DataLoader())
     its = templar(outer=["{{ inner }}", "{{ other.said }}", *TWICE], inner="here", other=other)
     assert its.template("{{ outer }}") == ["here", "there", "here", "here"]
 
 
 @pytest.mark.parametrize("inner", ["-{{ fact }}", "-{{ lookup('vars', 'fact') }}"])
-def test_what_a_host_said_stays_data(inner: str) -> None:
+def test_unsafe_fact_is_not_templated(inner: str) -> None:
     its = templar(outer=TWICE, inner=inner, fact=unsafe_proxy.wrap_var("{{ 1 + 1 }}"))
     assert its.template(its.template("{{ outer[1:] }}")) == ["-{{ 1 + 1 }}"]
 
 
-def test_what_is_undefined_stays_so() -> None:
+def test_undefined_variable_still_raises() -> None:
     its = templar(outer=["{{ inner | default(1) }}", "{{ inner }}"], inner="{{ nowhere }}")
     with pytest.raises(AnsibleError, match="'nowhere' is undefined"):
         its.template("{{ outer }}")

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The template engine of ansible-core 2.19 and later gives what it gives without the callback, with less work."""
+"""Test that the patched template engine of ansible-core 2.19+ gives the same results with less work."""
 
 from __future__ import annotations
 
@@ -53,7 +53,7 @@ CONDITIONS = [
 
 @pytest.fixture
 def plain(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
-    """Ansible as it is; what a test enables ends with it."""
+    """Start with an unpatched Ansible, and undo the patches after the test."""
     monkeypatch.setattr(C, "DEFAULT_LOCAL_TMP", str(tmp_path))
     monkeypatch.setattr(compiled_code, "_codes", {})
     monkeypatch.setattr(template_engine, "_enabled", False)
@@ -70,7 +70,7 @@ def plain(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
 
 
 def variables() -> dict[str, Any]:
-    """So many that only those are wrapped that a template asks for."""
+    """Return enough variables to activate lazy wrapping, which wraps only those that a template reads."""
     chain = {f"v{number}": trusted(f"{{{{ v{number + 1} }}}}") for number in range(60)}
     return {
         **{f"unused{number}": number for number in range(200)},
@@ -81,7 +81,7 @@ def variables() -> dict[str, Any]:
 
 
 def said(function: Any, text: str) -> Any:
-    """A value with its tags, or the error that a user sees."""
+    """Return the result with its type and tags, or the error that a user would see."""
     try:
         value = function(trusted(text))
     except AnsibleError as exc:
@@ -98,7 +98,7 @@ def everything() -> list[Any]:
 
 
 @pytest.mark.usefixtures("plain")
-def test_the_same_values_and_errors(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_values_and_errors_are_unchanged(monkeypatch: pytest.MonkeyPatch) -> None:
     wanted = everything()
     compiled_templates.enable()
     assert everything() == wanted
@@ -111,16 +111,16 @@ def test_the_same_values_and_errors(monkeypatch: pytest.MonkeyPatch) -> None:
 
     monkeypatch.setattr(Environment, "_generate", count)
     assert everything() == wanted
-    # Another process, which reads what this one has left.
+    # Simulate another process, which reads the cache files of this one.
     monkeypatch.setattr(compiled_code, "_codes", {})
     assert everything() == wanted
-    # Each time the template and the condition whose filter does not exist.
+    # Only the template and the condition with an unknown filter are compiled again, in both passes.
     assert len(compiled) == 4
 
 
 @pytest.mark.usefixtures("plain")
-def test_nothing_is_evaluated_while_it_compiles() -> None:
-    """Or it would be kept: the same text is another value each time."""
+def test_nothing_is_evaluated_at_compile_time() -> None:
+    """Otherwise the cache would freeze a value that should differ on each evaluation."""
     compiled_templates.enable()
     numbers = itertools.count()
     templar = template.Templar(DataLoader(), {})
@@ -131,8 +131,8 @@ def test_nothing_is_evaluated_while_it_compiles() -> None:
 
 
 @pytest.mark.usefixtures("plain")
-def test_a_text_is_a_template_and_a_condition() -> None:
-    """And a string in it has its backslashes in one of them only."""
+def test_same_text_is_cached_separately_as_template_and_condition() -> None:
+    """The cache also distinguishes the two ways of escaping backslashes."""
     compiled_templates.enable()
     templar = template.Templar(DataLoader(), {"a": True})
     text = trusted(r"{{ 'a\tb' }}")
@@ -144,7 +144,7 @@ def test_a_text_is_a_template_and_a_condition() -> None:
 
 
 @pytest.mark.usefixtures("plain")
-def test_a_file_that_is_included_or_imported_has_the_variables(tmp_path: Path) -> None:
+def test_included_and_imported_files_see_the_variables(tmp_path: Path) -> None:
     (tmp_path / "part.j2").write_text("{% macro m() %}{{ far }}{% endmacro %}{{ name }} {{ own }}")
     text = "{% set own = 1 %}{% include 'part.j2' %} {% import 'part.j2' as p with context %}{{ p.m() }}"
 
@@ -159,7 +159,7 @@ def test_a_file_that_is_included_or_imported_has_the_variables(tmp_path: Path) -
 
 
 @pytest.mark.usefixtures("plain")
-def test_only_what_a_template_asks_for_is_wrapped(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_only_variables_that_a_template_reads_are_wrapped(monkeypatch: pytest.MonkeyPatch) -> None:
     compiled_templates.enable()
     wrapped = []
     wrap = _lazy_containers._LazyValue.__init__
@@ -190,7 +190,7 @@ def test_variables_that_change_are_wrapped_again() -> None:
 
 
 @pytest.mark.usefixtures("plain")
-def test_a_copy_of_a_list_that_waits_has_the_same_variables() -> None:
+def test_deep_copy_of_the_engine_shares_its_variables() -> None:
     compiled_templates.enable()
     its = variables()
     engine = template.Templar(DataLoader(), its)._engine
@@ -201,7 +201,7 @@ def test_a_copy_of_a_list_that_waits_has_the_same_variables() -> None:
 
 
 @pytest.mark.usefixtures("plain")
-def test_a_copy_has_the_very_texts_and_lists_of_its_own() -> None:
+def test_deep_copy_shares_strings_but_not_lists() -> None:
     compiled_templates.enable()
     text = trusted("{{ name }}")
     original = {"list": [text]}
@@ -211,7 +211,9 @@ def test_a_copy_has_the_very_texts_and_lists_of_its_own() -> None:
 
 
 @pytest.mark.usefixtures("plain")
-def test_who_warns_is_found_without_a_search_of_files(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_caller_of_a_warning_is_found_without_inspect_getmodule(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     def on_behalf() -> Any:
         _skip_stackwalk = True
         return _stack.caller_frame()
@@ -229,7 +231,7 @@ def test_who_warns_is_found_without_a_search_of_files(monkeypatch: pytest.Monkey
 
 
 @pytest.mark.usefixtures("plain")
-def test_an_unknown_ansible_is_left_as_it_is(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_unsupported_ansible_is_not_patched(monkeypatch: pytest.MonkeyPatch) -> None:
     warnings: list[str] = []
     monkeypatch.setattr(Display, "warning", lambda _self, text: warnings.append(text))
     monkeypatch.setattr(known_hooks, "__version__", "2.99.0")

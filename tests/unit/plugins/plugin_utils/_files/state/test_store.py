@@ -2,7 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Every stored file opens whole or stays untouched. released/ holds files that commit 80658399 wrote."""
+"""Test that every state file either loads completely or is left untouched.
+
+released/ holds files that a released version wrote.
+"""
 
 from __future__ import annotations
 
@@ -110,7 +113,7 @@ def test_a_failed_write_leaves_the_old_file(tmp_path, monkeypatch):
     assert [each.read_text() for each in path.parent.iterdir()] == [EMPTY]
 
 
-def test_released_files_open_whole():
+def test_released_files_load_without_loss():
     assert deployed.STATE.loads(released("deployed")).text() == released("deployed")
     assert drift.STATE.dumps({"hosts": drift.STATE.loads(released("hosts"))}) == released("hosts")
     assert run.TIMES.loads(released("steps")) == json.loads(released("steps"))
@@ -138,7 +141,7 @@ def repository(directory, rules):
     git.protect(directory)
 
 
-def test_git_takes_the_state_under_the_rules_of_the_first_release(tmp_path):
+def test_state_is_not_ignored_by_the_gitignore_of_the_first_release(tmp_path):
     repository(tmp_path, "/.k8n/*\n!/.k8n/init.json\n/activate\n/logs/\n/reports/\n")
     (tmp_path / "logs").mkdir()
     assert not [*git.warnings(tmp_path)]
