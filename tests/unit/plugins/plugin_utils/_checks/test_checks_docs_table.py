@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The declarations from which docs/generate.py writes the table of checks."""
+"""Tests for the check declarations from which docs/generate.py builds the table of checks."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ def test_every_check_is_well_formed() -> None:
         assert value > 0, name
 
 
-def test_every_problem_in_the_code_is_a_check() -> None:
+def test_every_problem_id_in_the_code_is_a_registered_check() -> None:
     found: dict[str, set[str]] = {}
     for path in (ROOT / "plugins").rglob("*.py"):
         text = path.read_text(encoding="utf-8")

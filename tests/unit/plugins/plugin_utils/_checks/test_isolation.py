@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A crash or a timeout affects only its own checks, is named as such, and blocks if they could have."""
+"""A crash or timeout is reported as such, affects only its own checks, and blocks if one of them could block."""
 
 from __future__ import annotations
 
@@ -53,7 +53,7 @@ def crash(*_args):
 
 
 def failed(findings, kind="check_crashed"):
-    """The severity and the affected ids of each problem of that kind."""
+    """Return the severity and the affected check ids of each problem whose id is `kind`."""
     return [
         (each["severity"], each["message"].rpartition("Not checked: ")[2][:-1].split(", "))
         for each in findings
@@ -94,7 +94,7 @@ def test_the_severity_follows_the_affected_checks(report, ids, configured, expec
     assert [each["severity"] for each in levels.apply(judged, configured).problems] == expected
 
 
-def test_a_crash_reaches_every_place_that_has_checks():
+def test_crash_is_reported_for_every_host_with_affected_checks():
     problem = block("swap_on", "Found.", "Fix it.")
 
     def evaluate():
@@ -113,7 +113,7 @@ def test_a_crash_reaches_every_place_that_has_checks():
     ("function", "name"),
     [("_os", "os_unsupported"), ("_memory", "memory_low"), ("_swap", "swap_on")],
 )
-def test_the_neighbours_of_a_host_check_keep_their_results(monkeypatch, function, name):
+def test_other_host_checks_keep_their_results_after_a_crash(monkeypatch, function, name):
     answer = Answer(True, None, {"system": {**collect.system.collect({}), "cpus": 1}}, {})
     before = judge.judge(answer, HOST)
     monkeypatch.setattr(system, function, crash)
@@ -184,7 +184,7 @@ def test_control_node_checks_are_isolated(monkeypatch):
     assert failed(run.check_hosts({"all": []}, {})) == [("block", ["localhost_in_inventory"])]
 
 
-def test_a_crash_in_what_all_control_node_checks_share_blocks(monkeypatch):
+def test_crash_in_shared_control_node_setup_blocks(monkeypatch):
     monkeypatch.setattr(resolved.collection, "find", crash)
     _values, judged = resolved.check(None, {}, {})
     assert (failed(judged.problems)[0][0], judged.passed) == ("block", [])

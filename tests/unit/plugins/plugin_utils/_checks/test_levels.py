@@ -16,7 +16,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.model import (
 
 @pytest.fixture(autouse=True)
 def _thresholds(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Two thresholds that no judge changes."""
+    """Use two fixed thresholds, so that these tests do not depend on the real ones."""
     monkeypatch.setattr(levels, "THRESHOLDS", {"wait_ms": 10.0, "memory_mb": 1500.0})
 
 
@@ -26,11 +26,11 @@ def mistakes(checks: object, thresholds: object = None) -> list[str]:
     return list(caught.value.mistakes)
 
 
-def test_nothing_wanted_is_every_default() -> None:
+def test_defaults_apply_if_nothing_is_configured() -> None:
     assert levels.read(None, None) == levels.Wishes({}, {"wait_ms": 10.0, "memory_mb": 1500.0})
 
 
-def test_yamls_off_is_false_and_a_templates_number_is_a_text() -> None:
+def test_false_means_off_and_a_numeric_string_is_a_threshold() -> None:
     wishes = levels.read(
         {"sudo_slow": False, "zone_loss": "off", "even_etcd": "warn"}, {"wait_ms": "20"}
     )
@@ -38,7 +38,7 @@ def test_yamls_off_is_false_and_a_templates_number_is_a_text() -> None:
     assert wishes.thresholds == {"wait_ms": 20.0, "memory_mb": 1500.0}
 
 
-def test_all_mistakes_are_said_at_once() -> None:
+def test_all_errors_are_reported_together() -> None:
     found = mistakes(
         {
             "sudo_slwo": "off",
@@ -65,19 +65,19 @@ def test_all_mistakes_are_said_at_once() -> None:
 @pytest.mark.parametrize(
     "value", [True, float("nan"), float("inf"), -1, None, [], "1e999", 10**400]
 )
-def test_what_is_no_threshold(value: object) -> None:
+def test_invalid_threshold_is_rejected(value: object) -> None:
     assert len(mistakes(None, {"wait_ms": value})) == 1
 
 
 @pytest.mark.parametrize("value", ["off", ["swap_on"], 5, False])
-def test_what_is_no_dictionary(value: object) -> None:
+def test_non_dictionary_value_is_rejected(value: object) -> None:
     assert mistakes(value, value) == [
         f"k8n_checks is {value!r}; it must be a dictionary, such as k8n_checks: {{swap_on: warn}}.",
         f"k8n_thresholds is {value!r}; it must be a dictionary, such as k8n_thresholds: {{etcd_fsync_p99_ms: 20}}.",
     ]
 
 
-def test_levels_change_severities_and_what_is_off_is_skipped() -> None:
+def test_levels_change_severities_and_disabled_checks_are_skipped() -> None:
     judged = Judged(
         [block("a", "A.", "Fix A."), warn("b", "B.", "Fix B."), block("c", "C.", "Fix C.")],
         ["d", "e"],
@@ -99,7 +99,7 @@ def test_levels_change_severities_and_what_is_off_is_skipped() -> None:
     assert (again.problems, again.passed) == (applied.problems, applied.passed)
 
 
-def test_an_earlier_name_and_kubesprays_own_are_the_check() -> None:
+def test_old_names_and_kubespray_assertion_ids_are_aliases() -> None:
     assert levels.read(
         {"node_memory": "warn", "stop_if_bad_hostname": "warn", "ip_not_local": False}, None
     ).levels == {"memory_low": "warn", "hostname_invalid": "warn", "ip_not_on_interface": "off"}
@@ -111,11 +111,11 @@ def test_an_earlier_name_and_kubesprays_own_are_the_check() -> None:
     ]
 
 
-def test_an_assertion_of_kubespray_has_a_level_too() -> None:
+def test_kubespray_assertion_can_have_a_level() -> None:
     assert levels.read({"string_booleans": "warn"}, None).levels == {"string_booleans": "warn"}
 
 
-def test_a_waiver_is_the_level_warn() -> None:
+def test_waiver_sets_the_level_to_warn() -> None:
     wishes = levels.read({"sudo_slow": "off", "zone_loss": "block", "swap_on": "warn"}, None)
     assert levels.with_waivers(wishes, ["memory_low", "sudo_slow", "swap_on", "stop_if_new"]) == (
         {**wishes.levels, "memory_low": "warn"},

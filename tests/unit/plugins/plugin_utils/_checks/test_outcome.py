@@ -16,16 +16,16 @@ TWO = warn("two", "Two is bent.", "Straighten it.")
 THREE = block("three", "Three is broken.", "Fix it.")
 
 
-def test_fixes_are_joined_in_order_and_once():
+def test_fixes_are_joined_in_order_without_duplicates():
     assert joined_fix([ONE, TWO, THREE]) == "Fix it. Straighten it."
     assert joined_fix([]) == ""
 
 
-def test_summary():
+def test_summary_joins_messages_and_fixes():
     assert summary([ONE, TWO]) == ("One is broken. Fix: Fix it. Two is bent. Fix: Straighten it.")
 
 
-def test_no_problem():
+def test_outcome_without_problems_succeeds():
     assert outcome("n1", {"status": "root"}, [], fail=True) == {
         "status": "root",
         "changed": False,
@@ -34,7 +34,7 @@ def test_no_problem():
     }
 
 
-def test_problems_fail_and_warn():
+def test_blockers_fail_the_task_and_others_become_warnings():
     assert outcome("n1", {"warnings": ["from the module"]}, [ONE, TWO, THREE], fail=True) == {
         "changed": False,
         "problems": [ONE, TWO, THREE],
@@ -52,7 +52,7 @@ def test_a_warning_alone_does_not_fail():
     assert result["warnings"] == ["n1: Two is bent. Fix: Straighten it."]
 
 
-def test_without_fail_they_are_only_returned():
+def test_problems_are_only_returned_if_fail_is_false():
     assert outcome("n1", {}, [ONE, TWO], fail=False) == {
         "changed": False,
         "problems": [ONE, TWO],

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Each check is declared once, and what else knows of checks fits the declarations."""
+"""Tests that each check is declared once, and that other tables of checks match the declarations."""
 
 from __future__ import annotations
 
@@ -44,31 +44,31 @@ def test_every_check_is_declared_once() -> None:
     assert sorted(REGISTRY) == sorted(check.id for check in DECLARED)
 
 
-def test_an_assertion_has_one_check_and_a_name_one_meaning() -> None:
+def test_assertions_and_check_names_are_unambiguous() -> None:
     assert repeated([name for check in DECLARED for name in check.kubespray]) == []
     names = [*REGISTRY, *asserted(), *(name for check in DECLARED for name in check.formerly)]
     assert repeated(names) == []
 
 
-def test_an_audit_knows_all_that_the_registry_knows_of_assertions() -> None:
+def test_assertion_and_old_name_maps_match_the_declarations() -> None:
     assert {name: check.id for name, check in asserted().items()} == {
         name: check.id for check in DECLARED for name in check.kubespray
     }
     assert {name: check.id for check in DECLARED for name in check.formerly} == formerly()
 
 
-def test_every_assertion_that_has_words_has_a_check() -> None:
+def test_every_explained_assertion_has_a_check() -> None:
     assert set(explain._WORDS) - set(asserted()) == set()
 
 
-def test_what_a_user_may_call_a_check() -> None:
+def test_aliases_resolve_to_the_current_check_id() -> None:
     assert current("node_memory") == "memory_low"
     assert current("stop_if_memory_is_too_small_for_nodes") == "memory_low"
     assert current("memory_low") == "memory_low"
     assert current("stop_if_something_new") == "stop_if_something_new"
 
 
-def test_an_earlier_name_is_said_with_the_present_one() -> None:
+def test_deprecation_warning_names_the_current_id() -> None:
     assert renamed("k8n_waivers", ["os", "swap_on", "os", "fact_cache"]) == [
         "k8n_waivers: os is deprecated, and will be removed in version 1.0.0. The check is called "
         "os_unsupported now; use that name.",
@@ -77,9 +77,7 @@ def test_an_earlier_name_is_said_with_the_present_one() -> None:
     ]
 
 
-def test_controller_and_inventory_come_first_and_a_host_that_is_starting_before_what_is_on_it() -> (
-    None
-):
+def test_stages_order_control_node_and_inventory_before_host_checks() -> None:
     first = {CONTROLLER: Stage.CONTROLLER, INVENTORY: Stage.INVENTORY, ASSERTION: Stage.INVENTORY}
     for check in REGISTRY.values():
         assert first.get(check.place, check.stage) == check.stage and (check.place in first) is (
@@ -89,13 +87,13 @@ def test_controller_and_inventory_come_first_and_a_host_that_is_starting_before_
     assert stage("none_of_ours") == Stage.LAST
 
 
-def test_the_parts_of_prepare_are_those_that_its_role_names() -> None:
+def test_fixed_by_prepare_values_match_the_prepare_role() -> None:
     text = (ROOT / "roles" / "prepare" / "tasks" / "fixes.yml").read_text(encoding="utf-8")
     named = set(re.findall(r"'(\w+)': _?prepare_", text))
     assert named == {check.fixed_by_prepare for check in DECLARED} - {None}
 
 
-def test_what_a_part_of_prepare_fixes() -> None:
+def test_fixed_by_lists_the_checks_that_prepare_steps_fix() -> None:
     assert fixed_by(frozenset()) == frozenset()
     assert fixed_by(frozenset({"own_name_lookup", "python"})) == {
         "sudo_slow",

@@ -20,7 +20,7 @@ DEFAULTS = {
 }
 
 
-def test_nothing_said() -> None:
+def test_defaults_apply_if_no_variable_is_set() -> None:
     assert read(lambda _variable: None) == (DEFAULTS, [])
 
 
@@ -38,7 +38,7 @@ def test_nothing_said() -> None:
         ("k8n_verify_wait_seconds", 0, "verify_wait_seconds", 0.0),
     ],
 )
-def test_what_was_said(variable: str, value: object, name: str, found: object) -> None:
+def test_valid_values_are_converted(variable: str, value: object, name: str, found: object) -> None:
     assert read({variable: value}.get) == ({**DEFAULTS, name: found}, [])
 
 
@@ -63,5 +63,5 @@ def test_what_was_said(variable: str, value: object, name: str, found: object) -
         ("k8n_verify_wait_seconds", {}, "k8n_verify_wait_seconds is {}; it must be a number of seconds."),
     ],
 )  # fmt: skip
-def test_mistakes(variable: str, value: Any, mistake: str) -> None:
+def test_invalid_values_are_reported(variable: str, value: Any, mistake: str) -> None:
     assert read({variable: value}.get) == (DEFAULTS, [mistake])

@@ -12,11 +12,11 @@ import pytest
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks import user_variables
 
 ROOT = Path(next(iter(ansible_collections.k8n.cluster.__path__)))
-# What has the prefix and is no variable: the lines that prepare's probe prints.
+# Names with the k8n_ prefix that are not variables: here, the marker that prepare's probe prints.
 NO_VARIABLES = {"k8n_prepare"}
 
 
-def test_what_is_read_is_known():
+def test_known_variables_match_those_used_in_the_code():
     found = {
         name
         for folder in ("playbooks", "roles", "plugins")
@@ -28,13 +28,13 @@ def test_what_is_read_is_known():
     assert found - NO_VARIABLES == user_variables.KNOWN
 
 
-def test_nothing_unknown():
+def test_known_and_unprefixed_variables_pass():
     hostvars = {"a": ["k8n_zone", "ip", "k8s_x"], "b": []}
 
     assert user_variables.unknown(hostvars, {"k8n_checks": {}}) == []
 
 
-def test_what_nothing_reads_is_named_with_its_hosts_and_what_was_meant():
+def test_unknown_variable_is_reported_with_hosts_and_a_suggestion():
     hostvars = {
         host: ["k8n_chekcs", "k8n_thing", "k8n_zne"][: 3 - number]
         for number, host in enumerate("abc")
@@ -62,7 +62,7 @@ def test_what_nothing_reads_is_named_with_its_hosts_and_what_was_meant():
             "-e: Ansible splits key=value arguments at spaces, so '10.0.0.2, 10.0.0.3' is ignored. Pass the value "
             "with commas instead of spaces, -e k8n_etcd=10.0.0.1,10.0.0.2,10.0.0.3.",
         ),
-        # A part of the directory's name; of one list or the other.
+        # The stray word may be part of the directory name, or belong to either of two host lists.
         *(
             (
                 {"k8n_nodes": "10.0.0.1", **more},
@@ -81,5 +81,5 @@ def test_what_nothing_reads_is_named_with_its_hosts_and_what_was_meant():
         ),
     ],
 )
-def test_words_that_are_in_no_variable(extra, said):
+def test_stray_words_in_extra_vars_are_reported(extra, said):
     assert user_variables.unknown({}, extra) == [said]

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Which failing checks are waived, what follows from it, and what a person reads."""
+"""Tests for deciding which failing Kubespray checks are waived, and for the text of the audit report."""
 
 from __future__ import annotations
 
@@ -57,7 +57,7 @@ def waiver(check: str, source: str = "k8n_waivers") -> Waiver:
     return Waiver(check, None, None, source)
 
 
-def test_where_nothing_fails_the_checks_stay_on_and_unknown_ones_are_kubesprays() -> None:
+def test_checks_stay_enabled_and_unknown_ones_do_not_block_if_none_fails() -> None:
     decision = decide.decide([PASSING, UNKNOWN], [])
     assert not decision.ignore_assert_errors
     assert (decision.accepted, decision.blocking, decision.idle) == ([], [], [])
@@ -71,7 +71,7 @@ def test_a_failure_is_waived_by_its_id_or_short_name(check: str) -> None:
     assert decision.accepted == [(FAILING, given)]
 
 
-def test_one_failure_without_a_waiver_blocks_all() -> None:
+def test_one_failure_without_a_waiver_blocks_the_run() -> None:
     other = gate("stop_if_bad", "fails")
     decision = decide.decide([FAILING, other], [waiver("small")])
     assert not decision.ignore_assert_errors
@@ -84,18 +84,18 @@ def test_an_unknown_check_blocks_a_waiver_run_unless_it_is_waived_by_name_too() 
     assert decide.decide([FAILING, UNKNOWN], both).ignore_assert_errors
 
 
-def test_a_waiver_that_matches_nothing_any_more_is_named() -> None:
+def test_waiver_of_a_passing_check_is_reported_as_idle() -> None:
     idle = waiver("stop_if_old")
     assert decide.decide([PASSING, FAILING], [waiver("small"), idle]).idle == [idle]
 
 
-def test_the_inventorys_word_needs_no_even_count() -> None:
+def test_implicit_inventory_waiver_is_never_idle_or_unknown() -> None:
     decision = decide.decide([PASSING], [waivers.BY_INVENTORY])
     assert decision.idle == []
     assert decide.unknown_ids([PASSING], [waivers.BY_INVENTORY], "2.31.0") == []
 
 
-def test_unknown_ids_are_named_with_what_was_meant() -> None:
+def test_unknown_waiver_id_is_reported_with_a_suggestion() -> None:
     gates = [FAILING, PASSING]
     assert decide.unknown_ids(gates, [waiver("smal"), waiver("small")], "2.31.0") == [
         "k8n_waivers: Kubespray 2.31.0 has no check 'smal'; did you mean small?"
@@ -125,17 +125,17 @@ def test_unknown_ids_are_named_with_what_was_meant() -> None:
         ),
     ],
 )
-def test_ignore_assert_errors_as_an_extra_variable(given: object, said: str) -> None:
+def test_ignore_assert_errors_as_an_extra_variable_is_rejected(given: object, said: str) -> None:
     assert decide.switch_given(given, decide.decide([PASSING], [])) == said
 
 
-def test_nobody_is_told_that_nothing_fails_where_a_check_is_unknown() -> None:
+def test_message_does_not_claim_success_if_a_check_is_unknown() -> None:
     assert decide.switch_given(0, decide.decide([PASSING, UNKNOWN], [])).endswith(
         "Remove this option; no check that can be evaluated before the run fails on this cluster."
     )
 
 
-def test_the_switch_is_answered_with_the_waivers_of_this_cluster() -> None:
+def test_ignore_assert_errors_message_points_to_the_waivers() -> None:
     assert decide.switch_given(True, decide.decide([FAILING], [])).endswith(
         "Remove this option; use the waivers shown above to skip only the failing checks."
     )
@@ -146,7 +146,7 @@ def test_the_switch_is_answered_with_the_waivers_of_this_cluster() -> None:
     )
 
 
-def test_it_is_short_when_all_is_well() -> None:
+def test_report_is_short_if_all_checks_pass() -> None:
     assert text.audit([PASSING], decide.decide([PASSING], []), "2.31.0", 200) == (
         "KUBESPRAY'S OWN CHECKS: Kubespray 2.31.0 has 1 that ignore_assert_errors would switch off. 1 pass, 0 do not "
         "apply here, 0 fail.\n"
@@ -155,7 +155,7 @@ def test_it_is_short_when_all_is_well() -> None:
     )
 
 
-def test_everything_that_stops_is_shown_with_the_waivers_that_would_accept_it() -> None:
+def test_report_lists_blocking_checks_and_the_waivers_for_them() -> None:
     gates = [FAILING, UNKNOWN]
     assert text.audit(gates, decide.decide(gates, []), "2.31.0", 80) == (
         "KUBESPRAY'S OWN CHECKS: Kubespray 2.31.0 has 2 that ignore_assert_errors would\n"
@@ -181,7 +181,7 @@ def test_everything_that_stops_is_shown_with_the_waivers_that_would_accept_it() 
     )
 
 
-def test_no_waiver_is_offered_for_what_nobody_has_looked_at() -> None:
+def test_no_waiver_is_offered_if_host_facts_are_missing() -> None:
     unseen = [{"hosts": ["n3", "n2"], "reason": NO_FACTS}]
     gates = [FAILING, {**UNKNOWN, "unknown": unseen}]
     decision = decide.decide(gates, [])
@@ -194,7 +194,7 @@ def test_no_waiver_is_offered_for_what_nobody_has_looked_at() -> None:
     )
 
 
-def test_what_is_accepted_is_shown_with_whose_word_it_is() -> None:
+def test_waived_check_is_shown_with_source_expiry_and_reason() -> None:
     given = Waiver("small", "only a test", datetime.date(2027, 1, 31), "k8n_waivers")
     shown = text.audit([FAILING], decide.decide([FAILING], [given]), "2.31.0", 120)
     assert "WAIVED   small: Stop_if_small\n" in shown
@@ -206,25 +206,27 @@ def test_what_is_accepted_is_shown_with_whose_word_it_is() -> None:
 
 
 @pytest.mark.parametrize("gates", [[FAILING], [PASSING]])
-def test_a_run_that_a_mistake_stops_is_not_said_to_start(gates: list[dict[str, Any]]) -> None:
+def test_report_of_a_refused_run_states_that_kubespray_was_not_started(
+    gates: list[dict[str, Any]],
+) -> None:
     decision = decide.decide(gates, [waiver("small")])
     shown = text.audit(gates, decision, "2.31.0", 120, refused=True)
     assert shown.endswith("\n\nKubespray was not started; see the error below.")
 
 
-def test_nothing_that_a_terminal_would_obey_is_shown() -> None:
+def test_report_contains_no_terminal_escape_sequences() -> None:
     failure = {**FAILING["failures"][0], "variables": {"memory": "\x1b[31mred"}}
     gates = [{**FAILING, "failures": [failure]}]
     assert "\x1b" not in text.audit(gates, decide.decide(gates, []), "2.31.0", 80)
 
 
 FIXED = gate("options", "fails", fixed=True, waivable=False, failures=FAILING["failures"])
-# A value with which the check itself cannot be evaluated.
+# A check that fails because a value raises an error during its evaluation.
 BROKEN = gate("version", "fails", waivable=False, failures=FAILING["failures"])
 
 
 @pytest.mark.parametrize("failing", [FIXED, BROKEN])
-def test_what_no_waiver_helps_against_blocks_and_is_not_offered(failing: dict[str, Any]) -> None:
+def test_unwaivable_failure_blocks_and_no_waiver_is_offered(failing: dict[str, Any]) -> None:
     decision = decide.decide([failing], [waiver(failing["id"])])
     assert decision.blocking == [failing]
     assert not decision.ignore_assert_errors
@@ -235,7 +237,7 @@ def test_what_no_waiver_helps_against_blocks_and_is_not_offered(failing: dict[st
     )
 
 
-def test_the_waivers_offered_leave_out_what_they_do_not_help_against() -> None:
+def test_suggested_waivers_exclude_unwaivable_checks() -> None:
     gates = [FAILING, FIXED]
     shown = text.audit(gates, decide.decide(gates, []), "2.31.0", 200)
     assert shown.endswith("""this run only:  -e '{"k8n_waivers": ["small"]}'""")
@@ -246,7 +248,7 @@ def test_the_waivers_offered_leave_out_what_they_do_not_help_against() -> None:
     )
 
 
-def test_an_unknown_one_that_nothing_switches_off_needs_no_waiver() -> None:
+def test_unknown_check_that_cannot_be_disabled_needs_no_waiver() -> None:
     later = gate("at_the_end", "unknown", fixed=True, waivable=False)
     assert decide.decide([FAILING, later], [waiver("small")]).ignore_assert_errors
     shown = text.audit([PASSING, later], decide.decide([PASSING, later], []), "2.31.0", 300)
@@ -256,7 +258,7 @@ def test_an_unknown_one_that_nothing_switches_off_needs_no_waiver() -> None:
     )
 
 
-def test_a_waiver_of_what_nothing_switches_off_is_refused() -> None:
+def test_waiver_of_a_check_that_cannot_be_disabled_is_rejected() -> None:
     assert decide.unknown_ids([FAILING, FIXED], [waiver("options")], "2.31.0") == [
         "k8n_waivers: Kubespray 2.31.0 runs the check 'options' regardless of ignore_assert_errors, so it cannot be "
         "waived; fix its cause."
@@ -264,7 +266,7 @@ def test_a_waiver_of_what_nothing_switches_off_is_refused() -> None:
 
 
 def small(kind: str, host: str, expression: str) -> dict[str, Any]:
-    """One of the two assertions that the check memory_low stands for."""
+    """Return one of the two Kubespray assertions that have the alias memory_low."""
     return gate(
         f"stop_if_memory_is_too_small_for_{kind}",
         "fails",
@@ -289,13 +291,13 @@ SMALL = [
 @pytest.mark.parametrize(
     "name", ["memory_low", "node_memory", "stop_if_memory_is_too_small_for_nodes"]
 )
-def test_one_name_accepts_all_assertions_of_a_fault(name: str) -> None:
+def test_one_waiver_covers_all_assertions_with_the_same_alias(name: str) -> None:
     decision = decide.decide(SMALL, [waiver(name)])
     assert decision.ignore_assert_errors
     assert decide.unknown_ids(SMALL, [waiver(name)], "2.31.0") == []
 
 
-def test_a_fault_of_two_assertions_is_one_entry() -> None:
+def test_assertions_with_the_same_alias_share_one_report_entry() -> None:
     decision = decide.decide(SMALL, [])
     assert decision.in_the_way == ["memory_low"]
     assert text.audit(SMALL, decision, "2.31.0", 200) == (
@@ -319,7 +321,7 @@ def test_a_fault_of_two_assertions_is_one_entry() -> None:
     )
 
 
-def test_what_preflight_has_shown_of_a_host_is_not_shown_again() -> None:
+def test_host_failure_already_shown_by_preflight_is_not_repeated() -> None:
     other = small("nodes", "n2", "memory >= 1024")
     decision = decide.decide([SMALL[0], other], [waiver("memory_low")])
     told = frozenset({("n1", "memory_low"), ("n2", "swap_on")})
@@ -335,7 +337,7 @@ def test_what_preflight_has_shown_of_a_host_is_not_shown_again() -> None:
     assert "finding above\n         roles/x/tasks/main.yml:7\n\nKubespray does not start" in shown
 
 
-def test_what_is_made_once_preflight_has_shown_of_any_place() -> None:
+def test_run_once_failure_refers_to_a_preflight_finding_on_any_host() -> None:
     once = {**SMALL[0], "once": True}
     decision = decide.decide([once], [])
     told = frozenset({("(controller)", "memory_low")})
@@ -348,7 +350,7 @@ def level(check: str, *hosts: str) -> Waiver:
     return Waiver(check, None, None, "k8n_checks", frozenset(hosts))
 
 
-def test_a_level_accepts_a_failure_on_the_hosts_that_have_it() -> None:
+def test_k8n_checks_level_waives_a_failure_only_on_its_hosts() -> None:
     assert decide.decide(SMALL, [level("memory_low", "n1", "n3")]).ignore_assert_errors
     assert decide.decide(SMALL, [level("memory_low", "n3")]).in_the_way == ["memory_low"]
     assert decide.decide([FAILING], [level("small", "n1")]).in_the_way == ["small"]
@@ -358,7 +360,7 @@ def test_a_level_accepts_a_failure_on_the_hosts_that_have_it() -> None:
     )
 
 
-def test_a_waiver_is_idle_only_where_preflight_finds_nothing_either() -> None:
+def test_waiver_is_idle_only_if_preflight_finds_nothing_either() -> None:
     passing = gate("stop_if_memory_is_too_small_for_nodes", "passes", "memory_low")
     given = waiver("memory_low")
     assert decide.decide([passing], [given]).idle == []
@@ -367,7 +369,7 @@ def test_a_waiver_is_idle_only_where_preflight_finds_nothing_either() -> None:
     assert decide.decide([passing], [level("memory_low", "n1")], frozenset()).idle == []
 
 
-def test_a_check_that_kubespray_does_not_make_may_be_waived_for_preflight() -> None:
+def test_preflight_only_check_is_a_valid_waiver_id() -> None:
     assert decide.unknown_ids([FAILING], [waiver("swap_on")], "2.31.0") == []
     assert decide.unknown_ids([FAILING], [waiver("swp_on")], "2.31.0") == [
         "k8n_waivers: Kubespray 2.31.0 has no check 'swp_on'; did you mean swap_on?"

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The variables of the checks, as a task reads those of many hosts."""
+"""Tests for reading k8n_checks for many hosts in one task."""
 
 from __future__ import annotations
 

@@ -16,7 +16,7 @@ DAY = datetime.date(2026, 12, 31)
 
 
 def parse(text: str) -> tuple[list[Waiver], list[str]]:
-    """What the parser makes of the variable as it stands in a YAML file."""
+    """Parse `text` as the YAML value of k8n_waivers and return the waivers and errors."""
     return _waivers.parse(yaml.safe_load(text), "k8n_waivers", TODAY)
 
 
@@ -25,7 +25,7 @@ def waiver(check: str, reason: str | None = None, until: datetime.date | None = 
 
 
 @pytest.mark.parametrize("text", ["", "null", "[]", "''"])
-def test_nothing_is_waived(text: str) -> None:
+def test_empty_value_waives_nothing(text: str) -> None:
     assert parse(text) == ([], [])
 
 
@@ -43,15 +43,15 @@ def test_nothing_is_waived(text: str) -> None:
         ),
         ("[{check: even_etcd, until: '2026-12-31'}]", [waiver("even_etcd", None, DAY)]),
         ("[{check: even_etcd, until: 2026-12-31 23:00:00}]", [waiver("even_etcd", None, DAY)]),
-        # The last day counts to its end.
+        # A waiver is still valid on its expiry date.
         ("[{check: even_etcd, until: 2026-02-01}]", [waiver("even_etcd", None, TODAY)]),
     ],
 )
-def test_waivers(text: str, waivers: list[Waiver]) -> None:
+def test_valid_waivers_are_parsed(text: str, waivers: list[Waiver]) -> None:
     assert parse(text) == (waivers, [])
 
 
-def test_whose_word_it_is() -> None:
+def test_waiver_records_whether_it_came_from_extra_vars() -> None:
     extra = {"k8n_waivers": "even_etcd"}
     assert _waivers.source(extra) == "the extra variable k8n_waivers"
     assert _waivers.source({}) == "k8n_waivers"
@@ -131,11 +131,11 @@ def test_whose_word_it_is() -> None:
         ),
     ],
 )
-def test_mistakes(text: str, mistakes: list[str]) -> None:
+def test_invalid_waivers_are_reported(text: str, mistakes: list[str]) -> None:
     assert parse(text)[1] == mistakes
 
 
-def test_the_same_check_twice() -> None:
+def test_duplicate_waiver_is_reported() -> None:
     assert parse("[even_etcd, memory, {check: even_etcd, until: 2026-12-31}, memory]") == (
         [waiver("even_etcd"), waiver("memory")],
         [
@@ -145,12 +145,12 @@ def test_the_same_check_twice() -> None:
     )
 
 
-def test_an_entry_with_a_mistake_waives_nothing_and_the_others_do() -> None:
+def test_invalid_entry_is_dropped_and_valid_entries_are_kept() -> None:
     waivers, mistakes = parse("[{check: even_etcd, until: soon}, memory]")
     assert waivers == [waiver("memory")]
     assert len(mistakes) == 1
 
 
-def test_two_earlier_names_of_one_check_are_no_mistake() -> None:
+def test_two_old_aliases_of_one_check_are_not_duplicates() -> None:
     waivers, mistakes = parse("[node_memory, control_plane_memory]")
     assert ([each.check for each in waivers], mistakes) == (["memory_low", "memory_low"], [])

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""All comparisons at once, as between_check returns them."""
+"""Tests for the combined result of all cross-host comparisons, as between_check returns it."""
 
 from __future__ import annotations
 
@@ -52,7 +52,7 @@ def probe(number: int, routes: int = 1, **identity: Any) -> dict[str, Any]:
     }
 
 
-def test_every_check_answers_for_every_host_that_was_probed() -> None:
+def test_every_check_has_a_result_for_every_probed_host() -> None:
     probes = {
         "n1": probe(1, machine_id="a"),
         "n2": probe(2, machine_id="a"),
@@ -78,7 +78,7 @@ def test_every_check_answers_for_every_host_that_was_probed() -> None:
     }
 
 
-def test_without_kubespray_the_hosts_are_compared_all_the_same() -> None:
+def test_hosts_are_compared_even_without_kubespray() -> None:
     probes = check.known({f"n{number}": probe(number) for number in (1, 2)})
     found = check.check(probes, {"network": None}, 2)
     assert found["hosts"]["n1"]["passed"] == [each.id for each in clones.CHECKS]
@@ -87,11 +87,11 @@ def test_without_kubespray_the_hosts_are_compared_all_the_same() -> None:
     ]
 
 
-def test_a_thousand_hosts_take_no_time() -> None:
+def test_comparing_a_thousand_hosts_is_fast() -> None:
     probes = {f"n{number}": probe(number, routes=20) for number in range(1000)}
     started = time.process_time()
     found = check.check(check.known(probes), SETTINGS, 100)
     seconds = time.process_time() - started
     assert not any(said["problems"] for said in found["hosts"].values())
-    # 0.15 s on an idle machine; a comparison of each with each would take minutes.
+    # This takes 0.15 s on an idle machine; a pairwise comparison would take minutes.
     assert seconds < 15

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Hosts that have in common what each should have for itself."""
+"""Tests for detecting cloned hosts, which share identifiers that should be unique."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.model import (
 
 
 def judged(hosts: Any, *more: Any) -> dict[str, list[Any]]:
-    """What is said of each of these hosts."""
+    """Return the findings for each host."""
     return {**{host: [] for host in hosts}, **by_place(clones.judge(hosts, *more))}
 
 
@@ -34,7 +34,7 @@ def identity(number: int, **other: Any) -> dict[str, Any]:
     }
 
 
-def test_hosts_with_all_of_their_own_are_no_copies() -> None:
+def test_hosts_with_unique_identifiers_pass() -> None:
     assert judged({f"n{number}": identity(number) for number in range(3)}) == {
         "n0": [],
         "n1": [],
@@ -73,7 +73,7 @@ def test_hosts_with_all_of_their_own_are_no_copies() -> None:
         ),
     ],
 )  # fmt: skip
-def test_what_two_hosts_share_is_a_problem_of_both_and_of_nobody_else(
+def test_duplicate_identifier_is_reported_on_both_hosts_only(
     key: str, value: object, check: str, severity: str, message: str
 ) -> None:
     found = judged(
@@ -86,7 +86,7 @@ def test_what_two_hosts_share_is_a_problem_of_both_and_of_nobody_else(
     assert (problem["id"], problem["severity"], problem["message"]) == (check, severity, message)
 
 
-def test_the_fix_of_a_copied_machine_id_is_a_command() -> None:
+def test_duplicate_machine_id_fix_includes_commands() -> None:
     found = judged({f"n{number}": identity(number, machine_id="abc") for number in (1, 2)})
     [problem] = found["n1"]
     assert isinstance(problem, dict)
@@ -99,7 +99,7 @@ def test_the_fix_of_a_copied_machine_id_is_a_command() -> None:
     )
 
 
-def test_a_new_host_key_gets_into_the_known_hosts_that_counts() -> None:
+def test_duplicate_host_key_fix_updates_the_cluster_known_hosts() -> None:
     found = judged({f"n{number}": identity(number, host_keys=["SHA256:x"]) for number in (1, 2)})
     [problem] = found["n1"]
     assert isinstance(problem, dict)
@@ -109,7 +109,7 @@ def test_a_new_host_key_gets_into_the_known_hosts_that_counts() -> None:
     ]
 
 
-def test_two_sets_of_copies_are_two_problems() -> None:
+def test_two_groups_of_clones_are_reported_separately() -> None:
     ids = {"a": "x", "b": "x", "c": "y", "d": "y", "e": "z"}
     found = judged(
         {host: identity(number, machine_id=ids[host]) for number, host in enumerate(ids)}
@@ -127,7 +127,7 @@ def test_two_sets_of_copies_are_two_problems() -> None:
     }
 
 
-def test_containers_of_one_machine_share_its_uuid_and_that_is_no_problem() -> None:
+def test_containers_on_one_machine_may_share_its_product_uuid() -> None:
     shared = {"product_uuid": "ab-cd", "boot_id": "one"}
     assert judged({f"n{number}": identity(number, **shared) for number in (1, 2)}) == {
         "n1": [],
@@ -139,21 +139,21 @@ def test_containers_of_one_machine_share_its_uuid_and_that_is_no_problem() -> No
 
 
 @pytest.mark.parametrize("uuid", ["03000200-0400-0500-0006-000700080009", "Not Settable", None])
-def test_what_firmware_has_for_a_uuid_is_not_one(uuid: str | None) -> None:
+def test_placeholder_product_uuid_is_treated_as_unknown(uuid: str | None) -> None:
     found = judged({f"n{number}": identity(number, product_uuid=uuid) for number in (1, 2)})
     reason = "The host did not report the product UUID: it is not set, or is readable only by root."
     assert found["n1"] == [Unknown("product_uuid_duplicate", reason)]
 
 
 @pytest.mark.parametrize("mac", ["ee:ee:ee:ee:ee:ee", "00:00:5E:00:01:33", "00:00:5e:00:02:0a"])
-def test_an_address_that_hosts_share_on_purpose_is_no_problem(mac: str) -> None:
+def test_intentionally_shared_mac_address_is_not_reported(mac: str) -> None:
     hosts = {f"n{number}": identity(number) for number in (1, 2)}
     for host in hosts.values():
         host["macs"].append(mac)
     assert judged(hosts) == {"n1": [], "n2": []}
 
 
-def test_nothing_known_of_a_host_is_no_pass() -> None:
+def test_host_without_identifiers_is_unknown() -> None:
     found = judged({"n1": None, "n2": identity(2), "n3": {}})
     assert found["n1"] == [
         Unknown(check.id, "The host did not report its identifiers.") for check in clones.CHECKS
@@ -162,14 +162,14 @@ def test_nothing_known_of_a_host_is_no_pass() -> None:
     assert Unknown("machine_id_duplicate", "The host did not report the machine-id.") in found["n3"]
 
 
-def test_one_host_has_none_to_be_compared_with() -> None:
+def test_checks_are_skipped_for_a_single_host() -> None:
     reason = "There is no other host to compare with."
     assert judged({"n1": identity(1)}) == {
         "n1": [Skipped(check.id, reason) for check in clones.CHECKS]
     }
 
 
-def test_what_a_host_makes_up_is_shown_safely_and_briefly() -> None:
+def test_untrusted_identifiers_are_sanitised_and_truncated() -> None:
     evil = "\x1b[31m" + "x" * 5000
     found = judged({"n1": identity(1, hostname=evil), "n2": identity(2, hostname=evil)})
     [problem] = found["n1"]
@@ -185,7 +185,7 @@ def test_what_a_host_makes_up_is_shown_safely_and_briefly() -> None:
     assert len(judged({"n1": identity(1, **strange), "n2": identity(2)})["n1"]) == 3
 
 
-def test_more_hosts_than_a_person_can_read_are_counted() -> None:
+def test_long_host_list_is_truncated_with_a_count() -> None:
     found = judged({f"n{number}": identity(number, machine_id="a") for number in range(250)})
     [problem] = found["n7"]
     assert isinstance(problem, dict)

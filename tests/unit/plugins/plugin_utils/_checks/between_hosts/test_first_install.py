@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What between_check concludes from the other hosts, and which of their variables it reads."""
+"""Tests for the findings that between_check derives from other hosts, and the host variables it reads."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ CALICO = {
 
 
 class HostVars(list):
-    """Records the hosts that are read."""
+    """A fake hostvars that records which hosts are read."""
 
     def __getitem__(self, host):
         self.append(host)
@@ -89,7 +89,9 @@ def test_an_absent_load_balancer_blocks_unless_a_host_may_bring_it_up(endpoints,
         ("nothing", "virtual_ipaddress { 192.0.2.9 }", False),
     ],
 )
-def test_keepalived_must_start_and_have_the_address(started_by, config, expected, tmp_path):
+def test_keepalived_counts_only_if_it_runs_and_manages_the_address(
+    started_by, config, expected, tmp_path
+):
     for name, text in ((started_by, "keepalived\n"), ("etc/keepalived/keepalived.conf", config)):
         (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
         (tmp_path / name).write_text(text)

@@ -41,7 +41,7 @@ DOWNLOADS = {
 }
 
 
-def test_what_is_asked_is_what_these_machines_get_from_the_closed_place() -> None:
+def test_only_mirrored_downloads_for_the_given_architectures_are_checked() -> None:
     assert mirror.wants(DOWNLOADS, ["x86_64", "x86_64"]) == {
         "files": [{"name": f"{FILES}/amd64/kubelet", "checksum": "sha256:1"}],
         "images": [
@@ -59,7 +59,7 @@ def test_what_is_asked_is_what_these_machines_get_from_the_closed_place() -> Non
     assert both["images"][0]["architectures"] == ["arm64", "amd64"]
 
 
-def test_without_a_registry_of_its_own_no_image_is_asked_for() -> None:
+def test_no_image_is_checked_without_registry_host() -> None:
     assert mirror.wants({**DOWNLOADS, "registry_host": None}, ["x86_64"])["images"] == []
 
 
@@ -75,15 +75,15 @@ def judge(found: dict[str, Any], elsewhere: bool = False) -> list[Finding]:
     return list(mirror.judge(answers, WANTS, "n1", elsewhere))
 
 
-def test_what_is_said() -> None:
+def test_findings_for_each_download_status() -> None:
     found = {
         "files": [
             {"name": f"{FILES}/a", "status": 200, "error": "9 bytes with sha256:3"},
-            # Of which each host says itself that it is not there.
+            # Each host's own download check already reports a 404.
             {"name": f"{FILES}/b", "status": 404, "error": None},
             {"name": f"{FILES}/c", "status": None, "error": "timed out"},
             {"name": f"{FILES}/d", "status": 401, "error": None},
-            # Some servers refuse a file only where all of it is asked for.
+            # Some servers refuse a file only when the whole file is requested.
             {"name": f"{FILES}/e", "status": 403, "error": None},
         ],
         "images": [
@@ -116,13 +116,13 @@ def test_what_is_said() -> None:
     ]
 
 
-def test_a_missing_file_that_no_host_looks_for() -> None:
+def test_missing_file_blocks_if_no_host_check_covers_it() -> None:
     found = {"files": [{"name": f"{FILES}/b", "status": 404, "error": None}], "images": []}
     said = f"{FILES}/b is not the file that Kubespray expects (checked from n1): status 404."
     assert judge(found, elsewhere=True) == [block("mirror_file_wrong", said, BUNDLE)]
 
 
-def test_what_nobody_was_asked_for_has_not_passed() -> None:
+def test_checks_are_skipped_if_nothing_comes_from_the_mirror() -> None:
     nothing: dict[str, Any] = {"files": [], "images": []}
     assert list(mirror.judge(nothing, nothing, "n1", False)) == [
         Skipped("mirror_file_wrong", "No file with a checksum comes from files_repo."),
@@ -143,5 +143,5 @@ def test_what_nobody_was_asked_for_has_not_passed() -> None:
         {"files": [], "images": [{"name": "r/dns:1", "status": {}}]},
     ],
 )
-def test_a_host_that_answers_something_else(found: object) -> None:
+def test_malformed_host_response_is_rejected(found: object) -> None:
     assert mirror.answered(found, WANTS) is None

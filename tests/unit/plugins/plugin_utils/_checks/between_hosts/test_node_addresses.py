@@ -24,7 +24,7 @@ def node(group="kube_node", source=NAT, more=(), boot=None, **variables):
 
 
 def findings(*nodes):
-    """Those of the first node."""
+    """Return the findings for the first node."""
     named = {f"n{number}": each for number, each in enumerate(nodes, 1)}
     return [each for host, each in addresses.judge(named) if host == "n1"]
 
@@ -36,7 +36,7 @@ def test_a_shared_default_address_blocks_until_ip_is_set():
     assert not findings(node(ip="192.0.2.1"), node(ip="192.0.2.2"))
 
 
-def test_a_host_outside_the_limit_is_compared_in_any_spelling():
+def test_address_of_a_host_outside_the_limit_is_normalised_and_compared():
     stacks = {"ipv4_stack": "false", "ipv6_stack": True}
     other = addresses.Node(variables={"ip6": "fd00:0::1", **stacks})
     (problem,) = findings(node(ip6="fd00::1", **stacks), other)
@@ -70,13 +70,13 @@ def test_one_machine_under_two_names_is_not_an_address_problem():
         {"ip6": "192.0.2.1", "enable_dual_stack_networks": True},
     ],
 )
-def test_the_wrong_family_blocks(variables):
+def test_address_of_the_wrong_family_blocks(variables):
     (problem,) = findings(node(**variables))
     assert (problem["id"], problem["severity"]) == ("ip_wrong_family", "block")
     assert problem["message"].split()[0] in variables
 
 
-def test_a_disabled_family_is_ignored():
+def test_disabled_address_family_is_ignored():
     assert not findings(node(ip="fd00::1", ip6="fd00::1", ipv4_stack=False, ipv6_stack=True))
 
 
@@ -88,19 +88,19 @@ def test_a_second_network_warns_until_ip_is_set():
     assert not findings(node(more=more, ip=NAT))
 
 
-def test_bridges_and_virtual_addresses_are_no_second_network():
+def test_bridges_and_virtual_addresses_do_not_count_as_a_second_network():
     bridges = [(name, "172.17.0.1/16") for name in ("docker0", "cni0", "kube-bridge")]
     assert not findings(node(more=[*bridges, ("eth0", "192.0.2.9/32"), ("eth0", "fd00::1/64")]))
 
 
 @pytest.mark.parametrize(("ipv4", "severity"), [(True, "warn"), (False, "block")])
-def test_a_family_without_an_address_gets_loopback(ipv4, severity):
+def test_enabled_family_without_an_address_is_reported(ipv4, severity):
     problem, _unknown = findings(node(ipv4_stack=ipv4, ipv6_stack=True))
     assert (problem["id"], problem["severity"]) == ("ip_not_set", severity)
 
 
 @pytest.mark.parametrize("variable", ["kube_override_hostname", "etcd_member_name"])
-def test_a_shared_name_blocks(variable):
+def test_duplicate_node_or_etcd_member_name_blocks(variable):
     (problem,) = findings(*(node("etcd", ip, **{variable: "a"}) for ip in (NAT, "192.0.2.2")))
     assert (problem["id"], problem["severity"]) == ("node_name_duplicate", "block")
     assert variable in problem["fix"]

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Agents on this machine, where a shell stands for the ssh to a host."""
+"""Tests that run network test agents locally, with a shell in place of ssh."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ def shell(text):
 
 
 def talk(command, *questions, timeout=30.0):
-    """What an agent answers to the greeting and to the questions; no process may remain."""
+    """Start an agent, return its greeting and its answers to `questions`, and assert that it exits."""
 
     async def all_of_it():
         agent = Agent(shell(command))
@@ -53,7 +53,7 @@ def talk(command, *questions, timeout=30.0):
     return asyncio.run(all_of_it())
 
 
-def test_the_command():
+def test_remote_command_is_shell_quoted():
     assert remote_command("/usr/bin/python3", through_sudo=False) == (
         "exec /usr/bin/python3 -I -S -c 'import sys;i=sys.stdin.buffer;"
         'exec(compile(i.read(int(i.readline())),"k8n","exec"))\''
@@ -63,14 +63,14 @@ def test_the_command():
     )
 
 
-def test_a_conversation():
+def test_agent_greets_and_answers_a_request():
     greeting, answer = talk(REAL, {"do": "time"})
 
     assert greeting.root is (os.geteuid() == 0)
     assert abs(answer["time"] - time.time()) < 60
 
 
-def test_a_host_that_greets_and_complains_first():
+def test_login_banner_and_warnings_before_the_greeting_are_ignored():
     noise = "echo 'Welcome to \x1b[31mhost'; echo 'sudo: unable to resolve host n1' >&2; printf 'no line: '"
 
     assert len(talk(f"{noise}; {REAL}", {"do": "time"})) == 2
@@ -95,7 +95,7 @@ def test_a_host_that_greets_and_complains_first():
          "the host returned an unexpected response: {}x"),
     ],
 )  # fmt: skip
-def test_a_host_without_an_agent(command, text):
+def test_agent_startup_failure_is_reported(command, text):
     started = time.monotonic()
 
     with pytest.raises(AgentError, match=f"^{text}$"):
@@ -104,7 +104,7 @@ def test_a_host_without_an_agent(command, text):
     assert time.monotonic() - started < 25
 
 
-def test_a_host_whose_agent_never_starts():
+def test_agent_startup_times_out():
     started = time.monotonic()
 
     with pytest.raises(AgentError, match=r"^the network test agent did not start within 1 s$"):
@@ -113,7 +113,7 @@ def test_a_host_whose_agent_never_starts():
     assert time.monotonic() - started < 30
 
 
-# An agent that greets and then is another, while something takes what it is sent.
+# Shell prefix for a fake agent that sends a valid greeting and discards its input.
 GREETS = "cat >/dev/null & echo '{\"k8n-token\": true}'; "
 
 
@@ -129,7 +129,7 @@ GREETS = "cat >/dev/null & echo '{\"k8n-token\": true}'; "
         ("head -c 3000000 /dev/zero", "the host returned a line that is too long"),
     ],
 )  # fmt: skip
-def test_an_agent_that_breaks(does, text):
+def test_agent_failure_after_the_greeting_is_reported(does, text):
     started = time.monotonic()
 
     with pytest.raises(AgentError, match=f"^{text}$"):
@@ -139,22 +139,22 @@ def test_an_agent_that_breaks(does, text):
 
 
 @pytest.mark.slow
-def test_an_agent_that_greets_and_is_silent():
+def test_request_times_out_if_the_agent_stops_responding():
     started = time.monotonic()
 
-    # Time enough to greet, on a busy machine too.
+    # The timeout leaves enough time for the greeting, even on a busy machine.
     with pytest.raises(AgentError, match=r"^the network test agent did not answer within 5 s$"):
         talk(f"{GREETS} exec sleep 60", {"do": "time"}, timeout=5.0)
 
     assert time.monotonic() - started < 30
 
 
-def test_no_ssh():
+def test_missing_ssh_binary_is_reported():
     with pytest.raises(AgentError, match=r"^cannot start ssh: No such file or directory$"):
         Agent((b"/nowhere/ssh",))
 
 
-def test_no_more_open_files(monkeypatch):
+def test_open_file_limit_is_reported(monkeypatch):
     def refuse():
         raise OSError(errno.EMFILE, os.strerror(errno.EMFILE))
 
@@ -164,7 +164,7 @@ def test_no_more_open_files(monkeypatch):
         Agent((b"/bin/true",))
 
 
-def test_what_does_not_end_by_itself_is_killed():
+def test_agent_that_does_not_exit_is_killed():
     async def start_and_end():
         agent = Agent(shell("trap '' TERM HUP PIPE; exec sleep 60"))
         await end([agent])
@@ -176,7 +176,7 @@ def test_what_does_not_end_by_itself_is_killed():
 
 
 def test_nothing_secret_and_no_variable_is_in_the_argv_of_an_agent():
-    """Its source and all it is asked go through standard input."""
+    """The agent's source and all requests are sent on standard input."""
     process = subprocess.Popen(
         shell(REAL), stdin=subprocess.PIPE, stdout=subprocess.PIPE, start_new_session=True
     )

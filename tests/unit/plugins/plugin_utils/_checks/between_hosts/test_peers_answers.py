@@ -13,7 +13,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.between_hosts.
 STRANGE = "the host returned an unexpected response"
 
 
-def test_a_line_is_an_object():
+def test_line_is_decoded_as_a_json_object():
     assert answers.decode(b'{"time": 1.5}\n') == {"time": 1.5}
 
 
@@ -27,14 +27,14 @@ def test_a_line_is_an_object():
         (b'{"error": "OSError: \\u001b[2J"}', "the network test agent failed: OSError: [2J"),
     ],
 )
-def test_a_line_that_is_none(line, text):
+def test_invalid_line_raises_a_sanitised_error(line, text):
     with pytest.raises(AgentError) as caught:
         answers.decode(line)
 
     assert str(caught.value) == text
 
 
-def test_a_greeting():
+def test_valid_greeting_is_parsed():
     assert answers.greeting(
         {"address": "10.1.1.1", "firewall": "ufw", "root": True}
     ) == answers.Greeting("10.1.1.1", "ufw", True)
@@ -44,7 +44,7 @@ def test_a_greeting():
     "greeting",
     [{}, {"address": 3, "firewall": "rm -rf /", "root": "yes"}, {"address": "127.0.0.1"}],
 )
-def test_a_greeting_is_believed_only_what_can_be(greeting):
+def test_invalid_greeting_fields_are_ignored(greeting):
     assert answers.greeting(greeting) == answers.Greeting(None, None, False)
 
 
@@ -59,23 +59,23 @@ def test_a_greeting_is_believed_only_what_can_be(greeting):
         ("node1.example.org", None),
         ("10.1.1.1; reboot", None),
         (None, None),
-        # Python takes any text for the name of the interface.
+        # Python's ipaddress accepts any string as the IPv6 zone ID.
         ("2001:db8::1%eth0", None),
         ("2001:db8::1%\n203.0.113.66 registry", None),
         (167837953, None),
     ],
 )
-def test_addresses(given, address):
+def test_only_usable_unicast_addresses_are_accepted(given, address):
     assert answers.host_address(given) == address
 
 
 @pytest.mark.parametrize("time", [None, "1", True, -1, 10**400, float("nan"), float("inf")])
-def test_a_time_that_is_none(time):
+def test_invalid_time_is_rejected(time):
     with pytest.raises(AgentError, match=STRANGE):
         answers.clock({"time": time})
 
 
-def test_what_listens():
+def test_listen_response_is_parsed():
     assert answers.listening(
         {"ports": ["listening", "in_use"], "spare": {"tcp": 40001, "udp": 0}}, 2
     ) == answers.Listening(("listening", "in_use"), 40001, 0)
@@ -94,12 +94,12 @@ def test_what_listens():
         {"ports": ["listening", "in_use"], "spare": {"tcp": True, "udp": 1}},
     ],
 )
-def test_what_listens_is_made_sure_of(answer):
+def test_malformed_listen_response_is_rejected(answer):
     with pytest.raises(AgentError, match=STRANGE):
         answers.listening(answer, 2)
 
 
-def test_what_was_probed():
+def test_probe_response_is_parsed():
     answer = {
         "targets": [
             {
@@ -127,12 +127,12 @@ def test_what_was_probed():
         {"ports": ["open"], "mtu": {"interface": "1500"}},
     ],
 )
-def test_what_was_probed_is_made_sure_of(target):
+def test_malformed_probe_response_is_rejected(target):
     with pytest.raises(AgentError, match=STRANGE):
         answers.probed({"targets": [target]}, [1])
 
 
-def test_what_is_too_much_is_cut():
+def test_round_trip_list_is_truncated():
     assert (
         len(answers.probed({"targets": [{"ports": [], "rtt": [1.0] * 10_000}]}, [0])[0].round_trips)
         == 100

@@ -19,13 +19,13 @@ LIMITS = clock.THRESHOLDS
 
 
 def only(findings: Iterable[Any]) -> Any:
-    """The one finding that there is."""
+    """Return the only finding."""
     (finding,) = findings
     return finding
 
 
-def test_the_quickest_exchange_counts():
-    # Recorded: a control node that was busy with 100 hosts asked one whose clock is 2 s ahead.
+def test_clock_offset_comes_from_the_fastest_exchange():
+    # Recorded on a control node that was busy with 100 hosts. The queried host's clock is 2 s ahead.
     exchanges = [
         Exchange(100.0, 100.9, 102.85),
         Exchange(101.0, 101.01, 103.004),
@@ -46,18 +46,18 @@ def clocks(*offsets, error=0.001):
     ("offsets", "median"),
     [((3.0,), 3.0), ((1.0, 2.0, 90.0), 2.0), ((0.1, 90.0), 0.1), ((-5.0, -5.1, -5.2, -5.3), -5.1)],
 )
-def test_the_median(offsets, median):
+def test_median_offset_is_computed(offsets, median):
     assert clock.median(clocks(*offsets)) == median
 
 
-def test_clocks_that_agree():
-    """Also where all are off from the one here, which is none of theirs."""
+def test_clocks_that_agree_pass():
+    """The hosts pass even if they all differ from the control node, which is not part of the cluster."""
     found = clocks(40.0, 40.1, 40.2)
 
     assert [list(clock.judge(name, found, LIMITS)) for name in found] == [[], [], []]
 
 
-def test_one_that_is_off():
+def test_only_the_host_with_the_offset_gets_a_warning():
     found = clocks(0.0, 0.01, -1.7)
 
     assert list(clock.judge("n1", found, LIMITS)) == []
@@ -69,27 +69,27 @@ def test_one_that_is_off():
     assert "timedatectl set-ntp true" in problem["fix"]
 
 
-def test_minutes_block():
+def test_large_offset_blocks():
     problem = only(clock.judge("n2", clocks(0.0, 3600.4, 0.0), LIMITS))
 
     assert problem["severity"] == "block"
     assert problem["message"].startswith("The clock is 3600 s ahead of the median of all hosts")
 
 
-def test_of_two_the_one_that_agrees_with_this_machine_is_right():
+def test_control_node_clock_breaks_the_tie_between_two_hosts():
     found = clocks(0.002, 7.0)
 
     assert list(clock.judge("n1", found, LIMITS)) == []
     assert len(list(clock.judge("n2", found, LIMITS))) == 1
 
 
-def test_what_the_round_trip_may_explain_is_no_finding():
+def test_offset_within_the_measurement_error_passes():
     found = clocks(0.0, 0.0, 0.6, error=0.2)
 
     assert list(clock.judge("n3", found, LIMITS)) == []
 
 
-def test_a_round_trip_that_hides_everything():
+def test_large_measurement_error_makes_the_offset_unknown():
     found = {**clocks(0.0, 0.0), "n3": Clock(0.9, 0.8)}
 
     assert list(clock.judge("n3", found, LIMITS)) == [
@@ -100,14 +100,14 @@ def test_a_round_trip_that_hides_everything():
     ]
 
 
-def test_another_threshold():
+def test_warning_threshold_is_configurable():
     assert (
         list(clock.judge("n3", clocks(0.0, 0.0, 1.5), {**LIMITS, "clock_offset_seconds": 2.0}))
         == []
     )
 
 
-def test_a_host_alone():
+def test_check_is_skipped_for_a_single_host():
     assert list(clock.judge("n1", clocks(5.0), LIMITS)) == [
         Skipped("clock_offset", "No other host reported its time for comparison.")
     ]
@@ -118,19 +118,19 @@ def test_a_host_alone():
     [(0.502, ["warn"]), (0.5, []), (60.0, ["warn"]), (60.002, ["block"]), (-60.002, ["block"])],
 )
 def test_half_a_second_warns_and_a_minute_blocks(offset, severities):
-    """What the exchange itself may explain, here 0.001 s, is taken off first."""
+    """The measurement error, here 0.001 s, is subtracted before the comparison."""
     found: list[Any] = list(clock.judge("n3", clocks(0.0, 0.0, offset), LIMITS))
 
     assert [problem["severity"] for problem in found] == severities
 
 
-def test_half_a_second_of_uncertainty_is_enough():
+def test_measurement_error_of_half_a_second_is_acceptable():
     found = {**clocks(0.0, 0.0), "n3": Clock(0.0, 0.5)}
 
     assert list(clock.judge("n3", found, LIMITS)) == []
 
 
-def test_another_threshold_that_blocks():
+def test_blocking_threshold_is_configurable():
     found = clocks(0.0, 0.0, 3.0)
 
     problem = only(clock.judge("n3", found, {**LIMITS, "clock_offset_block_seconds": 2.0}))

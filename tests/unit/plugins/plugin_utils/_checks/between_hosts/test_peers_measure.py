@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The whole measurement with real agents, each on an address of its own of this machine."""
+"""Tests for the complete network measurement with real agents, each on its own loopback address."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ CLUSTER = "k8s_cluster"
 
 @pytest.fixture(autouse=True)
 def loopback(monkeypatch):
-    """The addresses of the loopback interface count as those of hosts here."""
+    """Accept loopback addresses as host addresses."""
     monkeypatch.setattr(answers, "host_address", lambda value: value)
 
 
@@ -71,19 +71,19 @@ def run(*peers, wanted=None, timeout=40.0):
 
 
 def listens(port):
-    """Whether anything still has the port."""
+    """Return whether a process still listens on the port."""
     with socket.socket() as probe:
         return probe.connect_ex(("127.0.8.1", port.number)) == 0
 
 
-def test_a_host_does_not_answer_for_another_with_the_same_address():
+def test_hosts_with_the_same_address_are_not_tested_against_each_other():
     first = peer(1, "kube_control_plane")
     second = Peer("n2", first.groups, first.bind, first.address, None, first.command)
     found, _seconds = run(first, second)
     assert (found.lost, found.results, found.mtus) == ({}, {}, {})
 
 
-def test_hosts_that_are_well():
+def test_healthy_hosts_are_fully_measured():
     hubs = [peer(number, "kube_control_plane", "etcd") for number in (1, 2)]
     workers = [peer(number, "kube_node") for number in (3, 4)]
     wanted = ports()
@@ -101,7 +101,7 @@ def test_hosts_that_are_well():
         assert exchange.sent <= exchange.remote <= exchange.received
     assert found.listening["n1"] == {kubelet: "listening", vxlan: "listening", etcd: "listening"}
     assert found.listening["n3"] == {kubelet: "listening", vxlan: "listening"}
-    # All twelve ways: two hubs, and each worker has both of them and the other worker.
+    # All 12 directed pairs: the two hubs test each other, and each worker tests both hubs and the other worker.
     assert len(found.results) == 12
     assert found.results["n1", "n2"] == {kubelet: "open", vxlan: "open", etcd: "open"}
     assert found.results["n3", "n1"] == {kubelet: "open", vxlan: "open"}
@@ -110,7 +110,7 @@ def test_hosts_that_are_well():
     assert not any(map(listens, wanted))
 
 
-def test_round_trips_without_any_port():
+def test_round_trips_are_measured_without_any_port():
     hubs = [peer(number, "etcd") for number in (1, 2)]
 
     found, _seconds = run(*hubs, wanted=[])
@@ -119,7 +119,7 @@ def test_round_trips_without_any_port():
     assert len(found.round_trips["n1", "n2"]) == 5
 
 
-def test_a_service_that_is_there_is_tried_and_left_alone():
+def test_port_of_a_running_service_is_probed_and_left_alone():
     with socket.socket() as service:
         service.bind(("127.0.8.1", 0))
         service.listen(5)
@@ -132,7 +132,7 @@ def test_a_service_that_is_there_is_tried_and_left_alone():
 
 
 @pytest.mark.slow
-def test_one_host_of_each_kind_of_trouble_costs_only_its_own_time():
+def test_failing_hosts_do_not_hold_up_the_healthy_ones():
     trouble = {
         11: ("exec sleep 60", "the network test agent did not start within 8 s"),
         12: ("echo 'n12: Permission denied (publickey).' >&2; exit 255",
@@ -144,7 +144,7 @@ def test_one_host_of_each_kind_of_trouble_costs_only_its_own_time():
     well = [peer(1, "kube_control_plane", "etcd"), peer(2, "kube_node"), peer(3, "kube_node")]
     ill = [peer(number, "kube_node", command=each[0]) for number, each in trouble.items()]
 
-    # Long enough for those that are well, on a busy machine too.
+    # The timeout is long enough for the healthy hosts, even on a busy machine.
     found, seconds = run(*well, *ill, timeout=8.0)
 
     assert found.lost == {f"n{number}": each[1] for number, each in trouble.items()}
@@ -153,8 +153,8 @@ def test_one_host_of_each_kind_of_trouble_costs_only_its_own_time():
     assert seconds < 40
 
 
-def test_what_nobody_expected_of_one_host_costs_the_others_nothing(monkeypatch):
-    """Whatever error comes up while one host is asked, and wherever, it is kept to this host."""
+def test_unexpected_exception_affects_only_its_host(monkeypatch):
+    """An exception at any stage of querying a host is reported for that host only."""
 
     def strange(answer):
         raise KeyError(answer)
@@ -186,15 +186,15 @@ def assert_crashed(found):
 
 
 def altered(path, old, new):
-    """A command that reads an agent's source as any does, and then runs one in which something is different."""
+    """Return a command that consumes the agent's source as usual, but runs a copy with `old` replaced by `new`."""
     assert old in SOURCE
     path.write_bytes(SOURCE.replace(old, new))
     other = f"open('{path}').read() if i.read(int(i.readline())) else ''"
     return REAL.replace("i.read(int(i.readline()))", other.replace("'", "'\"'\"'"))
 
 
-def test_a_host_that_dies_in_the_middle(tmp_path):
-    """Its agent ends when it is to probe: the others go on."""
+def test_measurement_continues_if_an_agent_dies(tmp_path):
+    """The agent on n3 is killed when it receives the probe request."""
     dying = altered(
         tmp_path / "dying.py",
         b"return self._probe(command)",
@@ -211,7 +211,7 @@ def test_a_host_that_dies_in_the_middle(tmp_path):
 
 
 @pytest.mark.slow
-def test_an_agent_that_is_slow_at_every_answer_takes_no_longer_than_one_that_gives_none(tmp_path):
+def test_timeout_covers_the_total_time_of_a_slow_agent(tmp_path):
     slow = altered(
         tmp_path / "slow.py",
         b'return {"time": time.time()}',
@@ -224,7 +224,7 @@ def test_an_agent_that_is_slow_at_every_answer_takes_no_longer_than_one_that_giv
     assert seconds < 30
 
 
-def test_a_host_that_has_no_address(tmp_path):
+def test_host_without_an_address_is_reported(tmp_path):
     command = altered(tmp_path / "agent.py", b'"address": own_address()', b'"address": None')
     without = Peer("n1", frozenset({"etcd"}), None, None, None, peer(1, command=command).command)
 
@@ -235,8 +235,8 @@ def test_a_host_that_has_no_address(tmp_path):
     }
 
 
-def test_more_workers_than_open_files(monkeypatch):
-    """They come in batches, and the hubs stay."""
+def test_workers_are_measured_in_batches(monkeypatch):
+    """Batches keep the number of open files low. The hubs take part in every batch."""
     monkeypatch.setattr(measure, "_BATCH", 2)
     workers = [peer(number, "kube_node") for number in range(2, 7)]
 
@@ -248,7 +248,7 @@ def test_more_workers_than_open_files(monkeypatch):
         assert (f"n{number}", "n1") in found.results
 
 
-def test_a_hub_that_was_lost_is_not_asked_again(monkeypatch, tmp_path):
+def test_lost_hub_is_excluded_from_later_batches(monkeypatch, tmp_path):
     monkeypatch.setattr(measure, "_BATCH", 1)
     dying = altered(
         tmp_path / "dying.py",
@@ -269,13 +269,13 @@ def test_a_hub_that_was_lost_is_not_asked_again(monkeypatch, tmp_path):
     ("limit", "hubs", "batch"),
     [(1024, 3, 200), (256, 5, 91), (64, 3, 1), (resource.RLIM_INFINITY, 7, 200)],
 )
-def test_the_batches_fit_the_open_files(monkeypatch, limit, hubs, batch):
+def test_batch_size_respects_the_open_file_limit(monkeypatch, limit, hubs, batch):
     monkeypatch.setattr(resource, "getrlimit", lambda _what: (limit, limit))
 
     assert measure._batch(hubs) == batch
 
 
-def test_it_gives_up_when_its_parent_has_gone(monkeypatch):
+def test_measurement_is_cancelled_if_the_parent_process_exits(monkeypatch):
     parents = iter([1000] + [1] * 100)
     monkeypatch.setattr(os, "getppid", lambda: next(parents))
     started = time.monotonic()

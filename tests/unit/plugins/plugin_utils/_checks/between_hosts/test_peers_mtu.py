@@ -19,21 +19,21 @@ VXLAN = {"network": {"plugin": "calico", "encapsulation": "vxlan", "mtu": None}}
 
 
 def judged(hosts: Any, *more: Any) -> dict[str, list[Any]]:
-    """What is said of each of these hosts."""
+    """Return the findings for each host."""
     return {**{host: [] for host in hosts}, **by_place(mtu.judge(hosts, *more))}
 
 
 def judge(settings: Any, **paths: Mtu) -> list[Any]:
-    """What is said of a, whose paths to others these are."""
+    """Return the findings for host a, given the MTU of its path to each other host."""
     return judged("a", {("a", name): path for name, path in paths.items()}, settings)["a"]
 
 
 @pytest.mark.parametrize("settings", [{}, {"network": None}, VXLAN])
-def test_paths_that_carry_what_the_interface_sends(settings):
+def test_path_mtu_equal_to_the_interface_mtu_passes(settings):
     assert judge(settings, b=Mtu(1500, 1500), c=Mtu(9000, 9000)) == []
 
 
-def test_a_path_that_does_not():
+def test_path_mtu_below_the_interface_mtu_warns():
     (problem,) = judge(VXLAN, b=Mtu(1500, 1500), c=Mtu(1500, 1420), d=Mtu(1500, 1450))
 
     assert problem == {
@@ -46,7 +46,7 @@ def test_a_path_that_does_not():
     }
 
 
-def test_a_host_that_nobodys_large_packets_reach_is_the_one_to_fix():
+def test_finding_goes_to_the_host_that_large_packets_cannot_reach():
     paths = {
         (source, target): Mtu(1500, 1500)
         for source in "abc"
@@ -64,7 +64,7 @@ def test_a_host_that_nobodys_large_packets_reach_is_the_one_to_fix():
     )
 
 
-def test_of_two_hosts_the_one_that_is_well_elsewhere_is_not_to_blame():
+def test_sender_with_other_healthy_paths_is_not_blamed():
     paths = {("a", "b"): Mtu(1500, 1500), ("a", "c"): Mtu(1500, 1400), ("b", "a"): Mtu(1500, 1500)}
 
     found: dict[str, list[Any]] = dict(judged("abc", {**paths, ("c", "b"): Mtu(1500, 1500)}, VXLAN))
@@ -72,7 +72,7 @@ def test_of_two_hosts_the_one_that_is_well_elsewhere_is_not_to_blame():
     assert {name: len(each) for name, each in found.items()} == {"a": 0, "b": 0, "c": 1}
 
 
-def test_a_host_that_is_narrow_both_ways_is_said_once():
+def test_low_mtu_in_both_directions_is_reported_once():
     paths = {
         (source, target): Mtu(1500, 1500)
         for source in "abc"
@@ -88,13 +88,13 @@ def test_a_host_that_is_narrow_both_ways_is_said_once():
     }
 
 
-def test_pods_that_need_less_are_well():
+def test_low_path_mtu_passes_if_the_pod_mtu_fits():
     settings = {"network": {"plugin": "calico", "encapsulation": "vxlan", "mtu": 1370}}
 
     assert judge(settings, b=Mtu(1500, 1420)) == []
 
 
-def test_pods_that_need_more_than_the_interface_has():
+def test_pod_mtu_plus_overhead_above_the_interface_mtu_is_reported():
     settings = {"network": {"plugin": "calico", "encapsulation": "vxlan", "mtu": 1500}}
 
     (problem,) = judge(settings, b=Mtu(1500, 1500))
@@ -103,7 +103,7 @@ def test_pods_that_need_more_than_the_interface_has():
     assert problem["fix"].startswith("Set calico_mtu: 1450 for all hosts")
 
 
-def test_a_network_plugin_without_a_variable():
+def test_fix_is_generic_for_a_plugin_without_an_mtu_variable():
     settings = {"network": {"plugin": "flannel", "encapsulation": "vxlan"}}
 
     (problem,) = judge(settings, b=Mtu(1500, 1400))
@@ -111,15 +111,15 @@ def test_a_network_plugin_without_a_variable():
     assert problem["fix"].startswith("Set the network plugin's MTU to 1350 for all hosts")
 
 
-def test_nothing_comes_back():
+def test_mtu_is_unknown_without_any_reply():
     assert judge(VXLAN, b=Mtu(1500, None), c=Mtu(None, None)) == [
         Unknown("mtu_path", "The MTU test received no UDP replies from b, c.")
     ]
 
 
-def test_a_target_that_is_silent_says_nothing_of_the_path():
+def test_unresponsive_target_is_ignored_if_another_replies():
     assert judge(VXLAN, b=Mtu(1500, None), c=Mtu(1500, 1500)) == []
 
 
-def test_nobody_to_send_to():
+def test_check_is_skipped_without_another_host():
     assert judge(VXLAN) == [Skipped("mtu_path", "No other host was available for the MTU test.")]

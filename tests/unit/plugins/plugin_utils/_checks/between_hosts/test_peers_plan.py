@@ -26,7 +26,7 @@ HUB = peer("m1", "kube_control_plane", "etcd", "k8s_cluster")
 WORKER = peer("w1", "kube_node", "k8s_cluster")
 
 
-def test_ports_are_read():
+def test_only_ports_used_between_hosts_are_read():
     own = {"port": 10257, "protocol": "tcp", "on": "kube_control_plane", "from": None}
 
     ports = plan.read_ports({"ports": [ETCD, own, API]})
@@ -39,11 +39,11 @@ def test_ports_are_read():
 
 
 @pytest.mark.parametrize("settings", [{}, {"ports": None}, {"ports": []}])
-def test_no_ports(settings):
+def test_missing_ports_setting_yields_no_ports(settings):
     assert plan.read_ports(settings) == []
 
 
-def test_every_mistake_at_once():
+def test_all_invalid_ports_are_reported_together():
     with pytest.raises(plan.PlanError) as caught:
         plan.read_ports(
             {
@@ -67,14 +67,14 @@ def test_every_mistake_at_once():
     ]
 
 
-def test_ports_that_are_no_list():
+def test_ports_setting_must_be_a_list():
     with pytest.raises(
         plan.PlanError, match=r"settings\.ports is '2380'; it must be a list of ports"
     ):
         plan.read_ports({"ports": "2380"})
 
 
-def test_who_offers_what_to_whom():
+def test_groups_determine_the_ports_to_open_and_to_probe():
     ports = plan.read_ports({"ports": [ETCD, API, VXLAN]})
     etcd, api, vxlan = ports
 
@@ -85,13 +85,13 @@ def test_who_offers_what_to_whom():
     assert plan.wanted(HUB, HUB, ports) == [etcd, api, vxlan]
 
 
-def test_a_number_that_two_groups_want_is_opened_once():
+def test_port_used_by_two_groups_is_opened_once():
     ports = plan.read_ports({"ports": [API, {**API, "from": "etcd"}, {**API, "protocol": "udp"}]})
 
     assert plan.offered(HUB.groups, ports) == [ports[0], ports[2]]
 
 
-def test_hubs_are_tried_all_against_all():
+def test_every_pair_of_hubs_is_tested():
     assert plan.hub_pairs(["a", "b", "c"]) == [
         ("a", "b"), ("a", "c"), ("b", "a"), ("b", "c"), ("c", "a"), ("c", "b"),
     ]  # fmt: skip
@@ -121,11 +121,11 @@ def test_workers_are_sampled_evenly():
         (["v", "w"], [], [("v", "w"), ("w", "v")]),
     ],
 )
-def test_few_hosts(workers, hubs, pairs):
+def test_worker_pairs_of_very_small_clusters(workers, hubs, pairs):
     assert plan.worker_pairs(workers, hubs, 3) == pairs
 
 
-def test_the_work_grows_with_the_hosts_and_not_with_their_square():
+def test_number_of_pairs_grows_linearly_with_the_hosts():
     def work(count):
         return len(plan.worker_pairs([f"w{number}" for number in range(count)], ["a", "b", "c"], 3))
 

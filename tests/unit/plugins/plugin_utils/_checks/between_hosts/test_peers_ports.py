@@ -28,7 +28,7 @@ PORTS = [ETCD, CLIENTS, KUBELET, VXLAN]
 
 
 def measured(results, states=None, firewall=None, names="abcdef", drops=()):
-    """What was measured with these results by pair, such as "a>b"; every port is offered unless states says else."""
+    """Build a Measured from results keyed by pair, such as "a>b". By default every port is listening."""
     peers = {name: Peer(name, frozenset(), None, None, None, (), drops) for name in names}
     found = Measured(peers, PORTS)
     for number, name in enumerate(names, 1):
@@ -51,13 +51,13 @@ def lines(problem):
     return [each["line"] for each in problem["commands"]]
 
 
-def test_all_is_open():
+def test_open_ports_pass():
     found = measured({"a>b": {ETCD: "open"}, "b>a": {ETCD: "open"}})
 
     assert list(judge("a", found)) == []
 
 
-def test_one_port_from_one_host():
+def test_port_blocked_for_one_source_is_reported_on_the_target():
     found = measured(
         {"b>a": {ETCD: "timeout", VXLAN: "open"}, "c>a": {ETCD: "open"}, "a>b": {ETCD: "open"}}
     )
@@ -68,7 +68,7 @@ def test_one_port_from_one_host():
             "severity": "block",
             "message": "TCP 2380 (etcd peers) on this host (10.1.1.1) cannot be reached from b: no response, "
             "possibly because a firewall drops the packets.",
-            # No chain of the host is known that drops it: no command, since that chain need not exist.
+            # No firewall chain on the host is known to drop the packets, so the fix has no command.
             "fix": "Allow 2380/tcp from 10.1.2.1 to 10.1.1.1 in security groups, in routers and firewalls on the "
             "path, and in the firewall of a. To find where, capture these ports on a with tcpdump during "
             "preflight: if the packets arrive, check its rules and its return route, otherwise the path.",
@@ -77,8 +77,8 @@ def test_one_port_from_one_host():
     assert problems("b", found) == []
 
 
-def test_what_nobody_reaches_is_said_once():
-    """As when a firewall drops all: the ports want different sources, and have one cause."""
+def test_ports_blocked_for_all_sources_are_one_finding():
+    """A firewall that drops everything is one cause, although the ports have different sources."""
     dropped = dict.fromkeys(PORTS, "timeout")
     found = measured(
         {
@@ -118,13 +118,13 @@ def test_different_results_are_different_findings():
     ]
 
 
-def test_an_error_without_words():
+def test_unrecognised_error_is_shown_by_its_errno_name():
     (problem,) = problems("a", measured({"b>a": {ETCD: "ENOBUFS", VXLAN: "open"}}))
 
     assert "from b: the error ENOBUFS." in problem["message"]
 
 
-def test_ufw():
+def test_fix_uses_ufw_if_the_host_runs_ufw():
     (problem,) = problems(
         "a", measured({"b>a": {ETCD: "timeout", CLIENTS: "timeout", VXLAN: "open"}}, firewall="ufw")
     )
@@ -136,7 +136,7 @@ IPTABLES = Place("iptables", "ip", "filter", "INPUT")
 NFT = Place("nftables", "inet", "own", "in")
 
 
-def test_the_chains_that_may_drop_it_get_a_rule_each():
+def test_fix_adds_a_rule_to_each_chain_that_may_drop_the_port():
     drops = ((ETCD.key, IPTABLES), (ETCD.key, NFT), (VXLAN.key, Place("nftables", "ip", "x", "y")))
 
     (problem,) = problems("a", measured({"b>a": {ETCD: "timeout", VXLAN: "open"}}, drops=drops))
@@ -149,7 +149,7 @@ def test_the_chains_that_may_drop_it_get_a_rule_each():
     assert "/etc/nftables.conf" in problem["fix"]
 
 
-def test_rules_for_ipv4_have_no_part_in_ipv6():
+def test_ipv4_chain_is_not_suggested_for_an_ipv6_source():
     found = measured({"b>a": {ETCD: "timeout", VXLAN: "open"}}, drops=((ETCD.key, IPTABLES),))
     found.addresses["b"] = "fd00::2"
 
@@ -158,7 +158,7 @@ def test_rules_for_ipv4_have_no_part_in_ipv6():
     assert problem["fix"].startswith("Allow 2380/tcp from fd00::2 to 10.1.1.1 in")
 
 
-def test_many_hosts_are_named_by_their_networks():
+def test_fix_summarises_many_sources_as_networks():
     names = "abcdefg"
     found = measured(
         {f"{name}>a": {VXLAN: "timeout"} for name in names[1:]},
@@ -173,7 +173,7 @@ def test_many_hosts_are_named_by_their_networks():
     assert "ip saddr '{ 10.1.1.0/24, 10.1.0.0/24 }' udp dport '{ 4789 }' accept" in problem["fix"]
 
 
-def test_ipv6():
+def test_nftables_fix_supports_ipv6_sources():
     found = measured({"b>a": {ETCD: "timeout", VXLAN: "open"}}, drops=((ETCD.key, NFT),))
     found.addresses["b"] = "fd00::2"
 
@@ -182,7 +182,7 @@ def test_ipv6():
     assert "ip6 saddr '{ fd00::2 }' tcp dport '{ 2380 }' accept" in problem["fix"]
 
 
-def test_many_ports_are_not_all_named():
+def test_long_port_list_is_truncated():
     many = [Port(number, "tcp", CLUSTER, CLUSTER, "x") for number in range(1001, 1021)]
     found = measured({"b>a": dict.fromkeys(many, "timeout") | {VXLAN: "open"}})
 
@@ -191,7 +191,7 @@ def test_many_ports_are_not_all_named():
     assert "TCP 1008 (x) and 12 more on this host" in problem["message"]
 
 
-def test_a_host_that_reaches_nobody_is_the_one_to_fix():
+def test_finding_goes_to_the_source_that_reaches_no_host():
     blocked = {ETCD: "unreachable", VXLAN: "timeout"}
     fine = {ETCD: "open"}
     found = measured(
@@ -208,14 +208,14 @@ def test_a_host_that_reaches_nobody_is_the_one_to_fix():
     assert problem["fix"].startswith("Fix the routes of a and allow its connections")
 
 
-def test_a_network_that_is_split_is_nobodys_own_fault():
+def test_network_partition_is_reported_on_both_hosts():
     blocked = {ETCD: "timeout"}
     found = measured({"a>b": blocked, "b>a": blocked}, names="ab")
 
     assert [len(problems(name, found)) for name in "ab"] == [1, 1]
 
 
-def test_what_could_not_be_tried():
+def test_untestable_ports_are_unknown_or_skipped():
     states = {ETCD: "denied", CLIENTS: "EADDRNOTAVAIL", KUBELET: "in_use", VXLAN: "in_use"}
     found = measured({"b>a": {KUBELET: "open"}}, states=states)
 
@@ -236,7 +236,7 @@ def test_what_could_not_be_tried():
     ]
 
 
-def test_nobody_tried():
+def test_ports_are_unknown_if_no_host_probed_them():
     assert list(judge("a", measured({}))) == [
         Unknown("port_blocked", "No other host could test this host's ports.")
     ]
@@ -249,7 +249,7 @@ def test_nobody_tried():
         ("a", PORTS, "There is no other host."),
     ],
 )
-def test_what_does_not_apply(names, known, reason):
+def test_check_is_skipped_without_ports_or_other_hosts(names, known, reason):
     found = measured({}, names=names)
     found.ports = known
 

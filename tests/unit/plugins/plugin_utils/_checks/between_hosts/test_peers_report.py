@@ -26,7 +26,10 @@ SETTINGS = {"etcd": {"heartbeat_ms": "250", "election_ms": "5000"}}
 
 
 def measured(lost=None):
-    """Three etcd members a, b, c, all well, of which some are lost: before anything, or (True) afterwards."""
+    """Return a measurement of three healthy etcd members a, b and c.
+
+    `lost` maps a host to "before" if it was lost at the start, or to True if it was lost midway.
+    """
     found = Measured(
         {name: Peer(name, frozenset({"etcd"}), None, None, None, ()) for name in "abc"}, [ETCD]
     )
@@ -69,7 +72,7 @@ WELL = {
 }
 
 
-def test_all_is_well():
+def test_report_of_healthy_hosts():
     assert judged(measured()) == {
         "hosts": dict.fromkeys("abc", WELL),
         "cluster": {"problems": [], "passed": ["etcd_rtt_high"], "unknown": [], "skipped": []},
@@ -88,7 +91,7 @@ def test_all_is_well():
     }
 
 
-def test_a_host_without_an_agent_passes_nothing():
+def test_checks_are_unknown_for_a_host_without_an_agent():
     found = judged(measured({"c": "before"}), {"d": "its connection type is local"})
 
     for name, reason in (
@@ -120,14 +123,14 @@ def test_a_member_without_an_agent_leaves_etcds_timing_unknown(lost, without, co
     assert cluster["unknown"] == [{"id": "etcd_rtt_high", "reason": f"Of {counts}."}]
 
 
-def test_a_host_that_is_lost_afterwards_keeps_what_was_measured():
+def test_host_lost_midway_keeps_its_earlier_results():
     found = judged(measured({"c": True}))["hosts"]["c"]
 
     assert found["passed"] == ["clock_offset", "port_blocked"]
     assert [each["id"] for each in found["unknown"]] == ["mtu_path"]
 
 
-def test_blocked_ports_are_listed_and_not_without_end(monkeypatch):
+def test_list_of_blocked_ports_is_capped(monkeypatch):
     monkeypatch.setattr(report, "_MOST_BLOCKED", 1)
     found = measured()
     found.results["a", "b"] = {ETCD: "timeout"}
@@ -143,14 +146,14 @@ def test_blocked_ports_are_listed_and_not_without_end(monkeypatch):
     }
 
 
-def test_no_settings_at_all():
+def test_report_works_without_settings():
     found = judged(measured(), settings={})
 
     assert found["cluster"]["skipped"][0]["id"] == "etcd_rtt_high"
     json.dumps(found)
 
 
-def test_what_blocks_is_said_with_its_host():
+def test_blocking_text_lists_only_blockers_with_their_host():
     found = measured()
     found.results["a", "b"] = {ETCD: "refused"}
     found.clocks["c"] = [Exchange(100.0, 100.002, 103.0)]
@@ -165,7 +168,7 @@ def test_what_blocks_is_said_with_its_host():
     assert report.blocking(judged(measured())) == ""
 
 
-def test_thresholds():
+def test_thresholds_are_parsed_and_merged_with_defaults():
     assert report.thresholds({"clock_offset_seconds": "2", "etcd_fsync_p99_ms": "other"}) == (
         {"clock_offset_seconds": 2.0, "clock_offset_block_seconds": 60.0},
         [],
@@ -180,7 +183,7 @@ def test_thresholds():
         (1 << 2000, hex(1 << 2000)[:60] + "..."),
     ],
 )
-def test_thresholds_that_are_none(value, shown):
+def test_invalid_thresholds_are_rejected(value, shown):
     assert report.thresholds({"clock_offset_seconds": value})[1] == [
         f"thresholds.clock_offset_seconds is {shown}; it must be a number above 0"
     ]

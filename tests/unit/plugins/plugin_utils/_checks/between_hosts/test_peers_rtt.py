@@ -10,7 +10,7 @@ import pytest
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.between_hosts import rtt
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.model import Skipped, Unknown
 
-# As kubespray_settings has them from Kubespray, which has them as text.
+# Kubespray defines these values as strings, and kubespray_settings passes them on.
 SETTINGS = {"etcd": {"heartbeat_ms": "250", "election_ms": "5000"}}
 MEMBERS = ["a", "b", "c"]
 
@@ -34,11 +34,11 @@ def test_the_matrix_has_medians_in_milliseconds():
 
 
 @pytest.mark.parametrize("milliseconds", [0.2, 40.0, 250.0])
-def test_what_fits(milliseconds):
+def test_round_trip_up_to_the_heartbeat_interval_passes(milliseconds):
     assert judge(MEMBERS, full(milliseconds), SETTINGS) == []
 
 
-def test_a_heartbeat_that_is_too_short():
+def test_heartbeat_shorter_than_the_round_trip_warns():
     found = full(20.0)
     found["b"]["c"] = 301.2
 
@@ -55,7 +55,7 @@ def test_a_heartbeat_that_is_too_short():
     }
 
 
-def test_an_election_timeout_that_is_too_short():
+def test_fix_raises_an_election_timeout_that_is_too_short():
     settings = {"etcd": {"heartbeat_ms": 250, "election_ms": 1000}}
 
     (problem,) = judge(MEMBERS, full(120.0), settings)
@@ -68,17 +68,17 @@ def test_an_election_timeout_that_is_too_short():
 @pytest.mark.parametrize(
     ("worst", "heartbeat", "election", "fix"),
     [
-        # A heartbeat of one round trip and an election timeout of ten are enough.
+        # A heartbeat of one round trip and an election timeout of ten round trips are enough.
         (100.0, 100, 1000, None),
         (100.1, 100, 5000, (150, 5000)),
         (100.1, 250, 1000, (250, 2500)),
-        # An election timeout is ten heartbeats at least, and both are multiples of 50 ms.
+        # The suggested election timeout is at least ten heartbeats, and both values are multiples of 50 ms.
         (201.0, 100, 1000, (250, 2500)),
         (250.1, 250, 2500, (300, 3000)),
         (5000.0, 100, 1000, (5000, 50000)),
     ],
 )
-def test_where_the_timing_begins_to_fit(worst, heartbeat, election, fix):
+def test_suggested_etcd_timing_at_the_boundaries(worst, heartbeat, election, fix):
     settings = {"etcd": {"heartbeat_ms": heartbeat, "election_ms": election}}
 
     problems = judge(MEMBERS, full(worst), settings)
@@ -88,7 +88,7 @@ def test_where_the_timing_begins_to_fit(worst, heartbeat, election, fix):
     assert fixes == ([said.format(*fix)] if fix else [])
 
 
-def test_no_timing_helps():
+def test_fix_suggests_closer_members_beyond_the_maximum_timeout():
     (problem,) = judge(MEMBERS, full(5001.0), SETTINGS)
 
     assert problem["fix"] == (
@@ -97,7 +97,7 @@ def test_no_timing_helps():
     )
 
 
-def test_ways_that_were_not_measured():
+def test_unmeasured_paths_make_the_check_unknown():
     found = full(1.0)
     del found["c"], found["a"]["c"]
 
@@ -109,7 +109,7 @@ def test_ways_that_were_not_measured():
     assert len(judge(MEMBERS, {}, SETTINGS)) == 1
 
 
-def test_one_member():
+def test_check_is_skipped_for_a_single_member():
     assert list(rtt.judge(["a"], {}, SETTINGS)) == [
         Skipped("etcd_rtt_high", "There are fewer than two etcd members.")
     ]
@@ -124,7 +124,7 @@ def test_one_member():
         {"etcd": {"heartbeat_ms": 250}},
     ],
 )
-def test_no_timing_is_known(settings):
+def test_check_is_skipped_if_etcd_timing_is_unknown(settings):
     assert judge(MEMBERS, full(1.0), settings) == [
         Skipped("etcd_rtt_high", "The etcd heartbeat interval and election timeout are unknown.")
     ]

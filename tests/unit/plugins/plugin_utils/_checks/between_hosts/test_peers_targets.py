@@ -27,7 +27,7 @@ def peer(probe=None, groups=("k8s_cluster", "etcd"), addresses=None, ports=(HIGH
     )
 
 
-def test_the_command_runs_the_python_that_was_found():
+def test_command_runs_the_python_found_by_node_probe():
     name, remote = peer({"python": {"path": "/opt/p y/python"}}).command
 
     assert name == b"n1"
@@ -44,7 +44,7 @@ def test_the_command_runs_the_python_that_was_found():
         ((HIGH,), ("etcd",), "passwordless", False),
     ],
 )
-def test_sudo_only_for_a_port_that_needs_it(ports, groups, status, through_sudo):
+def test_sudo_is_used_only_for_a_privileged_port(ports, groups, status, through_sudo):
     found = peer({**PROBE, "sudo": {"status": status}}, groups, ports=ports)
 
     assert found.command[1].startswith(b"exec sudo -n -- ") is through_sudo
@@ -58,13 +58,13 @@ def test_sudo_only_for_a_port_that_needs_it(ports, groups, status, through_sudo)
         ({"ip": "10.1.1.1", "access_ip": "192.0.2.9"}, "10.1.1.1", "192.0.2.9", None),
         ({"access_ip": "192.0.2.9"}, None, "192.0.2.9", None),
         ({"ansible_host": "node1.example.org"}, None, None, None),
-        # Where Kubespray has IPv6 only; else it takes the IPv4 address of the default route.
+        # ip6 applies only to an IPv6-only cluster. Otherwise Kubespray uses the default route's IPv4 address.
         ({**ONLY_6, "ansible_host": "192.0.2.1"}, "fd00::1", "fd00::1", "192.0.2.1"),
         ({**ONLY_6, "access_ip6": "fd00::9"}, "fd00::1", "fd00::9", None),
         ({"ip6": "fd00::1", "ipv4_stack": "true"}, None, None, None),
     ],
 )
-def test_addresses(addresses, bind, address, fallback):
+def test_addresses_are_chosen_from_inventory_variables(addresses, bind, address, fallback):
     found = peer(addresses=addresses)
 
     assert (found.bind, found.address, found.fallback) == (bind, address, fallback)
@@ -81,7 +81,7 @@ def test_addresses(addresses, bind, address, fallback):
         "unreachable",
     ],
 )
-def test_a_host_without_python(probe):
+def test_host_without_python_is_rejected(probe):
     with pytest.raises(targets.NoWayError, match=r"^node_probe found no Python on the host$"):
         peer(probe)
 
@@ -92,7 +92,7 @@ DROP = {
 }
 
 
-def test_what_may_drop_is_what_node_probe_found():
+def test_dropping_chains_come_from_node_probe():
     firewall = {"closed": [DROP], "perhaps": [{**DROP, "port": 2380, "tool": "ufw"}]}
 
     assert peer({**PROBE, "host": {"firewall": firewall}}).drops == (
@@ -110,11 +110,11 @@ def test_what_may_drop_is_what_node_probe_found():
         {"closed": [None, "x", {}, {**DROP, "port": [6443]}, {**DROP, "chain": "in; reboot"}]},
     ],
 )
-def test_a_firewall_that_makes_no_sense(firewall):
+def test_malformed_firewall_data_is_ignored(firewall):
     assert peer({**PROBE, "host": {"firewall": firewall}}).drops == ()
 
 
-def test_memberships():
+def test_memberships_map_each_host_to_its_groups():
     assert targets.memberships({"all": ["a", "b"], "etcd": ["a"], "empty": []}) == {
         "a": frozenset({"all", "etcd"}),
         "b": frozenset({"all"}),

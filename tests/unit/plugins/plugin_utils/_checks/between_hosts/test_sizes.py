@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Networks of pods and services against each other and the number of nodes."""
+"""Tests for pod and service networks: overlap with each other, and size for the number of nodes."""
 
 from __future__ import annotations
 
@@ -24,11 +24,11 @@ def cluster(nodes: int = 3, **other: Any) -> list[Any]:
     return list(sizes.judge({**SETTINGS, **other}, nodes))
 
 
-def test_networks_of_their_own_with_room_are_well() -> None:
+def test_separate_and_large_enough_networks_pass() -> None:
     assert cluster(64) == []
 
 
-def test_pods_and_services_in_one_network_block() -> None:
+def test_overlapping_pod_and_service_networks_block() -> None:
     assert cluster(services=["10.233.0.0/16"]) == [
         {
             "id": "pod_service_overlap",
@@ -44,7 +44,7 @@ def test_pods_and_services_in_one_network_block() -> None:
     ("nodes", "prefix", "room", "least"),
     [(65, 24, 64, 17), (3, 17, 0, 15), (5, 20, 4, 17), (1, 16, 0, 16)],
 )
-def test_more_nodes_than_the_pod_network_has_room_for_block(
+def test_pod_network_too_small_for_the_nodes_blocks(
     nodes: int, prefix: int, room: int, least: int
 ) -> None:
     assert cluster(nodes, node_prefixes=[prefix]) == [
@@ -58,7 +58,7 @@ def test_more_nodes_than_the_pod_network_has_room_for_block(
     ]
 
 
-def test_nodes_of_calico_borrow_addresses() -> None:
+def test_small_pod_network_only_warns_with_calico() -> None:
     [problem] = cluster(300, plugin="calico", node_prefixes=[26])
     assert problem["severity"] == "warn"
     assert problem["message"].endswith(
@@ -66,7 +66,7 @@ def test_nodes_of_calico_borrow_addresses() -> None:
     )
 
 
-def test_a_service_network_without_room_for_dns_blocks() -> None:
+def test_service_network_with_fewer_than_ten_addresses_blocks() -> None:
     assert cluster(services=["10.1.0.0/29", "fd86::/125"]) == [
         {
             "id": "service_network_small",
@@ -82,7 +82,7 @@ def test_a_service_network_without_room_for_dns_blocks() -> None:
     assert cluster(services=["10.1.0.0/28"]) == []
 
 
-def test_without_settings_nothing_is_known_of_the_cluster() -> None:
+def test_checks_are_unknown_without_network_settings() -> None:
     reason = "Cannot determine the pod and service networks."
     unknown = [Unknown(check.id, reason) for check in sizes.CHECKS]
     assert list(sizes.judge(None, 3)) == unknown

@@ -32,7 +32,7 @@ OVERLAP = ["pod_network_overlap"]
         ("calico", [{**BIRD, "dst": "10.233.1.0/26"}], ["service_network_overlap"]),
     ],
 )
-def test_routes(plugin, routes, expected):
+def test_only_foreign_routes_count_as_an_overlap(plugin, routes, expected):
     settings = {"plugin": plugin, "pods": ["10.233.64.0/18"], "services": ["10.233.0.0/18"]}
     findings = subnets.judge(
         {"n1": parse("[]", [json.dumps(routes), "[]"])}, settings, ["10.0.0.2"]

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Networks of pods and services against hosts."""
+"""Tests for overlaps of the pod and service networks with the hosts' addresses and routes."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ SETTINGS: dict[str, Any] = {
 
 
 def judged(hosts: Any, *more: Any) -> dict[str, list[Any]]:
-    """What is said of each of these hosts."""
+    """Return the findings for each host."""
     return {**{host: [] for host in hosts}, **by_place(subnets.judge(hosts, *more))}
 
 
@@ -34,7 +34,7 @@ def network(
     }
 
 
-def test_networks_that_no_host_has_are_well() -> None:
+def test_networks_unused_by_any_host_pass() -> None:
     hosts = {
         "n1": network(
             "10.0.0.1/24", ("10.0.0.0/24", None, "eth0"), ("172.17.0.0/16", None, "docker0")
@@ -83,14 +83,14 @@ FREE = "to a network that is unused in your environment, before the first deploy
         ),
     ],
 )
-def test_an_address_or_a_route_in_a_network_blocks(
+def test_host_address_or_route_inside_a_cluster_network_blocks(
     host: dict[str, Any], problem: dict[str, str]
 ) -> None:
     hosts = {"n1": host, "n2": network("10.0.0.2/24")}
     assert judged(hosts, SETTINGS) == {"n1": [problem], "n2": []}
 
 
-def test_a_route_to_a_larger_network_hides_a_part_of_it_and_is_said_once_for_all_hosts() -> None:
+def test_route_to_a_larger_network_is_one_warning_for_all_hosts() -> None:
     route = ("10.128.0.0/9", "10.0.0.254", "eth0")
     hosts = {f"n{number}": network(f"10.0.0.{number}/24", route) for number in (1, 2)}
     found = judged(hosts, {**SETTINGS, "services": ["192.168.0.0/20"]})
@@ -125,23 +125,23 @@ LIVE["interfaces"] += [
 ]
 
 
-def test_what_a_live_cluster_has_set_up_is_no_overlap() -> None:
+def test_routes_and_interfaces_of_a_running_cluster_are_not_an_overlap() -> None:
     assert judged({"n1": LIVE, "n2": network("10.0.0.2/24")}, SETTINGS) == {
         "n1": [],
         "n2": [],
     }
 
 
-def test_the_same_route_to_a_stranger_is_one() -> None:
+def test_pod_route_via_an_unknown_gateway_is_an_overlap() -> None:
     found = judged({"n1": LIVE}, SETTINGS)
     assert ["10.233.90.0/26, which has" in str(each) for each in found["n1"]] == [True]
 
 
-def test_the_address_of_a_host_that_does_not_answer_is_no_stranger_s() -> None:
+def test_pod_route_via_an_unreachable_inventory_host_is_not_an_overlap() -> None:
     assert judged({"n1": LIVE}, SETTINGS, ["10.0.0.2", "None"]) == {"n1": []}
 
 
-def test_both_families_are_looked_at_each_with_its_own_variable() -> None:
+def test_ipv6_overlap_names_the_ipv6_variable() -> None:
     settings = {
         **SETTINGS,
         "pods": ["10.233.64.0/18", "fd85::/48"],
@@ -170,7 +170,7 @@ def test_both_families_are_looked_at_each_with_its_own_variable() -> None:
         ),
     ],
 )
-def test_what_is_not_known_is_no_pass(
+def test_missing_data_makes_the_checks_unknown(
     host: dict[str, Any] | None, settings: dict[str, Any] | None, reason: str
 ) -> None:
     assert judged({"n1": host}, settings) == {
@@ -178,7 +178,7 @@ def test_what_is_not_known_is_no_pass(
     }
 
 
-def test_a_problem_counts_where_not_all_was_looked_at() -> None:
+def test_overlap_is_reported_even_if_the_route_list_is_incomplete() -> None:
     found = judged({"n1": network("10.233.64.5/24", complete=False)}, SETTINGS)
     assert [each["id"] if isinstance(each, dict) else each for each in found["n1"]] == [
         "pod_network_overlap",
@@ -189,7 +189,7 @@ def test_a_problem_counts_where_not_all_was_looked_at() -> None:
     ]
 
 
-def test_what_a_host_makes_up_breaks_nothing() -> None:
+def test_malformed_network_data_is_tolerated() -> None:
     strange = {
         "interfaces": [
             None,

@@ -18,7 +18,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.control_node i
 
 @pytest.fixture
 def home(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
-    """A home, a working directory and a system folder, all of them empty."""
+    """Create empty home, working, system and inventory directories, and return their parent."""
     for name in ("home", "work", "etc", "inventory"):
         (tmp_path / name).mkdir()
     monkeypatch.setenv("HOME", str(tmp_path / "home"))
@@ -41,7 +41,7 @@ def make(*files: Path) -> None:
         file.write_text("[defaults]\n")
 
 
-def test_none_at_all(home: Path) -> None:
+def test_no_config_file_is_not_a_problem(home: Path) -> None:
     found = places(home, None)
     assert [(place.source, place.state) for place in found] == [
         ("current directory", "missing"),
@@ -64,7 +64,7 @@ def test_none_at_all(home: Path) -> None:
     assert config_files.check(found, {}) == []
 
 
-def test_the_first_counts_and_the_homes_and_the_systems_behind_it_are_no_problem(
+def test_shadowed_home_and_system_files_are_not_a_problem(
     home: Path,
 ) -> None:
     current = home / "work" / "ansible.cfg"
@@ -75,7 +75,7 @@ def test_the_first_counts_and_the_homes_and_the_systems_behind_it_are_no_problem
     assert config_files.check(found, {"the inventory a": home / "work"}) == []
 
 
-def test_why_it_is_the_homes(home: Path) -> None:
+def test_report_explains_why_the_home_file_is_used(home: Path) -> None:
     own = home / "home" / ".ansible.cfg"
     make(own)
     assert config_files.values(places(home, own))["why"] == (
@@ -84,7 +84,7 @@ def test_why_it_is_the_homes(home: Path) -> None:
 
 
 @pytest.mark.parametrize("named", ["{}/etc/ansible.cfg", "{}/etc", "{}/etc/../etc"])
-def test_a_file_that_anothers_name_hides_is_named(home: Path, named: str) -> None:
+def test_file_shadowed_by_ansible_config_warns(home: Path, named: str) -> None:
     chosen, current = home / "etc" / "ansible.cfg", home / "work" / "ansible.cfg"
     make(chosen, current)
     found = places(home, chosen, {"ANSIBLE_CONFIG": named.format(home)})
@@ -101,7 +101,7 @@ def test_a_file_that_anothers_name_hides_is_named(home: Path, named: str) -> Non
     ]
 
 
-def test_the_current_one_named_by_the_variable_is_one_file(home: Path) -> None:
+def test_ansible_config_pointing_to_the_current_directory_is_listed_once(home: Path) -> None:
     current = home / "work" / "ansible.cfg"
     make(current)
     found = places(home, current, {"ANSIBLE_CONFIG": str(current)})
@@ -113,7 +113,7 @@ def test_the_current_one_named_by_the_variable_is_one_file(home: Path) -> None:
     assert config_files.check(found, {"the inventory": home / "work"}) == []
 
 
-def test_a_variable_that_names_nothing(home: Path) -> None:
+def test_ansible_config_pointing_to_a_missing_file_warns(home: Path) -> None:
     current = home / "work" / "ansible.cfg"
     make(current)
     found = places(home, current, {"ANSIBLE_CONFIG": f"{home}/none.cfg"})
@@ -130,7 +130,7 @@ def test_a_variable_that_names_nothing(home: Path) -> None:
     ]
 
 
-def test_a_variable_that_can_name_nothing(home: Path) -> None:
+def test_overlong_ansible_config_path_counts_as_missing(home: Path) -> None:
     found = places(home, None, {"ANSIBLE_CONFIG": "n" * 5000})
     assert found[0].state == "missing"
     assert config_files.check(found, {}) == [
@@ -146,7 +146,7 @@ def test_a_variable_that_can_name_nothing(home: Path) -> None:
     ]
 
 
-def test_a_world_writable_directory(home: Path) -> None:
+def test_file_in_a_world_writable_directory_warns(home: Path) -> None:
     make(home / "work" / "ansible.cfg")
     (home / "work").chmod(0o777)
     found = places(home, None)
@@ -162,7 +162,7 @@ def test_a_world_writable_directory(home: Path) -> None:
     ]
 
 
-def test_one_beside_the_inventory_is_named_once(home: Path) -> None:
+def test_unused_file_beside_the_inventory_is_reported_once(home: Path) -> None:
     beside = home / "inventory" / "ansible.cfg"
     make(beside)
     neighbours = {
@@ -180,13 +180,13 @@ def test_one_beside_the_inventory_is_named_once(home: Path) -> None:
     ]
 
 
-def test_an_inventory_beside_the_systems_is_none(home: Path) -> None:
+def test_system_file_beside_the_default_inventory_is_not_reported(home: Path) -> None:
     make(home / "etc" / "ansible.cfg", home / "work" / "ansible.cfg")
     found = places(home, home / "work" / "ansible.cfg")
     assert config_files.check(found, {"the inventory /etc/ansible/hosts": home / "etc"}) == []
 
 
-def test_an_unreadable_one(home: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_unreadable_file_is_reported(home: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     current = home / "work" / "ansible.cfg"
     make(current)
     monkeypatch.setattr(os, "access", lambda path, _mode: path != current)
@@ -197,7 +197,7 @@ def test_an_unreadable_one(home: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     assert problem["fix"] == "Make the file readable for this user, or remove it."
 
 
-def test_one_that_is_everybodys_is_not_closed_to_others(home: Path) -> None:
+def test_fix_does_not_suggest_chmod_for_a_sticky_shared_directory(home: Path) -> None:
     make(home / "work" / "ansible.cfg")
     (home / "work").chmod(0o1777)
     assert [problem["fix"] for problem in config_files.check(places(home, None), {})] == [
@@ -205,7 +205,7 @@ def test_one_that_is_everybodys_is_not_closed_to_others(home: Path) -> None:
     ]
 
 
-def test_a_command_is_one_for_a_path_with_blanks(home: Path) -> None:
+def test_fix_commands_quote_paths_with_spaces(home: Path) -> None:
     work = home / "my work"
     work.mkdir()
     make(work / "ansible.cfg", home / "etc" / "ansible.cfg")
@@ -218,7 +218,7 @@ def test_a_command_is_one_for_a_path_with_blanks(home: Path) -> None:
     assert problem["commands"][0]["line"] == f"chmod o-w '{work}'"
 
 
-def test_the_one_beside_the_inventory_comes_before_all_others(home: Path) -> None:
+def test_file_beside_the_inventory_is_the_expected_one(home: Path) -> None:
     inventory, current = home / "inventory" / "ansible.cfg", home / "work" / "ansible.cfg"
     playbook = home / "home" / "ansible.cfg"
     make(inventory, current, playbook)
@@ -229,7 +229,7 @@ def test_the_one_beside_the_inventory_comes_before_all_others(home: Path) -> Non
         return [problem["message"].partition(" is not read")[0] for problem in found]
 
     assert said(current, {}) == [f"{inventory} beside the inventory a"]
-    # Where that is in effect, nobody expects another one; and so on down the row.
+    # If the inventory's file is in effect, no other is reported. The playbook's file is next in line.
     assert said(inventory, {"ANSIBLE_CONFIG": str(inventory)}) == []
     inventory.unlink()
     assert said(current, {}) == [f"{playbook} beside the playbook b"]
@@ -239,7 +239,7 @@ def test_the_one_beside_the_inventory_comes_before_all_others(home: Path) -> Non
     ]
 
 
-def test_no_advice_leads_into_a_folder_where_it_would_not_be_read(home: Path) -> None:
+def test_fix_does_not_suggest_running_from_a_world_writable_directory(home: Path) -> None:
     beside = home / "inventory" / "ansible.cfg"
     make(beside)
     beside.parent.chmod(0o777)

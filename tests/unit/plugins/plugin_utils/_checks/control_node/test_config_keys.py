@@ -20,7 +20,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.control_node.c
     Known,
 )
 
-# As ansible-core's base.yml and the plugins' documentation have them, cut short.
+# Shortened from ansible-core's base.yml and from plugin documentation.
 DEFINITIONS: dict[str, dict[str, Any]] = {
     "DEFAULT_FORKS": {
         "ini": [{"section": "defaults", "key": "forks"}],
@@ -94,7 +94,7 @@ def test_a_file_is_read_as_ansible_reads_it(tmp_path: Path) -> None:
     ]
 
 
-def test_what_is_known_is_no_problem_and_nothing_more_is_loaded(tmp_path: Path) -> None:
+def test_known_keys_pass_without_loading_plugins(tmp_path: Path) -> None:
     path = tmp_path / "ansible.cfg"
     path.write_text("[defaults]\nforks = 5\ntimeout = 7\n[galaxy_server.mine]\nurl = x\n")
 
@@ -133,7 +133,7 @@ def test_what_is_known_is_no_problem_and_nothing_more_is_loaded(tmp_path: Path) 
         ("defaults", "zzz", "Remove the line, or install the plugin that uses it."),
     ],
 )
-def test_a_key_that_is_not_known_is_told_the_right_one(
+def test_unknown_key_is_reported_with_the_correct_name(
     tmp_path: Path, section: str, key: str, fix: str
 ) -> None:
     assert check(tmp_path, f"[{section}]\n\n{key} = secret\n") == [
@@ -146,7 +146,7 @@ def test_a_key_that_is_not_known_is_told_the_right_one(
     ]
 
 
-def test_a_key_that_older_releases_knew(tmp_path: Path) -> None:
+def test_removed_key_is_reported_with_its_replacement(tmp_path: Path) -> None:
     assert check(tmp_path, "[defaults]\ncallback_whitelist = x\n") == [
         warn(
             "config_key_removed",
@@ -171,9 +171,7 @@ def test_a_key_that_older_releases_knew(tmp_path: Path) -> None:
         ("ara", "api_client", "Remove the section, or install the plugin that uses it."),
     ],
 )
-def test_a_section_that_nobody_knows_is_one_problem(
-    tmp_path: Path, section: str, key: str, fix: str
-) -> None:
+def test_unknown_section_is_reported_once(tmp_path: Path, section: str, key: str, fix: str) -> None:
     assert check(tmp_path, f"[{section}]\n{key} = x\nother = y\n") == [
         warn(
             "config_section_unknown",
@@ -184,7 +182,7 @@ def test_a_section_that_nobody_knows_is_one_problem(
     ]
 
 
-def test_a_section_with_nothing_else_in_it_has_a_name_alone(tmp_path: Path) -> None:
+def test_fix_only_renames_the_section_if_all_its_keys_fit(tmp_path: Path) -> None:
     [problem] = check(tmp_path, "[default]\nforks = x\ntimeout = 7\n")
     assert problem["fix"] == "Rename the section to [defaults]."
 
@@ -192,7 +190,7 @@ def test_a_section_with_nothing_else_in_it_has_a_name_alone(tmp_path: Path) -> N
 @pytest.mark.parametrize(
     ("text", "fix"),
     [
-        # Ansible would end at a key or a section that comes twice.
+        # Ansible fails on a duplicate key or section.
         (
             "[ssh_connection]\nssh_args = a\nansible_ssh_args = b\n",
             "Remove the line: line 2 already sets [ssh_connection] ssh_args; ansible_ssh_args is the name of the "
@@ -221,13 +219,13 @@ def test_a_section_with_nothing_else_in_it_has_a_name_alone(tmp_path: Path) -> N
         ),
     ],
 )
-def test_what_the_file_has_already_is_not_written_a_second_time(
+def test_fix_does_not_duplicate_an_existing_key_or_section(
     tmp_path: Path, text: str, fix: str
 ) -> None:
     assert check(tmp_path, text, [Known("defaults", "callbacks_enabled")])[0]["fix"] == fix
 
 
-def test_the_advice_for_any_key_of_this_core_is_a_cure(tmp_path: Path) -> None:
+def test_suggested_key_is_valid_for_a_typo_in_any_ansible_core_key(tmp_path: Path) -> None:
     every = config_keys.known(C.config.get_configuration_definitions())
     names = {entry.key for entry in every}
     knowledge = Knowledge(every, list, lambda _section, _key: False)
@@ -246,12 +244,12 @@ def test_the_advice_for_any_key_of_this_core_is_a_cure(tmp_path: Path) -> None:
     assert cured > 100
 
 
-def test_no_advice_is_itself_deprecated(tmp_path: Path) -> None:
+def test_deprecated_key_is_never_suggested(tmp_path: Path) -> None:
     [problem] = check(tmp_path, "[defaults]\nold_pathh = x\n")
     assert problem["fix"] == "Remove the line, or install the plugin that uses it."
 
 
-def test_the_plugins_keys_count_and_an_installed_collections_too(tmp_path: Path) -> None:
+def test_keys_of_plugins_and_installed_collections_are_recognised(tmp_path: Path) -> None:
     text = "[callback_x]\na = 1\n[callback_y]\nb = 1\nc = 1\n"
     problems = check(tmp_path, text, [Known("callback_x", "a")], {"callback_y": {"b"}})
     assert [problem["message"] for problem in problems] == [
@@ -259,7 +257,7 @@ def test_the_plugins_keys_count_and_an_installed_collections_too(tmp_path: Path)
     ]
 
 
-def test_deprecated_keys_and_options(tmp_path: Path) -> None:
+def test_deprecated_keys_and_options_warn(tmp_path: Path) -> None:
     assert check(tmp_path, "[defaults]\nold_path = x\ngoing = 1\ncollections_path = y\n") == [
         warn(
             "config_key_deprecated",
@@ -288,7 +286,7 @@ def overridden(tmp_path: Path, text: str, environ: dict[str, str]) -> list[dict[
     )
 
 
-def test_environment_variables_that_override_the_file(tmp_path: Path) -> None:
+def test_environment_variables_that_override_the_file_warn(tmp_path: Path) -> None:
     text = "[defaults]\nforks = 5\n[ssh_connection]\nssh_args = -C\npipelining = true\n"
     environ = {"ANSIBLE_FORKS": "6", "ANSIBLE_SSH_ARGS": "", "ANSIBLE_PIPELINING": "1"}
     found = overridden(tmp_path, text, environ)
@@ -306,11 +304,11 @@ def test_environment_variables_that_override_the_file(tmp_path: Path) -> None:
     ]
 
 
-def test_the_same_value_overrides_nothing(tmp_path: Path) -> None:
+def test_environment_variable_with_the_same_value_is_not_an_override(tmp_path: Path) -> None:
     assert overridden(tmp_path, "[defaults]\nforks = 5\n", {"ANSIBLE_FORKS": "5"}) == []
 
 
-def test_where_the_collections_are_is_returned_and_no_problem(tmp_path: Path) -> None:
+def test_collections_path_override_is_listed_but_not_a_problem(tmp_path: Path) -> None:
     found = overridden(
         tmp_path, "[defaults]\ncollections_path = a\n", {"ANSIBLE_COLLECTIONS_PATH": "b"}
     )

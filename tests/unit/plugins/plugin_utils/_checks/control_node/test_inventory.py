@@ -40,7 +40,7 @@ def said(old, hosts, new):
                 said("k8s-cluster", "cp, w1", "k8s_cluster"),
             ],
         ),
-        # Both names, for old and new Kubesprays: nobody is left out.
+        # An inventory with both old and new group names leaves no host out.
         (
             {
                 "kube_control_plane": ["cp"],
@@ -58,16 +58,16 @@ def said(old, hosts, new):
         ({"kube_node": ["w1"]}, [inventory.NO_CONTROL_PLANE]),
     ],
 )
-def test_old_names_that_leave_hosts_out(groups, mistakes):
+def test_old_group_names_are_reported_if_they_leave_hosts_out(groups, mistakes):
     assert inventory.mistakes({**ALL, **groups}) == mistakes
 
 
-def test_what_is_no_cluster_yet_can_be_prepared():
+def test_inventory_without_a_control_plane_can_be_prepared():
     assert inventory.mistakes({"kube_node": ["w1"]}, control_plane=False) == []
     assert inventory.mistakes({"all": ["w1"]}, control_plane=False) == [inventory.NO_CONTROL_PLANE]
 
 
-def test_hosts_in_no_group():
+def test_ungrouped_host_warns():
     groups = {
         "all": ["cp", "spare", "nfs", "bastion", "localhost"],
         "kube_control_plane": ["cp"],

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Settings of ansible.cfg that keep Kubespray from its facts or from root."""
+"""Tests for ansible.cfg settings that deprive Kubespray of facts or of privilege escalation."""
 
 from __future__ import annotations
 

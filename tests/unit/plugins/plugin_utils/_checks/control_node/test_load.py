@@ -38,7 +38,7 @@ def probe(
     connect: float = 0.3,
     sudo: float | None = 0.01,
 ) -> dict[str, Any]:
-    """What node_probe returns, as far as it is looked at."""
+    """Return the parts of a node_probe result that the load checks read."""
     return {
         "latency": {
             "connect_seconds": connect,
@@ -70,7 +70,7 @@ def findings(
 
 
 def check(*given: Any, **options: Any) -> list[Problem]:
-    """The problems alone."""
+    """Return only the problems, without unknown or skipped checks."""
     return [each for each in findings(*given, **options) if isinstance(each, dict)]
 
 
@@ -82,15 +82,15 @@ def unknown(*given: Any, **options: Any) -> dict[str, str]:
     ("hosts", "forks"),
     [(1, 5), (5, 5), (5, 10), (5, 100), (9, 5), (20, 20), (19, 10), (39, 39), (300, 20), (300, 11)],
 )
-def test_sane_forks_are_not_worth_a_word(hosts: int, forks: int) -> None:
+def test_reasonable_forks_pass(hosts: int, forks: int) -> None:
     assert check([probe()] * hosts, forks) == []
 
 
-def test_no_hosts_are_no_problem() -> None:
+def test_empty_host_list_passes() -> None:
     assert check([]) == []
 
 
-def test_too_few_forks() -> None:
+def test_too_few_forks_warn() -> None:
     assert check([probe()] * 300, 5) == [
         warn(
             "forks_low",
@@ -104,7 +104,7 @@ def test_too_few_forks() -> None:
 @pytest.mark.parametrize(
     ("machine", "serves"), [(SMALL, 20), (Machine(16, 4000), 20)], ids=["cores", "memory"]
 )
-def test_too_many_forks(machine: Machine, serves: int) -> None:
+def test_too_many_forks_warn(machine: Machine, serves: int) -> None:
     assert check([probe()] * 300, 100, machine) == [
         warn(
             "forks_high",
@@ -129,14 +129,14 @@ def test_too_many_forks(machine: Machine, serves: int) -> None:
         ("cli: forks", "Run with --forks=20."),
     ],
 )
-def test_forks_are_changed_where_they_were_set(origin: str, fix: str) -> None:
+def test_forks_fix_refers_to_where_the_value_was_set(origin: str, fix: str) -> None:
     assert [problem["fix"] for problem in check([probe()] * 300, 5, origin=origin)] == [fix]
 
 
 @pytest.mark.parametrize(
     ("forks", "machine", "ids"),
     [
-        # More forks than the memory or the open files allow would be the next finding.
+        # Suggesting more forks than the memory or open file limit allows would only trigger another finding.
         (3, Machine(9, 24000, 500), []),
         (5, Machine(9, 24000, 500), []),
         (2, Machine(9, 24000, 500), ["forks_low"]),
@@ -145,7 +145,7 @@ def test_forks_are_changed_where_they_were_set(origin: str, fix: str) -> None:
         (5, Machine(9, 24000, None, 60), []),
     ],
 )
-def test_no_more_forks_are_wanted_than_there_is_room_for(
+def test_suggested_forks_respect_memory_and_open_file_limits(
     forks: int, machine: Machine, ids: list[str]
 ) -> None:
     problems = check([probe()] * 20, forks, machine)
@@ -153,7 +153,7 @@ def test_no_more_forks_are_wanted_than_there_is_room_for(
     assert all("--forks=5." in problem["fix"] for problem in problems)
 
 
-def test_fewer_forks_are_no_cure_where_they_would_be_too_few() -> None:
+def test_max_sessions_fix_does_not_suggest_too_few_forks() -> None:
     [problem] = check([probe(sessions=10), *[probe()] * 19], 20)
     assert problem["id"] == "sshd_max_sessions"
     assert problem["fix"] == (
@@ -163,7 +163,7 @@ def test_fewer_forks_are_no_cure_where_they_would_be_too_few() -> None:
     )
 
 
-def test_sessions_of_one_connection() -> None:
+def test_max_sessions_below_forks_warns() -> None:
     probes = [probe(sessions=limit) for limit in (10, 9, 8, 7, 100, None)] + [probe()] * 6
     assert check(probes, 11) == [
         warn(
@@ -186,7 +186,7 @@ def test_as_many_sessions_as_workers_are_enough() -> None:
     assert check([probe(sessions=10, startups=10)] * 12, 10) == []
 
 
-def test_startups_count_where_a_connection_is_kept_too_since_the_first_ones_come_at_once() -> None:
+def test_max_startups_below_forks_warns_even_with_persistent_connections() -> None:
     assert check([probe(sessions=12, startups=10), *[probe()] * 11], 12) == [
         warn(
             "sshd_max_startups",
@@ -210,29 +210,29 @@ def test_limits_of_sshd_that_only_root_may_read_are_unknown() -> None:
     probes = [probe(sessions=None), *[probe()] * 3]
     assert unknown(probes) == {"sshd_max_sessions": said, "sshd_max_startups": said}
     assert unknown(probes, persistent=False) == {"sshd_max_startups": said}
-    # One that --limit leaves out has said nothing either.
+    # The limits of a host outside --limit are unknown too.
     assert unknown([probe()])["sshd_max_sessions"].startswith("The sshd limits on n3 are unknown")
     assert unknown([probe()] * 3) == {}
 
 
-def test_without_ssh_there_is_no_sshd() -> None:
+def test_sshd_checks_are_skipped_for_other_connection_plugins() -> None:
     assert findings([probe()], persistent=None) == [
         Skipped("sshd_max_sessions", "The connection plugin is not ssh."),
         Skipped("sshd_max_startups", "The connection plugin is not ssh."),
     ]
 
 
-def test_what_nobody_measured_is_unknown() -> None:
+def test_missing_measurements_make_the_checks_unknown() -> None:
     told = unknown([{}, probe(), probe()], machine=Machine(2, 24000, None))
     assert told["timeout_short"] == "No measurements are available for n1."
     assert told["controller_memory_low"] == "The free memory of the control node is unknown."
 
 
-def test_sessions_count_only_where_tasks_are_delegated_to() -> None:
+def test_max_sessions_matters_only_on_delegation_targets() -> None:
     assert check([probe(), probe(sessions=1), *[probe()] * 10], 11) == []
 
 
-def test_startups_count_where_no_connection_is_kept() -> None:
+def test_max_startups_fix_suggests_control_persist_if_it_is_off() -> None:
     assert check([probe(sessions=1, startups=10), *[probe()] * 11], 12, persistent=False) == [
         warn(
             "sshd_max_startups",
@@ -251,7 +251,7 @@ def test_startups_count_where_no_connection_is_kept() -> None:
     ]
 
 
-def test_a_short_timeout() -> None:
+def test_short_connection_timeout_warns() -> None:
     assert check([probe(10, connect=0.5, sudo=1.25), probe(10, connect=0.25, sudo=None)]) == [
         warn(
             "timeout_short",
@@ -275,20 +275,20 @@ def test_a_short_timeout() -> None:
             ),
         ),
         ("--timeout", "Run with --timeout=60."),
-        # Which is stronger than the option.
+        # The variable has higher precedence than --timeout, so the fix does not offer that option.
         (
             "var: ansible_ssh_timeout",
             "Set the variable ansible_ssh_timeout to 60 where it is defined, in the inventory or with -e.",
         ),
     ],
 )
-def test_a_timeout_is_changed_where_it_was_set(origin: str, fix: str) -> None:
+def test_timeout_fix_refers_to_where_the_value_was_set(origin: str, fix: str) -> None:
     short = probe(10)
     short["latency"]["timeouts"]["origin"] = origin
     assert [problem["fix"] for problem in check([short])] == [fix]
 
 
-def test_a_short_timeout_of_some_hosts_and_a_slow_login() -> None:
+def test_timeout_warning_names_affected_hosts_and_allows_for_slow_logins() -> None:
     problem = check([probe(60), probe(29, connect=9), probe(10, sudo=None)])[0]
     assert problem["message"].startswith(
         "The connection timeout is 10 s (Ansible's default) for n2, n3, and 12 s for sudo. The slowest of these "
@@ -298,18 +298,18 @@ def test_a_short_timeout_of_some_hosts_and_a_slow_login() -> None:
 
 
 @pytest.mark.parametrize("timeout", [30, 300, 0, None])
-def test_a_timeout_that_is_long_enough_or_none(timeout: float | None) -> None:
+def test_long_or_disabled_timeout_passes(timeout: float | None) -> None:
     assert check([probe(timeout)]) == []
 
 
 @pytest.mark.parametrize("odd", [None, "text", {}, {"latency": None, "sudo": 5, "sshd": []}])
-def test_a_host_that_said_nothing_is_not_judged(odd: object) -> None:
+def test_host_without_probe_data_is_ignored(odd: object) -> None:
     assert check([odd]) == []
     assert [problem["id"] for problem in check([odd, probe(10)])] == ["timeout_short"]
 
 
 @pytest.mark.parametrize("machine", [Machine(9, 24000, 1999), Machine(9, 24000, 999)])
-def test_less_memory_free_than_the_workers_want(machine: Machine) -> None:
+def test_too_little_free_memory_for_the_workers_warns(machine: Machine) -> None:
     assert check([probe()] * 20, 20, machine) == [
         warn(
             "controller_memory_low",
@@ -319,7 +319,7 @@ def test_less_memory_free_than_the_workers_want(machine: Machine) -> None:
     ]
 
 
-def test_fewer_open_files_than_the_workers_want() -> None:
+def test_open_file_limit_too_low_for_the_workers_blocks() -> None:
     assert check([probe()] * 20, 20, Machine(9, 24000, None, 119)) == [
         block(
             "open_files_low",
@@ -352,22 +352,22 @@ def test_fewer_open_files_than_the_workers_want() -> None:
         ),
     ],
 )
-def test_a_cure_that_is_not_enough_is_not_offered(machine: Machine, fix: str) -> None:
+def test_fix_omits_options_that_would_not_be_enough(machine: Machine, fix: str) -> None:
     assert [problem["fix"] for problem in check([probe()] * 20, 20, machine)] == [fix]
 
 
 @pytest.mark.parametrize("machine", [Machine(9, 24000, 2000, 120), Machine(9, 24000, None, None)])
-def test_enough_memory_and_files_or_no_limit(machine: Machine) -> None:
-    # More forks than hosts are never used.
+def test_sufficient_or_absent_memory_and_file_limits_pass(machine: Machine) -> None:
+    # Ansible never starts more workers than there are hosts.
     assert check([probe()] * 20, 35, machine) == []
 
 
 @pytest.mark.parametrize("seconds", [0, None, 900, 3600])
-def test_a_task_may_take_its_time(seconds: int | None) -> None:
+def test_long_or_disabled_task_timeout_passes(seconds: int | None) -> None:
     assert list(load.check_task_timeout(Value(seconds, "default", TASKS))) == []
 
 
-def test_a_task_that_is_ended_early() -> None:
+def test_short_task_timeout_warns() -> None:
     assert list(load.check_task_timeout(Value(60, "env: ANSIBLE_TASK_TIMEOUT", TASKS))) == [
         warn(
             "task_timeout_short",

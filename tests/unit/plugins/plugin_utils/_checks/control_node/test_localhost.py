@@ -8,7 +8,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import block
 from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.control_node import localhost
 
 
-def test_in_a_group_of_kubespray() -> None:
+def test_localhost_in_a_kubespray_group_blocks() -> None:
     groups = {"all": ["localhost", "n1"], "kube_node": ["localhost", "n1"], "etcd": ["n1"]}
     assert localhost.problem(groups) == block(
         "localhost_in_inventory",
@@ -18,7 +18,7 @@ def test_in_a_group_of_kubespray() -> None:
     )
 
 
-def test_beside_the_cluster() -> None:
+def test_localhost_outside_the_kubespray_groups_blocks() -> None:
     assert localhost.problem({"all": ["localhost", "n1"], "kube_node": ["n1"]}) == block(
         "localhost_in_inventory",
         "localhost is listed in the inventory, although not in a Kubespray group: Kubespray's run_once checks may "
@@ -27,5 +27,5 @@ def test_beside_the_cluster() -> None:
     )
 
 
-def test_the_localhost_that_ansible_makes_up_is_in_no_group() -> None:
+def test_implicit_localhost_passes() -> None:
     assert localhost.problem({"all": ["n1"], "kube_node": ["n1"]}) is None

@@ -63,7 +63,7 @@ def callbacks(*names: str, missing: dict[str, str]) -> list[Finding]:
         ("mine", "mine", "Install the plugin, or remove it from callbacks_enabled."),
     ],
 )
-def test_a_callback_that_is_not_installed(name: str, full_name: str, fix: str) -> None:
+def test_missing_callback_plugin_warns(name: str, full_name: str, fix: str) -> None:
     assert callbacks("timer", name, missing={name: full_name}) == [
         warn(
             "callback_missing",
@@ -73,14 +73,14 @@ def test_a_callback_that_is_not_installed(name: str, full_name: str, fix: str) -
     ]
 
 
-def test_no_callbacks_are_enabled() -> None:
+def test_unset_callbacks_enabled_passes() -> None:
     assert (
         list(run.check_callbacks(Value(None, "default", CALLBACKS), lambda name: name, "python3"))
         == []
     )
 
 
-def test_a_limit_without_a_fact_cache() -> None:
+def test_limit_without_a_fact_cache_warns() -> None:
     others = ["n1", "n2", "n3", "n4"]
     assert list(
         run.check_fact_cache(Value("memory", "default", CACHE), PLACE, None, "n5", others)
@@ -108,7 +108,7 @@ def test_a_limit_without_a_fact_cache() -> None:
     ("plugin", "limit", "left_out"),
     [("memory", None, ["n1"]), ("jsonfile", "n5", ["n1"]), ("memory", "all", [])],
 )
-def test_no_limit_or_a_fact_cache(
+def test_unlimited_run_or_persistent_fact_cache_passes(
     plugin: str, limit: str | None, left_out: list[str], tmp_path: Path
 ) -> None:
     found = list(
@@ -120,7 +120,7 @@ def test_no_limit_or_a_fact_cache(
 @pytest.mark.parametrize(
     "plugin", ["jsonfile", "ansible.builtin.jsonfile", "community.general.pickle"]
 )
-def test_facts_where_anybody_may_write(plugin: str, tmp_path: Path) -> None:
+def test_world_writable_fact_cache_warns(plugin: str, tmp_path: Path) -> None:
     tmp_path.chmod(0o1777)
     assert list(run.check_fact_cache(Value(plugin, CONFIG, CACHE), PLACE, tmp_path, None, [])) == [
         warn(
@@ -137,20 +137,20 @@ def test_facts_where_anybody_may_write(plugin: str, tmp_path: Path) -> None:
     ("plugin", "folder"),
     [("redis", Path("/tmp")), ("jsonfile", Path("/no/such")), ("jsonfile", None)],
 )
-def test_a_cache_that_is_no_folder(plugin: str, folder: Path | None) -> None:
+def test_fact_cache_without_a_directory_is_not_a_problem(plugin: str, folder: Path | None) -> None:
     found = list(run.check_fact_cache(Value(plugin, CONFIG, CACHE), PLACE, folder, None, []))
     no_files = Skipped("fact_cache_public", "The fact cache redis does not use files.")
     assert found == ([no_files] if plugin == "redis" else [])
 
 
-def test_localhost_among_the_hosts() -> None:
+def test_localhost_in_the_inventory_is_reported() -> None:
     groups = {"all": ["localhost", "n1"], "kube_node": ["localhost", "n1"], "etcd": ["n1"]}
     [local] = run.check_hosts(groups, {})
     assert isinstance(local, dict)
     assert local["id"] == "localhost_in_inventory"
 
 
-def test_the_localhost_that_ansible_makes_up_is_in_no_group() -> None:
+def test_implicit_localhost_passes() -> None:
     assert list(run.check_hosts({"all": ["n1"], "kube_node": ["n1"]}, {})) == []
 
 
@@ -158,11 +158,11 @@ def asking(status: str, in_sudo_group: bool) -> dict[str, Any]:
     return {"sudo": {"status": status, "in_sudo_group": in_sudo_group}}
 
 
-def test_a_become_password_that_nobody_gave() -> None:
+def test_missing_become_password_warns() -> None:
     probes: dict[str, object] = {
         "n1": asking("password_required", True),
         "n2": asking("passwordless", True),
-        # Prepare is for this one: no password helps it.
+        # A password would not help n3, whose user is not in the sudo group: it needs the prepare playbook.
         "n3": asking("password_required", False),
         "n4": None,
     }
@@ -175,7 +175,7 @@ def test_a_become_password_that_nobody_gave() -> None:
     ]
 
 
-def test_what_sudo_asks_for_is_unknown_of_a_host_that_did_not_say_it() -> None:
+def test_become_password_check_is_unknown_without_sudo_data() -> None:
     probes: dict[str, object] = {
         "n1": asking("passwordless", True),
         "n2": None,
@@ -188,7 +188,9 @@ def test_what_sudo_asks_for_is_unknown_of_a_host_that_did_not_say_it() -> None:
     ]
 
 
-def test_folders_of_what_is_there(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_folders_lists_only_sources_that_exist_on_disk(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.chdir(tmp_path)
     (tmp_path / "prod").mkdir()
     (tmp_path / "prod" / "hosts.yml").touch()

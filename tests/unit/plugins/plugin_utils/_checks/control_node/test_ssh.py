@@ -52,7 +52,7 @@ def check(
     return ssh.check(settings, listed, lambda name: role_default and name.endswith("common_args"))
 
 
-def test_ansibles_defaults_are_no_problem() -> None:
+def test_ansible_defaults_pass() -> None:
     assert check() == []
 
 
@@ -66,7 +66,7 @@ def test_ansibles_defaults_are_no_problem() -> None:
         ("-o 'unclosed", {}),
     ],
 )
-def test_ssh_options(arguments: str, options: dict[str, str]) -> None:
+def test_ssh_options_are_parsed(arguments: str, options: dict[str, str]) -> None:
     assert ssh_options(arguments) == options
 
 
@@ -81,7 +81,7 @@ def test_ssh_options(arguments: str, options: dict[str, str]) -> None:
         "-o ControlMaster=auto -o ControlPersist=no",
     ],
 )
-def test_no_connection_kept_open(arguments: str) -> None:
+def test_disabled_connection_reuse_warns(arguments: str) -> None:
     assert check(ssh_args=value(arguments, "/x/k.cfg")) == [
         warn(
             "control_persist_off",
@@ -94,7 +94,7 @@ def test_no_connection_kept_open(arguments: str) -> None:
     ]
 
 
-def test_another_connection_than_ssh_has_none_of_this() -> None:
+def test_checks_are_skipped_for_other_connection_plugins() -> None:
     found = ssh.check(None, list, lambda _name: True)
     assert {each.reason for each in found if isinstance(each, Skipped)} == {
         "The connection plugin is not ssh."
@@ -114,7 +114,7 @@ def long_path(origin: str, path: str, fix: str) -> Problem:
     )
 
 
-def test_a_folder_just_short_enough_and_one_character_more() -> None:
+def test_control_path_dir_blocks_one_character_above_the_limit() -> None:
     fits = "/" + "d" * 78
     assert check(control_path_dir=value(fits, "default", key="control_path_dir")) == []
     assert check(
@@ -129,7 +129,9 @@ def test_a_folder_just_short_enough_and_one_character_more() -> None:
     ]
 
 
-def test_a_home_that_is_too_long_itself_is_no_advice(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_fix_does_not_suggest_a_home_directory_that_is_too_long(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     monkeypatch.setenv("HOME", "/" + "h" * 100)
     [problem] = check(
         control_path=value("/" + "c" * 91, "var: ansible_control_path", key="control_path"),
@@ -148,7 +150,7 @@ HOSTS = [
 ]
 
 
-def test_the_longest_host_counts() -> None:
+def test_control_path_is_measured_for_the_longest_host_name() -> None:
     path = "/home/me/.ansible/cp/ansible-server@a-very-long-name-of-a-host.in.a.long.domain.example.org:2222"
     given = value("%(directory)s/ansible-%%r@%%h:%%p", "/x/k.cfg", "control_path")
     fix = f"Remove control_path {IN_FILE}, so that Ansible uses a short hash as the socket name."
@@ -156,7 +158,7 @@ def test_the_longest_host_counts() -> None:
     assert check(HOSTS[:1], control_path=given) == []
 
 
-def test_a_control_path_among_the_arguments_of_ssh() -> None:
+def test_control_path_in_ssh_arguments_is_checked() -> None:
     arguments = (
         "-o ControlMaster=auto -o ControlPersist=1h -o ControlPath=/run/" + "d" * 50 + "/%C%%"
     )
@@ -165,13 +167,13 @@ def test_a_control_path_among_the_arguments_of_ssh() -> None:
     assert check(ssh_args=value(arguments, "var: ansible_ssh_args")) == [
         long_path("variable ansible_ssh_args", path, fix)
     ]
-    # It is named where it is, which need not be where the others are.
+    # The message names the setting that contains ControlPath, which need not be ssh_args.
     extra = value(arguments, "--ssh-extra-args", "ssh_extra_args")
     fix = "Remove ControlPath in --ssh-extra-args, so that Ansible uses a short hash as the socket name."
     assert check(ssh_extra_args=extra) == [long_path("--ssh-extra-args", path, fix)]
 
 
-def test_a_control_path_that_ansible_refuses_itself() -> None:
+def test_invalid_control_path_makes_the_check_unknown() -> None:
     assert check(
         control_path=value("%(direktory)s/%h", "env: ANSIBLE_SSH_CONTROL_PATH", key="control_path")
     ) == [
@@ -190,7 +192,7 @@ def test_a_control_path_that_ansible_refuses_itself() -> None:
         ("cli: ssh_common_args", "--ssh-common-args"),
     ],
 )
-def test_common_arguments_that_kubesprays_roles_undo(origin: str, said: str) -> None:
+def test_ssh_common_args_overridden_by_kubespray_roles_warn(origin: str, said: str) -> None:
     given = value("-o ProxyJump=gate", origin)
     assert check(ssh_common_args=given) == [
         warn(
@@ -203,7 +205,7 @@ def test_common_arguments_that_kubesprays_roles_undo(origin: str, said: str) -> 
     assert check(role_default=False, ssh_common_args=given) == []
 
 
-def test_roles_that_cannot_be_read_are_unknown() -> None:
+def test_common_args_check_is_unknown_if_roles_cannot_be_read() -> None:
     def unreadable(_name: str) -> bool:
         raise KubesprayError("Cannot read x.")
 
@@ -211,7 +213,7 @@ def test_roles_that_cannot_be_read_are_unknown() -> None:
     assert ssh.check(given, list, unreadable) == [Unknown("ssh_common_args_lost", "Cannot read x.")]
 
 
-def test_common_arguments_of_the_inventory_are_kept() -> None:
+def test_ssh_common_args_from_the_inventory_pass() -> None:
     given = value("-o ProxyJump=gate", "var: ansible_ssh_common_args")
     assert check(ssh_common_args=given) == []
 
@@ -229,7 +231,7 @@ CHECKING: dict[str, Any] = {
 
 
 @pytest.mark.parametrize(("changed", "found"), CHECKING.values(), ids=CHECKING)
-def test_host_keys_that_are_not_verified(changed: dict[str, Any], found: str) -> None:
+def test_disabled_host_key_checking_warns(changed: dict[str, Any], found: str) -> None:
     assert check(**changed) == [
         warn(
             "host_key_checking_off",
@@ -241,7 +243,7 @@ def test_host_keys_that_are_not_verified(changed: dict[str, Any], found: str) ->
     ]
 
 
-def test_all_that_switches_the_keys_off_is_named() -> None:
+def test_every_setting_that_disables_host_key_checking_is_named() -> None:
     [problem] = check(
         role_default=False,
         host_key_checking=value(False, "env: ANSIBLE_HOST_KEY_CHECKING"),
@@ -257,13 +259,13 @@ def test_all_that_switches_the_keys_off_is_named() -> None:
     assert problem["fix"].endswith(", then remove the settings.")
 
 
-def test_a_later_word_of_ssh_does_not_count() -> None:
+def test_first_value_of_an_ssh_option_wins() -> None:
     asks = value(f"{PERSIST} -o StrictHostKeyChecking=yes")
     never = value("-o StrictHostKeyChecking=no", key="ssh_extra_args")
     assert check(ssh_args=asks, ssh_extra_args=never) == []
 
 
-def test_known_hosts_in_the_bin() -> None:
+def test_known_hosts_file_of_dev_null_warns() -> None:
     given = value("-o UserKnownHostsFile=/dev/null -o UserKnownHostsFile=/x", "var: x")
     assert check(ssh_common_args=given) == [
         warn(

@@ -37,14 +37,14 @@ PYTEST = importlib.metadata.version("pytest")
 
 @pytest.fixture(autouse=True)
 def supported(monkeypatch: pytest.MonkeyPatch) -> None:
-    """This Python is one that the ansible-core in use names, whichever it is."""
+    """Make the running Python count as supported, whichever ansible-core is installed."""
     this = ".".join(platform.python_version_tuple()[:2])
     monkeypatch.setattr(versions, "supported_pythons", lambda: [this])
 
 
 @pytest.fixture
 def installed(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
-    """A Kubespray that needs two collections, of which there is c.old 1.5.0, and two libraries."""
+    """Return a fake Kubespray that requires two libraries. The collection c.old 1.5.0 is installed."""
     (tmp_path / "meta").mkdir()
     (tmp_path / "playbooks").mkdir()
     (tmp_path / "meta" / "runtime.yml").write_text("requires_ansible: '>=2.18.0,<2.19.0'\n")
@@ -63,7 +63,7 @@ def manifest(path: Path, dependencies: dict[str, str]) -> None:
     (path / "MANIFEST.json").write_text(json.dumps({"collection_info": info}))
 
 
-def test_all_that_matches(installed: Path) -> None:
+def test_matching_versions_pass(installed: Path) -> None:
     manifest(installed, {"c.old": ">=1.0.0,<2.0.0"})
     assert versions.check(installed, "2.18.19") == (
         {
@@ -113,7 +113,7 @@ def test_a_broken_kubespray_blocks(installed: Path) -> None:
     ]
 
 
-def test_another_core(installed: Path) -> None:
+def test_unsupported_ansible_core_blocks(installed: Path) -> None:
     assert versions.check(installed, "2.21.5")[1] == [
         block(
             "ansible_core_version",
@@ -134,7 +134,7 @@ def test_another_core(installed: Path) -> None:
     ]
 
 
-def test_libraries(installed: Path) -> None:
+def test_missing_library_blocks_and_wrong_version_warns(installed: Path) -> None:
     (installed / "requirements.txt").write_text(
         "ansible==11.13.0\n# why\npytest==1.0\nno-such-library<6 # bound\n"
         "no-such-pin==1.0\npytest>=1\nnot-for-this ; python_version < '3'\n-r other.txt\n"
@@ -161,7 +161,7 @@ def test_libraries(installed: Path) -> None:
     ]
 
 
-def test_collections(installed: Path) -> None:
+def test_missing_collection_blocks_and_wrong_version_warns(installed: Path) -> None:
     manifest(installed, {"c.old": ">=2.5.0", "c.none": "*"})
     assert versions.check(installed, "2.18.0")[1] == [
         warn(
@@ -191,12 +191,12 @@ def test_collections(installed: Path) -> None:
     ("wanted", "fits"),
     [("*", True), ("1.5.0", True), ("1.5", True), ("1.6.0", False), (">=1,!=1.5.0", False)],
 )
-def test_ranges_as_ansible_galaxy_writes_them(installed: Path, wanted: str, fits: bool) -> None:
+def test_version_ranges_use_ansible_galaxy_syntax(installed: Path, wanted: str, fits: bool) -> None:
     manifest(installed, {"c.old": wanted})
     assert (versions.check(installed, "2.18.0")[1] == []) is fits
 
 
-def test_a_range_that_nobody_can_read(installed: Path) -> None:
+def test_invalid_version_range_is_reported(installed: Path) -> None:
     manifest(installed, {"c.old": "newest"})
     [problem] = [each for each in versions.check(installed, "2.18.0")[1] if isinstance(each, dict)]
     assert problem["id"] == "kubespray_unreadable"
@@ -205,13 +205,13 @@ def test_a_range_that_nobody_can_read(installed: Path) -> None:
     )
 
 
-def test_a_collection_without_a_version_is_there(installed: Path) -> None:
+def test_collection_without_a_version_passes(installed: Path) -> None:
     (installed / "old" / "galaxy.yml").write_text("{}\n")
     manifest(installed, {"c.old": ">=2.5.0"})
     assert versions.check(installed, "2.18.0")[1] == []
 
 
-def test_a_python_that_the_core_does_not_name(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_python_unsupported_by_ansible_core_warns(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(versions, "supported_pythons", lambda: ["3.7", "3.8"])
     this = ".".join(platform.python_version_tuple()[:2])
     assert versions.check(None, "2.18.0")[1][0] == warn(
@@ -221,20 +221,24 @@ def test_a_python_that_the_core_does_not_name(monkeypatch: pytest.MonkeyPatch) -
     )
 
 
-def test_a_core_that_names_no_pythons(installed: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_python_check_is_unknown_if_ansible_core_lists_no_versions(
+    installed: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.setattr(versions, "supported_pythons", list)
     assert versions.check(installed, "2.18.0")[1] == [
         Unknown("python_version", "This ansible-core does not list its supported Python versions.")
     ]
 
 
-def test_the_pythons_of_the_core_in_use(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_installed_ansible_core_supports_the_running_python(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     monkeypatch.undo()
     this = ".".join(platform.python_version_tuple()[:2])
     assert this in versions.supported_pythons()
 
 
-def test_a_command_is_one_for_paths_with_blanks(
+def test_fix_commands_quote_paths_with_spaces(
     installed: Path, monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
     monkeypatch.setattr(sys, "executable", "/my venv/bin/python3")

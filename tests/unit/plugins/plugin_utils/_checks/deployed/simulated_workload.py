@@ -22,7 +22,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.workload impor
 
 
 def cluster_of(size):
-    """A healthy cluster: n1 is the control plane, the others are workers."""
+    """Return a healthy cluster of `size` hosts: n1 is the control plane, the others are workers."""
     cluster = whole_cluster.whole()
     for number in range(4, size + 1):
         name, address = f"n{number}", f"10.1.{number // 250}.{number % 250 + 1}"
@@ -34,11 +34,15 @@ def cluster_of(size):
 
 
 class Simulation:
-    """fails(source, probe) is the share of attempts that fail; pods and created override what the API host reports."""
+    """A simulated workload test.
+
+    `fails(source, probe)` returns the fraction of attempts that fail. `pods` and `created` override the API host's
+    result of the create step.
+    """
 
     def __init__(self, cluster, fails=lambda source, probe: 0, pods=None, **created):
         self.cluster, self.fails, self.pods, self.created = cluster, fails, pods or {}, created
-        # By host and step, a result in place of the simulated one.
+        # Maps (host, step) to a result that replaces the simulated one.
         self.results = {}
         self.requests = []
 
@@ -71,7 +75,7 @@ class Simulation:
         }  # fmt: skip
 
     def records(self, limit=None, planned=None):
-        """The steps in the order of playbooks/tasks/workload.yml."""
+        """Run the steps in the order of playbooks/tasks/workload.yml and return each host's record."""
         hosts = limit or list(self.cluster.hosts)
         planned = planned or plan.make(
             self.cluster, set(self.cluster.hosts) - set(hosts), 0, "owner"
@@ -90,7 +94,7 @@ class Simulation:
         return found
 
     def verify(self, results=None, levels=None):
-        """Evaluate the records; returns the problems by place and check."""
+        """Evaluate the records and return the problems, keyed by (host or CLUSTER, check id)."""
         self.workload = records.read(self.cluster, results or self.records())
         hosts, whole = check.judge(
             self.cluster,

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The judges of what each host tells of itself, and all judges together."""
+"""Tests for the verify checks that use one host's own probe, and for all checks together."""
 
 from __future__ import annotations
 
@@ -56,13 +56,13 @@ CERTIFICATES = {
     "/etc/ssl/etcd/ssl/member-n1.pem": "\n  ansible-playbook k8n.cluster.deploy -b",
     "/var/lib/kubelet/pki/kubelet-client-current.pem": f"an expired one.\n{RENEW}",
     "/var/lib/kubelet/pki/kubelet.crt": f"restarts the kubelet.\n{RENEW}",
-    # kubeadm renews none of these two.
+    # kubeadm renews neither of these two.
     "/etc/kubernetes/kubelet.conf": "/etc/kubernetes/kubelet.conf\n  systemctl restart kubelet",
     "/etc/kubernetes/ssl/webhook.crt": "Neither Kubespray nor Kubernetes issued this certificate",
 }
 
 
-def test_certificates(cluster):
+def test_expired_certificates_block_and_expiring_ones_warn(cluster):
     cluster.found["n1"]["certificates"]["first"] = [
         {"path": "/etc/kubernetes/ssl/apiserver.crt", "not_after": int(NOW) - DAY},
         {"path": "/etc/kubernetes/admin.conf", "not_after": int(NOW) - DAY},
@@ -108,7 +108,7 @@ def test_certificates(cluster):
 
 
 @pytest.mark.parametrize(("path", "fix"), CERTIFICATES.items())
-def test_the_fix_renews_the_certificate_and_kubelets_own_blocks_nothing(cluster, path, fix):
+def test_expired_certificate_has_a_matching_fix_and_kubelet_crt_only_warns(cluster, path, fix):
     cluster.found["n1"]["certificates"]["first"] = [{"path": path, "not_after": int(NOW) - DAY}]
 
     found: list[tuple[str, Any]] = list(certificates.judge(cluster))
@@ -119,7 +119,7 @@ def test_the_fix_renews_the_certificate_and_kubelets_own_blocks_nothing(cluster,
     assert problem["severity"] == ("warn" if path.endswith("kubelet.crt") else "block")
 
 
-def test_a_kernel_setting_that_was_written_and_never_loaded(cluster):
+def test_sysctl_that_is_configured_but_not_loaded_is_reported(cluster):
     cluster.found["n1"]["sysctl"]["differ"] = [
         {"key": "net/ipv4/ip_forward", "written": "1", "running": "0"},
         {"key": "net/ipv4/conf/eth0.100/rp_filter", "written": "2", "running": None},
@@ -159,7 +159,7 @@ def test_a_kernel_setting_that_was_written_and_never_loaded(cluster):
     ]
 
 
-def test_cluster_dns(cluster):
+def test_cluster_dns_warns_if_one_server_fails_and_blocks_if_all_do(cluster):
     cluster.found["n1"]["dns"]["answers"] = []
     cluster.found["n2"]["dns"]["answers"] = [
         {"server": "169.254.25.10", "error": "no answer within 2 s"},
@@ -197,7 +197,7 @@ def test_cluster_dns(cluster):
     )
 
 
-def test_every_check_of_a_whole_cluster_passes(cluster):
+def test_healthy_cluster_passes_every_check(cluster):
     hosts, all_of_it = check.judge(cluster, {})
 
     workers = {
@@ -214,14 +214,14 @@ def test_every_check_of_a_whole_cluster_passes(cluster):
         assert len(set(judged.passed)) == len(judged.passed)
 
 
-def test_the_ids_are_unique_and_each_judge_says_only_its_own():
+def test_check_ids_are_unique_and_each_is_a_host_or_cluster_check():
     ids = [each.id for judge in JUDGES for each in judge.CHECKS]
     assert len(set(ids)) == len(ids)
     for judge in JUDGES:
         assert (*judge.HOST_CHECKS, *judge.CLUSTER_CHECKS) == judge.CHECKS
 
 
-def test_nothing_passes_of_which_nothing_is_known(cluster):
+def test_no_check_passes_if_all_hosts_are_unreachable(cluster):
     for host in ADDRESSES:
         lose(cluster, host)
     gone = block("unreachable", "gone", "Bring it back.")
@@ -234,7 +234,7 @@ def test_nothing_passes_of_which_nothing_is_known(cluster):
 
 
 def shapes(value, path=()):
-    """Every place in a value at which something can be replaced."""
+    """Yield the path of every element in a nested value, including the root."""
     yield path
     for key in (
         value if isinstance(value, dict) else range(len(value)) if isinstance(value, list) else ()
@@ -242,8 +242,8 @@ def shapes(value, path=()):
         yield from shapes(value[key], (*path, key))
 
 
-def test_whatever_a_host_sends_is_judged_or_refused():
-    """Each part of a probe in turn is something else: nothing but a refusal, or findings, comes of it."""
+def test_any_probe_result_is_evaluated_or_rejected():
+    """Replace each part of a probe result with other values in turn: none may raise an exception."""
     good = probe("n1")
     assert shape.fits(good, shape.PROBE)
     refused = 0
@@ -266,7 +266,7 @@ def test_whatever_a_host_sends_is_judged_or_refused():
     assert refused > 500
 
 
-def test_the_shape_is_that_of_the_module(tmp_path):
+def test_module_output_matches_the_expected_shape(tmp_path):
     missing = str(tmp_path / "none")
     found = collect(
         Wanted(
@@ -307,7 +307,7 @@ GROUPS = {
 }
 
 
-def test_gather_what_was_registered():
+def test_gather_builds_the_cluster_from_registered_results():
     cluster, lost = gather.gather(
         GROUPS,
         HOSTVARS,
@@ -339,7 +339,7 @@ def test_gather_what_was_registered():
     assert gather.api_server(cluster) == {"host": "n1", "address": "192.0.2.1"}
 
 
-def test_a_host_that_was_left_out_is_no_problem_and_not_known():
+def test_host_outside_the_limit_is_unknown_rather_than_a_problem():
     cluster, lost = gather.gather(
         GROUPS, HOSTVARS, {"n1": probe("n1"), "n2": probe("n2")}, ["n3"], {}, NOW, NOW
     )
@@ -348,7 +348,7 @@ def test_a_host_that_was_left_out_is_no_problem_and_not_known():
     assert cluster.unseen == {"n3": "the host was left out of this run (--limit)."}
 
 
-def test_a_module_that_did_not_run_and_one_that_sent_something_else():
+def test_failed_module_or_malformed_result_is_probe_failed():
     results = {
         "n1": {
             "failed": True,
@@ -366,7 +366,7 @@ def test_a_module_that_did_not_run_and_one_that_sent_something_else():
     assert "a password is required" in lost["n1"]["message"]
 
 
-def test_the_address_of_an_api_server_of_ipv6(cluster):
+def test_ipv6_api_server_address_is_bracketed(cluster):
     cluster.hosts["n1"].variables["ip"] = "fd00::1"
 
     assert gather.api_server(cluster) == {"host": "n1", "address": "[fd00::1]"}

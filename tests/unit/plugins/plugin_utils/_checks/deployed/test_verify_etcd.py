@@ -38,7 +38,7 @@ def judged(cluster: Cluster) -> list[tuple[str, Any]]:
 
 
 def stop(cluster, host):
-    """The member does not answer, and the others say so."""
+    """Simulate a stopped etcd member on `host`, which the other members report as unhealthy."""
     part = cluster.found[host]["etcd"]
     part.update(
         status=None,
@@ -54,11 +54,11 @@ def stop(cluster, host):
                     each["error"] = "context deadline exceeded"
 
 
-def test_a_whole_etcd(cluster):
+def test_healthy_etcd_passes(cluster):
     assert judged(cluster) == []
 
 
-def test_one_of_three_has_not_started_which_kubespray_lets_pass(cluster):
+def test_one_stopped_member_blocks_although_kubespray_accepts_it(cluster):
     stop(cluster, "n2")
 
     assert judged(cluster) == [
@@ -77,11 +77,11 @@ def test_one_of_three_has_not_started_which_kubespray_lets_pass(cluster):
     ]
 
 
-def test_two_of_three_are_gone(cluster):
+def test_two_stopped_members_of_three_lose_quorum(cluster):
     stop(cluster, "n2")
     stop(cluster, "n3")
     last = cluster.found["n1"]["etcd"]
-    # What a real member says then: it lists, it knows no leader, and nobody is healthy.
+    # A real surviving member still lists the members, but reports no leader and no healthy endpoint.
     last["status"].update(leader="0", errors=["etcdserver: no leader"])
     last["health"] = [{**each, "error": "context deadline exceeded"} for each in last["health"]]
 
@@ -111,7 +111,7 @@ def test_two_of_three_are_gone(cluster):
     ) in found
 
 
-def test_a_host_that_is_down_is_known_from_the_others(cluster):
+def test_member_on_an_unreachable_host_is_reported_through_its_peers(cluster):
     stop(cluster, "n2")
     lose(cluster, "n2")
 
@@ -135,10 +135,10 @@ def test_a_host_that_is_down_is_known_from_the_others(cluster):
     ]
 
 
-def test_a_host_that_ansible_cannot_reach_and_etcd_can(cluster):
+def test_member_is_healthy_if_only_ansible_cannot_reach_its_host(cluster):
     lose(cluster, "n2")
 
-    # Its membership and its health are known, and well.
+    # The other members confirm the membership and health of n2, so those checks pass.
     assert {each.id for _place, each in judged(cluster)} == {
         "etcd_clusters_differ",
         "etcd_alarm",
@@ -147,7 +147,7 @@ def test_a_host_that_ansible_cannot_reach_and_etcd_can(cluster):
     }
 
 
-def test_nobody_can_be_asked(cluster):
+def test_all_checks_are_unknown_if_no_host_is_reachable(cluster):
     for host in ("n1", "n2", "n3"):
         lose(cluster, host)
 
@@ -163,7 +163,7 @@ def test_nobody_can_be_asked(cluster):
     }
 
 
-def test_no_etcd_on_a_host_of_the_group(cluster):
+def test_etcd_host_without_etcd_installed_blocks(cluster):
     cluster.found["n3"]["etcd"].update(configured=False, status=None, members=None, health=None)
 
     found = judged(cluster)
@@ -185,7 +185,7 @@ def test_no_etcd_on_a_host_of_the_group(cluster):
     }
 
 
-def test_a_member_that_the_others_do_not_know(cluster):
+def test_host_missing_from_the_member_list_blocks(cluster):
     stop(cluster, "n3")
     for host in ("n1", "n2"):
         cluster.found[host]["etcd"]["members"] = [member("n1"), member("n2")]
@@ -206,7 +206,7 @@ def test_a_member_that_the_others_do_not_know(cluster):
     )
 
 
-def test_a_member_that_has_never_started_which_kubespray_does_not_ask(cluster):
+def test_registered_member_that_never_started_blocks(cluster):
     stop(cluster, "n3")
     for host in ("n1", "n2"):
         part = cluster.found[host]["etcd"]
@@ -228,7 +228,7 @@ def test_a_member_that_has_never_started_which_kubespray_does_not_ask(cluster):
     assert [each["id"] for each in found] == ["etcd_member_missing"]
 
 
-def test_a_host_of_which_no_other_member_tells(cluster):
+def test_member_health_is_unknown_if_no_peer_reports_it(cluster):
     lose(cluster, "n3")
     for host in ("n1", "n2"):
         cluster.found[host]["etcd"]["health"] = None
@@ -238,7 +238,7 @@ def test_a_host_of_which_no_other_member_tells(cluster):
     )
 
 
-def test_a_member_that_is_no_host_of_the_group(cluster):
+def test_member_outside_the_etcd_group_blocks(cluster):
     for host in ("n1", "n2", "n3"):
         cluster.found[host]["etcd"]["members"].append(
             {
@@ -272,7 +272,7 @@ def test_a_member_that_is_no_host_of_the_group(cluster):
     ]
 
 
-def test_a_host_that_made_a_cluster_of_its_own(cluster):
+def test_member_with_a_different_cluster_id_blocks(cluster):
     own = cluster.found["n3"]["etcd"]
     own["status"].update(cluster="c9", leader="n3n3n3n3")
     own["members"] = [member("n3")]
@@ -290,7 +290,7 @@ def test_a_host_that_made_a_cluster_of_its_own(cluster):
     )
 
 
-def test_a_member_that_answers_only_itself(cluster):
+def test_member_unreachable_from_its_peers_blocks(cluster):
     for host in ("n1", "n2"):
         cluster.found[host]["etcd"]["health"][2]["error"] = "connection refused"
 
@@ -310,7 +310,7 @@ def test_a_member_that_answers_only_itself(cluster):
     ]
 
 
-def test_a_learner(cluster):
+def test_learner_is_reported(cluster):
     for host in ("n1", "n2", "n3"):
         cluster.found[host]["etcd"]["members"][1]["learner"] = True
 
@@ -319,7 +319,7 @@ def test_a_learner(cluster):
     assert found["message"].startswith("This host's etcd member is a learner, which has no vote.")
 
 
-def test_terms_that_differ(cluster):
+def test_differing_raft_terms_warn(cluster):
     cluster.found["n2"]["etcd"]["status"]["term"] = 9
 
     assert judged(cluster) == [
@@ -350,8 +350,8 @@ NO_SPACE = Fix(
 )
 
 
-def test_an_alarm_and_a_full_database(cluster):
-    # Every member reports the alarms of all.
+def test_nospace_alarm_blocks_and_large_database_warns(cluster):
+    # Every member reports the alarms of all members.
     for number, host in enumerate(ADDRESSES):
         cluster.found[host]["etcd"]["status"].update(
             member=f"a{number}", errors=["memberID:161 alarm:NOSPACE "]
@@ -359,7 +359,7 @@ def test_an_alarm_and_a_full_database(cluster):
         cluster.found[host]["etcd"]["members"] = [
             {**member(each), "id": f"a{n}"} for n, each in enumerate(ADDRESSES)
         ]
-        # And for etcdctl none of them is healthy then.
+        # While an alarm is active, etcdctl reports every member as unhealthy.
         for each in cluster.found[host]["etcd"]["health"]:
             each["error"] = "Active Alarm(s): NOSPACE "
     cluster.found["n2"]["etcd"]["status"].update(size_bytes=2040109466, used_bytes=1073741824)
@@ -400,7 +400,7 @@ def test_an_alarm_and_a_full_database(cluster):
         ("etcdserver: something is wrong", "This host's etcd member reports etcdserver: something is wrong."),
     ],
 )  # fmt: skip
-def test_an_alarm_of_a_member_that_is_no_host_is_told_once(cluster, error, message):
+def test_alarm_of_a_member_outside_the_inventory_is_reported_once(cluster, error, message):
     for host in ("n1", "n2") if "memberID" in error else ("n1",):
         cluster.found[host]["etcd"]["status"]["errors"] = [error]
 
@@ -409,8 +409,8 @@ def test_an_alarm_of_a_member_that_is_no_host_is_told_once(cluster, error, messa
     assert (place, found["id"], found["message"]) == ("n1", "etcd_alarm", message)
 
 
-def test_a_foreign_member_that_answers_counts(cluster):
-    """Four members, one of them a stranger that answers, one that never started: three of four, not two."""
+def test_responding_foreign_member_counts_towards_quorum(cluster):
+    """Of four members, one is foreign but responds and one never started: three respond, not two."""
     stranger = {
         **member("n3"),
         "id": "ffff",
@@ -457,7 +457,7 @@ def test_a_foreign_member_that_answers_counts(cluster):
             ),
         ),
         ("activating", FIX_MEMBER),
-        # kubeadm's is a pod.
+        # With kubeadm, etcd runs as a static pod and has no systemd service.
         (
             None,
             (
@@ -468,7 +468,7 @@ def test_a_foreign_member_that_answers_counts(cluster):
         ),
     ],
 )
-def test_how_a_member_comes_back(cluster, service, fix):
+def test_fix_for_a_stopped_member_depends_on_its_service_state(cluster, service, fix):
     cluster.found["n2"]["etcd"].update(service=service, status=None, members=None, health=None)
     cluster.found["n2"]["etcd"]["errors"] = {"status": "connection refused"}
 
@@ -477,18 +477,18 @@ def test_how_a_member_comes_back(cluster, service, fix):
     assert (found["id"], found["fix"]) == ("etcd_member_unhealthy", fix)
 
 
-def test_without_a_group_etcd_the_control_plane_is_it(cluster):
+def test_control_plane_hosts_are_the_etcd_hosts_without_an_etcd_group(cluster):
     for name, host in cluster.hosts.items():
         cluster.hosts[name] = type(host)(name, host.groups - {"etcd"}, host.variables)
 
     assert cluster.etcd == ["n1"]
-    # The other two members are foreign then.
+    # The other two members then count as foreign.
     ((place, found),) = judged(cluster)
     assert (place, found["id"]) == (CLUSTER, "etcd_member_foreign")
 
 
-def test_a_name_in_etcd_is_a_name_or_not_known(cluster):
-    """It becomes a variable of the inventory, in which Ansible runs templates on the control node."""
+def test_invalid_etcd_member_names_are_dropped(cluster):
+    """The name becomes an inventory variable, and Ansible would evaluate a template in it on the control node."""
     for part in cluster.found.values():
         part["etcd"]["members"][1]["name"] = "{{ lookup('pipe', 'evil') }}"
         part["etcd"]["members"][2]["name"] = ""

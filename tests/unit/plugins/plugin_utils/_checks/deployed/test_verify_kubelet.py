@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The judges of each host as a node: kubelet, engine, login, pod range, clock, registries."""
+"""Tests for the per-node checks: kubelet, container runtime, credentials, pod CIDR, clock and registries."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ def judged(judge, cluster) -> list[tuple[str, Any]]:
 
 
 @pytest.mark.parametrize("judge", [kubelet, clock, registries])
-def test_a_whole_cluster_and_a_host_that_could_not_be_asked(cluster, judge):
+def test_healthy_hosts_pass_and_an_unreachable_host_is_unknown(cluster, judge):
     assert judged(judge, cluster) == []
     lose(cluster, "n3")
     assert judged(judge, cluster) == [
@@ -73,13 +73,13 @@ def test_a_whole_cluster_and_a_host_that_could_not_be_asked(cluster, judge):
         ),
     ],
 )
-def test_a_kubelet_that_does_not_run(cluster, changes, message, fix):
+def test_stopped_or_unhealthy_kubelet_blocks(cluster, changes, message, fix):
     cluster.found["n2"]["kubelet"].update(changes)
 
     assert judged(kubelet, cluster) == [("n2", block("kubelet_not_running", message, fix))]
 
 
-def test_no_kubelet_at_all(cluster):
+def test_checks_are_unknown_if_no_kubelet_is_installed(cluster):
     cluster.found["n2"]["kubelet"].update(service=None, login=None, engine=[])
 
     why = "there is no kubelet.conf on this host."
@@ -91,7 +91,7 @@ def test_no_kubelet_at_all(cluster):
     ]  # fmt: skip
 
 
-def test_a_container_engine_that_is_down(cluster):
+def test_stopped_container_runtime_blocks(cluster):
     cluster.found["n2"]["kubelet"]["engine"] = [
         {"unit": "docker.service", "state": "active"},
         {"unit": "cri-dockerd.service", "state": "failed"},
@@ -118,7 +118,7 @@ def test_a_container_engine_that_is_down(cluster):
     ]
 
 
-def test_a_kubelet_that_the_api_server_does_not_know(cluster):
+def test_rejected_kubelet_credentials_block(cluster):
     cluster.found["n2"]["kubelet"]["login"].update(status=401, known=False)
 
     assert judged(kubelet, cluster) == [
@@ -148,7 +148,7 @@ def test_a_kubelet_that_the_api_server_does_not_know(cluster):
     ]
 
 
-def test_a_kubelet_that_reaches_no_api_server(cluster):
+def test_kubelet_that_cannot_reach_the_api_server_blocks(cluster):
     cluster.found["n2"]["kubelet"]["login"].update(
         status=None, known=False, error="Connection refused"
     )
@@ -162,7 +162,7 @@ def test_a_kubelet_that_reaches_no_api_server(cluster):
     assert unknown == ("n2", Unknown("kubelet_refused", "the kubelet cannot reach any API server."))
 
 
-def test_a_node_that_was_registered_anew_has_another_range_than_its_pods(cluster):
+def test_reregistered_node_with_pods_outside_its_pod_cidr_blocks(cluster):
     cluster.found["n1"]["kubernetes"]["nodes"][1]["pod_ranges"] = ["10.233.67.0/24", "fd00::/64"]
 
     assert judged(kubelet, cluster) == [
@@ -181,19 +181,19 @@ def test_a_node_that_was_registered_anew_has_another_range_than_its_pods(cluster
             ),
         )
     ]
-    # Before there is a pod that needs a bridge.
+    # Until the first pod creates the bridge, only flannel's file has the range.
     cluster.found["n2"]["kubelet"]["ranges"] = [
         {"name": "/run/flannel/subnet.env", "address": "10.233.62.1/24"}
     ]
     ((_place, found),) = judged(kubelet, cluster)
-    # Flannel's file goes first: a pod that is made before flannel has written it anew waits.
+    # Remove flannel's file first, so that new pods wait until flannel has rewritten it.
     assert found["fix"].endswith("as root:\n  rm -f /run/flannel/subnet.env\n  crictl rmp -fa")
 
 
 @pytest.mark.parametrize(
     ("ranges", "bridges"),
     [
-        # A plugin with blocks of its own gives the node no range, or has no such bridge.
+        # A plugin with its own IPAM blocks assigns no pod CIDR to the node, or has no such bridge.
         ([], ["10.233.62.1/24"]),
         (["10.233.67.0/24"], []),
         (["fd00::/64"], ["10.233.62.1/24"]),
@@ -201,7 +201,7 @@ def test_a_node_that_was_registered_anew_has_another_range_than_its_pods(cluster
         (["what"], ["10.233.62.1/24"]),
     ],
 )
-def test_ranges_that_say_nothing(cluster, ranges, bridges):
+def test_missing_or_incomparable_pod_ranges_are_not_reported(cluster, ranges, bridges):
     cluster.found["n1"]["kubernetes"]["nodes"][1]["pod_ranges"] = ranges
     cluster.found["n2"]["kubelet"]["ranges"] = [
         {"name": "cni0", "address": address} for address in bridges
@@ -211,7 +211,7 @@ def test_ranges_that_say_nothing(cluster, ranges, bridges):
 
 
 def with_flannel(cluster, *in_flannel):
-    """Its file is on the second host, and these nodes have its annotation."""
+    """Put flannel's subnet.env on n2, and the flannel annotation on the nodes in `in_flannel`."""
     for node in cluster.found["n1"]["kubernetes"]["nodes"]:
         node["in_flannel"] = node["name"] in in_flannel
     cluster.found["n2"]["kubelet"]["ranges"] = [
@@ -220,8 +220,8 @@ def with_flannel(cluster, *in_flannel):
     return cluster
 
 
-def test_a_node_that_was_registered_anew_with_the_same_range_is_not_in_flannel(cluster):
-    # On the third host flannel has not started yet, which is another check's finding.
+def test_reregistered_node_without_flannel_annotations_blocks(cluster):
+    # Flannel has not started on n3 yet, which another check reports.
     assert judged(kubelet, with_flannel(cluster, "n1")) == [
         (
             "n2",
@@ -239,7 +239,7 @@ def test_a_node_that_was_registered_anew_with_the_same_range_is_not_in_flannel(c
 
 
 @pytest.mark.parametrize("in_flannel", [["n1", "n2"], []], ids=["in it", "another plugin"])
-def test_flannels_file_alone_says_nothing(cluster, in_flannel):
+def test_flannel_subnet_file_alone_is_not_a_problem(cluster, in_flannel):
     assert judged(kubelet, with_flannel(cluster, *in_flannel)) == []
 
 
@@ -249,18 +249,18 @@ def off(cluster, **seconds):
     return [(place, found["message"].split(":")[0]) for place, found in judged(clock, cluster)]
 
 
-def test_a_clock_ten_minutes_off(cluster):
+def test_clock_ten_minutes_off_blocks(cluster):
     assert off(cluster, n2=600) == [
         ("n2", "The clock is about 10 minutes ahead of the other hosts and the control node")
     ]
     assert judged(clock, cluster)[0][1]["severity"] == "block"
 
 
-def test_a_wrong_clock_of_the_controller_is_no_hosts(cluster):
+def test_wrong_control_node_clock_is_not_blamed_on_the_hosts(cluster):
     assert off(cluster, n1=-600, n2=-600, n3=-600) == []
 
 
-def test_one_host_and_the_controller(cluster):
+def test_single_host_is_compared_with_the_control_node_clock(cluster):
     for host in ("n2", "n3"):
         del cluster.hosts[host]
     assert off(cluster, n1=-600) == [
@@ -268,14 +268,14 @@ def test_one_host_and_the_controller(cluster):
     ]
 
 
-def test_what_the_run_itself_took_is_no_difference(cluster):
+def test_duration_of_the_run_does_not_count_as_clock_offset(cluster):
     slow = type(cluster)(
         cluster.hosts, cluster.found, cluster.unseen, NOW - 700, NOW, cluster.thresholds
     )
     assert off(slow, n2=-600) == []
 
 
-def test_a_registry_that_is_gone(cluster):
+def test_unreachable_registry_warns(cluster):
     for host in ADDRESSES:
         cluster.found[host]["registries"] = [
             {"registry": "r:5000", "servers": [{"url": "http://r:5000/v2/", "error": "Connection refused"}]},

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What is judged has the form that module_utils/_cluster/kubernetes.py returns."""
+"""Tests for the node and pod checks. The input has the form that module_utils/_cluster/kubernetes.py returns."""
 
 from __future__ import annotations
 
@@ -48,12 +48,12 @@ def judged(cluster: Cluster) -> list[tuple[str, Any]]:
     return [*nodes.judge(cluster), *pods.judge(cluster)]
 
 
-def test_a_whole_cluster(cluster):
+def test_healthy_cluster_passes(cluster):
     assert judged(cluster) == []
     assert list(control_plane.judge(cluster)) == []
 
 
-def test_a_control_plane_host_without_kubernetes(cluster):
+def test_control_plane_host_without_kubernetes_blocks(cluster):
     kubernetes(cluster).update(
         missing=["/usr/local/bin/kubectl", "/etc/kubernetes/admin.conf"],
         version=None,
@@ -82,7 +82,7 @@ def test_a_control_plane_host_without_kubernetes(cluster):
         (CLUSTER, Unknown("api_servers_differ", "no API server reported its version.")),
     ]
     found = judged(cluster)
-    # Nothing about the nodes passes.
+    # Every node and pod check is unknown.
     for judge in (nodes, pods):
         for host in ("n1", "n2", "n3"):
             assert {check.id for check in judge.HOST_CHECKS} <= {
@@ -98,7 +98,7 @@ def test_a_control_plane_host_without_kubernetes(cluster):
     }
 
 
-def test_an_api_server_that_is_silent(cluster):
+def test_unresponsive_api_server_blocks(cluster):
     refused = "The connection to the server 127.0.0.1:6443 was refused"
     errors = dict.fromkeys(("version", "nodes", "pods"), refused)
     kubernetes(cluster).update(
@@ -127,7 +127,7 @@ def test_an_api_server_that_is_silent(cluster):
     assert judged(cluster)[0][1].reason == f"could not list the nodes (n1: {refused})."
 
 
-def test_a_control_plane_host_that_could_not_be_asked(cluster):
+def test_checks_are_unknown_for_an_unreachable_control_plane_host(cluster):
     lose(cluster, "n1")
 
     assert [each for place, each in control_plane.judge(cluster) if place == "n1"] == [
@@ -136,7 +136,7 @@ def test_a_control_plane_host_that_could_not_be_asked(cluster):
     ]
 
 
-def test_another_control_plane_host_is_asked_where_the_first_is_silent(cluster):
+def test_second_api_server_is_used_if_the_first_does_not_respond(cluster):
     host = cluster.hosts["n2"]
     cluster.hosts["n2"] = type(host)("n2", host.groups | {"kube_control_plane"}, host.variables)
     cluster.found["n2"]["kubernetes"] = {
@@ -148,7 +148,7 @@ def test_another_control_plane_host_is_asked_where_the_first_is_silent(cluster):
     assert judged(cluster) == []
 
 
-def test_api_servers_two_releases_apart(cluster):
+def test_api_servers_two_minor_versions_apart_block(cluster):
     host = cluster.hosts["n2"]
     cluster.hosts["n2"] = type(host)("n2", host.groups | {"kube_control_plane"}, host.variables)
     cluster.found["n2"]["kubernetes"] = {**kubernetes(cluster), "version": "v1.33.1"}
@@ -166,7 +166,7 @@ def test_api_servers_two_releases_apart(cluster):
     ]
 
 
-def test_a_host_that_is_no_node(cluster):
+def test_host_that_is_not_registered_as_a_node_blocks(cluster):
     kubernetes(cluster)["nodes"].pop()
 
     assert judged(cluster) == [
@@ -193,7 +193,7 @@ def test_a_host_that_is_no_node(cluster):
     assert judged(cluster)[0][1]["fix"] == RUN_AGAIN
 
 
-def test_a_node_of_another_name_is_known_by_its_address_or_its_variable(cluster):
+def test_node_with_another_name_is_matched_by_address_or_hostname_override(cluster):
     kubernetes(cluster)["nodes"][2]["name"] = "worker-3"
     assert judged(cluster) == []
 
@@ -207,7 +207,7 @@ def test_a_node_of_another_name_is_known_by_its_address_or_its_variable(cluster)
     assert judged(cluster) == []
 
 
-def test_a_node_that_is_no_host(cluster):
+def test_node_outside_the_inventory_warns(cluster):
     kubernetes(cluster)["nodes"].append({**node("n3"), "name": "n9", "addresses": ["10.0.0.9"]})
 
     assert judged(cluster) == [
@@ -225,7 +225,7 @@ def test_a_node_that_is_no_host(cluster):
     ]
 
 
-def test_a_node_that_is_not_ready(cluster):
+def test_not_ready_node_blocks(cluster):
     kubernetes(cluster)["nodes"][1].update(
         ready="Unknown", why="Kubelet stopped posting node status."
     )
@@ -249,7 +249,7 @@ def test_a_node_that_is_not_ready(cluster):
     ]
 
 
-def test_a_role_that_is_not_the_inventorys(cluster):
+def test_node_role_that_differs_from_the_inventory_blocks(cluster):
     kubernetes(cluster)["nodes"] = [node("n1"), node("n2", True), node("n3")]
 
     assert judged(cluster) == [
@@ -273,7 +273,7 @@ def test_a_role_that_is_not_the_inventorys(cluster):
     ]
 
 
-def test_taints_that_do_not_fit_the_groups(cluster):
+def test_control_plane_taint_that_contradicts_the_groups_warns(cluster):
     kubernetes(cluster)["nodes"][0]["taints"] = []
     kubernetes(cluster)["nodes"][1]["taints"] = [TAINT]
 
@@ -301,7 +301,7 @@ def test_taints_that_do_not_fit_the_groups(cluster):
     ]
 
 
-def test_versions(cluster):
+def test_kubelet_version_skew_warns_or_blocks(cluster):
     expected = {
         "v1.36.0": ["block"], "v1.35.4": [], "v1.35.3": ["warn"], "v1.34.9": ["warn"], "v1.32.0": ["warn"],
         "v1.31.9": ["block"],
@@ -346,7 +346,7 @@ def test_versions(cluster):
     ]
 
 
-def test_a_cordoned_node(cluster):
+def test_cordoned_node_warns(cluster):
     kubernetes(cluster)["nodes"][1].update(
         cordoned=True,
         cordoned_since="2026-11-30T09:00:00Z",
@@ -369,7 +369,7 @@ def test_a_cordoned_node(cluster):
     assert judged(cluster)[0][1]["message"].startswith("The node is cordoned: no new")
 
 
-def test_taints_that_somebody_added(cluster):
+def test_taints_missing_from_the_inventory_warn(cluster):
     kubernetes(cluster)["nodes"][2]["taints"] = [
         "example.org/mine:NoExecute", "wanted:NoSchedule", "soft:PreferNoSchedule", "nvidia.com/gpu:NoSchedule",
         "node.kubernetes.io/disk-pressure:NoSchedule",
@@ -399,8 +399,8 @@ def test_taints_that_somebody_added(cluster):
     assert "wanted:NoSchedule" in judged(cluster)[0][1]["message"]
 
 
-def test_the_taint_of_the_control_plane_where_the_inventory_wants_it(cluster):
-    """Kubespray's role node-taint sets it on a host that is in kube_node, too."""
+def test_control_plane_taint_is_accepted_if_listed_in_node_taints(cluster):
+    """Kubespray's node-taint role applies the taint even to a host in kube_node."""
     taint = "node-role.kubernetes.io/control-plane"
     kubernetes(cluster)["nodes"][2]["taints"] = [f"{taint}:NoSchedule"]
     assert [finding["id"] for _host, finding in judged(cluster)] == ["node_role_wrong"]
@@ -408,7 +408,7 @@ def test_the_taint_of_the_control_plane_where_the_inventory_wants_it(cluster):
     assert judged(cluster) == []
 
 
-def test_a_node_without_room(cluster):
+def test_disk_pressure_blocks(cluster):
     kubernetes(cluster)["nodes"][2]["pressure"] = [
         {"type": "DiskPressure", "why": "kubelet has disk pressure"}, {"type": "Unheard", "why": ""},
     ]  # fmt: skip
@@ -432,7 +432,7 @@ def test_a_node_without_room(cluster):
     ]
 
 
-def test_what_a_host_made_up_is_no_part_of_a_command(cluster):
+def test_unsafe_node_name_is_kept_out_of_fix_commands(cluster):
     kubernetes(cluster)["nodes"][1].update(
         name="n2'; rm -rf /; '", addresses=["10.0.0.2"], cordoned=True
     )
@@ -444,8 +444,8 @@ def test_what_a_host_made_up_is_no_part_of_a_command(cluster):
     assert judged(cluster)[0][1]["fix"].endswith(f"\n  kubectl taint nodes NAME {TAINT}-")
 
 
-def test_what_is_to_be_run_asks_an_api_server_that_answers(cluster):
-    """Root's kubeconfig leads to the first control plane host, which may be the one that is lost."""
+def test_fix_commands_use_a_responding_api_server(cluster):
+    """Root's kubeconfig points to the first control plane host, which may be the unreachable one."""
     lost = Host("n0", frozenset({"kube_control_plane"}))
     both = replace(cluster, hosts={"n0": lost, **cluster.hosts})
 
@@ -462,7 +462,7 @@ def pod(name, node, state, why="", image=""):
     return {"name": name, "node": node, "state": state, "why": why, "image": image}
 
 
-def test_pods_that_do_not_run(cluster):
+def test_unhealthy_system_pods_are_reported_by_cause(cluster):
     kubernetes(cluster)["pods"] = {
         "count": 20,
         "not_well": [
@@ -535,7 +535,7 @@ def test_a_starting_pod_is_waited_for_unless_an_essential_one_has_an_error(
     assert f"describe pod {described}\n" in found["fix"]
 
 
-def test_the_log_of_a_pod_that_lives_is_its_present_one(cluster):
+def test_fix_shows_the_current_log_of_a_running_pod(cluster):
     kubernetes(cluster)["pods"] = {
         "count": 20,
         "not_well": [pod("coredns-8", "n3", "Running, not ready")],
@@ -580,7 +580,7 @@ def test_the_log_of_a_pod_that_lives_is_its_present_one(cluster):
         ),
     ],
 )
-def test_a_daemonset_without_a_pod_on_one_node(cluster, missing, severity, said, fix):
+def test_daemonset_pod_missing_on_a_node_is_reported(cluster, missing, severity, said, fix):
     kubernetes(cluster)["daemonsets"] = [
         {"name": "kube-proxy", "critical": severity == "block", "missing": [{"node": "n2", **missing}], "more": 0}
     ]  # fmt: skip
@@ -596,7 +596,7 @@ def test_a_daemonset_without_a_pod_on_one_node(cluster, missing, severity, said,
             fix,
         ),
     )
-    # Not all of many are named.
+    # If many nodes lack the pod, the rest are only counted.
     kubernetes(cluster)["daemonsets"][0]["more"] = 480
     assert judged(cluster)[0][1]["message"].endswith(
         f"{said}. The pod is also missing on 480 more nodes."
@@ -608,11 +608,11 @@ def test_a_daemonset_without_a_pod_on_one_node(cluster, missing, severity, said,
     [
         ("ovn-central-5f-a", "block"), ("ovs-ovn-a", "block"), ("kube-ovn-cni-a", "block"),
         ("kube-ovn-controller-5f-a", "block"), ("kube-multus-ds-amd64-a", "block"),
-        # They only measure.
+        # These pods only monitor the network.
         ("kube-ovn-pinger-a", "warn"), ("kube-ovn-monitor-5f-a", "warn"),
     ],
 )  # fmt: skip
-def test_pods_without_which_there_is_no_network(cluster, name, severity):
+def test_crashing_network_pod_blocks_only_if_essential(cluster, name, severity):
     kubernetes(cluster)["pods"]["not_well"] = [
         {"name": name, "node": "n2", "state": "CrashLoopBackOff", "why": "", "image": ""}
     ]

@@ -2,11 +2,12 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What the hosts of a real cluster said when it was whole, and with faults of tests/e2e/faults.
+"""Tests on probe results recorded from a real cluster, both healthy and with the faults of tests/e2e/faults.
 
-Run as a script with a folder that `K8N_KEEP_PROBES=folder make e2e` has filled, this writes recorded.json anew.
-One value in it is assumed until then: in_flannel of a node is recorded only with the fault registered_anew_same_range.
-The parts control_plane, not_enabled, pause_image and failures come from another healthy cluster, for every fault.
+To regenerate recorded.json, run `K8N_KEEP_PROBES=folder make e2e`, then run this file as a script on that folder.
+
+Until then, a node's in_flannel is an assumed value except for the fault registered_anew_same_range. For every fault,
+the parts control_plane, not_enabled, pause_image and failures come from another healthy cluster.
 """
 
 from __future__ import annotations
@@ -41,7 +42,7 @@ RECORDED = Path(__file__).resolve().parent / "recorded.json"
 ROOT = Path(next(iter(ansible_collections.k8n.cluster.__path__)))
 SCRIPTS = sorted((ROOT / "tests" / "e2e" / "faults").glob("*.sh"))
 HEADER = re.compile(r"^# (\w+): (.+)$", re.MULTILINE)
-# Seconds from the start of a run to the first host, and from the last one to the judges.
+# Seconds from the start of a run to the first probe, and from the last probe to the evaluation.
 AROUND = 5
 
 
@@ -54,7 +55,7 @@ FAULTS = [path for path in SCRIPTS if path.stem in recorded()["faults"]]
 
 
 def judged(probes: dict[str, Any]) -> dict[str, Judged]:
-    """What is said at each place of a cluster whose hosts said this."""
+    """Evaluate the probe results and return the findings for each host and for the cluster."""
     groups = recorded()["groups"]
     hosts = {
         name: Host(
@@ -76,7 +77,7 @@ def broken(name: str) -> dict[str, Any]:
     return {host: {**probe, **differs[host]} for host, probe in recorded()["whole"].items()}
 
 
-def test_nothing_is_found_in_a_whole_cluster() -> None:
+def test_healthy_cluster_has_no_findings() -> None:
     for place, said in judged(recorded()["whole"]).items():
         assert said.problems == said.skipped == [], place
         # The recording has no data for these checks.
@@ -87,7 +88,7 @@ def test_nothing_is_found_in_a_whole_cluster() -> None:
 
 
 @pytest.mark.parametrize("path", FAULTS, ids=lambda path: path.stem)
-def test_each_fault_is_found_by_its_check_at_its_place(path: Path) -> None:
+def test_each_fault_is_reported_by_the_expected_check_and_host(path: Path) -> None:
     said = dict(HEADER.findall(path.read_text(encoding="utf-8")))
     roles = recorded()["roles"]
 
@@ -105,8 +106,8 @@ def test_each_fault_is_found_by_its_check_at_its_place(path: Path) -> None:
 
 
 @pytest.mark.parametrize("path", FAULTS, ids=lambda path: path.stem)
-def test_a_fault_without_a_cure_of_its_own_is_cured_by_commands(path: Path) -> None:
-    """tests/e2e follows them to the letter."""
+def test_fix_has_commands_unless_the_fault_script_undoes_the_fault(path: Path) -> None:
+    """tests/e2e runs these commands verbatim."""
     own = path.read_text(encoding="utf-8")
     shared = re.findall(r"^# then: (\S+)$", own, re.MULTILINE)
     texts = [own, *((path.parent / name).read_text(encoding="utf-8") for name in shared)]
@@ -117,7 +118,7 @@ def test_a_fault_without_a_cure_of_its_own_is_cured_by_commands(path: Path) -> N
 
 
 def together() -> list[list[str]]:
-    """The faults that tests/e2e makes at once, in turns on the two workers."""
+    """Return the groups of faults that tests/e2e injects together, alternating between the two workers."""
     source = (ROOT / "tests" / "e2e" / "test_broken.py").read_text(encoding="utf-8")
     (lines,) = re.findall(r"^TOGETHER = (\(.+?^\))", source, re.MULTILINE | re.DOTALL)
     groups = [line.split() for line in ast.literal_eval(lines)]
@@ -125,7 +126,7 @@ def together() -> list[list[str]]:
 
 
 def in_turns(names: list[str]) -> list[dict[str, Judged]]:
-    """What is said with each of these faults, every other one of which is on the other worker."""
+    """Return the findings for each fault, with every second fault moved to the other worker."""
     worker = recorded()["roles"]["worker"]
     (other,) = set(recorded()["groups"]["etcd"]) - set(recorded()["roles"].values())
     turns: tuple[dict[str, str], ...] = ({}, {worker: other, other: worker})
@@ -140,7 +141,7 @@ def ids(places: dict[str, Judged]) -> set[tuple[str, str]]:
 
 
 @pytest.mark.parametrize("names", together(), ids="+".join)
-def test_faults_that_are_made_at_once_do_not_hide_each_other(
+def test_simultaneous_faults_do_not_hide_each_other(
     names: list[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     alone = set().union(*map(ids, in_turns(names)))
@@ -177,7 +178,7 @@ def places_of_texts(value: Any, above: tuple[str, ...] = ()) -> Iterator[tuple[s
 
 
 def with_more(value: Any, place: tuple[str, ...]) -> Any:
-    """The same with a command of the host's behind each text at that place."""
+    """Return a copy of `value` with HOSTILE appended to every string at the path `place`."""
     if isinstance(value, list):
         return [with_more(each, place[1:]) for each in value]
     if isinstance(value, dict):
@@ -189,7 +190,7 @@ def with_more(value: Any, place: tuple[str, ...]) -> Any:
 
 
 @pytest.mark.parametrize("name", [path.stem for path in FAULTS])
-def test_no_host_writes_what_a_person_is_told_to_do(name: str) -> None:
+def test_host_data_cannot_inject_text_into_a_fix(name: str) -> None:
     probes = broken(name)
     for place in {place for probe in probes.values() for place in places_of_texts(probe)}:
         hostile = {host: with_more(probe, place) for host, probe in probes.items()}
@@ -198,7 +199,7 @@ def test_no_host_writes_what_a_person_is_told_to_do(name: str) -> None:
 
 
 def write(folder: Path) -> None:
-    """What was kept: the whole cluster, and how it differs with each fault."""
+    """Write recorded.json from the probes in `folder`: the healthy cluster, and each fault's differences."""
 
     def kept(name: str) -> Any:
         return json.loads((folder / f"{name}.json").read_text(encoding="utf-8"))
@@ -219,7 +220,7 @@ def write(folder: Path) -> None:
 
 
 def parts(probes: dict[str, Any]) -> dict[str, Any]:
-    """The results without what Ansible adds to them."""
+    """Return the probe results without the keys that Ansible adds."""
     return {host: {name: probe[name] for name in shape.PROBE} for host, probe in probes.items()}
 
 

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The judges of the cluster's rules and of its DNS, and what follows from another finding."""
+"""Tests for the webhook, disruption budget and DNS checks, and for suppressing findings that others explain."""
 
 from __future__ import annotations
 
@@ -33,11 +33,11 @@ def of_cluster(judge, cluster) -> list[Any]:
     return [found for place, found in judged(judge, cluster) if place == CLUSTER]
 
 
-def test_a_whole_cluster(cluster):
+def test_healthy_cluster_passes(cluster):
     assert judged(rules, cluster) == judged(dns, cluster) == []
 
 
-def test_nothing_is_known_without_an_api_server(cluster):
+def test_checks_are_unknown_without_an_api_server(cluster):
     cluster.found["n1"]["kubernetes"].update(
         webhooks=None, budgets=None, dns_policies=None, pods=None
     )
@@ -47,7 +47,7 @@ def test_nothing_is_known_without_an_api_server(cluster):
         }
 
 
-def test_a_webhook_that_refuses_everything(cluster):
+def test_unresponsive_webhook_blocks(cluster):
     silent = {
         "kind": "validatingwebhookconfigurations",
         "configuration": "guard",
@@ -84,7 +84,7 @@ def test_a_webhook_that_refuses_everything(cluster):
     ]
 
 
-def test_a_disruption_budget_that_allows_nothing(cluster):
+def test_disruption_budget_that_allows_no_eviction_warns(cluster):
     cluster.found["n1"]["kubernetes"]["budgets"] = {
         "found": [{"namespace": "shop", "name": "db", "pods": 2, "needed": 2}],
         "more": 4,
@@ -112,7 +112,7 @@ def test_a_disruption_budget_that_allows_nothing(cluster):
     ]
 
 
-def test_a_network_policy_before_the_dns(cluster):
+def test_network_policy_that_isolates_coredns_blocks(cluster):
     cluster.found["n1"]["kubernetes"]["dns_policies"] = ["deny-all"]
 
     assert judged(rules, cluster) == [
@@ -137,7 +137,7 @@ def test_a_network_policy_before_the_dns(cluster):
     ]
 
 
-def test_dns_that_is_scaled_to_nothing(cluster):
+def test_coredns_scaled_to_zero_blocks(cluster):
     cluster.found["n1"]["kubernetes"]["dns_replicas"][0]["replicas"] = 0
     cluster.found["n1"]["kubernetes"]["pods"]["dns"] = {"count": 0, "ready": 0}
 
@@ -154,8 +154,8 @@ def test_dns_that_is_scaled_to_nothing(cluster):
 
 
 @pytest.mark.parametrize("deployments", [[], [{"name": "coredns", "replicas": 0}]])
-def test_a_dns_that_kubespray_does_not_make(cluster, deployments):
-    """With dns_mode manual it is installed after the cluster; an upgrade scales kubeadm's CoreDNS to 0."""
+def test_missing_coredns_does_not_block_with_manual_dns_mode(cluster, deployments):
+    """With dns_mode manual, DNS is installed after the cluster, and an upgrade scales kubeadm's CoreDNS to 0."""
     for host in cluster.hosts.values():
         host.variables["dns_mode"] = "manual"
     cluster.found["n1"]["kubernetes"]["dns_replicas"] = deployments
@@ -180,7 +180,7 @@ def test_a_dns_that_kubespray_does_not_make(cluster, deployments):
     ]
 
 
-def test_dns_without_pods_or_deployment(cluster):
+def test_missing_coredns_pods_or_deployment_are_reported(cluster):
     cluster.found["n1"]["kubernetes"]["pods"]["dns"] = {"count": 0, "ready": 0}
     (found,) = of_cluster(dns, cluster)
     assert found["fix"] == (
@@ -199,7 +199,7 @@ def test_dns_without_pods_or_deployment(cluster):
             [on_control_node("ansible-playbook k8n.cluster.deploy -b")],
         ),
     )
-    # Where pods are given no name server of the cluster, none is missed.
+    # If pods are given no cluster DNS server, CoreDNS is not required.
     for host in cluster.found:
         cluster.found[host]["dns"]["answers"] = []
     assert of_cluster(dns, cluster) == [
@@ -208,7 +208,7 @@ def test_dns_without_pods_or_deployment(cluster):
 
 
 def explained(**places):
-    """What is left of the problems at each place, and what is unknown there."""
+    """Run causes.explain and return each place's remaining problem ids and unknown checks."""
     judged = {
         place.replace("cluster", CLUSTER): Judged(
             problems=[
@@ -226,7 +226,7 @@ def explained(**places):
     }
 
 
-def test_what_follows_from_another_finding_is_unknown():
+def test_finding_explained_by_another_becomes_unknown():
     found = explained(
         n1={"kubelet_not_running": "block", "node_not_ready": "block", "node_cordoned": "warn"},
         n2={"node_not_ready": "block", "cluster_dns_silent": "block"},
@@ -238,7 +238,7 @@ def test_what_follows_from_another_finding_is_unknown():
             ["kubelet_not_running", "node_cordoned"],
             [("node_not_ready", "kubelet_not_running may be the cause; fix that first.")],
         ),
-        # Its own kubelet runs.
+        # The kubelet on n2 runs, so the failure on n1 does not explain node_not_ready here.
         "n2": (
             ["node_not_ready"],
             [
@@ -252,7 +252,7 @@ def test_what_follows_from_another_finding_is_unknown():
     }
 
 
-def test_a_node_that_is_gone_is_why_its_host_has_no_dns():
+def test_missing_node_explains_dns_failures():
     found = explained(
         n1={"node_missing": "block", "cluster_dns_silent": "block"},
         n2={"cluster_dns_silent": "block"},
@@ -260,7 +260,7 @@ def test_a_node_that_is_gone_is_why_its_host_has_no_dns():
     assert [problems for problems, _unknown in found.values()] == [["node_missing"], []]
 
 
-def test_a_node_that_is_not_ready_takes_its_pods_of_the_dns_along():
+def test_not_ready_node_explains_dns_failures_on_other_hosts():
     found = explained(
         n1={"kubelet_not_running": "block", "node_not_ready": "block"},
         n2={"cluster_dns_silent": "block"},
@@ -270,19 +270,19 @@ def test_a_node_that_is_not_ready_takes_its_pods_of_the_dns_along():
     )  # fmt: skip
 
 
-def test_of_a_host_that_is_off_etcd_says_what_is_left_and_its_node_nothing_more():
+def test_unreachable_host_explains_its_node_but_keeps_the_etcd_finding():
     found = explained(
         n1={"unreachable": "block", "etcd_member_unhealthy": "block", "node_not_ready": "block"}
     )
     assert found["n1"][0] == ["unreachable", "etcd_member_unhealthy"]
 
 
-def test_a_kubelet_that_is_refused_does_not_come_up():
+def test_rejected_credentials_explain_a_kubelet_that_is_not_running():
     found = explained(n1={"kubelet_not_running": "block", "kubelet_refused": "block"})
     assert found["n1"][0] == ["kubelet_refused"]
 
 
-def test_what_only_warns_hides_nothing_that_blocks():
+def test_warning_never_suppresses_a_blocking_finding():
     found = explained(
         n1={"cluster_dns_silent": "block"},
         n2={"system_pod_not_running": "warn"},
@@ -296,21 +296,21 @@ def test_what_only_warns_hides_nothing_that_blocks():
 
 
 @pytest.mark.parametrize("whole", [True, False])
-def test_one_member_of_several_is_not_why_an_api_server_is_silent(whole):
+def test_etcd_member_explains_an_api_failure_only_if_no_member_is_healthy(whole):
     others: dict[str, dict[str, str]] = {} if whole else {"n2": {}}
     found = explained(n1={"etcd_member_unhealthy": "block", "api_server_silent": "block"}, **others)
 
     assert ("api_server_silent" in found["n1"][0]) is not whole
 
 
-def test_every_name_in_the_table_is_a_check():
+def test_causes_table_names_only_registered_checks():
     from ansible_collections.k8n.cluster.plugins.plugin_utils._checks.registry import REGISTRY
 
     named = {name for effect, others, _where in causes._CAUSES for name in (effect, *others)}
     assert named <= set(REGISTRY)
 
 
-def test_unknown_is_no_cause():
+def test_unknown_check_explains_no_finding():
     judged = {
         "n1": Judged(
             problems=[block("node_not_ready", "m", "f")],

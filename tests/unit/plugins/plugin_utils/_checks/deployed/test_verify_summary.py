@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The nodes as they are shown, and the way in."""
+"""Tests for the node table and the kubeconfig instructions in the summary of verify."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ def node(cluster: Cluster, name: str) -> dict[str, Any]:
     return next(each for each in nodes if each["name"] == name)
 
 
-def test_the_nodes_of_a_whole_cluster(cluster):
+def test_nodes_of_a_healthy_cluster_are_listed_as_ready(cluster):
     found = summary.nodes(cluster)
     assert [each["name"] for each in found] == [
         each["name"] for each in cluster.found["n1"]["kubernetes"]["nodes"]
@@ -32,7 +32,7 @@ def test_the_nodes_of_a_whole_cluster(cluster):
     }
 
 
-def test_a_node_that_is_not_as_it_should_be(cluster):
+def test_status_shows_not_ready_cordoned_and_unknown_nodes(cluster):
     node(cluster, "n2").update(ready="False", cordoned=True, addresses=[])
     node(cluster, "n1").update(ready="what?")
     states = {each["name"]: (each["status"], each["address"]) for each in summary.nodes(cluster)}
@@ -40,7 +40,7 @@ def test_a_node_that_is_not_as_it_should_be(cluster):
     assert states["n1"][0] == "Unknown"
 
 
-def test_nothing_without_an_api_server(cluster):
+def test_no_nodes_are_listed_without_an_api_server(cluster):
     for probe in cluster.found.values():
         probe["kubernetes"] = None
     assert summary.nodes(cluster) == []
@@ -52,7 +52,7 @@ NODES = [
 ]  # fmt: skip
 
 
-def test_what_is_said_where_the_kubeconfig_is_here():
+def test_summary_explains_how_to_use_a_fetched_kubeconfig():
     assert summary.text(NODES, "node-1", "/my prod/artifacts/admin.conf", True) == (
         "NODES\n"
         "NAME    STATUS    ROLES          VERSION  ADDRESS\n"
@@ -70,7 +70,7 @@ def test_what_is_said_where_the_kubeconfig_is_here():
     )
 
 
-def test_what_is_said_where_it_is_not():
+def test_summary_explains_how_to_fetch_the_kubeconfig():
     assert summary.text(NODES, "node-1", "", True).endswith(
         "\n\n"
         "To use the cluster, run on node-1 as root:\n  kubectl get pods -A\n"
@@ -79,7 +79,7 @@ def test_what_is_said_where_it_is_not():
     )
 
 
-def test_a_large_cluster():
+def test_long_node_table_is_truncated_with_unhealthy_nodes_first():
     many = [{**NODES[0], "name": f"n{number}"} for number in range(100)] + [NODES[1]]
     lines = summary.text(many, "n0", "", True).splitlines()
     assert lines[2].startswith("n2 ") and "NotReady" in lines[2]

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What could not be read, or was not evaluated, is never a green result."""
+"""Tests that data that could not be read or evaluated never counts as a pass."""
 
 from __future__ import annotations
 
@@ -54,7 +54,7 @@ def with_pods(statuses):
 @pytest.mark.parametrize(
     "key", ["nodes", "pods", "daemonsets", "dns_replicas", "dns_policies", "webhooks"]
 )
-def test_a_list_that_could_not_be_read_blocks(key):
+def test_unreadable_resource_list_blocks(key):
     cluster = whole()
     cluster.found["n1"]["kubernetes"].update({key: None, "errors": {key: "Timeout"}})
 
@@ -63,7 +63,7 @@ def test_a_list_that_could_not_be_read_blocks(key):
 
 
 @pytest.mark.parametrize("key", ["members", "health"])
-def test_etcd_that_could_not_be_read_blocks(key):
+def test_unreadable_etcd_state_blocks(key):
     cluster = whole()
     for each in cluster.found.values():
         each["etcd"][key] = None
@@ -92,7 +92,7 @@ def test_a_control_plane_outside_the_limit_does_not_block():
         ),
     ],
 )
-def test_a_component_that_does_not_work_blocks(change, expected):
+def test_broken_control_plane_component_blocks(change, expected):
     cluster = whole()
     change(cluster.found["n1"]["control_plane"])
 
@@ -128,7 +128,7 @@ def test_many_crashing_pods_do_not_hide_the_scheduler():
     assert "logs kube-scheduler-n1" in problems(cluster)["n1", "system_pod_not_running"]["fix"]
 
 
-def test_a_last_state_without_timestamps_is_no_error():
+def test_last_state_without_timestamps_is_tolerated():
     container = {
         "ready": True, "restartCount": 4, "state": {"running": {"startedAt": "2026-01-01T00:00:00Z"}},
         "lastState": {"terminated": {"reason": "ContainerStatusUnknown", "startedAt": None, "finishedAt": None}},
@@ -210,8 +210,8 @@ def test_a_stored_probe_of_release_0_1_0_still_fits():
     )
 
 
-def test_no_findings_explain_each_other_in_a_circle():
-    """All of them would be suppressed, and the run would pass."""
+def test_causes_table_has_no_cycle():
+    """In a cycle every finding would be suppressed, and the run would pass."""
     graph = graphlib.TopologicalSorter()
     for effect, explained_by, _where in causes._CAUSES:
         graph.add(effect, *explained_by)

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""From the plan of the workload test to its findings, with simulated hosts."""
+"""Tests for the workload test from plan to findings, with simulated hosts."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ def failing(kinds, source=None, target=None, share=1):
 
 
 def cut_off(node):
-    """Its pods reach nothing, and some connections to Services fail on all other nodes."""
+    """Return a `fails` function: the node's pods are isolated, and some Service traffic fails on all nodes."""
 
     def fails(host, probe):
         if probe["kind"] == "kubelet":
@@ -187,7 +187,7 @@ def test_a_disabled_test_contacts_no_host_and_passes_nothing():
     assert "pod_network_broken" in dict(test.places["n2"].skipped)
 
 
-def test_batches_of_release_0_1_0_say_that_traffic_was_not_tested():
+def test_batch_results_of_release_0_1_0_report_traffic_as_not_tested():
     test = Simulation(cluster_of(3))
 
     assert test.verify({host: {} for host in test.cluster.hosts}) == {}
@@ -242,7 +242,7 @@ def test_a_node_that_is_down_gets_no_pod_and_no_second_finding():
 
 
 @pytest.mark.parametrize("level", ["off", "warn"])
-def test_a_waived_cause_hides_no_broken_traffic(level):
+def test_waived_cause_does_not_hide_broken_traffic(level):
     test = Simulation(cluster_of(3), cut_off("n2"))
     test.cluster.found["n2"]["sysctl"]["differ"] = [
         {"key": "net/ipv4/ip_forward", "written": "1", "running": "0"}
@@ -259,7 +259,7 @@ def test_a_waived_cause_hides_no_broken_traffic(level):
         ({"kube_proxy_nodeport_addresses": "[192.168.0.0/24]"}, "node_port"),
     ],
 )
-def test_what_the_settings_switch_off_is_not_probed(variables, kind):
+def test_features_disabled_by_settings_are_not_probed(variables, kind):
     test = Simulation(cluster_of(3), failing(kind, target="n2"))
     test.cluster.hosts["n2"].variables.update(variables)
 

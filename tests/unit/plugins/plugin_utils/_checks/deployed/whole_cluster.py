@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A cluster of three hosts that is as it should be, for tests to break."""
+"""A healthy three-host cluster that tests modify to inject faults."""
 
 from __future__ import annotations
 
@@ -138,7 +138,7 @@ def probe(host: str) -> dict[str, Any]:
 
 
 def whole() -> Cluster:
-    """n1 is the control plane, n2 and n3 the workers, all three the etcd members."""
+    """Return a healthy cluster: n1 is the control plane, n2 and n3 are workers, and all three run etcd."""
     groups = {
         "n1": {"kube_control_plane", "etcd", "k8s_cluster"},
         "n2": {"kube_node", "etcd", "k8s_cluster"},
@@ -153,6 +153,6 @@ def whole() -> Cluster:
 
 
 def lose(cluster: Cluster, host: str) -> None:
-    """Nothing is known of the host any more."""
+    """Discard the host's probe result, as if the host were unreachable."""
     del cluster.found[host]  # type: ignore[attr-defined]  # it is a dict here
     cluster.unseen[host] = "the host could not be queried."  # type: ignore[index]  # it is a dict here

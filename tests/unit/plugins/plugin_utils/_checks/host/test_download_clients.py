@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""From Kubespray's variables, through the collector, to the findings. The servers are mocks on loopback."""
+"""Tests for the download checks, from Kubespray variables to findings, with mock servers on loopback."""
 
 from __future__ import annotations
 
@@ -47,7 +47,7 @@ DEAD = "http://dead.test:3128"
 
 @pytest.fixture(autouse=True)
 def _sandbox(monkeypatch, tmp_path):
-    """Only good.test and other.test resolve, and /etc is tmp_path."""
+    """Resolve only good.test and other.test, and use tmp_path as /etc."""
     resolve, find = socket.getaddrinfo, repositories.find
 
     def getaddrinfo(host, *rest):
@@ -79,7 +79,7 @@ def ca(tmp_path_factory):
 
 @pytest.fixture
 def serve():
-    """Starts a server; respond(request) returns its status, headers and body."""
+    """Yield a function that starts a mock server. `respond(request)` returns the status, headers and body."""
     servers = []
 
     def start(respond=lambda _request: (200, {}, IMAGE), certificate=None):
@@ -115,7 +115,7 @@ def serve():
 
 @pytest.fixture
 def check(tmp_path):
-    """The findings for one file or one registry, a line each."""
+    """Return a function that checks one file or registry and returns the problems, one per line."""
 
     def run(url=None, images=None, proxies=None, **variables):
         entry = {"enabled": True, "file": bool(url), "url": url, "container": bool(images)}
@@ -143,7 +143,7 @@ def mirrors(prefix, host, **options):
     }
 
 
-def test_a_file_behind_a_private_ca(check, serve, ca):
+def test_file_server_with_a_private_ca_needs_a_trust_setting(check, serve, ca):
     url = f"https://{serve(certificate=ca)}/file"
     assert "set https_proxy_cert_file to its path" in check(url)
     assert "this host lacks that file" in check(url, proxies={"ssl_cert_file": f"{ca}.gone"})
@@ -151,7 +151,7 @@ def test_a_file_behind_a_private_ca(check, serve, ca):
     assert check(url, download_validate_certs=False) == ""
 
 
-def test_a_registry_behind_a_private_ca(check, serve, ca, tmp_path):
+def test_registry_with_a_private_ca_needs_a_trust_setting(check, serve, ca, tmp_path):
     host = serve(certificate=ca)
     assert "set ca in containerd_registries_mirrors" in check(images=host)
     assert check(images=host, **mirrors(host, host, ca=ca)) == ""
@@ -175,7 +175,7 @@ def test_the_printed_setting_allows_plain_http(check, serve, runtime):
     assert check(images=host, container_manager=runtime, **fix) == ""
 
 
-def test_plain_http_with_docker(check, serve, tmp_path):
+def test_docker_needs_insecure_registries_for_plain_http(check, serve, tmp_path):
     host = serve()
     given = {"images": host, "container_manager": "docker"}
     assert f"add {host} to docker_insecure_registries" in check(**given)
@@ -189,7 +189,7 @@ def test_one_setting_turns_off_both_registry_checks():
     assert levels.read({"registry_unreachable": "off"}, None).levels["registry_plain_http"] == "off"
 
 
-def test_rate_limits(check, serve):
+def test_rate_limited_request_is_retried_and_then_warns(check, serve):
     statuses = [429, 503, 200]
     host = serve(lambda _request: (statuses.pop(0) if statuses else 429, {"Retry-After": "0"}, {}))
     assert check(f"http://{host}/file") == ""
@@ -197,7 +197,7 @@ def test_rate_limits(check, serve):
     assert [line.startswith("warn") and "rate limiting" in line for line in found] == [True, True]
 
 
-def test_credentials(check, serve, monkeypatch, tmp_path):
+def test_missing_server_or_proxy_credentials_are_reported(check, serve, monkeypatch, tmp_path):
     monkeypatch.setattr(os, "geteuid", lambda: 0)
     monkeypatch.setattr(os.path, "expanduser", lambda path: path.replace("~root", str(tmp_path)))
     host = serve(lambda request: (407 if "://" in request.path else 401, {}, {}))
@@ -225,7 +225,7 @@ def test_no_proxy_applies_to_each_redirect_and_each_client(check, serve):
     assert "has no scheme" in check("http://far.test/f", proxies={"http_proxy": proxy})
 
 
-def test_a_blocked_token_service(check, serve):
+def test_unreachable_token_service_is_reported(check, serve):
     host = serve(
         lambda _request: (401, {"WWW-Authenticate": 'Bearer realm="http://auth.test/t"'}, {})
     )
@@ -234,7 +234,7 @@ def test_a_blocked_token_service(check, serve):
     )
 
 
-def test_images_are_compared_with_an_anonymous_token_below_the_path_of_a_mirror(serve):
+def test_image_check_uses_anonymous_tokens_and_the_mirror_path(serve):
     def respond(request):
         path = request.path
         if path.startswith("/token?scope=repository%3Acache%2F"):
@@ -297,7 +297,7 @@ def test_the_package_manager_ignores_no_proxy(check, serve, tmp_path, file, cont
     assert check(proxies=proxies, skip_http_proxy_on_os_packages=True) == ""
 
 
-def test_charts(check, serve):
+def test_missing_chart_repository_blocks(check, serve):
     host = serve(lambda request: (200 if request.path == "/index.yaml" else 404, {}, {}))
     given = {"kube_network_plugin": "custom_cni", "custom_cni_chart_release_name": "x"}
     assert check(**given, custom_cni_chart_repository_url=f"http://{host}") == ""
@@ -344,7 +344,7 @@ def crio(*entries):
         (crio({"prefix": "docker.io/lib", "location": "m"}), [HUB]),
     ],
 )
-def test_endpoints(tmp_path, variables, urls):
+def test_registry_endpoints_follow_the_runtime_configuration(tmp_path, variables, urls):
     runtime = endpoints.Runtime(host_values(tmp_path, variables))
     image = reference.Reference("docker.io", "library/nginx", "1", "")
     assert [each["url"] for each in runtime.endpoints(image)] == urls
@@ -361,7 +361,7 @@ def test_endpoints(tmp_path, variables, urls):
         ("", "localhost:5000", "a.test"),
     ],
 )
-def test_no_proxy_of_go(entry, direct, proxied):
+def test_no_proxy_matching_follows_go_rules(entry, direct, proxied):
     assert no_proxy.bypassed(f"https://{direct}/", entry)
     assert not no_proxy.bypassed(f"https://{proxied}/", entry)
 
@@ -382,7 +382,7 @@ def test_no_proxy_of_go(entry, direct, proxied):
         ),
     ],
 )
-def test_references(text, normalized):
+def test_image_references_are_normalised_or_rejected(text, normalized):
     assert str(reference.parse(text)) == normalized
 
 
@@ -394,13 +394,13 @@ def without_storage(request):
     )
 
 
-def test_the_storage_of_a_registry_is_blocked(check, serve):
+def test_unreachable_blob_storage_blocks(check, serve):
     host = serve(without_storage)
     found = check(images=host, **mirrors(host, f"http://{host}"))
     assert found.startswith("block") and "storage.test" in found
 
 
-def test_an_image_is_not_left_to_a_pull_that_will_fail(serve, monkeypatch):
+def test_background_pull_is_not_started_if_it_would_fail(serve, monkeypatch):
     def fetch(host):
         sources = {
             "pull": "/absent",

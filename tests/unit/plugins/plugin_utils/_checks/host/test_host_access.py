@@ -22,14 +22,14 @@ def named(prefix):
     return [name for name in ALL if name.startswith(prefix)]
 
 
-def test_a_host_on_which_all_is_well():
+def test_healthy_host_passes():
     judged = judge(WELL, [])
 
     assert judged.passed == ALL
     assert (judged.problems, judged.unknown, judged.skipped) == ([], [], [])
 
 
-def test_problems_are_handed_on_and_did_not_pass():
+def test_reported_problem_is_kept_and_its_check_does_not_pass():
     problem = warn("sudo_slow", "One sudo takes 3 s.", "Fix it.")
 
     judged = judge(WELL, [problem])
@@ -39,7 +39,7 @@ def test_problems_are_handed_on_and_did_not_pass():
 
 
 @pytest.mark.parametrize("status", ["password_required", "requires_tty", "timed_out"])
-def test_what_is_not_known_of_a_sudo_that_does_not_work(status):
+def test_other_sudo_checks_are_unknown_if_sudo_does_not_work(status):
     judged = judge({**WELL, "sudo": {"status": status}}, [block("sudo_" + status, "No.", "Fix.")])
 
     assert {each.reason for each in judged.unknown} == {"sudo does not work for the SSH user."}
@@ -56,7 +56,7 @@ def test_root_needs_no_sudo():
     ]
 
 
-def test_a_login_is_only_judged_where_there_was_one():
+def test_login_time_checks_are_skipped_for_an_open_connection():
     judged = judge({**WELL, "latency": {**LATENCY, "connect_seconds": None}}, [])
 
     assert judged.skipped == [
@@ -66,7 +66,7 @@ def test_a_login_is_only_judged_where_there_was_one():
     assert "ssh_high_rtt" in judged.passed
 
 
-def test_whole_commands_do_not_tell_the_round_trip():
+def test_round_trip_is_unknown_if_only_whole_commands_were_timed():
     judged = judge({**WELL, "latency": {**LATENCY, "method": "command"}}, [])
 
     assert judged.unknown == [
@@ -77,7 +77,7 @@ def test_whole_commands_do_not_tell_the_round_trip():
     ]
 
 
-def test_the_controller_itself_has_no_connection():
+def test_ssh_checks_are_skipped_on_the_control_node():
     latency = {"local": True, "connect_seconds": None, "method": None}
 
     judged = judge({**WELL, "latency": latency}, [])
@@ -95,7 +95,7 @@ def test_the_controller_itself_has_no_connection():
         ("probe_failed", ["unreachable"]),
     ],
 )
-def test_of_a_host_on_which_nothing_ran_hardly_anything_passes(lost, passed):
+def test_other_checks_are_unknown_if_the_probe_did_not_run(lost, passed):
     values = {"latency": None, "sudo": None, "hostname": None}
 
     judged = judge(values, [block(lost, "No.", "Fix it.")])
@@ -106,13 +106,13 @@ def test_of_a_host_on_which_nothing_ran_hardly_anything_passes(lost, passed):
     ]
 
 
-def test_a_host_that_does_not_find_its_full_name():
+def test_fqdn_check_is_unknown_if_the_host_cannot_resolve_its_name():
     judged = judge({**WELL, "hostname": {"kernel": "n1", "resolved": None}}, [])
     assert judged.unknown == [("hostname_fqdn_differs", "The host cannot resolve its own FQDN.")]
 
 
-def test_a_host_that_keeps_its_name_is_not_measured_by_the_inventorys():
-    # Also where the host says that it found it.
+def test_hostname_mismatch_is_skipped_if_kubespray_keeps_the_hostname():
+    # The check is skipped even if the host reported a mismatch.
     mismatch = block("hostname_mismatch", "No.", "Rename it.")
 
     judged = judge(WELL, [mismatch], renamed=False)
@@ -130,5 +130,5 @@ def test_a_host_that_keeps_its_name_is_not_measured_by_the_inventorys():
 @pytest.mark.parametrize(
     ("value", "renamed"), [(True, True), (False, False), ("no", False), ("yes", True), ("0", False)]
 )
-def test_whether_kubespray_renames(value, renamed):
+def test_override_system_hostname_is_parsed_as_a_boolean(value, renamed):
     assert renames(value) is renamed

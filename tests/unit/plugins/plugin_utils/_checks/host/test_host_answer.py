@@ -17,7 +17,7 @@ def nested(depth):
     return value
 
 
-def test_what_a_host_found():
+def test_valid_host_response_is_parsed():
     given = {
         "root": True,
         "container": "lxc",
@@ -30,7 +30,7 @@ def test_what_a_host_found():
     )
 
 
-def test_what_nobody_asked_for_is_left_there():
+def test_unrequested_or_malformed_parts_are_dropped():
     given = {
         "root": "yes",
         "container": "\x1b[31m",
@@ -45,12 +45,12 @@ def test_what_nobody_asked_for_is_left_there():
 @pytest.mark.parametrize(
     "given", [None, "text", [], {}, {"found": {}, "failed": []}, {"found": 1, "failed": {}}]
 )
-def test_what_is_no_answer(given):
+def test_malformed_response_is_rejected(given):
     assert take(given, SUBJECTS) is None
 
 
 @pytest.mark.parametrize("value", [["x" * 300000], nested(100000)])
-def test_an_answer_that_is_too_long_is_not_taken(value):
+def test_oversized_response_is_rejected(value):
     given = {"root": True, "found": {"a": {"x": value}}, "failed": {}}
 
     assert take(given, SUBJECTS) == Answer(False, None, {}, {"": "the host's response is too long"})

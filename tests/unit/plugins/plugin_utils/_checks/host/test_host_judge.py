@@ -29,7 +29,7 @@ PROBLEM = warn("a_bad", "a is bad.", "Fix it.")
 
 @pytest.fixture
 def subject(monkeypatch):
-    """Puts a judge in the place of all of them."""
+    """Return a function that replaces all evaluators with a single fake one."""
 
     def put(function, **more):
         module = SimpleNamespace(CHECKS=CHECKS, judge=function, **more)
@@ -38,7 +38,7 @@ def subject(monkeypatch):
     return put
 
 
-def test_what_a_judge_says(subject):
+def test_evaluator_gets_its_data_and_its_findings_are_returned(subject):
     seen = []
 
     def function(found, host):
@@ -72,7 +72,7 @@ def test_what_a_judge_says(subject):
         ),
     ],
 )
-def test_what_was_not_found_out_does_not_pass(subject, answer, reason):
+def test_checks_are_unknown_if_collection_failed(subject, answer, reason):
     def function(found, _host):
         if found["x"] < 1:
             yield PROBLEM
@@ -85,7 +85,7 @@ def test_what_was_not_found_out_does_not_pass(subject, answer, reason):
     assert (judged.problems, judged.passed) == ([], [])
 
 
-def test_what_a_host_wrote_into_a_finding_does_nothing_to_a_terminal(subject):
+def test_control_characters_from_a_host_are_sanitised_in_findings(subject):
     def function(found, _host):
         yield warn("a_bad", f"It says {found['x']}.", f"Ask {found['x']}.")
         yield Skipped("b_bad", f"It says {found['x']}.")
@@ -99,7 +99,7 @@ def test_what_a_host_wrote_into_a_finding_does_nothing_to_a_terminal(subject):
 
 
 def test_findings_before_a_crash_are_kept(subject):
-    """A judge that stumbles halfway must not leave its other checks as passed."""
+    """If an evaluator crashes halfway, its remaining checks must not count as passed."""
 
     def function(_found, _host):
         yield PROBLEM
@@ -113,14 +113,14 @@ def test_findings_before_a_crash_are_kept(subject):
     assert ([each.id for each in judged.unknown], judged.passed) == (["b_bad"], [])
 
 
-def test_what_the_collectors_are_told(subject):
+def test_collector_request_includes_each_evaluators_options(subject):
     subject(None, wants=lambda host: {"names": [host.name]})
 
     assert judge.wants(HOST) == {"etcd_member": True, "names": ["n1"], "left_out": []}
 
 
-def test_no_two_judges_tell_the_collectors_the_same():
-    """The later one would overwrite what the first has asked for."""
+def test_evaluators_use_distinct_keys_in_the_collector_request():
+    """With a shared key, one evaluator's request would overwrite another's."""
     settings = {"directories": {"etcd": "/srv/etcd"}, "ports": [], "downloads": {}}
     member, worker = (
         Host("n1", frozenset({group}), settings=settings, thresholds=THRESHOLDS)
@@ -141,11 +141,11 @@ def test_a_collector_whose_checks_are_all_off_is_left_out(subject):
     assert judge.wants(HOST, {"a_bad", "b_bad", "c_bad"})["left_out"] == ["a"]
 
 
-def test_every_judge_has_a_collector():
+def test_every_evaluator_has_a_collector():
     assert set(judge.JUDGES) <= set(PARTS)
 
 
-def test_no_check_and_no_threshold_has_two_judges():
+def test_each_check_and_threshold_belongs_to_one_evaluator():
     modules = judge.JUDGES.values()
     checks = [check.id for module in modules for check in module.CHECKS]
     thresholds = [name for module in modules for name in getattr(module, "THRESHOLDS", {})]

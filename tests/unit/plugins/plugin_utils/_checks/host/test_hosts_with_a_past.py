@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""From a used host's files to the findings: sysctl settings, apt, and the OS release."""
+"""Tests for sysctl, apt and OS release checks on a previously used host, from its files to the findings."""
 
 from __future__ import annotations
 
@@ -100,14 +100,14 @@ def test_only_the_last_file_at_boot_overrides_a_setting(tmp_path, files, overrid
     assert levels(result) == [("sysctl_overridden", "warn")] * overridden
 
 
-def test_a_link_gives_the_file_its_place_in_the_order(tmp_path):
+def test_symlink_name_determines_the_load_order_of_a_sysctl_file(tmp_path):
     files = {"etc/sysctl.conf": "", "etc/sysctl.d/50-x.conf": f"{FORWARD}=0"}
     assert of_files(tmp_path, files, sysctl_file_path="/etc/sysctl.conf").problems
     (tmp_path / FILE).symlink_to("../sysctl.conf")
     assert not of_files(tmp_path, files, sysctl_file_path="/etc/sysctl.conf").problems
 
 
-def test_the_fix_comments_out_only_those_keys_and_runs_nothing_of_theirs(tmp_path):
+def test_fix_comments_out_only_unknown_keys_and_quotes_them_safely(tmp_path):
     kept = f"{FORWARD} = 0\n"
     result = of_files(tmp_path, {FILE: f"{kept} {STALE} = 1\nx/$(touch y)'/e;=1\n"})
     (command,) = result.problems[0]["commands"]
@@ -141,7 +141,7 @@ def test_the_settings_are_read_from_kubesprays_tasks():
 
 
 @pytest.mark.skipif(not shutil.which("apt-get"), reason="apt is not installed.")
-def test_the_real_apt_names_a_conflict_without_the_repositorys_secrets(tmp_path, monkeypatch):
+def test_real_apt_conflict_is_reported_without_repository_secrets(tmp_path, monkeypatch):
     url = "https://user:password@repo.invalid/token"
     (tmp_path / "a.list").write_text(
         "".join(f"deb [signed-by=/{key}] {url} s main\n" for key in "ab")
@@ -167,7 +167,7 @@ def test_the_real_apt_names_a_conflict_without_the_repositorys_secrets(tmp_path,
         ({"error": "Unmet dependencies. Try", "packages": {"users": [{"pid": 1}]}}, []),
     ],
 )
-def test_the_apt_module(found, severities):
+def test_missing_or_old_python_for_the_apt_module_is_reported(found, severities):
     healthy = {"apt": True, "error": "", "python": "3.13"}
     result = judged("package_module", Host("n1", WORKER), {**healthy, **found})
     assert levels(result) == [("apt_unusable", each) for each in severities]
@@ -187,7 +187,7 @@ def test_the_apt_module(found, severities):
         ("amzn", "2", "skipped"),
     ],
 )
-def test_the_os_release(tmp_path, name, version, outcome):
+def test_os_release_is_compared_with_kubesprays_readme(tmp_path, name, version, outcome):
     (tmp_path / "README.md").write_text(README)
     host = Host("n1", WORKER, settings={"os": {"releases": releases.read(tmp_path)}})
     checks = [each for each in JUDGES["system"].CHECKS if each.id == "os_release_unlisted"]
@@ -197,7 +197,7 @@ def test_the_os_release(tmp_path, name, version, outcome):
 
 
 @needs_kubespray
-def test_the_releases_of_the_real_kubespray(tmp_path):
+def test_supported_releases_are_read_from_the_real_kubespray(tmp_path):
     listed = releases.read(ROOT)
     assert "13" in listed["debian"]
     assert "24.04" in listed["ubuntu"]

@@ -23,12 +23,12 @@ def judged(synchronised, services=(), container=None, settings=None):
 
 
 @pytest.mark.parametrize("container", [None, "lxc"])
-def test_a_clock_that_is_kept(container):
-    # By whom does not matter: a virtual machine may have its time from its hypervisor.
+def test_synchronised_clock_passes(container):
+    # No time service is required: a virtual machine may get its time from the hypervisor.
     assert judged(True, container=container).passed == [each.id for each in clock.CHECKS]
 
 
-def test_nobody_keeps_it():
+def test_unsynchronised_clock_without_a_time_service_warns():
     assert judged(False).problems == [
         warn(
             "time_not_synchronised",
@@ -41,7 +41,7 @@ def test_nobody_keeps_it():
     ]
 
 
-def test_a_service_that_reaches_no_server():
+def test_unsynchronised_clock_with_a_time_service_warns():
     assert judged(False, ["chrony"]).problems == [
         warn(
             "time_not_synchronised",
@@ -67,11 +67,11 @@ def test_a_service_that_reaches_no_server():
         ("lxc", "The host is a container, which uses the clock of the underlying machine."),
     ],
 )
-def test_what_is_not_known_does_not_pass(container, reason):
+def test_missing_clock_status_makes_the_check_unknown(container, reason):
     assert judged(None, container=container).unknown == [("time_not_synchronised", reason)]
 
 
-def test_kubespray_keeps_it_itself():
+def test_check_is_skipped_if_kubespray_installs_ntp():
     assert judged(False, settings={"ntp": True}).skipped == [
         ("time_not_synchronised", "Kubespray installs a time service (ntp_enabled).")
     ]

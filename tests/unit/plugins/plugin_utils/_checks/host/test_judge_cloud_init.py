@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The collector, the evaluator and the printed fixes, on a directory that stands in for the host."""
+"""Tests for the cloud-init collector, evaluator and fixes, with a directory in place of the host."""
 
 from __future__ import annotations
 
@@ -71,7 +71,7 @@ def test_the_printed_command_clears_the_warning(findings, tmp_path, files, messa
         {USER: MANAGE, "proc/cmdline": "ro cloud-init=disabled"},
     ],
 )
-def test_harmless_configurations(findings, files):
+def test_harmless_configurations_pass(findings, files):
     assert findings(files) == []
 
 

@@ -70,11 +70,11 @@ NODE = host("kube_node", "k8s_cluster")
 
 
 def urls(host, machine):
-    """Those that a host which is such a machine asks for."""
+    """Return the URLs that the host checks if it has the architecture `machine`."""
     return [each["url"] for each in downloads.wants(host)["urls"] if machine in each["machines"]]
 
 
-def test_a_machine_of_which_nothing_is_known_does_not_pass():
+def test_unsupported_architecture_makes_the_check_unknown():
     assert list(downloads.judge(found(machine="aarch64"), NODE)) == []
     assert list(downloads.judge(found(machine="riscv64"), NODE)) == [
         Unknown(
@@ -84,7 +84,7 @@ def test_a_machine_of_which_nothing_is_known_does_not_pass():
     ]
 
 
-def test_one_url_of_each_public_origin():
+def test_only_one_url_per_public_origin_is_checked():
     assert downloads.wants(NODE) == {
         "urls": [
             {"url": CNI, "machines": BOTH},
@@ -102,18 +102,18 @@ def test_one_url_of_each_public_origin():
     assert downloads.wants(host("etcd"))["registries"] == []
 
 
-def test_every_url_of_a_mirror():
+def test_every_url_of_an_offline_mirror_is_checked():
     mirror = host("etcd", "k8s_cluster", offline=True)
 
     assert urls(mirror, "x86_64") == [ETCD, CNI, KUBELET]
     assert urls(mirror, "aarch64") == [ETCD_ARM, CNI, KUBELET_ARM]
 
 
-def test_certificates_that_kubespray_does_not_verify_either():
+def test_certificate_verification_follows_download_validate_certs():
     assert downloads.wants(host("etcd", validate_certs=False))["verify_certificates"] is False
 
 
-def test_nothing_known():
+def test_checks_are_skipped_without_download_settings():
     nobody = Host("n1", frozenset({"kube_node"}), settings={"downloads": None})
 
     assert downloads.wants(nobody) == NOTHING
@@ -124,7 +124,7 @@ def test_nothing_known():
     ]
 
 
-def test_all_reached():
+def test_reachable_downloads_pass():
     assert list(downloads.judge(found(), NODE)) == []
 
 
@@ -143,7 +143,7 @@ def test_all_reached():
         ),
     ],
 )
-def test_downloads_made_elsewhere(groups, more, reason):
+def test_checks_are_skipped_if_another_host_downloads(groups, more, reason):
     elsewhere = host(*groups, **more)
 
     assert downloads.wants(elsewhere) == NOTHING
@@ -154,11 +154,11 @@ def test_downloads_made_elsewhere(groups, more, reason):
     ]
 
 
-def test_downloads_made_once_are_made_on_the_control_plane():
+def test_download_run_once_is_checked_on_the_control_plane():
     assert urls(host("kube_control_plane", "k8s_cluster", once=True), "x86_64") == [CNI, KUBELET]
 
 
-def test_one_finding_for_an_origin():
+def test_unreachable_origin_is_one_finding():
     entries = [failed(ETCD, error="timed out"), failed(CNI, error="timed out")]
 
     assert list(downloads.judge(found(entries, proxies=["http://proxy:3128"]), NODE)) == [
@@ -170,7 +170,7 @@ def test_one_finding_for_an_origin():
     ]
 
 
-def test_an_origin_that_answers_otherwise():
+def test_http_error_from_an_origin_blocks():
     (problem,) = downloads.judge(found([failed(KUBELET, 403)]), NODE)
 
     assert problem == block(
@@ -181,7 +181,7 @@ def test_an_origin_that_answers_otherwise():
     )
 
 
-def test_a_mirror_that_is_not_there():
+def test_unreachable_mirror_blocks():
     offline = host("k8s_cluster", offline=True)
 
     assert list(downloads.judge(found([failed(CNI, error="Connection refused")]), offline)) == [
@@ -193,7 +193,7 @@ def test_a_mirror_that_is_not_there():
     ]
 
 
-def test_a_mirror_without_a_file():
+def test_files_missing_from_a_mirror_block():
     urls = [f"http://mirror/{number}" for number in range(7)]
     named = [
         {"url": url, "what": "x", "variable": f"v{number}", "on": [], "machines": BOTH}
@@ -213,14 +213,14 @@ def test_a_mirror_without_a_file():
     )
 
 
-def test_images_without_a_name_are_not_asked_for():
+def test_registry_checks_are_skipped_without_valid_image_references():
     assert list(downloads.judge(found(), host("k8s_cluster", registries=[]))) == [
         Skipped(check, "No image has a valid reference.")
         for check in ("registry_unreachable", "registry_plain_http")
     ]
 
 
-def test_a_registry():
+def test_unreachable_registry_blocks():
     entry = {"host": "quay.io", "status": None, "error": "Network is unreachable"}
 
     assert list(downloads.judge(found(registries=[entry]), NODE)) == [

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""From a ruleset through the collector to the finding. tests/vm sends real packets."""
+"""Tests for the firewall check, from a ruleset to the finding. tests/vm sends real packets."""
 
 from __future__ import annotations
 
@@ -100,7 +100,7 @@ def ufw(lines=""):
 
 
 def nft(hook, *matches, name="own"):
-    """A chain that drops all but the packets with one of the matches."""
+    """Return an nftables ruleset with one chain that drops every packet except those in `matches`."""
     base = {"family": "inet", "table": name}
     chain = {**base, "name": "c", "type": "filter", "hook": hook, "policy": "drop"}
     accepted = [
@@ -130,7 +130,7 @@ def lines(problem):
     return [each["line"] for each in problem["commands"]]
 
 
-def test_ufw():
+def test_traffic_dropped_by_ufw_blocks_with_ufw_commands():
     (problem,) = judged(node(), iptables=ufw())
 
     assert problem["severity"] == "block"
@@ -147,7 +147,7 @@ def test_ufw():
     ]
 
 
-def test_firewalld():
+def test_firewalld_fix_uses_the_active_zone():
     (problem,) = judged(node(encapsulation="ipip"), nftables=FIREWALLD.replace("public", "work"))
 
     assert lines(problem) == [
@@ -177,7 +177,7 @@ def test_a_rule_for_pods_does_not_open_ports_to_nodes():
 @pytest.mark.parametrize("mode", ["ipvs", "iptables"])
 @pytest.mark.parametrize("encapsulation", ["vxlan", "ipip", None])
 @pytest.mark.parametrize("plugin", [FLANNEL, CALICO], ids=["flannel", "calico"])
-def test_a_healthy_node(mode, encapsulation, plugin):
+def test_rules_of_a_healthy_node_pass(mode, encapsulation, plugin):
     host, own = node(proxy_mode=mode, encapsulation=encapsulation), KUBE_PROXY + plugin
     for text in (table(own), table(own, forward="DROP"), ufw(own + OPEN_PORTS + FROM_PODS)):
         assert judged(host, iptables=text) == []
@@ -217,17 +217,17 @@ SADDR = {"payload": {"protocol": "ip", "field": "saddr"}}
         ({"ct": {"key": "status"}}, "dnat", True),
     ],
 )
-def test_forward_rules(left, right, dropped):
+def test_forward_rules_are_matched_against_pod_traffic(left, right, dropped):
     assert bool(judged(node(), nftables=nft("forward", (left, right)))) is dropped
 
 
-def test_a_worker_forwards_to_the_api():
+def test_worker_must_forward_pod_traffic_to_the_api():
     text = table(f"-A FORWARD -d {PODS} -j ACCEPT\n-A FORWARD -j DROP\n")
     (problem,) = judged(node(["k8s_cluster"], proxy_mode="iptables"), iptables=text)
     assert "needs: pods to the Kubernetes API." in problem["message"]
 
 
-def test_dual_stack():
+def test_dual_stack_checks_ip6tables_too():
     assert judged(node(**DUAL), iptables=table(), ip6tables=table()) == []
     (problem,) = judged(node(**DUAL), iptables=table(), ip6tables=table("", "DROP", "DROP"))
 
@@ -240,7 +240,7 @@ def test_dual_stack():
     ]
 
 
-def test_ipv6_only():
+def test_ipv6_only_cluster_ignores_ipv4_rules():
     host = node(ipv4=False, ipv6=True, pods=[PODS6], services=["fd00:5::/116"])
     (problem,) = judged(host, iptables=ufw(), nftables=nft("input"))
 
@@ -251,7 +251,7 @@ def test_ipv6_only():
     ]
 
 
-def test_an_etcd_host_has_no_pods():
+def test_etcd_only_host_needs_no_pod_rules():
     assert lines(*judged(node(["etcd"]), iptables=ufw())) == [
         "ufw allow proto tcp to any port 2380"
     ]
@@ -262,7 +262,7 @@ def test_an_etcd_host_has_no_pods():
     }
 
 
-def test_a_deny_rule_is_pointed_out():
+def test_fix_points_to_an_explicit_ufw_deny_rule():
     (problem,) = judged(node(), iptables=ufw("-A ufw-user-input -p tcp -j DROP\n"))
     assert lines(problem)[-1] == "ufw status numbered"
 
@@ -283,7 +283,7 @@ def test_text_from_the_host_never_enters_a_command(key):
     )
 
 
-def test_not_known_and_not_wanted():
+def test_check_is_unknown_without_rules_and_skipped_without_ports():
     found = {"closed": None, "perhaps": None, "reason": "reading the firewall rules requires root"}
 
     assert list(firewall.judge(found, node())) == [
@@ -298,7 +298,7 @@ def test_not_known_and_not_wanted():
     assert [type(each) for each in judged(node(pods=["10.233/x"]), iptables=table())] == [Unknown]
 
 
-def test_the_rules_of_prepare():
+def test_rules_for_prepare_include_node_ports_and_pod_subnets():
     host = node(
         variables={"ip": "10.1.1.1", "kube_apiserver_node_port_range": "20000-21000"}, **DUAL
     )

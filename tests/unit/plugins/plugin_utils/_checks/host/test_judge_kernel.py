@@ -33,18 +33,18 @@ def judged(host=HOST, **found):
     return result
 
 
-def test_the_modules_without_which_kubespray_ends_are_looked_for():
+def test_only_required_modules_are_requested():
     assert kernel.wants(HOST)["modules"] == ["br_netfilter", "ip_vs", "ip_vs_rr", "configs"]
     assert kernel.wants(Host("n1", frozenset())) == {"modules": [], "options": []}
 
 
-def test_all_of_them_are_there():
+def test_loaded_loadable_and_builtin_modules_pass():
     found = {"br_netfilter": "loaded", "ip_vs": "loadable", "ip_vs_rr": "builtin"}
 
     assert judged(modules=found).passed == [each.id for each in kernel.CHECKS]
 
 
-def test_a_module_that_the_kernel_has_not():
+def test_missing_module_blocks():
     assert judged().problems == [
         block(
             "kernel_module_missing",
@@ -57,7 +57,7 @@ def test_a_module_that_the_kernel_has_not():
     ]
 
 
-def test_a_kernel_whose_modules_an_upgrade_has_removed():
+def test_modules_removed_by_a_kernel_upgrade_need_a_reboot():
     assert judged(tree=False).problems == [
         block(
             "kernel_module_missing",
@@ -82,12 +82,12 @@ def test_a_kernel_whose_modules_an_upgrade_has_removed():
         ),
     ],
 )
-def test_where_it_cannot_be_seen(found, reason):
+def test_modules_are_unknown_in_a_container_or_a_monolithic_kernel(found, reason):
     assert judged(**found).unknown == [("kernel_module_missing", reason)]
 
 
 @pytest.mark.parametrize("settings", [{}, {"kernel": None}, {"kernel": {"modules": None}}])
-def test_without_kubespray(settings):
+def test_modules_are_unknown_without_kubespray_settings(settings):
     host = Host("n1", frozenset(), settings=settings)
 
     assert judged(host).unknown == [
@@ -98,7 +98,7 @@ def test_without_kubespray(settings):
 ALL = {"br_netfilter": "loaded", "ip_vs": "loaded", "ip_vs_rr": "loaded"}
 
 
-def test_options_that_the_kernel_has_not():
+def test_missing_kernel_options_warn():
     options = {**BUILT, "MEMCG": None, "OVERLAY_FS": "m", "NETFILTER_XT_TARGET_REDIRECT": None}
 
     assert judged(modules=ALL, options=options).problems == [
@@ -117,7 +117,7 @@ def test_options_that_the_kernel_has_not():
     )
 
 
-def test_options_of_the_network_plugin():
+def test_kernel_options_of_the_network_plugin_are_checked():
     settings = {**HOST.settings, "network": {"plugin": "cilium"}}
     host = Host("n1", frozenset({"kube_node"}), settings=settings)
 
@@ -126,7 +126,7 @@ def test_options_of_the_network_plugin():
     assert "CONFIG_BPF_SYSCALL (cilium)" in problem["message"]
 
 
-def test_options_that_are_not_known_or_not_wanted():
+def test_options_are_unknown_without_a_config_and_skipped_on_etcd_hosts():
     assert judged(modules=ALL, config=None).unknown == [
         (
             "kernel_option_missing",
@@ -143,7 +143,7 @@ KUBEADM = {"refuses_v1": True, "ignored": [], "cert_dir": "/etc/kubernetes/ssl"}
 FRESH = Host("n1", frozenset({"kube_node"}), settings={**HOST.settings, "kubeadm": KUBEADM})
 
 
-def test_an_option_without_which_kubeadm_refuses_the_host():
+def test_missing_option_that_kubeadm_requires_blocks():
     options = {**BUILT, "MEMCG": None}
 
     (problem,) = judged(FRESH, modules=ALL, options=options).problems
@@ -152,7 +152,7 @@ def test_an_option_without_which_kubeadm_refuses_the_host():
         "The running kernel was built without CONFIG_MEMCG (kubeadm), according to /proc/config.gz; kubeadm rejects "
         "the host (SystemVerification)."
     )
-    # What kubeadm only warns of, a host that has joined, and one on which nobody asks kubeadm.
+    # Only a warning if kubeadm treats the option as optional, the host has joined, or SystemVerification is ignored.
     ignored = {"kubeadm": {**KUBEADM, "ignored": ["systemverification"]}}
     for host, more in (
         (FRESH, {"options": {**BUILT, "OVERLAY_FS": None}}),
@@ -163,7 +163,7 @@ def test_an_option_without_which_kubeadm_refuses_the_host():
         assert problem["severity"] == "warn"
 
 
-def test_a_kernel_of_which_nobody_says_how_it_was_built():
+def test_missing_kernel_config_blocks_a_fresh_host():
     assert judged(FRESH, modules=ALL, config=None).problems == [
         block(
             "kernel_option_missing",
@@ -173,7 +173,7 @@ def test_a_kernel_of_which_nobody_says_how_it_was_built():
             "kubeadm_ignore_preflight_errors: [SystemVerification].",
         )
     ]
-    # kubeadm loads that module, and then the kernel says so.
+    # kubeadm loads the configs module, which provides /proc/config.gz.
     loadable = {**ALL, "configs": "loadable"}
     assert judged(FRESH, modules=loadable, config=None).problems == []
     assert judged(FRESH, modules=ALL, config=None, kubeadm={"joined": True}).problems == []

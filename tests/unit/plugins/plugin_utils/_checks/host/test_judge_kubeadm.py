@@ -50,7 +50,7 @@ def judged(found=None, groups=PLANE, ignored=(), **settings):
     return result
 
 
-def test_what_the_host_is_asked():
+def test_collector_request_has_the_configured_directories():
     assert kubeadm.wants(Host("n1", PLANE, settings=SETTINGS)) == {
         "bin_dir": "/usr/local/bin",
         "kube_config_dir": "/etc/kubernetes",
@@ -60,7 +60,7 @@ def test_what_the_host_is_asked():
     assert set(kubeadm.wants(Host("n1", PLANE)).values()) == {None}
 
 
-def test_a_fresh_host():
+def test_fresh_host_passes():
     plane = judged()
     assert plane.passed == [name for name in ALL if name != "kubeadm_join_unfinished"]
     assert plane.skipped == [
@@ -78,8 +78,8 @@ def test_a_fresh_host():
 
 
 @pytest.mark.parametrize("groups", [PLANE, NODE, PLANE | NODE])
-def test_a_host_at_work_is_not_looked_at_with_the_eyes_of_kubeadm(groups):
-    """It need not be as kubeadm wants a fresh one, and nothing of its own is in its way."""
+def test_kubeadm_preflight_checks_are_skipped_on_a_joined_host(groups):
+    """A joined host need not meet the requirements for a fresh one, and its own files are not leftovers."""
     forwarding = {"ipv4": {"value": "0", "read_only": True}}
     strange = {"missing": ["cp"], "controllers": ["cpu", "memory"], "forwarding": forwarding}
 
@@ -91,12 +91,12 @@ def test_a_host_at_work_is_not_looked_at_with_the_eyes_of_kubeadm(groups):
     }
 
 
-def test_a_host_of_etcd_alone():
+def test_checks_are_skipped_on_an_etcd_only_host():
     assert [each.id for each in judged(groups=frozenset({"etcd"})).skipped] == ALL
 
 
 @pytest.mark.parametrize("initialized", [True, None])
-def test_a_run_that_ended_before_the_network_plugin(initialized):
+def test_run_interrupted_before_the_network_plugin_warns(initialized):
     assert judged({**UNFINISHED, "initialized": initialized}).problems == [
         warn(
             "network_plugin_unfinished",
@@ -108,7 +108,7 @@ def test_a_run_that_ended_before_the_network_plugin(initialized):
     ]
 
 
-def test_a_run_that_ended_within_kubeadm_init():
+def test_run_interrupted_during_kubeadm_init_blocks():
     assert judged({**UNFINISHED, "initialized": False}).problems == [
         block(
             "kubeadm_init_unfinished",
@@ -129,7 +129,7 @@ def test_a_run_that_ended_within_kubeadm_init():
         (NODE, {"joining": True}, "/etc/kubernetes/bootstrap-kubelet.conf"),
     ],
 )  # fmt: skip
-def test_a_run_that_ended_within_kubeadm_join(groups, found, left):
+def test_run_interrupted_during_kubeadm_join_blocks(groups, found, left):
     assert judged(found, groups).problems == [
         block(
             "kubeadm_join_unfinished",
@@ -145,7 +145,7 @@ def test_a_run_that_ended_within_kubeadm_join(groups, found, left):
 @pytest.mark.parametrize(
     ("groups", "found", "ignored"),
     [
-        # kubelet has its own by now.
+        # The kubelet already has its own kubelet.conf.
         (NODE, {"joining": True, "ca": True, "joined": True}, []),
         (PLANE, {"joining": True, "ran": True, "networks": ["x.conf"]}, []),
         (PLANE, {"joining": True, "ca": True}, []),
@@ -153,7 +153,7 @@ def test_a_run_that_ended_within_kubeadm_join(groups, found, left):
         (NODE, {"joining": True, "ca": True}, ["all"]),
     ],
 )
-def test_nothing_of_a_join_is_in_the_way(groups, found, ignored):
+def test_harmless_or_ignored_join_leftovers_pass(groups, found, ignored):
     assert judged(found, groups, ignored).problems == []
 
 
@@ -167,7 +167,7 @@ def forwards(ipv4=None, ipv6=None, ignored=()):
 OFF = {"value": "0", "read_only": True}
 
 
-def test_a_kernel_that_does_not_forward():
+def test_ip_forwarding_that_cannot_be_enabled_blocks():
     assert forwards(ipv4=OFF) == [
         block(
             "kernel_forwarding_off",
@@ -188,13 +188,13 @@ def test_a_kernel_that_does_not_forward():
             "Enable IPv6 (look for ipv6.disable=1 on the kernel's command line), or set ipv6_stack: false.",
         )
     ]
-    # Kubespray sets what can be set.
+    # Kubespray enables forwarding itself if the sysctl is writable.
     assert forwards(ipv4={"value": "0", "read_only": False}) == []
     assert forwards(ipv4={"value": "1", "read_only": True}) == []
     assert forwards(ipv4=OFF, ignored=["filecontent--proc-sys-net-ipv4-ip_forward"]) == []
 
 
-def test_programs_that_are_missing():
+def test_missing_binaries_block():
     assert judged({"missing": ["losetup", "cp"]}).problems == [
         block(
             "kubeadm_program_missing",
@@ -205,7 +205,7 @@ def test_programs_that_are_missing():
     assert judged({"missing": ["cp"]}, ignored=["fileexisting-cp"]).problems == []
 
 
-def test_controllers_of_cgroups_that_are_missing():
+def test_missing_cgroup_controllers_block():
     less = [name for name in WELL["controllers"] if name not in ("memory", "pids")]
     assert judged({"controllers": less}).problems == [
         block(
@@ -233,7 +233,9 @@ def test_controllers_of_cgroups_that_are_missing():
         (2, "cpuset", True, False),
     ],
 )
-def test_which_controllers_block(version, missing, with_kubeadm, without_kubeadm):
+def test_required_controllers_depend_on_cgroup_version_and_kubeadm(
+    version, missing, with_kubeadm, without_kubeadm
+):
     found = {
         "cgroup_version": version,
         "controllers": {*WELL["controllers"], "cpuacct"} - {missing},
@@ -246,7 +248,7 @@ def test_which_controllers_block(version, missing, with_kubeadm, without_kubeadm
         assert [each["id"] for each in result.problems] == ["cgroup_controller_missing"] * blocks
 
 
-def test_what_is_not_known_does_not_pass():
+def test_checks_are_unknown_without_root_or_settings():
     assert [each.id for each in judged({"root": False}).unknown] == ALL[:3]
     unknown = judged(kubeadm=None).unknown
     assert [each.id for each in unknown] == ALL[3:]
@@ -255,7 +257,7 @@ def test_what_is_not_known_does_not_pass():
     }
 
 
-def test_other_folders_are_in_the_command():
+def test_reset_command_uses_custom_directories():
     settings = {"bin": "/opt/my bin", "config": "/srv/k"}
     own = {"kubeadm": {"ignored": [], "cert_dir": None}, "directories": settings}
     (problem,) = judged({"joining": True}, NODE, **own).problems
@@ -264,7 +266,7 @@ def test_other_folders_are_in_the_command():
 
 
 @pytest.mark.parametrize(("deployment", "kept"), [("host", True), ("kubeadm", False)])
-def test_the_data_of_a_member_that_kubeadm_does_not_run_is_kept(deployment, kept):
+def test_reset_command_keeps_an_etcd_member_not_managed_by_kubeadm(deployment, kept):
     found = {**UNFINISHED, "initialized": False}
     (problem,) = judged(found, etcd={"deployment": deployment}).problems
     assert (KEEP in problem["fix"]) == kept
@@ -273,7 +275,7 @@ def test_the_data_of_a_member_that_kubeadm_does_not_run_is_kept(deployment, kept
 HALF_JOINED = {"control_plane": {"version": "1.35.4"}}
 
 
-def test_kubesprays_own_reset_would_take_the_data_of_etcd():
+def test_half_joined_host_blocks_if_kubesprays_reset_would_wipe_etcd():
     (problem,) = judged(HALF_JOINED, kube_version="1.35.4").problems
     assert problem == block(
         "kubeadm_join_unfinished",
@@ -287,16 +289,16 @@ def test_kubesprays_own_reset_would_take_the_data_of_etcd():
 @pytest.mark.parametrize(
     ("found", "groups", "settings"),
     [
-        # It has joined, or never began to.
+        # The host has joined, or never started to join.
         ({**HALF_JOINED, **RUNS}, PLANE, {}),
         ({}, PLANE, {}),
-        # There is no member, or its data is elsewhere, or it is kubeadm's own.
+        # The host has no etcd member, its data is in another directory, or kubeadm manages it.
         (HALF_JOINED, frozenset({"kube_control_plane"}), {}),
         (HALF_JOINED, PLANE, {"directories": {"etcd": "/srv/etcd"}}),
         (HALF_JOINED, PLANE, {"etcd": {"deployment": "kubeadm"}}),
     ],
 )
-def test_elsewhere_kubesprays_own_reset_takes_nothing(found, groups, settings):
+def test_join_check_is_skipped_if_kubesprays_reset_is_safe(found, groups, settings):
     result = judged(found, groups, kube_version="1.35.4", **settings)
     assert result.problems == []
     assert "kubeadm_join_unfinished" in [each.id for each in result.skipped]

@@ -24,11 +24,11 @@ def judged(*servers):
     return list(names.judge({"servers": list(servers)}, HOST))
 
 
-def test_well():
+def test_responsive_name_servers_pass():
     assert judged(server("10.0.0.1", 300.0), server("10.0.0.2")) == []
 
 
-def test_none():
+def test_missing_name_server_warns():
     assert judged() == [
         warn(
             "name_server_missing",
@@ -41,14 +41,14 @@ def test_none():
     ]
 
 
-def test_not_known():
+def test_checks_are_unknown_if_resolv_conf_is_unreadable():
     assert list(names.judge({"servers": None}, HOST)) == [
         Unknown(id_, "/etc/resolv.conf on the host could not be read.")
         for id_ in ("name_server_missing", "name_server_silent", "name_server_slow")
     ]
 
 
-def test_one_of_two_is_silent():
+def test_one_unresponsive_name_server_warns():
     assert judged(server("10.0.0.1", None, "no answer after 2 s"), server("10.0.0.2")) == [
         warn(
             "name_server_silent",
@@ -65,7 +65,7 @@ def test_a_working_server_does_not_pass_if_glibc_never_asks_it():
     assert "attempts option in /etc/resolv.conf" in problem["message"]
 
 
-def test_all_are_silent():
+def test_all_name_servers_unresponsive_is_reported():
     problem, unknown = judged(server("10.0.0.1", None, "Connection refused"))
 
     assert problem["message"] == (
@@ -75,8 +75,8 @@ def test_all_are_silent():
     assert unknown == Unknown("name_server_slow", "No name server answered.")
 
 
-def test_the_clusters_own_dns_is_nothing_to_replace():
-    """On a deployed host resolv.conf names it; before the cluster is whole it does not answer."""
+def test_fix_does_not_suggest_replacing_the_cluster_dns():
+    """A deployed host lists the cluster DNS in resolv.conf, but it responds only once the cluster is up."""
     host = Host(
         "n1",
         frozenset(),
@@ -106,7 +106,7 @@ def test_the_clusters_own_dns_is_nothing_to_replace():
     assert fix(other) == f"Start these name servers, or configure working ones {WHERE}."
 
 
-def test_slow():
+def test_slow_name_servers_warn():
     assert judged(server("10.0.0.1", 300.4), server("10.0.0.2", 1500.0), server("10.0.0.3")) == [
         warn(
             "name_server_slow",

@@ -40,15 +40,15 @@ def judged(found=None, **variables):
     [
         {"ip": "10.0.0.5"},
         {"ip": "10.0.0.5", "ip6": "fd00:0::5"},
-        # What a router translates is on no interface.
+        # A NAT address is not assigned to any interface.
         {"ip": "10.0.0.5", "access_ip": "203.0.113.9", "ansible_host": "203.0.113.9"},
     ],
 )
-def test_well(variables):
+def test_assigned_addresses_pass(variables):
     assert judged(**variables) == []
 
 
-def test_an_address_of_another_host():
+def test_ip_not_assigned_to_an_interface_blocks():
     assert judged(ip="10.0.0.6", ip6="x") == [
         block(
             "ip_not_on_interface",
@@ -59,7 +59,7 @@ def test_an_address_of_another_host():
     ]
 
 
-def test_no_address_at_all():
+def test_host_without_any_address_is_reported():
     (problem,) = judged({"interfaces": []}, ip="10.0.0.6")
     assert (
         problem["message"]
@@ -67,7 +67,7 @@ def test_no_address_at_all():
     )
 
 
-def test_not_wanted_and_not_known():
+def test_checks_are_skipped_without_ip_and_unknown_without_data():
     assert judged() == [
         Skipped("ip_not_on_interface", "The inventory sets neither ip nor ip6 for this host.")
     ]
@@ -90,7 +90,7 @@ def test_not_wanted_and_not_known():
     ]
 
 
-def test_no_default_route():
+def test_missing_default_route_warns_with_ip_and_blocks_without():
     assert judged({"default": None}, ip="10.0.0.5") == [
         warn(
             "default_route_missing",
@@ -131,7 +131,7 @@ def with_second(*addresses, **more):
 @pytest.mark.parametrize(
     ("address", "network"), [("10.0.0.9/24", "10.0.0.0/24"), ("fd00::9/64", "fd00::/64")]
 )
-def test_one_network_on_two_interfaces(address, network):
+def test_same_network_on_two_interfaces_warns(address, network):
     assert with_second("192.168.1.9/24", address) == [
         warn(
             "network_on_two_interfaces",
@@ -142,7 +142,7 @@ def test_one_network_on_two_interfaces(address, network):
     ]
 
 
-def test_single_addresses_and_other_networks_are_no_second_one():
+def test_host_addresses_and_different_networks_are_not_duplicates():
     assert with_second("10.0.0.9/32", "10.0.0.129/25", "fd00::9/128") == []
     assert with_second("10.0.1.9/24", complete=False) == [
         Unknown("network_on_two_interfaces", "The host has more addresses than the check can read.")

@@ -21,18 +21,18 @@ def judged(**found):
     return list(packages.judge({**WELL, **found}, Host("n1", frozenset())))
 
 
-def test_well():
+def test_idle_and_consistent_dpkg_passes():
     assert judged() == []
 
 
-def test_another_family():
+def test_checks_are_skipped_without_dpkg():
     assert judged(dpkg=False, users=None, broken=None, interrupted=None) == [
         Skipped("apt_locked", "The host has no dpkg."),
         Skipped("packages_broken", "The host has no dpkg."),
     ]
 
 
-def test_somebody_is_at_work():
+def test_running_package_installation_warns():
     assert judged(users=[APT, UPGRADE], broken=["half"], interrupted=True) == [
         warn(
             "apt_locked",
@@ -45,7 +45,7 @@ def test_somebody_is_at_work():
     ]
 
 
-def test_somebody_who_is_not_to_be_seen():
+def test_lock_holder_with_missing_details_is_described():
     hidden = {"pid": None, "process": None, "seconds": None, "what": "/var/lib/dpkg/lock"}
     ended = {**APT, "seconds": None}
 
@@ -55,14 +55,14 @@ def test_somebody_who_is_not_to_be_seen():
     )
 
 
-def test_not_known():
+def test_checks_are_unknown_without_dpkg_data():
     assert judged(users=None, broken=None) == [
         Unknown("apt_locked", "Only root can see which process holds the dpkg locks."),
         Unknown("packages_broken", "dpkg's list of packages could not be read."),
     ]
 
 
-def test_interrupted():
+def test_interrupted_dpkg_blocks():
     assert judged(interrupted=True, broken=["half"]) == [
         block(
             "packages_broken",
@@ -72,7 +72,7 @@ def test_interrupted():
     ]
 
 
-def test_broken():
+def test_half_installed_packages_block():
     assert judged(broken=["postfix", "torn"]) == [
         block(
             "packages_broken",

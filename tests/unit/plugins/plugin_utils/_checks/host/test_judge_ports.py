@@ -42,13 +42,13 @@ def judged(*entries, root=True, groups=CONTROL_PLANE):
     return list(ports.judge({"taken": list(entries), "root": root}, host))
 
 
-def test_free():
+def test_free_ports_pass():
     assert judged() == []
-    # Taken, but not needed on this host.
+    # The port is in use, but this host does not need it.
     assert judged(taken(2379, "etcd", 7)) == []
 
 
-def test_a_port_of_workers_only():
+def test_worker_only_port_is_ignored_on_the_control_plane():
     api = port(6443, "k8s_cluster", None, "API", "kube-apiserver")
     health = {**port(8081, "k8s_cluster", None, "health", "nginx"), "not_on": "kube_control_plane"}
     worker, both = (
@@ -61,7 +61,7 @@ def test_a_port_of_workers_only():
     assert list(ports.judge(found, both)) == []
 
 
-def test_what_the_host_is_asked():
+def test_collector_request_lists_the_ports_of_the_hosts_groups():
     assert ports.wants(Host("n1", CONTROL_PLANE, settings=SETTINGS)) == {
         "ports": [
             {"protocol": "tcp", "port": 6443},
@@ -72,7 +72,7 @@ def test_what_the_host_is_asked():
     assert ports.wants(Host("n1", CONTROL_PLANE)) == {"ports": []}
 
 
-def test_nothing_known_of_kubespray():
+def test_check_is_skipped_without_port_settings():
     found = {"taken": [taken(6443, "x", 1)], "root": True}
 
     for settings in ({}, {"ports": None}):
@@ -81,7 +81,7 @@ def test_nothing_known_of_kubespray():
         ]
 
 
-def test_by_a_service():
+def test_port_used_by_a_service_blocks():
     assert judged(taken(10257, "haproxy", 257, "haproxy.service")) == [
         block(
             "port_taken",
@@ -95,7 +95,7 @@ def test_by_a_service():
     ]
 
 
-def test_by_a_process_of_somebody():
+def test_fix_names_a_non_service_process_and_omits_unsafe_names():
     (problem,) = judged(taken(10257, "python3", 300, "session-2.scope"))
     assert problem["message"].startswith(
         "Port 10257/tcp is in use on 0.0.0.0 by python3 (pid 300, session-2.scope);"
@@ -111,7 +111,7 @@ def test_by_a_process_of_somebody():
     assert problem["message"].startswith("Port 4789/udp is in use on 0.0.0.0 by openvpn (pid 9);")
 
 
-def test_by_nobody_to_be_seen():
+def test_port_used_by_an_invisible_process_blocks():
     assert judged(taken(6443)) == [
         block(
             "port_taken",
@@ -125,17 +125,17 @@ def test_by_nobody_to_be_seen():
     ]
 
 
-def test_once_for_both_families():
+def test_ipv4_and_ipv6_listeners_are_one_finding():
     assert (
         len(judged(taken(6443, "k3s-server", 9), taken(6443, "k3s-server", 9, address="::"))) == 1
     )
 
 
-def test_a_live_cluster_is_no_problem():
+def test_ports_used_by_the_existing_cluster_are_not_a_problem():
     assert judged(
         taken(6443, "kube-apiserver", 7),
         taken(6443, "kube-apiserver", 7, address="::"),
-        # 15 characters are all that the kernel keeps.
+        # The kernel truncates process names to 15 characters.
         taken(10257, "kube-controller", 8),
         taken(4789, protocol="udp"),
     ) == [
@@ -147,12 +147,12 @@ def test_a_live_cluster_is_no_problem():
     ]
 
 
-def test_on_a_live_cluster_a_stranger_is_one():
+def test_foreign_process_is_reported_on_an_existing_cluster():
     (problem,) = judged(taken(6443, "kube-apiserver", 7), taken(10257, "haproxy", 8))
     assert problem["message"].startswith("Port 10257/tcp is in use")
 
 
-def test_without_root_the_owner_is_not_known():
+def test_port_owner_is_unknown_without_root():
     assert judged(taken(6443), taken(6443, address="::"), root=False) == [
         Unknown(
             "port_taken",
@@ -161,7 +161,7 @@ def test_without_root_the_owner_is_not_known():
     ]
 
 
-def test_tables_that_cannot_be_read():
+def test_check_is_unknown_if_proc_net_is_unreadable():
     host = Host("n1", CONTROL_PLANE, settings=SETTINGS)
     assert list(ports.judge({"taken": None, "root": True}, host)) == [
         Unknown("port_taken", "The host's /proc/net does not show which ports are in use.")

@@ -37,13 +37,13 @@ def judged(paths=(), units=(), node_name=None, engine="containerd", root=True):
     return list(remains.judge(found, host))
 
 
-def test_a_fresh_host():
+def test_fresh_host_passes():
     assert judged() == []
-    # Kubespray replaces a containerd of the distribution by its own.
+    # Kubespray replaces the distribution's containerd with its own.
     assert judged(units=["containerd.service"]) == []
 
 
-def test_a_login_may_not_see_all():
+def test_finding_nothing_without_root_is_unknown():
     assert judged(root=False) == [
         Unknown(
             "remains_of_cluster",
@@ -55,7 +55,7 @@ def test_a_login_may_not_see_all():
     ]
 
 
-def test_what_the_host_is_asked():
+def test_collector_request_has_the_etcd_data_directory():
     directories = {"etcd": "/srv/etcd"}
     host = Host("n1", frozenset(), settings={"directories": directories})
 
@@ -75,8 +75,8 @@ def test_what_the_host_is_asked():
         ("k0sworker.service", "k0s", "k0s stop && k0s reset"),
     ],
 )
-def test_another_kubernetes_at_work(unit, name, remove):
-    # What it has brought with it goes with it.
+def test_another_running_kubernetes_distribution_blocks(unit, name, remove):
+    # These files get no separate finding, because the distribution's uninstaller removes them.
     paths = ["/var/lib/kubelet/pki", "/etc/cni/net.d/10-flannel.conflist"]
 
     assert judged(paths, [unit]) == [
@@ -90,7 +90,7 @@ def test_another_kubernetes_at_work(unit, name, remove):
     ]
 
 
-def test_what_another_kubernetes_has_left():
+def test_leftovers_of_another_distribution_warn():
     assert judged(
         ["/var/lib/rancher/rke2", "/etc/rancher/rke2", "/etc/cni/net.d/10-canal.conflist"]
     ) == [
@@ -102,7 +102,7 @@ def test_what_another_kubernetes_has_left():
     ]
 
 
-def test_what_an_earlier_cluster_has_left():
+def test_leftovers_of_an_earlier_cluster_warn():
     assert judged(["/etc/kubernetes/ssl/ca.crt", "/var/lib/etcd/member"]) == [
         warn(
             "remains_of_cluster",
@@ -124,14 +124,14 @@ def test_what_an_earlier_cluster_has_left():
     ]
 
 
-def test_of_both():
+def test_both_kinds_of_leftovers_are_reported_separately():
     found = judged(["/var/lib/k0s", "/etc/kubernetes/pki/ca.crt"])
 
     assert [problem["message"].split()[0] for problem in found] == ["k0s", "Neither"]
 
 
 @pytest.mark.parametrize("name", ["n1", None])
-def test_the_cluster_of_this_inventory_is_state(name):
+def test_running_kubespray_cluster_is_not_a_leftover(name):
     assert judged(
         OF_KUBESPRAY, ["containerd.service", "etcd.service", "kubelet.service"], name
     ) == [
@@ -142,7 +142,7 @@ def test_the_cluster_of_this_inventory_is_state(name):
     ]
 
 
-def test_an_etcd_member_without_kubelet_is_state():
+def test_running_etcd_member_without_kubelet_is_not_a_leftover():
     assert judged(["/etc/kubernetes/ssl/ca.crt", "/var/lib/etcd/member"], ["etcd.service"]) == [
         Skipped(
             "remains_of_cluster",
@@ -151,7 +151,7 @@ def test_an_etcd_member_without_kubelet_is_state():
     ]
 
 
-def test_a_node_by_another_name():
+def test_kubelet_with_another_node_name_warns():
     assert judged(OF_KUBESPRAY, ["kubelet.service"], "old-7") == [
         warn(
             "remains_of_cluster",
@@ -164,7 +164,7 @@ def test_a_node_by_another_name():
     assert problem["fix"].endswith("or first remove the node NAME.")
 
 
-def test_a_node_of_kubeadm():
+def test_node_of_a_plain_kubeadm_cluster_blocks():
     paths = ["/etc/kubernetes/kubelet.conf", "/etc/kubernetes/pki/ca.crt", "/var/lib/kubelet/pki"]
 
     assert judged(paths, ["kubelet.service"]) == [
@@ -179,14 +179,14 @@ def test_a_node_of_kubeadm():
     ]
 
 
-def test_without_systemd():
+def test_checks_are_unknown_without_systemd():
     assert judged(OF_KUBESPRAY, None) == [
         Unknown(id_, "Cannot list the running services without systemd.")
         for id_ in ("remains_of_cluster", "container_engine_replaced")
     ]
 
 
-def test_another_engine():
+def test_container_runtime_that_kubespray_would_replace_warns():
     assert judged(units=["containerd.service", "docker.service"]) == [
         warn(
             "container_engine_replaced",

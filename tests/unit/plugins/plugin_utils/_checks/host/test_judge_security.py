@@ -33,18 +33,18 @@ def judged(settings=None, **found):
     ("settings", "found"),
     [
         ({}, {"selinux": "permissive", "family": AMAZON}),
-        # Kubespray makes it permissive.
+        # Kubespray switches SELinux to permissive.
         ({"selinux_state": "permissive", "container_manager": "containerd"}, {"selinux": "enforcing", "family": ALMA}),
         ({"selinux_state": "permissive", "container_manager": "crio"}, {"selinux": "enforcing", "family": EULER}),
-        # Kubespray makes CRI-O's settings fit.
+        # Kubespray configures CRI-O for enforcing mode.
         ({"selinux_state": "enforcing", "container_manager": "crio"}, {"selinux": "enforcing", "family": ALMA}),
     ],
 )  # fmt: skip
-def test_selinux_that_is_well(settings, found):
+def test_compatible_selinux_modes_pass(settings, found):
     assert judged(settings, **found) == [NO_APPARMOR]
 
 
-def test_selinux_that_kubespray_leaves_alone():
+def test_enforcing_selinux_warns_if_kubespray_does_not_manage_it():
     for family in (AMAZON, DEBIAN):
         assert judged({"selinux_state": "permissive"}, selinux="enforcing", family=family)[
             0
@@ -58,7 +58,7 @@ def test_selinux_that_kubespray_leaves_alone():
         )
 
 
-def test_selinux_that_the_settings_keep():
+def test_selinux_kept_enforcing_warns_with_containerd():
     settings = {"selinux_state": "enforcing", "container_manager": "containerd"}
 
     assert judged(settings, selinux="enforcing", family=ALMA)[0] == warn(
@@ -69,16 +69,16 @@ def test_selinux_that_the_settings_keep():
     )
 
 
-def test_settings_that_are_not_known():
+def test_selinux_check_is_unknown_without_settings():
     assert judged({}, selinux="enforcing", family=ALMA)[0] == Unknown(
         "selinux_enforcing",
         "SELinux is enforcing, and the value of preinstall_selinux_state is unknown.",
     )
 
 
-def test_apparmor():
+def test_apparmor_without_its_parser_warns():
     assert judged(apparmor=True, apparmor_parser=True, family=["arch"]) == []
-    # Kubespray installs it there.
+    # Kubespray installs the parser on the Debian family.
     assert judged(apparmor=True) == []
     assert judged(apparmor=None) == [
         Unknown("apparmor_missing", "Cannot determine from /sys whether AppArmor is enabled.")

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""From Kubespray variables to findings about a host: API endpoint, DNS, prerequisites and bind addresses."""
+"""Tests from Kubespray variables to host findings: API endpoint, DNS, prerequisites and bind addresses."""
 
 from __future__ import annotations
 
@@ -170,7 +170,7 @@ UBUNTU = system("ubuntu", "24.04")
         ("disable_host_nameservers: true, nameservers: [192.0.2.53]", {}, {ETC: "127.0.0.1"}, []),
     ],
 )
-def test_the_resolv_conf_that_the_cluster_gets(text, facts, files, expected, tmp_path):
+def test_resolv_conf_used_by_the_cluster_is_validated(text, facts, files, expected, tmp_path):
     write(tmp_path, "roles/kubernetes/node/vars/ubuntu-24.yml", f"kube_resolv_conf: {RESOLVED}")
     for name, servers in files.items():
         write(tmp_path, name, "".join(f"nameserver {each}\n" for each in servers.split()))
@@ -188,7 +188,7 @@ def test_an_extra_variable_overrides_the_file_of_the_operating_system(tmp_path):
     assert judged("cluster_dns", host, found).passed == [MISSING[0], BROKEN[0]]
 
 
-def test_servers_outside_the_cluster_must_answer():
+def test_unresponsive_upstream_dns_server_warns():
     host = host_with(
         "upstream_dns_servers: ['192.0.2.1:53', 'tls://192.0.2.3'], "
         "coredns_external_zones: [{nameservers: [169.254.25.10]}]"
@@ -280,7 +280,9 @@ DOUBTFUL, SYSTEM = ("node_address_conflict", "warn"), ("prerequisite_missing", "
         ("resolvconf_mode", "docker_dns", "none", system("flatcar"), SYSTEM),
     ],
 )
-def test_a_prerequisite(text, bad, good, facts, expected):
+def test_each_prerequisite_rejects_a_bad_value_and_accepts_a_good_one(
+    text, bad, good, facts, expected
+):
     for value, findings in ((bad, [expected]), (good, [])):
         host = host_with(f"{text}: {value}")
         found = PARTS["prerequisites"].collect(JUDGES["prerequisites"].wants(host))
@@ -346,7 +348,7 @@ def test_a_listener_beside_an_installed_api_server_passes():
         ("3.30.6", "flags", "3.6", 1),
     ],
 )
-def test_the_platform(tmp_path, calico, cpu, python, blocks):
+def test_cpu_too_old_for_calico_or_old_dnf_python_blocks(tmp_path, calico, cpu, python, blocks):
     (tmp_path / "platform").symlink_to(f"platform-python{python}")
     write(tmp_path, "dnf", f"#!{tmp_path}/platform -s\n")
     found = {

@@ -19,7 +19,7 @@ DIRECTORIES = {
     "config": "/etc/kubernetes",
 }
 ALL = frozenset({"kube_control_plane", "kube_node", "etcd"})
-# A host with a disk of its own for etcd, and /tmp in memory.
+# A host with a separate disk for etcd, and /tmp on tmpfs.
 ROOT = {
     "type": "ext4",
     "read_only": False,
@@ -53,7 +53,7 @@ REMOTE_TMP = {
 
 
 def judged(changes=None, on=None, immutable=False, home="/", **remote_tmp):
-    """What is said where some mounts are otherwise; home is the mount in which Ansible puts its files."""
+    """Return the findings after applying `changes` to the mounts. `home` is the mount of Ansible's remote_tmp."""
     on = on or host()
     mounts = {point: {**mount, **(changes or {}).get(point, {})} for point, mount in MOUNTS.items()}
     places = {}
@@ -69,7 +69,7 @@ def judged(changes=None, on=None, immutable=False, home="/", **remote_tmp):
     return result
 
 
-def test_which_directories_matter():
+def test_checked_directories_depend_on_groups_and_settings():
     always = {"root": "/", "etc": "/etc", "var": "/var", "tmp": "/tmp"}
 
     assert storage.wants(host())["directories"] == {**always, **DIRECTORIES, "cni": "/opt/cni/bin"}
@@ -94,14 +94,14 @@ def test_which_directories_matter():
 
 
 @pytest.mark.parametrize("on", [host(), host(settings={}), host({"kube_node"})])
-def test_a_host_on_which_all_is_well(on):
-    """A /tmp that is noexec is well: Kubespray executes nothing there."""
+def test_healthy_host_passes(on):
+    """A noexec /tmp is fine, because Kubespray executes nothing there."""
     result = judged(on=on)
 
     assert result.passed == [check.id for check in storage.CHECKS]
 
 
-def test_little_room():
+def test_low_disk_space_warns():
     result = judged({"/": {"free_mb": 5120}})
 
     assert result.problems == [
@@ -112,11 +112,11 @@ def test_little_room():
             "needs less.",
         )
     ]
-    # kubelet's 2 GiB are there, and a host without containers needs no more.
+    # An etcd-only host runs no containers, so 5 GiB is enough.
     assert judged({"/": {"free_mb": 5120}}, host({"etcd"})).problems == []
 
 
-def test_hardly_any_room_in_two_places():
+def test_very_low_disk_space_on_two_mounts_is_one_blocking_finding():
     result = judged({"/tmp": {"free_mb": 512}, "/var/lib/etcd": {"free_mb": 100}})
 
     assert result.problems == [
@@ -130,7 +130,7 @@ def test_hardly_any_room_in_two_places():
     ]
 
 
-def test_other_thresholds():
+def test_space_and_inode_thresholds_are_configurable():
     on = host(thresholds={"containerd_free_gib": 4.0, "inodes_free_percent": 95.0})
 
     assert [problem["id"] for problem in judged({"/": {"free_mb": 5120}}, on).problems] == [
@@ -138,7 +138,7 @@ def test_other_thresholds():
     ]
 
 
-def test_hardly_any_inodes():
+def test_few_free_inodes_warn():
     result = judged({"/": {"inodes_free": 50}, "/tmp": {"inodes": None, "inodes_free": None}})
 
     assert result.problems == [
@@ -154,7 +154,7 @@ def test_hardly_any_inodes():
     ]
 
 
-def test_read_only():
+def test_read_only_mount_blocks():
     result = judged({"/": {"read_only": True}}, host(settings={}))
 
     assert result.problems == [
@@ -172,7 +172,7 @@ def test_read_only():
     ]
 
 
-def test_no_room_where_ansible_puts_its_files():
+def test_mount_of_remote_tmp_is_checked():
     assert judged({"/home": {"free_mb": 0}}, home="/home").problems == [
         block(
             "disk_space_low",
@@ -190,7 +190,7 @@ def test_no_room_where_ansible_puts_its_files():
     ] == ["mount_read_only"]
 
 
-def test_the_login_may_not_write_where_ansible_puts_its_files():
+def test_unwritable_remote_tmp_blocks():
     assert judged(writable=False, above=f"{HOME}/.an sible").problems == [
         block(
             "login_tmp_not_writable",
@@ -204,7 +204,7 @@ def test_the_login_may_not_write_where_ansible_puts_its_files():
     ]
 
 
-def test_how_much_of_what_should_be_free_blocks_is_a_threshold_too():
+def test_blocking_threshold_is_configurable():
     on = host(thresholds={"free_block_percent": 60.0})
 
     assert [problem["severity"] for problem in judged({"/": {"free_mb": 5120}}, on).problems] == [
@@ -212,7 +212,7 @@ def test_how_much_of_what_should_be_free_blocks_is_a_threshold_too():
     ]
 
 
-def test_a_system_that_is_read_only_on_purpose():
+def test_read_only_root_of_an_immutable_os_passes():
     on = host(settings={"directories": {"bin": "/usr/local/bin"}})
     found = {
         "immutable": True,
@@ -222,7 +222,7 @@ def test_a_system_that_is_read_only_on_purpose():
             "etc": {"path": "/etc", "mount": "/tmp"},
             "remote_tmp": {"path": REMOTE_TMP["path"], "mount": "/tmp"},
         },
-        # As Fedora CoreOS says it of its composefs.
+        # Fedora CoreOS reports its composefs root like this.
         "mounts": {
             **MOUNTS,
             "/": {**ROOT, "type": "overlay", "read_only": True, "free_mb": 0, "size_mb": 6},
@@ -233,7 +233,7 @@ def test_a_system_that_is_read_only_on_purpose():
     assert list(storage.judge(found, on)) == []
 
 
-def test_each_mount_is_in_the_cure():
+def test_fix_covers_every_affected_mount():
     result = judged({
         "/": {"read_only": True, "noexec": True, "inodes_free": 1},
         "/tmp": {"read_only": True, "inodes_free": 1},
@@ -259,7 +259,7 @@ def test_each_mount_is_in_the_cure():
     }
 
 
-def test_noexec():
+def test_noexec_mount_blocks():
     result = judged({"/": {"noexec": True}})
 
     assert result.problems == [
@@ -275,7 +275,7 @@ def test_noexec():
     ]
 
 
-def test_what_is_not_known_does_not_pass():
+def test_checks_are_unknown_without_mount_data():
     nothing = dict.fromkeys(ROOT)
     found = {
         "immutable": False,

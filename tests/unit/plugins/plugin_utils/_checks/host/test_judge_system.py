@@ -52,7 +52,7 @@ UNKNOWN_SETTINGS = "The requirements of this Kubespray configuration are unknown
 
 
 def judged(found=None, settings=None, groups=BOTH, thresholds=None):
-    """What is said where this is found, beside what is well, on a host with these groups and settings."""
+    """Return the findings for a healthy host whose collected data is overridden by `found`."""
     host = Host(
         "n1",
         frozenset(groups),
@@ -68,7 +68,7 @@ def with_settings(**more):
     return {**SETTINGS, **more}
 
 
-def test_a_host_on_which_all_is_well():
+def test_healthy_host_passes():
     result = judged()
 
     assert (result.problems, result.unknown) == ([], [])
@@ -77,8 +77,8 @@ def test_a_host_on_which_all_is_well():
     ]
 
 
-def test_an_enterprise_suse_is_not_what_kubespray_calls_suse():
-    """Kubespray ends there with: SLES is not a known OS."""
+def test_sles_does_not_match_kubesprays_suse():
+    """Kubespray fails on this host with "SLES is not a known OS"."""
     found = {"os": {"id": "sles", "name": "SLES", "version": "15.6"}}
     wanted = {"distributions": ["Suse", "openSUSE Leap"], "any": False}
 
@@ -87,8 +87,8 @@ def test_an_enterprise_suse_is_not_what_kubespray_calls_suse():
     ]
 
 
-def test_an_amazon_linux_that_kubespray_takes_for_an_older_one():
-    """It is in Kubespray's list, but its first step there runs a program that only version 2 has."""
+def test_amazon_linux_2023_blocks_if_kubespray_runs_amazon_linux_extras():
+    """Kubespray lists Amazon Linux as supported, but bootstraps it with a command that only version 2 has."""
     wanted = {"distributions": ["Debian", "Amazon"], "any": True, "amazon_linux_extras": True}
     found = {"os": {"id": "amzn", "name": "Amazon Linux", "version": "2023"}}
 
@@ -116,7 +116,7 @@ def test_an_amazon_linux_that_kubespray_takes_for_an_older_one():
         {"locale": {**NO_GERMAN, "default_exists": True}},
     ],
 )
-def test_other_hosts_on_which_all_is_well(found):
+def test_other_healthy_hosts_pass(found):
     result = judged(found)
 
     assert (result.problems, result.unknown) == ([], [])
@@ -247,7 +247,7 @@ PROBLEMS = [
 
 
 @pytest.mark.parametrize(("found", "problem"), PROBLEMS, ids=[row[1]["id"] for row in PROBLEMS])
-def test_problems(found, problem):
+def test_each_system_fault_has_its_message_and_fix(found, problem):
     assert judged(found).problems == [problem]
 
 
@@ -259,12 +259,12 @@ def test_problems(found, problem):
             "de_DE.ISO-8859-15@euro",
             "localedef -i de_DE@euro -f ISO-8859-15 de_DE.ISO-8859-15@euro\n",
         ),
-        # Of what is no name, or does not say its characters, no command is made.
+        # No localedef command is built for an invalid name or a name without a character set.
         ("de_DE", None),
         ("x.UTF-8; reboot", None),
     ],
 )
-def test_how_a_locale_is_installed(name, command):
+def test_fix_builds_localedef_only_from_a_valid_locale_name(name, command):
     (problem,) = judged({"locale": {**NO_GERMAN, "default": name}}).problems
 
     assert problem["commands"][0]["line"].startswith("sed -i --follow-symlinks 's/^ *LANG=")
@@ -278,14 +278,14 @@ def test_how_a_locale_is_installed(name, command):
             ["etc/locale.conf", "LC_ALL"],
             "sed -i --follow-symlinks 's/^ *LC_ALL=.*/LC_ALL=C.UTF-8/' /etc/locale.conf",
         ),
-        # Of what a host says no command is made.
+        # An unexpected path from the host never enters a command.
         (
             ["etc/passwd; reboot", "LANG"],
             "sed -i --follow-symlinks 's/^ *LANG=.*/LANG=C.UTF-8/' /etc/default/locale",
         ),
     ],
 )
-def test_a_default_locale_is_replaced_where_it_stands(place, command):
+def test_fix_replaces_the_default_locale_in_the_file_that_sets_it(place, command):
     (problem,) = judged({"locale": {**NO_GERMAN, "default_in": place}}).problems
 
     assert problem["commands"][0]["line"] == command
@@ -293,7 +293,7 @@ def test_a_default_locale_is_replaced_where_it_stands(place, command):
     assert "evil" not in problem["fix"]
 
 
-def test_a_host_without_systemd_has_no_file_of_it():
+def test_nologin_check_is_skipped_without_systemd():
     result = judged({"init": "runit", "systemd": False})
 
     assert ("host_not_ready", "The host does not run systemd.") in result.skipped
@@ -309,7 +309,7 @@ def test_a_host_without_systemd_has_no_file_of_it():
         ("6.12.48+deb13-amd64", False),
     ],
 )
-def test_the_kernels_version_is_compared_by_its_numbers(kernel, old):
+def test_kernel_version_is_compared_numerically(kernel, old):
     settings = with_settings(kernel={"minimum": "4.9.17"})
 
     result = judged({"kernel": kernel}, settings)
@@ -334,7 +334,7 @@ def test_the_kernels_version_is_compared_by_its_numbers(kernel, old):
         ({"etcd"}, 100, []),
     ],
 )
-def test_memory_is_wanted_for_the_roles_of_a_host(groups, total, found):
+def test_minimum_memory_depends_on_the_hosts_groups(groups, total, found):
     result = judged({"memory_mb": {"total": total, "available": 1}}, groups=groups)
 
     assert [
@@ -342,7 +342,7 @@ def test_memory_is_wanted_for_the_roles_of_a_host(groups, total, found):
     ] == [f"({name}" for name in found]
 
 
-def test_cpus_are_wanted_for_the_roles_of_a_host():
+def test_minimum_cpus_depend_on_the_hosts_groups():
     assert judged({"cpus": 1}, groups={"kube_node"}).problems == []
     assert judged({"cpus": 1}, groups={"etcd"}).skipped[-1] == (
         "cpu_low",
@@ -367,7 +367,7 @@ def test_cpus_are_wanted_for_the_roles_of_a_host():
         ),
     ],
 )
-def test_what_the_configuration_makes_superfluous(settings, check, reason):
+def test_settings_that_allow_a_condition_skip_its_check(settings, check, reason):
     found = {
         "os": {"id": "alpine", "name": "Alpine", "version": None},
         "swap": [{"name": "a", "used_mb": 10**6}],
@@ -394,11 +394,13 @@ RAN = {"ran": True, "joined": True}
         ({"cgroup": ACCEPTED}, {}, "kubeadm 1.35.4 will fail its SystemVerification check",
          "kubeadm_ignore_preflight_errors: [SystemVerification]"),
         ({"kubeadm": IGNORED}, {}, "kubelet 1.35.4 will not start", "kubelet_fail_cgroup_v1: false"),
-        # Where it runs already kubeadm does not look again, but its kubelet gets the setting.
+        # kubeadm does not repeat its checks on a joined host, but the kubelet still gets the setting.
         ({}, RAN, "kubelet 1.35.4 will not start", "kubelet_fail_cgroup_v1: false"),
     ],
 )  # fmt: skip
-def test_cgroups_version_1(settings, state, whats, sets, container):
+def test_cgroup_v1_finding_names_the_components_that_reject_it(
+    settings, state, whats, sets, container
+):
     found = {"cgroup": 1, "kubeadm": state, "container": container}
 
     (problem,) = judged(found, with_settings(**settings)).problems
@@ -415,21 +417,21 @@ def test_cgroups_version_1(settings, state, whats, sets, container):
         ({"cgroup": ACCEPTED}, RAN),
     ],
 )
-def test_cgroups_version_1_that_nobody_refuses(settings, state):
+def test_cgroup_v1_passes_if_kubelet_and_kubeadm_accept_it(settings, state):
     result = judged({"cgroup": 1, "kubeadm": state}, with_settings(**settings))
 
     assert (result.problems, result.unknown) == ([], [])
     assert "cgroup_v1" in result.passed
 
 
-def test_no_kubelet_runs_on_a_host_of_etcd():
+def test_cgroup_check_is_skipped_on_an_etcd_only_host():
     assert judged({"cgroup": 1}, groups={"etcd"}).skipped[1] == (
         "cgroup_v1",
         "The host is neither a control plane node nor a worker.",
     )
 
 
-def test_what_kubeadm_is_told_to_ignore_or_does_not_look_at_again():
+def test_kubeadm_minimums_respect_ignored_errors_and_joined_hosts():
     little = {"memory_mb": {"total": 1600, "available": 1000}, "cpus": 1}
 
     assert [each["id"] for each in judged(little).problems] == ["memory_low", "cpu_low"]
@@ -438,7 +440,7 @@ def test_what_kubeadm_is_told_to_ignore_or_does_not_look_at_again():
     assert few["id"] == "cpu_low"
 
 
-def test_a_threshold_of_ones_own_is_none_of_kubeadms():
+def test_custom_cpu_threshold_is_independent_of_kubeadms_minimum():
     def cures(settings, **thresholds):
         problems = judged({"cpus": 1}, settings, thresholds=thresholds).problems
         return [
@@ -449,7 +451,7 @@ def test_a_threshold_of_ones_own_is_none_of_kubeadms():
     ignore = "kubeadm_ignore_preflight_errors: [NumCPU]"
     lower = "a lower control_plane_cpus in k8n_thresholds"
     assert cures(SETTINGS, control_plane_cpus=4.0) == [("4", f"{ignore} and {lower}.")]
-    # Lower than kubeadm's own wish it does not help.
+    # A threshold below kubeadm's minimum has no effect.
     assert cures(SETTINGS, control_plane_cpus=1.0) == [("2", f"{ignore}.")]
     assert cures(with_settings(kubeadm=IGNORED), control_plane_cpus=4.0) == [("4", f"{lower}.")]
 
@@ -485,7 +487,7 @@ def test_a_threshold_of_ones_own_is_none_of_kubeadms():
         ),
     ],
 )
-def test_what_is_not_known_does_not_pass(found, unknown):
+def test_missing_host_data_makes_the_check_unknown(found, unknown):
     result = judged(found)
 
     assert unknown in result.unknown
@@ -494,7 +496,7 @@ def test_what_is_not_known_does_not_pass(found, unknown):
 
 
 @pytest.mark.parametrize("settings", [{}, dict.fromkeys(SETTINGS)])
-def test_without_kubespray_little_is_known(settings):
+def test_checks_that_need_kubespray_settings_are_unknown_without_them(settings):
     found = {"cgroup": 1, "swap": [{"name": "a", "used_mb": 1}]}
 
     result = judged(found, settings)

@@ -219,14 +219,14 @@ def values(text="", **more):
 
 
 @pytest.mark.parametrize(("text", "expected"), ROWS)
-def test_a_fault_has_one_finding_and_its_assignment_fixes_it(text, expected):
+def test_each_fault_has_one_finding_and_the_suggested_setting_fixes_it(text, expected):
     (problem,) = evaluate.judge(values(text)).problems
     assert (problem["id"], problem["severity"]) == expected
     if assignment := re.match(r"Set (\w+: .+?)\.(?: |$)", problem["fix"]):
         assert evaluate.judge(values(f"{text}, {assignment[1]}")).problems == []
 
 
-def test_every_rule_has_a_fault():
+def test_every_rule_is_covered_by_a_test_case():
     faults = [Variables(values(text)) for text, _expected in ROWS]
     rules = [
         rule for table in evaluate.TABLES.values() if table is not formats.RULES for rule in table

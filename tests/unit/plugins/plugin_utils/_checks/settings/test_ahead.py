@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""An upgrade has stopped half way, and the older Kubespray is installed again."""
+"""Tests for detecting that an older Kubespray is about to run on a partially upgraded cluster."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ FIX = Fix(
 
 
 def judged(settings: dict[str, Any], versions: object, server: str | None = "1.34.3") -> Any:
-    """What is said of a host with these programs and this API server, or with none."""
+    """Return the findings for a host with these component versions. `server` is its API server version, if any."""
     head: dict[str, Any] = {
         "version": server, "cluster_name": None, "services": [], "pods": [], "etcd": [], "runtime": None,
     }  # fmt: skip
@@ -41,7 +41,7 @@ def judged(settings: dict[str, Any], versions: object, server: str | None = "1.3
     return kept.check({}, {}, settings, {"n1": state}, None)["hosts"].get("n1")
 
 
-def test_etcd_and_the_kubelet_are_new_and_the_api_server_is_not() -> None:
+def test_newer_etcd_and_kubelet_than_kubespray_installs_block() -> None:
     assert judged(OLD, LEFT)["problems"] == [
         block(
             ID,
@@ -53,7 +53,7 @@ def test_etcd_and_the_kubelet_are_new_and_the_api_server_is_not() -> None:
     ]
 
 
-def test_a_member_that_is_no_control_plane_host() -> None:
+def test_newer_etcd_on_an_etcd_only_host_is_reported() -> None:
     (found,) = judged(OLD, {"etcd": "3.6.10"}, None)["problems"]
     assert found["message"] == (
         "An upgrade installed etcd 3.6.10 on this host, but this Kubespray installs etcd 3.5.26. An older etcd "
@@ -74,7 +74,7 @@ def test_a_member_that_is_no_control_plane_host() -> None:
     ],
     ids=["it goes on", "it begins", "later patches", "another check says it"],
 )
-def test_what_does_not_go_back_passes(
+def test_check_passes_without_a_minor_version_downgrade(
     settings: dict[str, Any], versions: object, server: str
 ) -> None:
     assert ID in judged(settings, versions, server)["passed"]
@@ -84,17 +84,17 @@ def test_what_does_not_go_back_passes(
     ("settings", "version", "reason"),
     [(OLD, None, "the version of etcd is not known."), ({}, "3.6.10", NO_SETTINGS)],
 )
-def test_what_is_not_known_does_not_pass(
+def test_check_is_unknown_without_versions_or_settings(
     settings: dict[str, Any], version: str | None, reason: str
 ) -> None:
     assert judged(settings, {"etcd": version}, None)["unknown"] == [{"id": ID, "reason": reason}]
 
 
 @pytest.mark.parametrize("versions", [{}, None, "3.6.10", {"etcd": 3.6}, {"other": "9.9.9"}])
-def test_nothing_is_said_of_a_host_without_them_or_with_a_strange_answer(versions: object) -> None:
+def test_host_without_valid_versions_has_no_findings(versions: object) -> None:
     assert judged(OLD, versions, None) is None
 
 
-def test_no_host_writes_a_template_into_the_message() -> None:
+def test_template_from_a_host_never_enters_the_message() -> None:
     (found,) = judged(OLD, {"etcd": "9.9 {{ lookup('pipe', 'evil') }}"}, None)["problems"]
     assert "evil" not in found["message"]

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A live cluster and its inventory are compared."""
+"""Tests for detecting drift between a live cluster and its inventory."""
 
 from __future__ import annotations
 
@@ -45,7 +45,7 @@ LIVE = {"n1": RUNS, "n2": NONE, "n3": NONE, "n4": NONE}
 
 
 def write(folder: Path, **versions: str) -> None:
-    """What verify has written down of the cluster."""
+    """Write the state file that verify records for the cluster."""
     addresses = {name: each["ip"] for name, each in ADDRESSES.items()}
     made = deployed.of_groups(GROUPS, addresses)._replace(
         settings=wanted_by(GROUPS, ADDRESSES, SETTINGS).settings,
@@ -61,7 +61,7 @@ def found(
     states: dict[str, Any] | None = None,
     folder: Path | None = None,
 ) -> list[Problem]:
-    """Everything that is found where these are others."""
+    """Return all problems, with the given overrides of the default groups, settings and host states."""
     result = kept.check(
         {**GROUPS, **(groups or {})},
         ADDRESSES,
@@ -75,7 +75,7 @@ def found(
 
 
 @pytest.mark.parametrize("pods", ["10.233.64.1/18", "10.233.64.0/33", "{{ pods }}"])
-def test_a_network_that_is_none_is_compared_with_nothing(pods: str) -> None:
+def test_invalid_pod_network_makes_the_comparison_unknown(pods: str) -> None:
     settings = {**SETTINGS, "network": {**NETWORK, "pods": [pods]}}
     whole = kept.check(GROUPS, ADDRESSES, settings, LIVE, None)["cluster"]
     assert [each["id"] for each in whole["unknown"]] == ["cluster_setting_changed"]
@@ -84,7 +84,7 @@ def test_a_network_that_is_none_is_compared_with_nothing(pods: str) -> None:
 @pytest.mark.parametrize(
     ("states", "known"), [({}, False), ({"n1": {"failed": True}}, False), ({"n1": NONE}, True)]
 )
-def test_a_control_plane_that_says_nothing_passes_nothing(
+def test_cluster_checks_are_unknown_without_control_plane_data(
     states: dict[str, Any], known: bool
 ) -> None:
     whole = kept.check(GROUPS, ADDRESSES, SETTINGS, states, None)["cluster"]
@@ -93,20 +93,20 @@ def test_a_control_plane_that_says_nothing_passes_nothing(
     assert [each["id"] for each in whole["unknown"]] == ([] if known else ids)
 
 
-def test_nothing_is_found_of_a_cluster_that_is_as_wanted(tmp_path: Path) -> None:
+def test_cluster_that_matches_the_inventory_passes(tmp_path: Path) -> None:
     write(tmp_path)
     assert found(folder=tmp_path) == []
-    # Workers come and go.
+    # Adding or removing workers is allowed.
     assert found({"kube_node": ["n1", "n2", "n3", "n5"]}, folder=tmp_path) == []
 
 
-def test_before_a_first_installation_everything_is_free(tmp_path: Path) -> None:
+def test_any_inventory_passes_before_the_first_installation(tmp_path: Path) -> None:
     assert found(states=dict.fromkeys(HOSTS, NONE), folder=tmp_path) == []
-    # One that was interrupted has an API server on the first host only.
+    # An interrupted installation has an API server on the first host only.
     assert found({"kube_control_plane": ["n1", "n2"]}) == []
 
 
-def test_an_etcd_member_that_would_move_is_seen_by_the_hosts_alone() -> None:
+def test_changed_etcd_members_are_detected_without_a_state_file() -> None:
     assert found({"etcd": ["n1", "n3", "n4"]}) == [
         block(
             "cluster_member_moved",
@@ -130,7 +130,7 @@ def test_an_etcd_member_that_would_move_is_seen_by_the_hosts_alone() -> None:
     [(["n1", "n3", "n4"], []), (["n1", "n4", "n3"], ["cluster_member_moved"]), (["n1", "n2", "n3"], [])],
     ids=["as planned", "in another order", "as it was"],
 )  # fmt: skip
-def test_what_is_planned_is_no_difference_and_everything_else_is(
+def test_only_planned_membership_changes_are_accepted(
     tmp_path: Path, etcd: list[str], finds: list[str]
 ) -> None:
     write(tmp_path)
@@ -145,8 +145,8 @@ def test_what_is_planned_is_no_difference_and_everything_else_is(
     assert any("the group kube_control_plane is n2;" in message for message in found)
 
 
-def test_members_are_not_compared_by_addresses_that_only_facts_have(tmp_path: Path) -> None:
-    """Kubespray takes the host's own address where the inventory has only a name or another one for ssh."""
+def test_etcd_members_are_not_compared_if_the_inventory_has_no_ip(tmp_path: Path) -> None:
+    """Kubespray takes the address from host facts if the inventory has only an SSH name or address."""
     by_name = {name: {"ansible_host": f"{name}.example"} for name in HOSTS}
     result = kept.check(GROUPS, by_name, SETTINGS, LIVE, None)
     assert result["cluster"]["problems"] == []
@@ -159,23 +159,23 @@ def test_members_are_not_compared_by_addresses_that_only_facts_have(tmp_path: Pa
         ("flannel", ["10-calico.conflist", "10-flannel.conflist"]),
     ],
 )
-def test_files_that_do_not_tell_the_network_plugin(wanted: str, files: list[str]) -> None:
+def test_ambiguous_cni_files_are_not_a_plugin_change(wanted: str, files: list[str]) -> None:
     states = {**LIVE, "n1": {**RUNS, "networks": files}}
     assert found(settings={"network": {**NETWORK, "plugin": wanted}}, states=states) == []
 
 
-def test_another_first_control_plane_host() -> None:
+def test_changed_first_control_plane_host_is_reported() -> None:
     (problem,) = found({"kube_control_plane": ["n2", "n1"]})
     assert problem["message"] == (
         "In the inventory the group kube_control_plane is n2, n1; the live cluster's control plane is n1 (the hosts "
         "that run an API server). The order matters, especially the first host."
     )
-    # One that was not asked may have an API server.
+    # A host that could not be queried may run an API server.
     for silent in ({}, {"n2": {"unreachable": True, "msg": "No route to host"}}):
         assert found({"kube_control_plane": ["n2", "n1"]}, states={**silent, "n1": RUNS}) == []
 
 
-def test_the_order_is_in_what_was_written_down(tmp_path: Path) -> None:
+def test_changed_etcd_order_is_detected_from_the_state_file(tmp_path: Path) -> None:
     write(tmp_path)
     (problem,) = found({"etcd": ["n2", "n1", "n3"]}, states={}, folder=tmp_path)
     assert problem["id"] == "cluster_member_moved"
@@ -186,13 +186,13 @@ def test_the_order_is_in_what_was_written_down(tmp_path: Path) -> None:
     ("heads", "workers", "finds"),
     [
         (["n1", "n5"], [*HOSTS, "n5"], None),
-        # Kubespray makes no control plane of a worker, and no worker of a control plane host.
+        # Kubespray cannot convert a worker to a control plane host, or the reverse.
         (["n1", "n4"], HOSTS, "cluster_member_moved"),
         (["n5", "n1"], [*HOSTS, "n5"], "cluster_member_moved"),
     ],
     ids=["new", "worker", "first"],
 )
-def test_who_joins_the_control_plane(
+def test_only_a_new_host_may_be_appended_to_the_control_plane(
     tmp_path: Path, heads: list[str], workers: list[str], finds: str | None
 ) -> None:
     write(tmp_path)
@@ -200,7 +200,7 @@ def test_who_joins_the_control_plane(
     assert [each["id"] for each in said] == ([finds] if finds else [])
 
 
-def test_who_leaves_the_control_plane(tmp_path: Path) -> None:
+def test_removing_a_control_plane_host_from_the_inventory_blocks(tmp_path: Path) -> None:
     two = {**GROUPS, "kube_control_plane": ["n1", "n4"]}
     addresses = {name: each["ip"] for name, each in ADDRESSES.items()}
     (tmp_path / ".k8n").mkdir()
@@ -223,14 +223,14 @@ def test_who_leaves_the_control_plane(tmp_path: Path) -> None:
     ]
     (moved,) = found(states={}, folder=tmp_path)
     assert moved["id"] == "cluster_member_moved"
-    # The first one leaves by a plan, too, and does not stay as the second.
+    # Removing the first host needs a plan too, and it cannot be moved to second place.
     two["kube_control_plane"] = ["n4", "n1"]
     (tmp_path / deployed.FILE).write_text(deployed.of_groups(two, addresses).text())
     (left,) = found({"kube_node": ["n1", "n2", "n3"]}, states={}, folder=tmp_path)
     assert (left["id"], left["severity"]) == ("control_plane_left", "block")
     (moved,) = found({"kube_control_plane": ["n1", "n4"]}, states={}, folder=tmp_path)
     assert moved["id"] == "cluster_member_moved"
-    # The only one does not leave.
+    # The only control plane host cannot be replaced.
     two["kube_control_plane"] = ["n4"]
     (tmp_path / deployed.FILE).write_text(deployed.of_groups(two, addresses).text())
     new = {"kube_control_plane": ["n5"], "kube_node": ["n1", "n2", "n3"]}
@@ -238,8 +238,8 @@ def test_who_leaves_the_control_plane(tmp_path: Path) -> None:
     assert moved["id"] == "cluster_member_moved"
 
 
-def test_who_has_left_the_middle_of_the_control_plane_is_written_back_there(tmp_path: Path) -> None:
-    """At the end it would be another order, which is found, too."""
+def test_fix_restores_a_removed_control_plane_host_at_its_position(tmp_path: Path) -> None:
+    """Appending the host would change the order, which is reported too."""
     three = {**GROUPS, "kube_control_plane": ["n1", "n4", "n2"]}
     addresses = {name: each["ip"] for name, each in ADDRESSES.items()}
     (tmp_path / ".k8n").mkdir()
@@ -265,7 +265,7 @@ def test_who_has_left_the_middle_of_the_control_plane_is_written_back_there(tmp_
         ({"network": {**NETWORK, "services": ["10.233.0.0/18", "fd85::/108"]}}, "ipv6_stack", "true", "false"),
     ],
 )  # fmt: skip
-def test_a_setting_that_a_live_cluster_keeps(
+def test_changing_an_immutable_cluster_setting_blocks(
     tmp_path: Path, live: bool, settings: dict[str, Any], variable: str, wanted: str, made: str
 ) -> None:
     if not live:
@@ -281,7 +281,7 @@ def test_a_setting_that_a_live_cluster_keeps(
     ]
 
 
-def test_another_kubernetes_and_another_kubespray(tmp_path: Path) -> None:
+def test_different_kubernetes_and_kubespray_versions_block(tmp_path: Path) -> None:
     write(tmp_path, kubespray="2.30.0")
     older = {**RUNS, "control_plane": {**HEAD, "version": "1.34.3"}}
     assert found(states={**LIVE, "n1": older}, folder=tmp_path) == [
@@ -318,7 +318,7 @@ def test_another_kubernetes_and_another_kubespray(tmp_path: Path) -> None:
     ]
 
 
-def test_a_cluster_that_is_not_written_down_has_no_plan_to_upgrade_by() -> None:
+def test_fix_suggests_upgrade_cluster_without_a_state_file() -> None:
     older = {**RUNS, "control_plane": {**HEAD, "version": "1.34.3"}}
     (problem,) = found(states={**LIVE, "n1": older})
     assert problem["fix"].endswith(
@@ -327,12 +327,12 @@ def test_a_cluster_that_is_not_written_down_has_no_plan_to_upgrade_by() -> None:
     )
 
 
-def test_after_an_upgrade_the_file_is_old_and_nothing_is_wrong(tmp_path: Path) -> None:
+def test_outdated_state_file_after_an_upgrade_passes(tmp_path: Path) -> None:
     write(tmp_path, kubernetes="1.34.3", kubespray="2.30.0")
     assert found(folder=tmp_path) == []
 
 
-def test_what_is_not_known_does_not_pass(tmp_path: Path) -> None:
+def test_checks_are_unknown_without_settings_or_a_readable_state_file(tmp_path: Path) -> None:
     nothing = dict.fromkeys(SETTINGS)
     said = kept.check(GROUPS, ADDRESSES, nothing, LIVE, None)
     assert [each["id"] for each in said["hosts"]["n1"]["unknown"]] == ["kubernetes_version_differs"]
@@ -347,7 +347,7 @@ def test_what_is_not_known_does_not_pass(tmp_path: Path) -> None:
     assert (problem["id"], problem["severity"]) == ("state_unreadable", "block")
 
 
-def test_no_host_writes_what_a_person_is_told_to_set() -> None:
+def test_template_from_a_host_never_enters_a_message_or_fix() -> None:
     template = "{{ lookup('pipe', 'evil') }}"
     hostile = {"version": template, "cluster_name": template, "etcd": [f"https://{template}:2379"]}
     said = found(states={**LIVE, "n1": {**RUNS, "control_plane": {**HEAD, **hostile}}})
@@ -361,5 +361,5 @@ def test_no_host_writes_what_a_person_is_told_to_set() -> None:
 @pytest.mark.parametrize(
     "strange", [{"control_plane": "x"}, {"control_plane": {**HEAD, "pods": ["x"]}, "networks": 5}]
 )
-def test_a_strange_answer_harms_nobody(strange: dict[str, Any]) -> None:
+def test_malformed_host_state_is_ignored(strange: dict[str, Any]) -> None:
     assert found(states={"n1": strange}) == []
