@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Which Kubespray is installed, read from its own files, and how one is."""
+"""Find the installed Kubespray collection, read its metadata, and build the commands that install it."""
 
 from __future__ import annotations
 
@@ -31,33 +31,34 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import (
 
 SAMPLE = Path("inventory") / "sample" / "group_vars"
 
-# ansible-core itself depends on packaging; only ansible-test's import check is without it.
+# ansible-core depends on packaging, so this import fails only in ansible-test's import check.
 with contextlib.suppress(ImportError):
     from packaging.specifiers import InvalidSpecifier, SpecifierSet
 
 COLLECTION = "kubernetes_sigs.kubespray"
-# The variable that switches off all of its checks.
+# The variable that disables Kubespray's checks.
 SWITCH = "ignore_assert_errors"
 SOURCE = "https://github.com/kubernetes-sigs/kubespray.git"
-# What the role controller installs unless told otherwise; what a Kubespray asks for is always read from that Kubespray.
+# The version that the controller role installs by default. Requirements are always read from the installed Kubespray.
 TESTED_VERSION = "v2.31.0"
-# The ansible-core that this one wants, for the advice where it is not there to be read.
+# The ansible-core that TESTED_VERSION requires. Used in advice when no Kubespray is installed.
 TESTED_CORE = "2.18"
-# The name of a tag or branch: what git allows, but for what a shell, or git itself as an option, would misread.
+# A tag or branch name, limited to characters that a shell does not interpret and git does not parse as an option.
 REF = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_./+-]*")
-# A tag or branch with the commit that it must be.
+# NAME@COMMIT: a tag or branch pinned to a full commit hash.
 _PINNED = re.compile(r"(?P<name>.+)@(?P<commit>[0-9a-f]{40}(?:[0-9a-f]{24})?)")
 NOT_INSTALLED = f"Kubespray is not installed: the collection {COLLECTION} was not found in Ansible's collection paths."
-# Kubespray and all that it asks for, whatever Python runs this.
+# The command that installs Kubespray and its dependencies into a venv, regardless of the current Python.
 IN_A_VENV = "ansible-playbook k8n.cluster.controller -e k8n_dir=NAME && . NAME/activate"
-# The variables of the play in playbooks/ansible_version.yml, to the operators its task applies to them.
+# Maps the variables in playbooks/ansible_version.yml to the comparison operators that the playbook uses.
 _WINDOW_VARIABLES = {"minimal_ansible_version": ">=", "maximal_ansible_version": "<"}
 
 
 class KubesprayError(Exception):
-    """Kubespray cannot be used as it is; the text says what to do.
+    """Kubespray is missing or unusable. The message includes the fix.
 
-    installed is a collection to be installed again; why is the text without that, for a Kubespray that is none.
+    If `installed` is given, the message ends with the command to reinstall that path. The attribute `why` omits that
+    advice, for a Kubespray that is not an installed collection.
     """
 
     def __init__(self, why: str, installed: Path | None = None) -> None:
@@ -78,18 +79,18 @@ class Kubespray:
 
     @property
     def window(self) -> str:
-        """The ansible-core versions that it accepts, lowest bound first."""
+        """The accepted ansible-core version range, lower bound first."""
         return ",".join(sorted({str(part) for part in self.ansible_core}, reverse=True))
 
 
 def pinned(version: str) -> tuple[str, str]:
-    """The name of a tag or branch, and the commit that it must be, as NAME@COMMIT gives it; "" where none is given."""
+    """Split NAME@COMMIT into the tag or branch name and the commit. The commit is "" if none is given."""
     found = _PINNED.fullmatch(version)
     return (found["name"], found["commit"]) if found else (version, "")
 
 
 def find(collection: str = COLLECTION) -> Path | None:
-    """Where Ansible would load a collection from, or None; the collection itself is not loaded."""
+    """Return the directory that Ansible would load a collection from, or None. Does not load the collection."""
     try:
         spec = importlib.util.find_spec(f"ansible_collections.{collection}")
     except ModuleNotFoundError:
@@ -99,7 +100,7 @@ def find(collection: str = COLLECTION) -> Path | None:
 
 
 def read(path: Path) -> Kubespray:
-    """Read version and ansible-core window; raises KubesprayError naming the file that is not as expected."""
+    """Read Kubespray's version and ansible-core range. Raises KubesprayError that names the invalid file."""
     runtime = _yaml(path, "meta/runtime.yml")
     plays = _yaml(path, "playbooks/ansible_version.yml")
     parts = [str(runtime.get("requires_ansible") or "")] if isinstance(runtime, Mapping) else []
@@ -124,7 +125,7 @@ def read(path: Path) -> Kubespray:
 
 
 def metadata(path: Path) -> Mapping[str, Any]:
-    """The collection's galaxy.yml, or what an installation has in its place."""
+    """Return the collection's metadata from MANIFEST.json (installed copy) or galaxy.yml (checkout)."""
     if (path / "MANIFEST.json").is_file():
         data = _yaml(path, "MANIFEST.json")
         data = data.get("collection_info") if isinstance(data, Mapping) else None
@@ -136,14 +137,14 @@ def metadata(path: Path) -> Mapping[str, Any]:
 
 
 def has_defaults(path: Path) -> bool:
-    """Whether it has the role whose defaults all of its roles share, under one of the names that it had so far."""
+    """Return whether `path` has the shared defaults role, named kubespray_defaults or kubespray-defaults."""
     return any(path.glob("roles/kubespray[_-]defaults"))
 
 
 def role_default(path: Path, variable: str) -> bool:
-    """Whether this Kubespray has the variable among the defaults that all of its roles share.
+    """Return whether Kubespray's shared defaults role defines the variable.
 
-    Searched, not parsed: that would take most of a second.
+    This uses a regex search, because parsing the YAML would take almost a second.
     """
     pattern = re.compile(rf"^{re.escape(variable)}:", re.MULTILINE)
     files = path.glob("roles/kubespray[_-]defaults/defaults/**/*.yml")
@@ -151,7 +152,7 @@ def role_default(path: Path, variable: str) -> bool:
 
 
 def role_default_text(path: Path, variable: str) -> str | None:
-    """The text of a variable among those defaults, as it is written; None where it is none, or more than one line."""
+    """Return the unrendered value of a shared default, or None if it is missing or not a one-line string."""
     pattern = re.compile(rf"^{re.escape(variable)}:(.*)$", re.MULTILINE)
     for file in sorted(path.glob("roles/kubespray[_-]defaults/defaults/**/*.yml")):
         if found := pattern.search(text(path, file)):
@@ -164,7 +165,7 @@ def role_default_text(path: Path, variable: str) -> str | None:
 
 
 def text(root: Path, path: Path) -> str:
-    """The text of a file of the Kubespray in root; raises KubesprayError naming it where it cannot be read."""
+    """Read a file of the Kubespray in `root`. Raises KubesprayError that names the file if it is unreadable."""
     try:
         return path.read_text(encoding="utf-8")
     except (OSError, ValueError) as exc:
@@ -185,13 +186,13 @@ def _unreadable(root: Path, path: Path, exc: Exception) -> KubesprayError:
 
 
 def unreadable(path: Path, exc: Exception) -> KubesprayError:
-    """A file of Kubespray's roles or playbooks that cannot be read."""
+    """Build the error for an unreadable file in Kubespray's roles or playbooks."""
     why = " ".join(str(exc).split())
     return damaged(f"{path}: cannot read this Kubespray file: {why}.")
 
 
 def damaged(why: str) -> KubesprayError:
-    """An error that a reinstallation fixes."""
+    """Build an error that tells the user to reinstall Kubespray."""
     return KubesprayError(Fix(f"{why} Reinstall Kubespray.", [installing(install_command())]))
 
 
@@ -205,9 +206,9 @@ def installing(line: str) -> Command:
 
 
 def _takes_packages() -> bool:
-    """Whether pip can install into the Python that runs this.
+    """Return whether pip can install into the current Python.
 
-    A system's own refuses (PEP 668), and what uv makes has no pip.
+    A system Python refuses (PEP 668), and a venv created by uv has no pip.
     """
     marker = Path(sysconfig.get_path("stdlib")) / "EXTERNALLY-MANAGED"
     is_venv = sys.prefix != sys.base_prefix
@@ -215,7 +216,7 @@ def _takes_packages() -> bool:
 
 
 def pip_install(packages: str) -> str:
-    """How Ansible gets these packages, given as pip's arguments: in its own Python, or else in a venv that has them."""
+    """Return the command that installs `packages` (pip arguments), or that creates a venv if pip is unusable."""
     return (
         f"{shlex.quote(sys.executable)} -m pip install {packages}"
         if _takes_packages()
@@ -224,7 +225,7 @@ def pip_install(packages: str) -> str:
 
 
 def _has_tested_core() -> bool:
-    """Whether the Python that runs this has the ansible-core that the tested Kubespray wants."""
+    """Return whether the current Python has the ansible-core version that the tested Kubespray requires."""
     try:
         return importlib.metadata.version("ansible-core").startswith(f"{TESTED_CORE}.")
     except importlib.metadata.PackageNotFoundError:
@@ -232,9 +233,10 @@ def _has_tested_core() -> bool:
 
 
 def install_command() -> str:
-    """How Kubespray is installed as a collection, with the library that its manifest needs.
+    """Return the command that installs the Kubespray collection, and distlib, which its manifest needs.
 
-    Beside another ansible-core it would not run, and ansible-galaxy 2.21 refuses it: then it gets a venv of its own.
+    If ansible-core has another version, return the command that creates a venv instead: Kubespray would not run, and
+    ansible-galaxy 2.21 refuses to install it.
     """
     if not (_takes_packages() and _has_tested_core()):
         return IN_A_VENV
@@ -245,15 +247,16 @@ def install_command() -> str:
 
 
 def install_again(path: Path) -> str:
-    """The same in the place of one that cannot be read, over which ansible-galaxy itself would trip.
+    """Return the command that moves an unreadable Kubespray aside and installs a new one.
 
-    Put aside and not removed: it may be a checkout with somebody's inventories in it.
+    ansible-galaxy would fail on the unreadable copy. It is not deleted, because it may be a checkout that contains the
+    user's inventories.
     """
     return f'mv {shlex.quote(str(path))} "$(mktemp -d ~/kubespray.XXXX)" && {install_command()}'
 
 
 def not_installed() -> str:
-    """What to say where there is no Kubespray."""
+    """Return the error message for a missing Kubespray, with the command that activates or installs one."""
     script = own_installation()
     command = (
         on_control_node([".", str(script)], purpose="In each new shell")
@@ -264,7 +267,7 @@ def not_installed() -> str:
 
 
 def own_installation() -> Path | None:
-    """What is to be sourced where Ansible runs in a cluster directory with an installation that is not in use."""
+    """Return the `activate` script if the working directory has its own Kubespray installation, else None."""
     directory = Path.cwd()
     script = directory / "activate"
     return script if (directory / ".k8n/controller/current").is_dir() and script.is_file() else None

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What a Kubespray asks of the Ansible and the Python that run it, and whether they have it."""
+"""Check the current Ansible and Python environment against Kubespray's requirements."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ from .collection import (
     text,
 )
 
-# ansible-core itself depends on packaging; only ansible-test's import check is without it.
+# ansible-core depends on packaging, so this import fails only in ansible-test's import check.
 with contextlib.suppress(ImportError):
     from packaging.requirements import InvalidRequirement, Requirement
     from packaging.specifiers import InvalidSpecifier, SpecifierSet
@@ -41,9 +41,9 @@ with contextlib.suppress(ImportError):
 
 @dataclass(frozen=True)
 class Need:
-    """What Kubespray names as its own: a collection or a Python library.
+    """A collection or Python library that Kubespray depends on.
 
-    found is the version that is there, None where there is none, and "*" where it does not say.
+    `found` is the installed version, None if it is not installed, or "*" if its version is unknown.
     """
 
     kind: str
@@ -53,17 +53,17 @@ class Need:
 
     @property
     def fits(self) -> bool:
-        """Whether the version that is there is one that is wanted."""
+        """Whether the installed version is in the required range."""
         if self.found in (None, "*"):
             return self.found is not None
         try:
             return self.wanted.contains(Version(str(self.found)), prereleases=True)
         except InvalidVersion:
-            return True  # a version of its own making, which nothing can be said of
+            return True  # accept a non-standard version, which cannot be compared
 
 
 def dependencies(path: Path) -> dict[str, str]:
-    """The collections that this Kubespray names as its own dependencies, each with its version specifier."""
+    """Return Kubespray's collection dependencies, each with its version specifier."""
     named = metadata(path).get("dependencies") or {}
     if not isinstance(named, Mapping):
         raise KubesprayError(
@@ -75,7 +75,7 @@ def dependencies(path: Path) -> dict[str, str]:
 
 
 def requirements(path: Path) -> list[Requirement]:
-    """The Python packages of its requirements.txt; a comment, an empty line or an option of pip is none."""
+    """Parse Kubespray's requirements.txt, skipping comments, blank lines and pip options."""
     file = path / "requirements.txt"
     found = []
     for line in text(path, file).splitlines() if file.is_file() else []:
@@ -85,9 +85,9 @@ def requirements(path: Path) -> list[Requirement]:
 
 
 def needs(path: Path) -> list[Need]:
-    """The collections and Python libraries that this Kubespray names as its own, and what is there of each.
+    """Return the collections and Python libraries that Kubespray requires, with their installed versions.
 
-    The bundle `ansible` itself is not asked for: who has ansible-core and the collections needs no more.
+    The `ansible` package is not required: ansible-core plus the collections is enough.
     """
     found = [
         Need("collection", name, collection_range(path, name, wanted), _collection_version(name))
@@ -105,13 +105,13 @@ def needs(path: Path) -> list[Need]:
 
 
 def applies(requirement: Requirement, python: str = platform.python_version()) -> bool:
-    """Whether it is meant for this version of Python and this system at all."""
+    """Return whether the requirement's environment marker matches this Python version and system."""
     of_python = {"python_version": python.rpartition(".")[0], "python_full_version": python}
     return requirement.marker is None or requirement.marker.evaluate(of_python)
 
 
 def collection_range(path: Path, name: str, wanted: str) -> SpecifierSet:
-    """A range as ansible-galaxy writes it: "*" is any, and a bare version is exactly that one."""
+    """Parse an ansible-galaxy version range: "*" is any version, and a bare version is an exact match."""
     parts = [part.strip() for part in wanted.split(",")]
     try:
         return SpecifierSet(
@@ -128,7 +128,7 @@ def collection_range(path: Path, name: str, wanted: str) -> SpecifierSet:
 
 
 def _collection_version(name: str) -> str | None:
-    """The version of a collection that Ansible finds; "*" where it is there without saying its version."""
+    """Return a collection's installed version, None if it is missing, or "*" if it declares no version."""
     place = find(name)
     if place is None:
         return None
@@ -139,7 +139,7 @@ def _collection_version(name: str) -> str | None:
 
 
 def venv_command(path: Path) -> str:
-    """How a venv is made in which the Kubespray at path can run."""
+    """Return the command that creates a venv for the Kubespray at `path`."""
     return (
         f"python3 -m venv kubespray-venv && "
         f"kubespray-venv/bin/pip install distlib -r {shlex.quote(str(path / 'requirements.txt'))}"
@@ -147,15 +147,15 @@ def venv_command(path: Path) -> str:
 
 
 def accepts(kubespray: Kubespray, core_version: str) -> bool:
-    """Whether it runs with this ansible-core.
+    """Return whether Kubespray accepts this ansible-core version.
 
-    A pre-release of a core inside the window is inside it, as Kubespray's own check has it.
+    Pre-releases within the range are accepted, as in Kubespray's own check.
     """
     return kubespray.ansible_core.contains(Version(core_version), prereleases=True)
 
 
 def usable(path: Path | None, core_version: str) -> Kubespray:
-    """The Kubespray at path, if this ansible-core may run it; raises KubesprayError with the commands to run."""
+    """Return the Kubespray at `path` if it can run here. Otherwise raise KubesprayError with the fix."""
     if path is None:
         raise KubesprayError(not_installed())
     kubespray = read(path)

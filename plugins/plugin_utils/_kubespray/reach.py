@@ -5,10 +5,10 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Which of Kubespray's roles read a variable, and by which tags its cluster.yml runs them.
+"""Find the Kubespray roles that read a variable, and the cluster.yml tags that run those roles.
 
-It is the text of the installed Kubespray that says so. Every word there that may be a variable counts as one: too much
-runs then, never too little.
+This analyzes the source of the installed Kubespray. Every word that could be a variable counts as one, so the result
+may run too much, but never too little.
 """
 
 from __future__ import annotations
@@ -24,7 +24,7 @@ from .index import source
 from .index.parsing import sets, words_of
 from .index.tasks import playbook
 
-# The folders of a role whose files give variables a value, those whose files read them, and those of them with tasks.
+# Role subdirectories that define variables, that read variables, and that contain tasks.
 _GIVE, _READ, _RUN = ("defaults", "vars"), ("tasks", "handlers", "templates"), ("tasks", "handlers")
 _GIVEN = re.compile(r"^([A-Za-z_]\w*)\s*:", re.MULTILINE)
 _DOWNLOAD = re.compile(r"^  (\w+)\s*:", re.MULTILINE)
@@ -32,22 +32,22 @@ _COMMENT = re.compile(r"^\s*#.*$", re.MULTILINE)
 _ROLE = re.compile(r"\brole:\s*[\"']?([\w/-]+)")
 _HOSTVARS = re.compile(r"\bhostvars\b(?:[^}\n]|\n\s*\|)*")
 _MADE = re.compile(r"/addons/([\w-]+)")
-# All roles have its defaults.
+# The role whose defaults all other roles share.
 _SHARED = re.compile(r"kubespray[_-]defaults")
 _ENGINE, _ADDONS, _CONTROL_PLANE = "container-engine", "kubernetes-apps", "kubernetes/control-plane"
-# These find all that they need on a live cluster; but one add-on asks what calico's own role has found out.
+# These roles can run on their own on a live cluster. The exception, _NOT_ALONE, needs results from the calico role.
 _PER_HOST = (_ENGINE, "kubernetes/node", "kubernetes/node-label", "kubernetes/node-taint")
 _ALONE = (*_PER_HOST, _ADDONS, _CONTROL_PLANE)
 _NOT_ALONE = ("kubernetes-apps/policy_controller",)
-# It fetches what other roles install, and changes nothing else.
+# This role only downloads files for other roles, and changes nothing else.
 _FETCHES = "download"
 
 
 class Reach(NamedTuple):
-    """What of cluster.yml brings a changed variable to a live cluster.
+    """The part of cluster.yml that must run to apply a changed variable to a live cluster.
 
-    tags are None where only the whole does, and none where nothing there reads the variable. upgrades: kubeadm writes
-    it into the static pods, which Kubespray lets it do only with upgrade_cluster_setup. per_host: a host's
+    `tags` is None if the whole playbook must run, and empty if nothing in it reads the variable. `upgrades` is true if
+    kubeadm writes the value into the static pods, which requires upgrade_cluster_setup. `per_host` is true if a host's
     value affects only that host.
     """
 
@@ -57,7 +57,10 @@ class Reach(NamedTuple):
 
 
 class _Text(NamedTuple):
-    """The words of what reads variables: a file of a role, or what a play or another role says of it (condition)."""
+    """The possible variable names in one piece of source: a role's file, a play or a role entry.
+
+    `condition` is true for a role entry, that is, the conditions and parameters with which the role is run.
+    """
 
     role: str
     words: frozenset[str]
@@ -66,18 +69,18 @@ class _Text(NamedTuple):
 
 
 class Roles:
-    """The roles of one Kubespray, by their folders below roles/."""
+    """The roles of one Kubespray, named by their paths under roles/."""
 
     def __init__(self, root: Path) -> None:
-        """Raises KubesprayError where a file cannot be read."""
+        """Raises KubesprayError if a file cannot be read."""
         self.root = root
         self.index = source.of(root)
         self.playbook = playbook(self.index)
         self._texts: list[_Text] = []
-        # By variable: the words that it is made of, and the roles that give it a value of their own.
+        # By variable: the words in its default value, and the roles that define their own value for it.
         self._made_of: dict[str, set[str]] = {}
         self._given_by: dict[str, set[str]] = {}
-        # The tags of each place where the playbook runs a role.
+        # By role: the tags of each place where the playbook runs it.
         self._places: dict[str, set[frozenset[str]]] = {}
         self._read_by_other_hosts: set[str] = set()
         for file in self.index.files(*_GIVE, *_READ):
@@ -115,16 +118,16 @@ class Roles:
 
     @cached_property
     def _named(self) -> frozenset[str]:
-        """The roles that any playbook names."""
+        """The roles that appear in a `role:` entry of any playbook."""
         books = self.index.matching("playbooks/*.yml")
         return frozenset(role for file in books for role in _ROLE.findall(self.index.text(file)))
 
     def readers(self, variable: str) -> set[str]:
-        """The roles that read it, or what is made of it; "" stands for a play."""
+        """Return the roles that read the variable or one derived from it. "" stands for a play."""
         return self.trace(variable)[0]
 
     def sources(self, names: Iterable[str]) -> set[str]:
-        """These names and all that their defaults are computed from."""
+        """Return `names` plus all variables that their defaults are computed from."""
         found: set[str] = set()
         new = set(names)
         while new:
@@ -133,14 +136,14 @@ class Roles:
         return found
 
     def derived(self, names: Iterable[str]) -> set[str]:
-        """These names and all defaults that are computed from them."""
+        """Return `names` plus all variables whose defaults are computed from them."""
         found = set(names)
         while new := {name for name, words in self._made_of.items() if words & found} - found:
             found |= new
         return found
 
     def trace(self, variable: str) -> tuple[set[str], set[str]]:
-        """Its readers, and the variables that depend on it, itself included."""
+        """Return the roles that read the variable, and the variables that depend on it, including itself."""
         found: set[str] = set()
         seen: set[str] = set()
         new = {variable}
@@ -152,13 +155,13 @@ class Roles:
                     found.add(text.role)
                     if text.tasks and self._place(text.role):
                         more |= set(_set_by(self.index.document(text.tasks), new))
-            # A template may put the name together of parts.
+            # A role that defines the variable counts as a reader, because its templates may build the name from parts.
             found |= {role for name in new for role in self._given_by.get(name, ())}
             new = more - seen
         return found, seen
 
     def reach(self, variable: str) -> Reach:
-        """What brings it to a live cluster."""
+        """Return the part of cluster.yml that must run to apply the variable to a live cluster."""
         tags: set[str] = set()
         whole = upgrades = False
         readers, names = self.trace(variable)
@@ -166,7 +169,7 @@ class Roles:
         for role in readers:
             place = self._place(role)
             if place is None:
-                # It is of another playbook, or included in a way that is not known.
+                # The role belongs to another playbook, or is included in a way that this analysis cannot see.
                 whole = whole or not _is_below(role, self._named)
                 continue
             needed = {self._rarest(each) for each in self._places[place] if "always" not in each}
@@ -176,20 +179,20 @@ class Roles:
                 whole = whole or None in needed or not alone
                 per_host = per_host and _is_below(role, _PER_HOST)
                 tags |= {tag for tag in needed if tag}
-        # A role may install a download by its path, which does not show the variable.
+        # A role may install a downloaded file by its path, without mentioning the variable.
         whole = whole or (not tags and any(name.startswith("downloads.") for name in names))
         return Reach(None if whole else frozenset(tags), upgrades, per_host and not whole)
 
     def _place(self, role: str) -> str | None:
-        """The role that the playbook names: itself, or the one above it, which includes it."""
+        """Return the role that the playbook lists for `role`: the role itself or its nearest parent, else None."""
         while role and role not in self._places:
             role = role.rpartition("/")[0]
         return role or None
 
     def _rarest(self, tags: frozenset[str]) -> str | None:
-        """Of the tags of a role that which runs the fewest others; of a container engine that of all engines.
+        """Return the tag that selects the fewest roles. For a container engine, return the tag shared by all engines.
 
-        Up to v2.30 each engine has one of its own, too.
+        Up to Kubespray v2.30, each engine also has its own tag.
         """
         if _ENGINE in tags:
             return _ENGINE
@@ -200,7 +203,7 @@ class Roles:
         return min(sorted(tags), key=count.__getitem__, default=None)
 
     def addon(self, variable: str) -> tuple[str, list[str]] | None:
-        """The add-on that it switches, and the folders with what that has made; None where it switches none."""
+        """Return the add-on that the variable enables and its manifest directories, or None if it enables none."""
         for text in self._texts:
             if text.condition and variable in text.words and _is_below(text.role, (_ADDONS,)):
                 files = self.index.matching(f"roles/{text.role}/tasks/*.y*ml")
@@ -214,7 +217,7 @@ def _is_below(role: str, folders: Iterable[str]) -> bool:
 
 
 def _blocks(begin: re.Pattern[str], text: str) -> Iterator[tuple[str, str]]:
-    """Each name that begins a line, with what stands behind it."""
+    """Split `text` at each key that `begin` matches, and yield (key, text up to the next key)."""
     found = list(begin.finditer(text))
     ends = [match.start() for match in found[1:]]
     for match, end in itertools.zip_longest(found, ends):
@@ -222,7 +225,7 @@ def _blocks(begin: re.Pattern[str], text: str) -> Iterator[tuple[str, str]]:
 
 
 def _set_by(tasks: Any, names: set[str], above: bool = False) -> Iterator[str]:
-    """The variables that tasks set which read one of these."""
+    """Yield the variables set by the tasks that read one of `names`. `above` is true if a parent block reads one."""
     for task in tasks if isinstance(tasks, list) else ():
         parts = ("block", "rescue", "always")
         rest = {key: value for key, value in task.items() if key not in parts}

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Narrow the tags of whole roles to those of tasks, and add the tags that these tasks depend on."""
+"""Narrow role-level tags to task-level tags, and add the tags that the selected tasks depend on."""
 
 from __future__ import annotations
 
@@ -17,13 +17,15 @@ from .index.tasks import Task
 from .reach import Reach, Roles
 
 FACTS, DOWNLOAD = "facts", "download"
-# Tasks also depend on each other through files, which no variable shows. In these roles a tag covers a whole component.
+# Tasks can also depend on each other through files, which variable analysis cannot see. Only in these roles does a tag
+# cover a whole component, so only they are subdivided.
 _DIVISIBLE = ("kubernetes/node", "kubernetes-apps/ansible")
 _DOWNLOADED = ("downloads.", "local_release_dir")
-# It downloads its own files.
+# The container engine roles download their own files, so they do not need the download tag.
 _ENGINE = "container-engine"
 _BOOTSTRAP = "bootstrap_os"
-# Each download sets the first two again. The last is true only if the same run has replaced certificates.
+# Facts that need not come from an earlier task. Each download sets the first two again, and the last is true only if
+# the same run has replaced certificates.
 _TRANSIENT = {"download_force_cache", "file_path_cached", "etcd_secret_changed"}
 # Set only on hosts with a read-only /usr, such as Flatcar and Fedora CoreOS.
 IMMUTABLE_OS_FACTS = frozenset(
@@ -33,7 +35,7 @@ CRIO_FACTS = frozenset({"crio_status_command"})
 
 
 class Selection:
-    """unset are facts that Kubespray is known not to set on this cluster's hosts."""
+    """Selects the tags needed to apply a variable. `unset` are facts that Kubespray never sets on these hosts."""
 
     def __init__(self, roles: Roles, unset: AbstractSet[str] = frozenset()) -> None:
         self._roles, self._unset = roles, unset | _TRANSIENT
@@ -43,14 +45,14 @@ class Selection:
         return self._roles.playbook.tasks
 
     def reach(self, variable: str) -> Reach:
-        """As Roles.reach, with tags that are enough for a run. Raises KubesprayError."""
+        """Like Roles.reach, but with narrower tags plus the tags they depend on. Raises KubesprayError."""
         wide = self._roles.reach(variable)
         if not wide.tags:
             return wide
         readers, names = self._roles.trace(variable)
         tags = {each for tag in wide.tags for each in self._divide(tag, readers, names) or {tag}}
         needs_facts = any(self._missing(tags))
-        # The tag facts selects the OS variables of bootstrap_os, but not the task that detects the OS.
+        # The `facts` tag selects the OS variables of bootstrap_os, but not the task that detects the OS.
         if needs_facts and any(
             task.role == _BOOTSTRAP or not task.runs_with({FACTS})
             for _name, task in self._missing(tags, {FACTS})
@@ -62,7 +64,7 @@ class Selection:
         return wide._replace(tags=frozenset(tags | {FACTS} if needs_facts else tags))
 
     def _selected(self, tags: AbstractSet[str]) -> set[int]:
-        """Without the tasks that always run."""
+        """Return the indexes of the tasks that the tags select, excluding tasks tagged `always`."""
         return {
             number
             for number, task in enumerate(self._tasks)
@@ -70,14 +72,14 @@ class Selection:
         }
 
     def _divide(self, tag: str, readers: set[str], names: set[str]) -> set[str]:
-        """Tags that run a part of this tag's tasks, including all that read these names. Empty if there are none."""
+        """Return tags that select a subset of `tag`'s tasks, covering all that read `names`. Empty if none exist."""
         roles = readers & {
             role for role, tags, _words in self._roles.playbook.placements if tag in tags
         }
         if not roles <= {*_DIVISIBLE} or any(self._handlers(role) & names for role in roles):
             return set()
         whole = self._selected({tag})
-        # The tag kubelet also checks that the user kube exists.
+        # The `kubelet` tag also selects the adduser tasks, which ensure that the user `kube` exists.
         allowed = whole | {
             number for number, task in enumerate(self._tasks) if task.role == "adduser"
         }
@@ -97,7 +99,7 @@ class Selection:
                 ]
                 if not smaller:
                     return set()
-                # The component's tag, not that of one of its tasks.
+                # Take the broadest candidate: the component's tag rather than the tag of a single task.
                 found.add(max(smaller)[1])
         return found
 
@@ -108,7 +110,7 @@ class Selection:
     def _missing(
         self, tags: AbstractSet[str], also: AbstractSet[str] = frozenset()
     ) -> Iterator[tuple[str, Task]]:
-        """Each variable that the tasks of tags and also read, with an earlier task outside tags that sets it."""
+        """Yield (variable, setter) if a task selected by `tags` or `also` needs an earlier task outside `tags`."""
         selected = self._selected(tags | also)
         setters: dict[str, list[Task]] = {}
         for number, task in enumerate(self._tasks):
@@ -116,13 +118,15 @@ class Selection:
             setters[task.register] = [task]
             if number in selected and task.role != _BOOTSTRAP:
                 for name in (self._roles.sources(task.words) & setters.keys()) - self._unset:
-                    # Tasks that only compute facts need some value, not the one of a full run.
+                    # A task that only computes facts needs the variable to be defined, but not the value from a full
+                    # run.
                     if not task.runs_with(tags) and (
                         name in task.facts or any(each.runs_with(also) for each in setters[name])
                     ):
                         continue
                     for setter in setters[name]:
-                        # Results have names such as "usr", which occur in any text.
+                        # One-word result names such as "usr" occur in unrelated text, so they count only within the
+                        # same role.
                         if not setter.runs_with(tags) and ("_" in name or setter.role == task.role):
                             yield name, setter
             for name in task.facts:

@@ -19,18 +19,18 @@ _DRAIN = "pre-upgrade"
 
 
 def of_cluster(root: Path) -> list[str]:
-    """Those of the plays that follow the first drain and drain no node."""
+    """Return the tags of the plays after the first drain, except those shared with a play that drains nodes."""
     plays = _from_first_drain(root)
     return sorted(set[str]().union(*plays).difference(*(tags for tags in plays if _DRAIN in tags)))
 
 
 def from_first_drain(root: Path) -> list[str]:
-    """They leave out the plays that prepare the hosts and install etcd."""
+    """Return the tags of all plays from the first drain on. These skip host preparation and etcd installation."""
     return sorted(set[str]().union(*_from_first_drain(root)))
 
 
 def _from_first_drain(root: Path) -> list[set[str]]:
-    """By play. Empty if tags cannot select all of their work."""
+    """Return each play's tags from the first drain on, or [] if tags cannot select all the work of those plays."""
     try:
         plays = yaml.safe_load((root / "playbooks/upgrade_cluster.yml").read_bytes())
         tags = [

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Which variables a Kubespray knows, which of them another one does not, and where a user sets them."""
+"""List the variables that a Kubespray defines, find those that another release removed, and locate their uses."""
 
 from __future__ import annotations
 
@@ -20,14 +20,14 @@ from .index import source
 
 _TEXTS = (".yml", ".yaml", ".j2")
 _SET = re.compile(r"^([A-Za-z_]\w*)\s*:(?=\s|$)", re.MULTILINE)
-# The sample shows most variables in a comment; prose before a colon rarely is a single lower-case word.
+# The sample inventory lists most variables in comments. Prose is rarely one lowercase word before a colon.
 _SHOWN = re.compile(r"^#+ ?([a-z_]\w*):(?=\s|$)", re.MULTILINE)
 _KEY = re.compile(r"""["']?\b([A-Za-z_]\w*)["']?\s*[:=]""")
 _ENCRYPTED = "$ANSIBLE_VAULT"
 _VARIABLE_FOLDERS = ("group_vars", "host_vars")
 _INVENTORIES = (".yml", ".yaml", ".ini", ".json", "")
 _FIRST_BYTES = 1024
-# Of the words of two names, and of their letters, which finds what was misspelt.
+# Similarity thresholds for guessing a renamed variable: by words, and by letters to catch spelling fixes.
 _SAME_WORDS = 0.75
 _SAME_LETTERS = 0.9
 _GUESSES = 2
@@ -35,7 +35,7 @@ _GUESSES = 2
 
 @dataclass(frozen=True)
 class Known:
-    """The variables of one Kubespray, and every word that its roles and playbooks say."""
+    """The variable names of one Kubespray, and every word in its roles and playbooks."""
 
     names: frozenset[str]
     words: frozenset[str]
@@ -60,7 +60,7 @@ def known(checkout: Path) -> Known:
 
 
 def code(checkout: Path) -> dict[Path, str]:
-    """The texts of the roles and playbooks of a checkout of Kubespray; raises OSError as known() does."""
+    """Return the text of each role and playbook file of a Kubespray checkout. Raises OSError like known()."""
     return {checkout / file: text for file, text in _code(source.of(checkout))}
 
 
@@ -76,7 +76,7 @@ def _text(path: Path) -> str:
     try:
         return path.read_text(encoding="utf-8", errors="replace")
     except OSError as exc:
-        # Only one of opening it names the file.
+        # Add the file name, which OSError has only if open() failed.
         raise OSError(exc.errno, exc.strerror, str(path)) from exc
 
 
@@ -117,7 +117,7 @@ class Use:
 
 
 def texts(directory: Path) -> dict[str, str]:
-    """The files of a cluster directory in which variables are set: group_vars, host_vars and inventories."""
+    """Return the text of a cluster directory's group_vars, host_vars and inventory files, by relative path."""
     candidates = [
         *(path for folder in _VARIABLE_FOLDERS for path in (directory / folder).rglob("*")),
         *directory.glob("*"),
@@ -132,7 +132,7 @@ def texts(directory: Path) -> dict[str, str]:
 
 
 def _is_binary(path: Path) -> bool:
-    """A program such as kubectl has no suffix either, and would take seconds to search."""
+    """Detect binaries such as kubectl, which have no suffix, like some inventories, and take seconds to search."""
     with path.open("rb") as file:
         return b"\0" in file.read(_FIRST_BYTES)
 
@@ -144,7 +144,7 @@ def sets_variables(name: str) -> bool:
 
 
 def uses(files: Mapping[str, str], names: Collection[str]) -> tuple[list[Use], list[str]]:
-    """Where the variables are set, and the encrypted files, in which they may be set, too."""
+    """Return the lines that set the variables, and the encrypted files, which could not be searched."""
     found, encrypted = [], []
     for file, text in files.items():
         if text.startswith(_ENCRYPTED):
@@ -154,7 +154,7 @@ def uses(files: Mapping[str, str], names: Collection[str]) -> tuple[list[Use], l
         for number, line in enumerate(text.splitlines(), 1):
             if line.lstrip().startswith("#"):
                 continue
-            # Below the top level of a file of variables, a key is part of a variable's value.
+            # In a YAML vars file, only top-level keys are variables. Nested keys are part of a value.
             if top_only and not file.endswith(".json"):
                 match = _KEY.match(line)
                 keys = [match.group(1)] if match else []

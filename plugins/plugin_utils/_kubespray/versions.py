@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Which versions of Kubernetes a Kubespray has, and which of them is meant by one that it has not."""
+"""List the Kubernetes versions that a Kubespray supports, and suggest one in place of an unsupported version."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ _NUMBERS = re.compile(r"[0-9]+(?:\.[0-9]+)*")
 
 
 class Kubernetes(NamedTuple):
-    """The version that is wanted, and those that this Kubespray has for any machine, lowest first."""
+    """The requested Kubernetes version, and the versions Kubespray supports on any architecture, lowest first."""
 
     kubespray: str
     wanted: str | None
@@ -26,12 +26,12 @@ class Kubernetes(NamedTuple):
 
     @property
     def missing(self) -> bool:
-        """Whether it is known that this Kubespray has not the wanted one."""
+        """Whether the requested version is known to be unsupported."""
         return bool(self.known) and self.wanted is not None and self.wanted not in self.known
 
     @property
     def sentence(self) -> str:
-        """What is wrong, where it is missing."""
+        """The error message for an unsupported version."""
         return (
             f"kube_version is {self.wanted!r}, and Kubespray {self.kubespray} does not support that version; it "
             f"supports {self.said}."
@@ -39,12 +39,12 @@ class Kubernetes(NamedTuple):
 
     @property
     def said(self) -> str:
-        """The known ones in short."""
+        """The supported versions as a range: "LOWEST to HIGHEST"."""
         return " to ".join(dict.fromkeys((self.known[0], self.known[-1])))
 
 
 def read(kubespray: str, wanted: str | None, raw: Callable[[str], Any]) -> Kubernetes:
-    """The versions for which there is a checksum of each program; raw gives a variable as it is written."""
+    """Find the versions that have checksums for kubeadm, kubelet and kubectl. `raw` returns an unrendered variable."""
     found: set[str] | None = None
     for program in _PROGRAMS:
         listed = raw(f"{program}_checksums")
@@ -57,22 +57,22 @@ def read(kubespray: str, wanted: str | None, raw: Callable[[str], Any]) -> Kuber
 
 
 def minor(version: str) -> tuple[int, ...]:
-    """The minor release that a version is of, such as (1, 35)."""
+    """Return the minor release of a version, such as (1, 35)."""
     return tuple(order(version)[0][:2])
 
 
 def order(version: str) -> tuple[list[int], str]:
-    """What puts versions in their order."""
+    """Return the sort key of a version."""
     return [int(part) for part in re.findall(r"[0-9]+", version)], version
 
 
 def cure(found: Kubernetes) -> str:
-    """What to write in place of a version that is not known."""
+    """Return advice on which kube_version to set instead of an unsupported one."""
     wanted = str(found.wanted)
     bare = _NUMBERS.search(wanted)
     if bare and bare[0] in found.known:
         return f"Write kube_version: {bare[0]}, without a prefix or suffix."
-    # The newest of the same minor release.
+    # Suggest the newest patch of the same minor release.
     same = [each for each in found.known if bare and minor(each) == minor(bare[0])]
     if same:
         return f"Set kube_version: {same[-1]}, or use a Kubespray release that supports {wanted}."

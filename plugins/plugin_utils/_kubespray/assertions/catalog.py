@@ -5,12 +5,11 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Every task that is made to stop Kubespray's run, read from the text of its files.
+"""Find the gates in Kubespray's source. A gate is a task whose purpose is to fail the run.
 
-Those that ignore_assert_errors switches off are of any kind; those that nothing switches off are assertions and tasks
-that do nothing but fail.
+A gate that ignore_assert_errors disables can use any module. Of the other tasks, only assert and fail tasks count.
 
-This says what the gates are; which of them a playbook comes to, and with which variables, is flow.py's.
+flow.py determines which gates a playbook reaches, and with which variables.
 """
 
 from __future__ import annotations
@@ -30,7 +29,7 @@ from .names import slug
 _MENTION = re.compile(rf"\b{SWITCH}\b")
 _DOWNLOAD = "roles/download/"
 _INCLUDES = {*source.INCLUDES}
-# Tasks that measure, set or include; they are not made to stop a run.
+# These actions gather facts, set variables or include files, so they are never gates.
 _HELPERS = _INCLUDES | {
     "add_host", "debug", "gather_facts", "group_by", "include_vars", "meta", "service_facts", "set_fact", "setup",
     "stat",
@@ -39,7 +38,7 @@ _HELPERS = _INCLUDES | {
 
 @dataclass(frozen=True)
 class Place:
-    """Where a task stands: a file below Kubespray's folder, and its line, from 1 on."""
+    """The location of a task: a path relative to the Kubespray root, and a 1-based line number."""
 
     file: str
     line: int
@@ -50,7 +49,7 @@ class Place:
 
 @dataclass(frozen=True)
 class Gate:
-    """A task that stops Kubespray's run; fixed, where it does so whatever ignore_assert_errors is."""
+    """A task that checks a condition and fails the run. `fixed` is true if ignore_assert_errors cannot skip it."""
 
     id: str
     task: str
@@ -60,7 +59,7 @@ class Gate:
 
 @dataclass(frozen=True)
 class Include:
-    """A task that brings in the tasks of other files; target is a pattern of their paths, as fnmatch has it."""
+    """A task that includes other task files. `target` is an fnmatch pattern for their paths."""
 
     place: Place
     target: str
@@ -68,7 +67,11 @@ class Include:
     files: frozenset[str] = frozenset()
 
     def leads_to(self, files: set[str]) -> bool:
-        """Many roles include the tasks for one download. The download role has the same, so they are left out."""
+        """Return whether this task includes one of `files`.
+
+        Many roles include the download role's tasks for a single download. Those includes are ignored, because the
+        download role includes the same tasks itself.
+        """
         is_borrowed = self.target.startswith(_DOWNLOAD) and not self.place.file.startswith(
             _DOWNLOAD
         )
@@ -77,18 +80,18 @@ class Include:
 
 @dataclass(frozen=True)
 class Text:
-    """One task as it is written."""
+    """One task as written in its source file."""
 
     place: Place
     task: Mapping[str, Any]
     # Whether the task itself, or a block around it, mentions ignore_assert_errors.
     gated: bool
-    # Whether it runs only where another task has failed.
+    # True if the task is in a `rescue` section.
     rescues: bool = False
 
     @property
     def stops(self) -> bool:
-        """Whether the task can end a run: not where it only helps, or where its failure is let pass."""
+        """Whether the task can fail the run: it is not a helper action, and its failures are not ignored."""
         return (
             action(self.task) not in _HELPERS
             and self.task.get("failed_when") is not False
@@ -98,16 +101,16 @@ class Text:
 
 @dataclass
 class Catalog:
-    """What the text of one Kubespray says."""
+    """The gates, includes and variable assignments found in the source of one Kubespray."""
 
     root: Path
     gates: dict[Place, Gate]
     includes: list[Include]
-    # By the name of a variable: the files whose tasks set it, through set_fact or register.
+    # Maps a variable name to the files that set it with set_fact or register.
     setters: dict[str, set[str]] = field(default_factory=dict)
 
     def leading_to(self, files: set[str]) -> set[str]:
-        """Those files, and all whose includes lead to one of them, however far."""
+        """Return `files` plus every file that includes one of them, directly or indirectly."""
         found = set(files)
         while (
             more := {include.place.file for include in self.includes if include.leads_to(found)}
@@ -118,7 +121,7 @@ class Catalog:
 
 
 def action(task: Mapping[str, Any]) -> str:
-    """The short name of a task's action among those that matter here; empty for any other."""
+    """Return the short name of the task's action, or "" if the catalog does not distinguish that action."""
     for key in task:
         name = str(key).removeprefix("ansible.builtin.").removeprefix("ansible.legacy.")
         if name in _HELPERS or name in {"assert", "fail", "command", "shell"}:
@@ -127,7 +130,7 @@ def action(task: Mapping[str, Any]) -> str:
 
 
 def read(root: Path) -> Catalog:
-    """Read the Kubespray in root; raises KubesprayError naming file and line where that cannot be done."""
+    """Build the catalog of the Kubespray in `root`. Raises KubesprayError with file and line on failure."""
     texts: list[Text] = []
     includes: list[Include] = []
     index = source.of(root)
@@ -157,7 +160,7 @@ def read(root: Path) -> Catalog:
 
 
 def _tasks(entries: Any, file: str, gated: bool, rescues: bool = False) -> Iterator[Text]:
-    """All tasks of a list, those of blocks included."""
+    """Yield all tasks of a list, including those nested in blocks."""
     for entry in entries or ():
         if not isinstance(entry, dict):
             continue
@@ -180,7 +183,7 @@ def _mentions(value: object) -> bool:
 
 
 def _gated_files(includes: list[Include], files: set[str]) -> set[str]:
-    """The files all of whose tasks are switched off, since what includes them is."""
+    """Return the files whose include depends on ignore_assert_errors, directly or through a parent include."""
     found: set[str] = set()
     while (
         more := {
@@ -197,9 +200,9 @@ def _gated_files(includes: list[Include], files: set[str]) -> set[str]:
 
 
 def _gates(switched: list[Text], texts: list[Text]) -> dict[Place, Gate]:
-    """The gates with their ids; tasks of the same name are counted in the order of file and line.
+    """Return the gates with unique ids. Tasks with the same name are numbered in file and line order.
 
-    Those that can be switched off, which waivers name, before the others.
+    Gates that can be disabled are numbered first, because waivers refer to their ids.
     """
     gates: dict[Place, Gate] = {}
     counts: dict[str, int] = {}
@@ -221,12 +224,12 @@ def _gates(switched: list[Text], texts: list[Text]) -> dict[Place, Gate]:
 
 
 def _is_fixed(text: Text) -> bool:
-    """Whether nothing but the variables decides that a task ends the run."""
+    """Return whether this is an assert or fail task, outside `rescue`, whose failure stops the run."""
     return action(text.task) in ("assert", "fail") and text.stops and not text.rescues
 
 
 def _refuse_what_is_not_understood(index: source.Index) -> None:
-    """Raise if ignore_assert_errors is used outside of tasks, where this module would not see what it does."""
+    """Raise if ignore_assert_errors is used outside task files, where this module cannot analyze its effect."""
     for file in (
         *index.matching("playbooks/*.yml"),
         *index.files("meta", "handlers", "defaults", "vars"),

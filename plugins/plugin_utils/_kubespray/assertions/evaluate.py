@@ -5,11 +5,11 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Every gate of a flow on every host, as Ansible itself would decide it, before anything runs.
+"""Evaluate Kubespray's check tasks (gates) for every host before the run starts.
 
-Conditions, variables and messages go through Ansible's own templating with the variables that the task has there. Of
-the tasks between the gates only those are followed that set what a gate reads. What cannot be followed makes a gate
-unknown; it is never taken for passed.
+Conditions, variables and messages go through Ansible's templating, with the variables that the task has in a real run.
+Other tasks are simulated only if they set a variable that a gate reads. If such a task cannot be simulated, the gate's
+result is unknown; it never counts as passed.
 """
 
 from __future__ import annotations
@@ -35,7 +35,7 @@ _SKIPPED = {"changed": False, "skipped": True, "skip_reason": "Conditional resul
 
 
 class Evaluator:
-    """Walks a flow, host by host, with what was measured on the hosts."""
+    """Simulates a playbook's steps host by host, using the command results collected from the hosts."""
 
     def __init__(
         self,
@@ -43,9 +43,9 @@ class Evaluator:
         measured: Mapping[str, Iterable[Mapping[str, Any]]],
         kubespray: str = "",
     ) -> None:
-        """measured holds by host what kubespray_commands returned: each request with its result.
+        """`measured` maps a host to the output of kubespray_commands: each request with its result.
 
-        kubespray is its version.
+        `kubespray` is the Kubespray version.
         """
         self.kubespray = kubespray
         self.reader = reader
@@ -55,8 +55,8 @@ class Evaluator:
         self._guards: dict[tuple[int, int, str], bool] = {}
 
     def run(self, flow: Flow) -> Findings:
-        """The verdict on every gate that the playbook comes to, on every host where it does."""
-        # Those that a limit leaves out, too: checks read their facts from the cache.
+        """Return the verdict of every gate that the playbook reaches, for each host that reaches it."""
+        # Include the hosts outside --limit: checks read their facts from the cache.
         facts.narrow(self.reader.variables, self.reader.inventory.hosts.values(), flow)
         for part in flow.plays:
             part.regroup()
@@ -89,7 +89,7 @@ class Evaluator:
             return _undefined(name, step, in_condition=not runs)
 
     def _follow(self, part: PlayFlow, step: Step, host: Any) -> None:
-        """Do what a task does to variables, or note that what it sets is not known from here on."""
+        """Simulate the task's variable assignments. If that is impossible, mark those variables as unknown."""
         hosts = part.hosts if step.task.run_once else [host]
         try:
             variables = self._variables(part, step.task, host)
@@ -111,7 +111,7 @@ class Evaluator:
                 self.reader.variables.set_nonpersistent_facts(each.name, found)
 
     def _taint(self, step: Step, hosts: Iterable[Any], reason: str) -> None:
-        # Of a chain the first link is enough: what nobody has measured.
+        # In a chain of unknown variables, report only the root cause: the first task without a result.
         text = reason
         if not reason.startswith(_DEPENDS):
             text = f"{_DEPENDS} '{step.task.name}' at {step.place}: {reason}"
@@ -121,7 +121,7 @@ class Evaluator:
     def _set_by(
         self, part: PlayFlow, step: Step, host: Any, variables: Mapping[str, Any]
     ) -> dict[str, Any]:
-        """The variables that a task sets on a host."""
+        """Return the variables that the task sets on the host."""
         task = step.task
         action = short_action(task)
         if action == "group_by":
@@ -136,7 +136,7 @@ class Evaluator:
         return dict.fromkeys(registered(task), self.measure(step, host, variables))
 
     def _group(self, step: Step, host: Any, variables: Mapping[str, Any]) -> None:
-        """Put a host into groups, in this process's copy of the inventory."""
+        """Simulate group_by: add the host to groups in this process's copy of the inventory."""
         task = step.task
         items = self.template(task.loop, variables) if task.loop is not None else [None]
         inventory = self.reader.inventory
@@ -150,7 +150,10 @@ class Evaluator:
         inventory.reconcile_inventory()
 
     def measure(self, step: Step, host: Any, variables: Mapping[str, Any]) -> dict[str, Any]:
-        """What a read-only task of Kubespray found on its host; noted as a request while nobody has run it."""
+        """Return the collected result of a read-only Kubespray task.
+
+        If there is no result yet, record a request to run the task and raise UnknownError.
+        """
         task = step.task
         if task.loop is not None or task.retries:
             raise UnknownError("the task is retried")
@@ -171,7 +174,7 @@ class Evaluator:
         if not all(self._guard(part, guard, host) for guard in step.guards):
             return False
         if short_action(task) == "group_by" and task.loop is not None:
-            return True  # its conditions are those of each item
+            return True  # _group evaluates the conditions per item
         return all(self._condition(each, host, variables) for each in task.when)
 
     def _guard(self, part: PlayFlow, guard: Guard, host: Any) -> bool:
@@ -190,7 +193,7 @@ class Evaluator:
         return self.truth(condition, variables)
 
     def known(self, templates: Iterable[Any], host: Any, variables: Mapping[str, Any]) -> None:
-        """Raise UnknownError if one of the templates reads, however far, what is not known on this host."""
+        """Raise UnknownError if a template depends, even indirectly, on a variable that is unknown for the host."""
         tainted = self._tainted.get(host.name)
         if not tainted:
             return
@@ -200,11 +203,11 @@ class Evaluator:
                 raise UnknownError(tainted[name])
 
     def truth(self, condition: Any, variables: Mapping[str, Any]) -> bool:
-        """A condition as Ansible decides it."""
+        """Evaluate a condition as Ansible does."""
         return truth(Templar(loader=self.reader.loader, variables=variables), condition)
 
     def template(self, value: Any, variables: Mapping[str, Any]) -> Any:
-        """A value with its templates filled in, as Ansible does it."""
+        """Render the templates in a value as Ansible does."""
         return Templar(loader=self.reader.loader, variables=variables).template(value)
 
     def _variables(self, part: PlayFlow, task: Task, host: Any) -> dict[str, Any]:
@@ -215,7 +218,7 @@ class Evaluator:
             _hosts=part.host_names,
             _hosts_all=part.host_names,
         )
-        # What Kubespray's checks say while they are on.
+        # Evaluate Kubespray's checks as if they were enabled.
         found[SWITCH] = False
         return found
 
@@ -242,7 +245,7 @@ def _undefined(name: str, step: Step, in_condition: bool) -> Verdict:
 
 
 def _request(task: Task, arguments: Mapping[str, Any]) -> dict[str, Any]:
-    """A task as kubespray_commands runs it: only what Kubespray itself declares to change nothing."""
+    """Convert a task to a kubespray_commands request. Only stat and `changed_when: false` commands qualify."""
     action = short_action(task)
     if action == "stat":
         return {"kind": "stat", "path": str(arguments["path"])}

@@ -5,10 +5,9 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The facts that gates can read, and no others.
+"""Reduce the hosts' facts to the ones that Kubespray's checks can read.
 
-Ansible copies all facts of a host each time that it puts a task's variables together, which would take half of the time
-of an audit.
+Ansible copies all facts of a host whenever it builds a task's variables, which would take half of an audit's time.
 """
 
 from __future__ import annotations
@@ -23,14 +22,14 @@ from .steps import Flow, templates
 
 
 def narrow(variables: Any, hosts: Collection[Any], flow: Flow) -> None:
-    """Leave a variable manager of this process, and nothing else, with the facts that the steps of a flow mention."""
+    """Keep only the facts that the flow's steps mention. Only this process's variable manager is affected."""
     cache = variables._fact_cache
-    # Without facts the variables of a host are had in no time.
+    # Start with empty facts, which makes the get_vars calls below fast.
     narrowed: dict[str, dict[str, Any]] = {host.name: {} for host in hosts}
     variables._fact_cache = narrowed
     steps = [(part, step) for part in flow.plays for step in part.steps]
     read = {text for _part, step in steps for text in templates(step)}
-    # All that a name stands for in any step. Most steps share most values, so each is looked through once.
+    # Every value that a variable has in any step. Steps share most values, so deduplicate them by id().
     values: defaultdict[str, dict[int, Any]] = defaultdict(dict)
     for part, step in steps:
         its = variables.get_vars(play=part.play, host=next(iter(part.hosts), None), task=step.task)
@@ -44,7 +43,7 @@ def narrow(variables: Any, hosts: Collection[Any], flow: Flow) -> None:
 
 
 def texts(read: Iterable[str], variables: Mapping[str, Any]) -> set[str]:
-    """All texts in the variables that templates read, and in those that these read, and so on."""
+    """Return all strings in the variables that the templates in `read` depend on, directly or indirectly."""
     return {
         text
         for name in names.closure(read, variables)
@@ -54,9 +53,9 @@ def texts(read: Iterable[str], variables: Mapping[str, Any]) -> set[str]:
 
 
 def mentioned(facts: Mapping[str, Any], text: str) -> dict[str, Any]:
-    """The facts whose name stands anywhere in a text, as a variable, a key or a part of another word.
+    """Return the facts whose name occurs anywhere in `text`, even as a substring.
 
-    All of them where none does: a host without any is one that nobody has looked at.
+    If none does, return all facts, because an empty result would mean that facts were never gathered.
     """
     found = {name: value for name, value in facts.items() if name.removeprefix("ansible_") in text}
     return found or dict(facts)
@@ -65,5 +64,5 @@ def mentioned(facts: Mapping[str, Any], text: str) -> dict[str, Any]:
 def _of(cache: Any, host: str) -> Mapping[str, Any]:
     try:
         return cache.get(host) or {}
-    except KeyError:  # so do the caches of ansible-core 2.21
+    except KeyError:  # ansible-core 2.21 raises this for a host that is not cached
         return {}

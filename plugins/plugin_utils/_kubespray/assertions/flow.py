@@ -5,11 +5,10 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The way that one of Kubespray's playbooks takes through its gates, as Ansible itself reads it.
+"""Determine which check tasks (gates) a Kubespray playbook reaches, and in which order.
 
-Ansible loads the plays, with their roles, dependencies and imports, so that each task has here the variables,
-conditions and order that it has in the run. Kept of them are the gates, and the tasks that set a variable which a gate
-reads.
+Ansible loads the plays with their roles, dependencies and imports, so each task has the same variables, conditions and
+order as in a real run. Only the gates and the tasks that set a variable for a gate are kept.
 """
 
 from __future__ import annotations
@@ -34,31 +33,32 @@ from . import names
 from .catalog import Gate, Place
 from .steps import Flow, Guard, PlayFlow, Step, registered, short_action, target_template, templates
 
-# They change what `groups` and `group_names` hold.
+# These actions change `groups` and `group_names`.
 _GROUPING = {"group_by", "add_host"}
 
 
 class Reader:
-    """Reads the flow of a playbook; Ansible's own parts as they are in a run."""
+    """Builds the Flow of a playbook with Ansible's own variable manager, loader and inventory."""
 
     def __init__(self, variable_manager: Any, loader: Any, inventory: Any) -> None:
         self.variables = variable_manager
         self.loader = loader
         self.inventory = inventory
-        # read() walks the plays several times. Tasks hash by identity.
+        # Caches, because read() walks the plays several times. Tasks hash by identity.
         self._expanded: dict[tuple[Play, Task, str], list[Any]] = {}
         self._reads: dict[tuple[Play, Task], set[str]] = {}
 
     def read(self, root: Path, playbook: str, play_vars: Mapping[str, Any]) -> Flow:
-        """Read a playbook of the Kubespray in root; play_vars are those of the import that it is going to run under.
+        """Load a playbook of the Kubespray in `root`. `play_vars` are the vars of the import_playbook that runs it.
 
-        Raises KubesprayError naming file and line where Kubespray's files are not as expected.
+        Raises KubesprayError with file and line if Kubespray's files are not as expected.
         """
         catalog = texts.read(root)
         if not (root / "playbooks" / f"{playbook}.yml").is_file():
             raise KubesprayError(f"{root}: Kubespray has no playbook '{playbook}'.")
         flow = Flow(catalog, [], [])
-        # Dynamic includes are expanded where they lead to a file that matters; which those are, their own tasks tell.
+        # Expand only the dynamic includes that lead to a wanted file. Start with the files that contain gates, then add
+        # the files that set the variables they read, until the set stops growing.
         wanted = catalog.leading_to({place.file for place in catalog.gates})
         try:
             flow.plays = self._plays(root, playbook, play_vars)
@@ -75,7 +75,7 @@ class Reader:
             ) from exc
 
     def _plays(self, root: Path, playbook: str, play_vars: Mapping[str, Any]) -> list[PlayFlow]:
-        """The plays of a playbook, made ready as for a run."""
+        """Load the plays of a playbook, and validate and compile them as for a real run."""
         book = PlaybookInclude.load(
             {
                 "import_playbook": f"{collection.COLLECTION}.{playbook}",
@@ -86,7 +86,7 @@ class Reader:
             loader=self.loader,
         )
         parts = []
-        # Given, since Ansible would look for the play's own, and warn of groups that are not there.
+        # Pass the hosts explicitly. Otherwise Ansible resolves the play's host pattern and warns about missing groups.
         hosts = [host.name for host in self.inventory.get_hosts()]
         for loaded in book.get_plays():
             play = loaded.copy()
@@ -96,7 +96,10 @@ class Reader:
         return parts
 
     def _collect(self, flow: Flow, wanted: set[str]) -> set[str]:
-        """Find the steps, with those dynamic includes expanded that lead to a wanted file; the names that matter."""
+        """Fill in each play's steps, expanding the includes that lead to a `wanted` file.
+
+        Return the names of the variables that the gates depend on.
+        """
         flow.unresolved.clear()
         for part in flow.plays:
             part.steps = list(self._steps(part, part.blocks, (), flow, wanted))
@@ -121,7 +124,7 @@ class Reader:
             place = self._place(flow.catalog.root, task)
             gate = flow.catalog.gates.get(place)
             if (gate is None or gate.fixed) and SWITCH in str(task.when):
-                # Through what is around the task in a way that its file does not show.
+                # The task inherits ignore_assert_errors from a parent that is not visible in its own file.
                 shown = str(task.name or place)
                 gate = Gate(gate.id if gate else names.slug(shown), shown, place)
                 flow.catalog.gates[place] = gate
@@ -136,7 +139,7 @@ class Reader:
     def _included(
         self, part: PlayFlow, include: Task, guards: tuple[Guard, ...], flow: Flow, wanted: set[str]
     ) -> Iterator[Step]:
-        """The steps of a dynamic include, once for each target that it has on a host."""
+        """Yield the steps of a dynamic include, once for each distinct target across the hosts."""
         place = self._place(flow.catalog.root, include)
         known = next((each for each in flow.catalog.includes if each.place == place), None)
         if known is None or not known.leads_to(wanted):
@@ -146,7 +149,7 @@ class Reader:
             flow.unresolved.append((place, known.target))
         for target in targets:
             if not _is_there(flow.catalog.root, include, target):
-                continue  # such as the role of kube_network_plugin: none, which no host comes to
+                continue  # for example, `kube_network_plugin: none` has no role, and no host includes it
             key = part.play, include, target
             if key not in self._expanded:
                 self._expanded[key] = self._expand(*key)
@@ -159,9 +162,9 @@ class Reader:
             )
 
     def _targets(self, part: PlayFlow, include: Task) -> list[str]:
-        """What a dynamic include names, over all hosts; nothing where that cannot be said for a host of its play.
+        """Return the targets of a dynamic include, or [] if the target cannot be rendered for a host of the play.
 
-        Over all, since group_by may put any of them into its play before it comes to that.
+        All inventory hosts are considered, because group_by may add any of them to the play before it runs.
         """
         template = target_template(include)
         if not names.is_template(template):
@@ -179,7 +182,7 @@ class Reader:
         return list(found)
 
     def _expand(self, play: Play, include: Task, target: str) -> list[Any]:
-        """The blocks of an include, loaded as Ansible's strategies load them."""
+        """Load the blocks of an include as Ansible's strategy plugins do."""
         if short_action(include) == "include_role":
             copy = include.copy()
             copy._role_name = target
@@ -196,14 +199,14 @@ class Reader:
         return blocks
 
     def _trusted(self, path: Path) -> list[Any]:
-        """The entries of a task file, whose texts are templates."""
+        """Load a task file with its strings trusted as templates."""
         load = self.loader.load_from_file
-        # Before ansible-core 2.19 every text is.
+        # Before ansible-core 2.19 this parameter does not exist, and every string is trusted.
         trust = {"trusted_as_template"} & signature(load).parameters.keys()
         return list(load(str(path), **dict.fromkeys(trust, True)) or [])
 
     def _relevant(self, flow: Flow) -> set[str]:
-        """The variables that gates read, and that those tasks read which set such a variable."""
+        """Return the variables that the gates read, directly or through the tasks that set those variables."""
         relevant: set[str] = {"groups", "group_names"}
         read: set[int] = set()
         grown = True
@@ -235,7 +238,7 @@ class Reader:
 
 
 def _is_there(root: Path, include: Task, target: str) -> bool:
-    """Whether Kubespray has what an include names on some host, be it one on which the include is skipped."""
+    """Return whether the include's target exists in Kubespray. A host that skips the include may name any target."""
     if short_action(include) == "include_role":
         return (root / "roles" / target.removeprefix(f"{collection.COLLECTION}.")).is_dir()
     folder = Path(include.get_path().rpartition(":")[0]).parent
@@ -244,7 +247,7 @@ def _is_there(root: Path, include: Task, target: str) -> bool:
 
 
 def _flat(blocks: list[Any]) -> Iterator[Task]:
-    """The tasks of a run in which nothing fails, in their order."""
+    """Yield the tasks in run order, assuming that none fails: `rescue` sections are omitted."""
     for entry in blocks:
         if isinstance(entry, Block):
             yield from _flat(entry.block)

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The verdict on one gate on one host."""
+"""Evaluate one Kubespray check task (gate) for one host."""
 
 from __future__ import annotations
 
@@ -24,49 +24,49 @@ from .verdict import FAILS, PASSES, Verdict
 
 _VERSION = "stop_if_unsupported_version_of_kubernetes"
 _VERSION_KNOWN = "download_file_check_if_requested_kubernetes_are_supported"
-# The assertions whose failures versions.py knows more of.
+# The Kubernetes version assertions. versions.py provides specific advice when they fail.
 OF_KUBERNETES = frozenset({_VERSION, _VERSION_KNOWN})
 
 
 def truth(templar: Templar, condition: Any) -> bool:
-    """A condition as Ansible decides it in `when`; raises one of ERRORS."""
+    """Evaluate a condition as Ansible evaluates `when`. Raises one of ERRORS."""
     if hasattr(templar, "evaluate_conditional"):
         return bool(templar.evaluate_conditional(condition))
     if isinstance(condition, bool) or condition in (None, ""):
         return condition is not False
     if names.is_template(condition):
         return str(templar.template(condition)).strip() == "True"
-    # As Conditional does it, but for its warning of results that are no booleans: those are Kubespray's to have.
+    # Same as Ansible's Conditional, but without its warning about non-boolean results, which concerns Kubespray's code.
     return (
         str(templar.template(f"{{% if {condition} %}}True{{% else %}}False{{% endif %}}")) == "True"
     )
 
 
 class UnknownError(Exception):
-    """It cannot be said beforehand; the text says why."""
+    """The result cannot be determined before the run. The message gives the reason."""
 
 
 class Walk(Protocol):
-    """What a gate asks of the evaluation that comes to it."""
+    """The part of the Evaluator interface that GateOnHost uses."""
 
     # The version of Kubespray.
     kubespray: str
 
     def known(self, templates: Iterable[Any], host: Any, variables: Mapping[str, Any]) -> None:
-        """Raise UnknownError if a template reads what is not known on this host."""
+        """Raise UnknownError if a template reads a variable whose value is unknown for this host."""
 
     def truth(self, condition: Any, variables: Mapping[str, Any]) -> bool:
-        """A condition as Ansible decides it."""
+        """Evaluate a condition as Ansible does."""
 
     def template(self, value: Any, variables: Mapping[str, Any]) -> Any:
-        """A value with its templates filled in."""
+        """Render the templates in a value."""
 
     def measure(self, step: Step, host: Any, variables: Mapping[str, Any]) -> dict[str, Any]:
-        """What a read-only task found on its host."""
+        """Return the collected result of a read-only task on the host."""
 
 
 class GateOnHost:
-    """A gate that runs on a host, with the variables that it has there."""
+    """One check task on one host, with that host's variables."""
 
     def __init__(self, walk: Walk, step: Step, host: Any, variables: Mapping[str, Any]) -> None:
         self.walk = walk
@@ -75,7 +75,7 @@ class GateOnHost:
         self.variables = variables
 
     def verdict(self) -> Verdict:
-        """What it would say; raises UnknownError, or one of ERRORS where a template cannot be evaluated."""
+        """Predict the task's result. Raises UnknownError, or one of ERRORS if a template cannot be evaluated."""
         task = self.step.task
         if task.loop is not None:
             raise UnknownError("the task has a loop")
@@ -99,12 +99,12 @@ class GateOnHost:
             except AnsibleUndefinedVariable:
                 raise
             except ERRORS as exc:
-                # Kubespray's own evaluation ends there as well: the value is wrong, not unknown.
+                # The real run would fail on this error too, so report a failure instead of an unknown result.
                 return self._failure(str(expression), " ".join(str(exc).split()), own=False)
         return Verdict(PASSES)
 
     def _failure(self, expression: str, default: str, own: bool = True) -> Verdict:
-        """own: with the task's own message, where it has one."""
+        """Build a failing verdict. If `own` is true, prefer the task's own message to `default`."""
         arguments = self.step.task.args
         given = (arguments.get("fail_msg") or arguments.get("msg")) if own else None
         try:
@@ -121,7 +121,7 @@ class GateOnHost:
         )
 
     def _fix(self) -> str:
-        """What to do, where more can be said than for every failure of the kind."""
+        """Return specific advice for a failed Kubernetes version assertion, or "" if there is none."""
         gate = self.step.gate
         if gate is None or gate.id not in OF_KUBERNETES:
             return ""

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Names: of gates, and of the variables that an expression reads."""
+"""Derive check ids from task names, and find the variable names that a Jinja expression reads."""
 
 from __future__ import annotations
 
@@ -17,12 +17,12 @@ from typing import Any
 from jinja2 import Environment, TemplateError, nodes
 
 _JINJA = Environment(extensions=["jinja2.ext.do", "jinja2.ext.loopcontrols"])
-# Whoever reads these reads everything; what is looked up in them is counted by its own name.
+# These variables contain everything, so they are not searched. A key looked up in them counts as a variable name.
 EVERYTHING = frozenset({"hostvars", "vars", "ansible_facts", "groups"})
 
 
 def slug(task: str) -> str:
-    """The id of a gate: its task's name in lower case, every run of other signs than a-z and 0-9 one underscore."""
+    """Return a gate's id: the lowercase task name, with each run of non-alphanumerics replaced by "_"."""
     return re.sub(r"[^a-z0-9]+", "_", task.lower()).strip("_")
 
 
@@ -32,16 +32,16 @@ def is_template(value: object) -> bool:
 
 
 def as_template(expression: object) -> str:
-    """An expression as it stands in `when` or `that`, as the template that it means."""
+    """Wrap a bare `when` or `that` expression in {{ }}, unless it is already a template."""
     text = str(expression)
     return text if is_template(text) else "{{ " + text + " }}"
 
 
 @lru_cache(maxsize=4096)
 def read_by(template: str) -> frozenset[str]:
-    """The variables that a template names, also as an attribute or a key of another.
+    """Return the variable names in a template, including attribute names and constant keys.
 
-    Too many rather than too few: a name that is not a variable does no harm.
+    This overestimates on purpose: a name that is not a variable does no harm.
     """
     try:
         tree = _JINJA.parse(template)
@@ -56,7 +56,7 @@ def read_by(template: str) -> frozenset[str]:
 
 
 def strings(value: object) -> Iterator[str]:
-    """Every text in a value, keys of dictionaries left out."""
+    """Yield every string in a nested value, except dictionary keys."""
     if isinstance(value, str):
         yield value
     elif isinstance(value, Mapping):
@@ -68,7 +68,7 @@ def strings(value: object) -> Iterator[str]:
 
 
 def closure(templates: Iterable[str], variables: Mapping[str, Any]) -> set[str]:
-    """The variables that templates read, and those that these variables' own templates read, and so on."""
+    """Return the names of the variables that the templates read, directly or through other variables."""
     found: set[str] = set()
     left = {name for template in templates for name in read_by(template)}
     while left:

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The tasks of one of Kubespray's playbooks that its gates depend on, and what such a task reads and sets."""
+"""Data types for the playbook tasks that the audit simulates, and helpers to inspect Ansible tasks."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ from .catalog import Catalog, Gate, Place
 
 
 class Guard(NamedTuple):
-    """A dynamic include in whose tasks a step stands: it must run on the host, and name what was expanded."""
+    """A dynamic include above a step. The step runs only if the include runs and resolves to `target`."""
 
     include: Task
     target: str
@@ -31,7 +31,7 @@ class Guard(NamedTuple):
 
 @dataclass(frozen=True)
 class Step:
-    """A task of the run that is a gate, or sets a variable that a gate reads."""
+    """A task that is a check (gate), or that sets a variable that a check reads."""
 
     task: Task
     guards: tuple[Guard, ...]
@@ -51,59 +51,58 @@ class PlayFlow:
 
     @cached_property
     def hosts(self) -> list[Any]:
-        """Its hosts; asked for only where a step needs them, since Ansible warns of groups that are not there."""
+        """The play's hosts. Resolved lazily, because Ansible warns about groups that do not exist."""
         return list(self.inventory.get_hosts(self.play.hosts))
 
     def regroup(self) -> None:
-        """Ask for the hosts anew, since plays before this one may have put hosts into groups."""
+        """Clear the cached hosts, because earlier plays may have changed group membership."""
         for name in ("hosts", "host_names"):
             self.__dict__.pop(name, None)
 
     @cached_property
     def host_names(self) -> list[str]:
-        """The names of its hosts."""
         return [host.name for host in self.hosts]
 
 
 @dataclass
 class Flow:
-    """A playbook's way through the gates."""
+    """The plays of a playbook, reduced to the check tasks (gates) and the tasks they depend on."""
 
     catalog: Catalog
     plays: list[PlayFlow]
-    # Includes whose target no host's variables could name, though it may hold gates.
+    # Includes that may contain gates, but whose target could not be rendered from the host variables.
     unresolved: list[tuple[Place, str]]
 
     @property
     def gates(self) -> list[Gate]:
-        """All gates of this Kubespray, in the order of file and line, whether the playbook comes to them or not."""
+        """All gates of this Kubespray, sorted by file and line, including those that the playbook never reaches."""
         return sorted(
             self.catalog.gates.values(), key=lambda gate: (gate.place.file, gate.place.line)
         )
 
 
 def listed(value: Any) -> list[Any]:
-    """Conditions as a list: ansible-core 2.21 leaves a single one as it is written until the task runs."""
+    """Return conditions as a list. ansible-core 2.21 does not wrap a single condition until the task runs."""
     if value is None:
         return []
     return list(value) if isinstance(value, (list, tuple)) else [value]
 
 
 def registered(task: Task) -> list[str]:
-    """The variables that a task registers: a name, in ansible-core 2.21 a mapping of names."""
+    """Return the names that a task registers. `register` is a string, or a mapping in ansible-core 2.21."""
     given = task.register
     return [str(name) for name in given] if isinstance(given, Mapping) else listed(given or None)
 
 
 def target_template(include: Task) -> Any:
-    """What a dynamic include names, as it is written: not as a new str, which would not be trusted as a template."""
+    """Return the unrendered target of a dynamic include. Do not call str() on it: the copy would be untrusted."""
     if short_action(include) == "include_role":
         return include._role_name
     return include.args.get("_raw_params") or include.args.get("file")
 
 
 def templates(step: Step) -> list[str]:
-    """Every template that decides what a step does on a host."""
+    """Return every template that affects what the step does on a host."""
     task = step.task
     conditions = [*task.when, *listed(task.failed_when), *listed(task.until)]
     for guard in step.guards:
@@ -117,5 +116,5 @@ def templates(step: Step) -> list[str]:
 
 
 def short_action(task: Task) -> str:
-    """A task's action without the collection that all of Ansible's own have."""
+    """Return the task's action without the ansible.builtin or ansible.legacy prefix."""
     return re.sub(r"^ansible\.(builtin|legacy)\.", "", str(task.action))

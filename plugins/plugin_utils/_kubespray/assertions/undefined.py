@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Tell a variable that the user must define from one that Kubespray's run may still set."""
+"""Distinguish an undefined variable that the user must set from one that Kubespray may set during the run."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from .catalog import Catalog
 from .steps import Step
 
 _UNDEFINED = re.compile(r"'(\w+)' is undefined")
-# What modules return as facts.
+# Matches the names of facts that modules return.
 _FACT = re.compile(r"(ansible|getent|discovered_interpreter)_\w+|services|packages")
 _KEY = re.compile(r"^(\w+)\s*:", re.MULTILINE)
 

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What an expression read, for a person who must see why it is false."""
+"""Format the variables of a failed expression, so that the user can see why it is false."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ from .names import as_template
 _JINJA = Environment()
 _LONGEST = 160
 _MOST = 8
-# Functions, and mappings of which only a part is worth showing.
+# Functions, and large mappings for which only individual keys are shown.
 _NOT_SHOWN = {
     "query",
     "lookup",
@@ -35,7 +35,7 @@ _NOT_SHOWN = {
 
 
 def paths(expression: object) -> list[str]:
-    """The variables that an expression reads, each with the constant keys that it looks up in it, in order."""
+    """Return the variables that an expression reads, in order, with their constant keys: `a`, `b['key']`."""
     try:
         tree = _JINJA.parse(as_template(expression))
     except TemplateError:
@@ -55,7 +55,7 @@ def _collect(node: nodes.Node, found: dict[str, None]) -> None:
 
 
 def _path(node: nodes.Node) -> str | None:
-    """The text of a variable, or of a constant key in one; None for anything else."""
+    """Return `name` or `name['key']` for a variable or a constant-key lookup, and None for other nodes."""
     if isinstance(node, nodes.Name):
         return node.name
     if isinstance(node, nodes.Getitem) and isinstance(node.arg, nodes.Const):
@@ -74,7 +74,7 @@ def _path(node: nodes.Node) -> str | None:
 
 
 def seen(expression: object, resolve: Callable[[str], Any]) -> tuple[tuple[str, str], ...]:
-    """Each variable of an expression with its value; resolve raises LookupError for what is undefined."""
+    """Return (variable, formatted value) pairs for an expression. `resolve` raises LookupError if undefined."""
     result = []
     for path in paths(expression)[:_MOST]:
         if in_name(path):
@@ -89,7 +89,7 @@ def seen(expression: object, resolve: Callable[[str], Any]) -> tuple[tuple[str, 
 
 
 def show(value: object) -> str:
-    """A value in one line of bounded length; of a dictionary only its size, since it may hold secrets."""
+    """Format a value as one short line. A dictionary may contain secrets, so only its size is shown."""
     if isinstance(value, Mapping):
         return f"a dictionary of {len(value)}"
     if isinstance(value, (list, tuple)):

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What an audit found out about a gate on a host."""
+"""The results of auditing Kubespray's check tasks (gates)."""
 
 from __future__ import annotations
 
@@ -13,42 +13,42 @@ from dataclasses import dataclass, field
 from typing import Any
 
 FAILS, UNKNOWN, PASSES, NOT_RUN = "fails", "unknown", "passes", "not_run"
-# Why a gate is unknown on a host that could not be looked at.
+# The reason given for an unknown verdict if the host's facts could not be gathered.
 NO_FACTS = "the facts of this host are not known"
 
 
 @dataclass(frozen=True)
 class Verdict:
-    """One gate on one host."""
+    """The predicted result of one check task on one host."""
 
     state: str
     expression: str = ""
-    # What the expression read, each as a person would write it.
+    # The variables that the expression read, as (name, formatted value) pairs.
     values: tuple[tuple[str, str], ...] = ()
     message: str = ""
-    # Why it is unknown.
+    # For UNKNOWN: why the result cannot be predicted.
     reason: str = ""
-    # Of a failure: what to do about it, where the values tell more than words for all of its kind.
+    # For FAILS: advice specific to these values, if there is any beyond the check's generic advice.
     fix: str = ""
-    # Of a failure: whether a value is such that nothing can be said with it, which no waiver changes.
+    # For FAILS: true if the expression could not be evaluated at all. A waiver does not cover that.
     broken: bool = False
 
 
 @dataclass
 class Findings:
-    """All verdicts, by the id of the gate and the host, and what must be run on hosts to know more."""
+    """All verdicts by gate id and host, plus the commands to run on the hosts to resolve unknown verdicts."""
 
     verdicts: dict[str, dict[str, Verdict]] = field(default_factory=dict)
-    # The gates that Kubespray makes on one host, for all.
+    # The ids of the run_once gates, whose verdict on one host applies to all hosts.
     once: set[str] = field(default_factory=set)
-    # By host: the requests that a command gate makes there, each once.
+    # Maps a host to the read-only commands that must run there, without duplicates.
     requests: dict[str, list[dict[str, Any]]] = field(default_factory=dict)
 
     def add(self, gate: str, host: str, verdict: Verdict) -> None:
-        """Note a verdict.
+        """Record a verdict.
 
-        Kubespray comes to some gates twice. The first time that it runs one on a host counts, since later ones see what
-        Kubespray itself has changed; but a failure is never forgotten.
+        Kubespray reaches some gates twice. The first run on a host counts, because later runs see Kubespray's own
+        changes. A failure is always recorded.
         """
         hosts = self.verdicts.setdefault(gate, {})
         before = hosts.get(host)
@@ -56,7 +56,7 @@ class Findings:
             hosts[host] = verdict
 
     def request(self, host: str, wanted: dict[str, Any]) -> None:
-        """Note what to run on a host."""
+        """Record a command to run on a host, unless it is already recorded."""
         asked = self.requests.setdefault(host, [])
         if wanted not in asked:
             asked.append(wanted)

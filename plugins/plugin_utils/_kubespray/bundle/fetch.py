@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Fetch files and images into a folder, several at a time. What is there and whole stays as it is."""
+"""Download files and images into a directory in parallel, skipping those that are already complete."""
 
 from __future__ import annotations
 
@@ -18,12 +18,12 @@ from typing import Any, Protocol
 
 _AT_ONCE = 6
 _MOST_SAID = 300
-# What skopeo writes before its words.
+# The log prefix of skopeo's error messages.
 _LOGGED = re.compile(r"^time=\S+ level=\w+ msg=")
 
 
 class FetchError(Exception):
-    """Something is not there as it should be; the text says what, and why."""
+    """A file or image is missing, corrupt or cannot be downloaded. The message names it and the cause."""
 
 
 class Item(Protocol):
@@ -31,17 +31,17 @@ class Item(Protocol):
 
     @property
     def name(self) -> str:
-        """Its address or full name."""
+        """The file's URL without the scheme, or the image's full name."""
 
     def record(self, folder: Path) -> dict[str, Any]:
-        """What the manifest says of it; raises FetchError where it is not there, or not whole."""
+        """Return the item's manifest entry. Raises FetchError if the item is missing or incomplete."""
 
     def fetch(self, folder: Path) -> None:
-        """Bring it there, and go on where an earlier run ended. Raises FetchError."""
+        """Download the item, resuming an interrupted download if possible. Raises FetchError."""
 
 
 def missing(items: Iterable[Item], folder: Path) -> tuple[dict[str, dict[str, Any]], list[Item]]:
-    """The records of what is there, and the items that are not."""
+    """Return the manifest entries of the items already in `folder`, and the list of missing items."""
     listed = list(items)
     records = {}
     with ThreadPoolExecutor(_AT_ONCE) as pool:
@@ -61,7 +61,10 @@ def _record(item: Item, folder: Path) -> dict[str, Any] | None:
 def fetch(
     items: Sequence[Item], folder: Path, say: Callable[[str], None]
 ) -> dict[str, dict[str, Any]]:
-    """Fetch them, say each one that is done, and return their records. Raises FetchError with all that failed."""
+    """Download the items, report progress through `say`, and return their manifest entries.
+
+    Raises one FetchError that lists all failures.
+    """
     records, failed = {}, []
     with ThreadPoolExecutor(_AT_ONCE) as pool:
         running = {pool.submit(_fetched, item, folder): item for item in items}
@@ -85,7 +88,7 @@ def _fetched(item: Item, folder: Path) -> dict[str, Any]:
 
 
 def run(*command: str) -> str:
-    """What a program prints; raises FetchError with its last words, or with how it gets onto this machine."""
+    """Run a command and return its stdout. Raises FetchError with the last stderr line or an installation hint."""
     try:
         done = subprocess.run(
             command, capture_output=True, text=True, check=False, stdin=subprocess.DEVNULL

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""A file that Kubespray downloads, fetched with curl and known by Kubespray's checksum."""
+"""Download a file with curl and verify it against Kubespray's checksum."""
 
 from __future__ import annotations
 
@@ -17,19 +17,22 @@ from .fetch import FetchError, run
 
 FOLDER = "files"
 _BLOCK = 1 << 20
-# What curl says where a server does not send the rest of a file, or has none.
+# curl's errors if a download cannot be resumed: the server has no range support, or no bytes remain.
 _CANNOT_GO_ON = ("byte ranges", "error: 416")
 
 
 class File(NamedTuple):
-    """name is its address without the scheme, and so its path; checksum is ALGORITHM:DIGEST, or None."""
+    """A file in the bundle.
+
+    `name` is the URL without its scheme, and also the path in the bundle. `checksum` is ALGORITHM:DIGEST, or None.
+    """
 
     name: str
     url: str
     checksum: str | None
 
     def record(self, folder: Path) -> dict[str, Any]:
-        """Its size in bytes and its checksum."""
+        """Verify the downloaded file, and return its size in bytes and its checksum."""
         path = folder / FOLDER / self.name
         if not path.is_file():
             raise FetchError("the file is missing")
@@ -39,14 +42,14 @@ class File(NamedTuple):
         return {"size": path.stat().st_size, "checksum": found}
 
     def fetch(self, folder: Path) -> None:
-        """Into a file of another name first, which a later run goes on with."""
+        """Download to a .part file, which a later run can resume, and rename it when it is complete."""
         path = folder / FOLDER / self.name
         part = path.with_name(f"{path.name}.part")
         path.parent.mkdir(parents=True, exist_ok=True)
         path.unlink(missing_ok=True)
         algorithm, _colon, _digest = (self.checksum or "").partition(":")
         if not algorithm:
-            # Nobody could tell a whole one from the first half of it.
+            # Without a checksum a resumed download cannot be verified, so start over.
             part.unlink(missing_ok=True)
         begun = part.is_file()
         if not begun or checksum(part, algorithm) != self.checksum:
@@ -56,10 +59,10 @@ class File(NamedTuple):
                 if not (begun and any(said in str(exc) for said in _CANNOT_GO_ON)):
                     raise
             if algorithm and (found := checksum(part, algorithm)) != self.checksum:
-                # Going on with it would never help.
+                # Resuming a corrupt file cannot repair it.
                 part.unlink()
                 if begun:
-                    # It was the half of another file, or the server has only whole ones.
+                    # The partial file was from a different file, or the server cannot resume. Start over.
                     self.fetch(folder)
                     return
                 raise FetchError(f"its checksum is {found}, but Kubespray expects {self.checksum}")
@@ -67,7 +70,7 @@ class File(NamedTuple):
 
 
 def _curl(url: str, part: Path) -> None:
-    """Fetch what is missing of it."""
+    """Download `url` to `part`, resuming if that file exists."""
     run(
         "curl", "--fail", "--location", "--silent", "--show-error", "--retry", "3",
         "--connect-timeout", "30", "--speed-limit", "1", "--speed-time", "60",
@@ -76,7 +79,7 @@ def _curl(url: str, part: Path) -> None:
 
 
 def checksum(path: Path, algorithm: str) -> str:
-    """As Kubespray writes it. Raises FetchError where nobody knows the algorithm."""
+    """Return the file's checksum as ALGORITHM:DIGEST. Raises FetchError for an unknown algorithm."""
     try:
         digest = hashlib.new(algorithm)
     except ValueError as exc:

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""A container image, fetched with skopeo into a folder of its own (its transport dir), where digests name the files."""
+"""Download a container image with skopeo's `dir:` transport: one directory, with files named by digest."""
 
 from __future__ import annotations
 
@@ -37,18 +37,18 @@ def require_skopeo() -> None:
 
 
 class Image(NamedTuple):
-    """name is REGISTRY/REPOSITORY:TAG; architectures are those that it is needed for, as Go names them."""
+    """An image in the bundle. `name` is REGISTRY/REPOSITORY:TAG; `architectures` are the required GOARCH values."""
 
     name: str
     architectures: tuple[str, ...]
-    # Set if the cluster pulls it by digest.
+    # Set if the cluster pulls the image by digest.
     digest: str = ""
-    # The cluster can be installed without it.
+    # True if the cluster can be installed without this image.
     optional: bool = False
 
     @classmethod
     def of(cls, name: str, architectures: tuple[str, ...], optional: bool = False) -> Image:
-        """From any image reference. Raises FetchError for an invalid one."""
+        """Create an Image from an image reference. Raises FetchError if the reference is invalid."""
         image = reference.parse(name)
         if image is None:
             raise FetchError(f"{name!r} is not a valid image reference.")
@@ -57,11 +57,11 @@ class Image(NamedTuple):
 
     @property
     def path(self) -> str:
-        """Its folder; no colon, which a stick's file system may not have."""
+        """The image's directory. It has no colon, which the file system of a USB drive may not allow."""
         return self.name.replace(":", "/")
 
     def record(self, folder: Path) -> dict[str, Any]:
-        """Its digest, which is the same in every registry, and the size in bytes of all of it."""
+        """Verify the downloaded image, and return its path, total size in bytes and registry-independent digest."""
         place = folder / FOLDER / self.path
         try:
             files = list(_files(place, "manifest.json"))
@@ -79,7 +79,7 @@ class Image(NamedTuple):
         }
 
     def fetch(self, folder: Path) -> None:
-        """Of one architecture that image alone, of several all that there are."""
+        """Download the image: all architectures if several are required or the digest is pinned, otherwise one."""
         place = folder / FOLDER / self.path
         part = place.with_name(f"{place.name}.part")
         shutil.rmtree(part, ignore_errors=True)
@@ -92,13 +92,13 @@ class Image(NamedTuple):
             *(["--all"] if self.digest or len(self.architectures) > 1 else []),
             f"docker://{source}", f"dir:{part}",
         )  # fmt: skip
-        # Only now: it may be whole for fewer machines.
+        # Remove the old copy only after the download succeeds: it may be complete for fewer architectures.
         shutil.rmtree(place, ignore_errors=True)
         part.rename(place)
 
 
 def _files(place: Path, name: str) -> Iterator[Path]:
-    """The manifest of that name and all that it names, each compared with the digest that it is named by."""
+    """Yield the manifest `name` and every file it references, verifying each referenced file's digest."""
     yield place / name
     manifest = json.loads((place / name).read_text(encoding="utf-8"))
     for part in manifest.get("manifests", ()):
@@ -106,7 +106,7 @@ def _files(place: Path, name: str) -> Iterator[Path]:
         _compare(place / file, part["digest"])
         yield from _files(place, file)
     if "config" in manifest:
-        # A layer may be in an image twice.
+        # An image may contain the same layer twice.
         for digits in dict.fromkeys(map(_digits, [manifest["config"], *manifest["layers"]])):
             _compare(place / digits, f"sha256:{digits}")
             yield place / digits

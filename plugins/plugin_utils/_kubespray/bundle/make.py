@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""One folder with all that a cluster needs in a place without internet, and the manifest that says what is in it."""
+"""Build a bundle: one directory with the downloads for an air-gapped cluster, and a manifest of them."""
 
 from __future__ import annotations
 
@@ -29,14 +29,15 @@ STATE = StateFile(
 def make(
     values: Values, root: Path, machines: Sequence[str], folder: Path, say: Callable[[str], None]
 ) -> dict[str, Any]:
-    """Fetch what is missing and return the manifest, written last, so that it never says what is not there.
+    """Download the missing items, then write and return the manifest.
 
-    root is the installed Kubespray; machines are as `uname -m` has them. Raises fetch.FetchError and OSError.
+    The manifest is written last, so it never lists a missing item. `root` is the installed Kubespray, and `machines`
+    are CPU architectures as printed by `uname -m`. Raises fetch.FetchError and OSError.
     """
-    # Do not download into a bundle whose manifest must not be replaced.
+    # Fail before downloading anything if the existing manifest must not be overwritten.
     STATE.read(folder)
     values = public(values, root)
-    # kubeadm, which is among the files, says which images it pulls.
+    # Download the files first: one of them is kubeadm, which is needed to list the images.
     files = _fetched("files", wanted.files(values, machines), folder, say)
     listed = wanted.images(values, machines, folder, root)
     images = _fetched("images", [each for each in listed if not each.optional], folder, say)
@@ -45,7 +46,7 @@ def make(
         try:
             images.update(_fetched("add-on images", optional, folder, say))
         except fetch.FetchError as exc:
-            # Some exist for one architecture only, which must not rule out the whole bundle.
+            # Some add-on images exist for one architecture only. That must not fail the whole bundle.
             images.update(fetch.missing(optional, folder)[0])
             not_included += [
                 f"The bundle lacks the add-on image {line}" for line in str(exc).splitlines()

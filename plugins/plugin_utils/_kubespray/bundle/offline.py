@@ -21,7 +21,10 @@ _REGISTRY = "{{ registry_host }}"
 
 
 def variables(values: Values, addon_images: Iterable[str]) -> dict[str, Any]:
-    """Some add-ons hard-code their registries, so the bundle's registry becomes a mirror of those."""
+    """Return the variables that point the container runtime and Cilium at the bundle's registry.
+
+    Some add-ons hard-code their registries, so the bundle's registry is configured as a mirror of those.
+    """
     found: dict[str, Any] = {}
     mirrored = sorted({name.partition("/")[0] for name in addon_images})
     runtime = values.text("container_manager")
@@ -54,7 +57,7 @@ def variables(values: Values, addon_images: Iterable[str]) -> dict[str, Any]:
 
 
 def not_included(values: Values, root: Path) -> Iterator[str]:
-    """Each thing that the user must provide, and how."""
+    """Yield a message for each item that the bundle lacks, with instructions for providing it."""
     for chart in addons.charts(values, root):
         if chart.client == "cilium":
             yield (
@@ -80,5 +83,5 @@ def not_included(values: Values, root: Path) -> Iterator[str]:
 
 
 def _own_cilium_values(values: Values) -> bool:
-    """These may contain secrets, so they are not merged into the manifest."""
+    """Return whether the user set cilium_extra_values. They may contain secrets, so the manifest omits them."""
     return values.get("cilium_extra_values") not in (None, {}, addons.CILIUM_BY_TAG)

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What a cluster's Kubespray is going to download, by its own list and that of kubeadm."""
+"""List the files, images and packages that a cluster needs, according to Kubespray and kubeadm."""
 
 from __future__ import annotations
 
@@ -23,12 +23,12 @@ from .fetch import FetchError, run
 from .files import FOLDER, File
 from .images import Image
 
-# Kubespray lists these itself, and leaves them out of what kubeadm says.
+# Kubespray lists these images itself, and filters them out of kubeadm's list.
 _LISTED = ("coredns", "pause", "etcd")
 
 
 def files(values: Values, machines: Sequence[str]) -> list[File]:
-    """The files for these machines."""
+    """Return the files to download for the CPU architectures in `machines`."""
     return [
         File(entry["url"].partition("://")[2], entry["url"], entry["checksum"])
         for entry in downloads.read(values, machines)["urls"]
@@ -38,10 +38,13 @@ def files(values: Values, machines: Sequence[str]) -> list[File]:
 def images(
     values: Values, machines: Sequence[str], folder: Path, root: Path | None = None
 ) -> list[Image]:
-    """The images for these machines. Raises FetchError where kubeadm, which is in the folder by then, does not run."""
+    """Return the images to download for the CPU architectures in `machines`.
+
+    kubeadm must already be in `folder`. Raises FetchError if it cannot run.
+    """
     here = os.uname().machine
     wanted = downloads.read(values, machines, root)
-    # Of its own images kubeadm itself says below which they are.
+    # Skip kubeadm's images here: `kubeadm config images list` provides them below.
     names = [each["name"] for each in wanted["images"] if each["what"] != downloads.KUBEADM]
     kubeadm = [
         folder / FOLDER / entry["url"].partition("://")[2]
@@ -53,7 +56,7 @@ def images(
             "The bundle has no kubeadm for this machine's CPU architecture, and needs it to list the images. Add "
             f"{here} to k8n_bundle_machines."
         )
-    # Not on a stick, from which a system may run nothing (noexec), or whose files cannot be made programs.
+    # Run a copy: the bundle may be on a USB drive that is mounted noexec or has no executable bit.
     with tempfile.TemporaryDirectory(dir=C.DEFAULT_LOCAL_TMP) as own:
         program = Path(shutil.copyfile(kubeadm[0], f"{own}/kubeadm"))
         program.chmod(0o755)
@@ -75,7 +78,7 @@ def images(
 
 
 def packages(values: Values) -> list[str]:
-    """The packages of the system that Kubespray installs, on the system that values have."""
+    """Return the OS packages that Kubespray installs on the operating system that `values` describes."""
     listed = values.raw("pkgs")
     return [
         str(name)

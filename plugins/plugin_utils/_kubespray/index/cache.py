@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Keep what is derived from Kubespray's source between runs. A cache that cannot be used is ignored."""
+"""Cache data derived from Kubespray's source between runs. An unusable cache is ignored."""
 
 from __future__ import annotations
 
@@ -22,11 +22,11 @@ _KEPT = 16
 
 
 def cached(key: str, build: Callable[[], dict[str, Any]]) -> dict[str, Any]:
-    """What build returns, as JSON would."""
+    """Return the cached result for `key`, or call `build` and cache it. The result is always JSON round-tripped."""
     base = Path(os.environ.get("XDG_CACHE_HOME") or os.path.expanduser("~/.cache"))
     path = base / "k8n-cluster" / "index" / f"{key}.json"
     with suppress(OSError, TypeError, ValueError), path.open(encoding="utf-8") as file:
-        # Its templates are evaluated.
+        # Trust only a file that this user owns, because the templates in it get evaluated.
         if os.fstat(file.fileno()).st_uid == os.geteuid():
             return dict(json.load(file))
     text = json.dumps(build(), default=str, skipkeys=True)

@@ -15,10 +15,10 @@ from typing import Any
 
 import yaml
 
-# The key under which each task has its line number.
+# The key that stores each task's line number.
 LINE = "__line__"
 BLOCKS = ("block", "rescue", "always")
-# Each role reads its own part of `downloads`, which holds all of them.
+# Match `downloads.NAME` as one word: each role reads only its own entry of that shared mapping.
 _WORD = re.compile(r"\bdownloads\.\w+|[A-Za-z_]\w*")
 
 
@@ -30,7 +30,7 @@ Loader.add_multi_constructor("!", lambda loader, suffix, node: str(node.value))
 
 
 def words_of(text: str) -> frozenset[str]:
-    """Every word that may be a variable."""
+    """Return every word in `text` that could be a variable name."""
     return frozenset(_WORD.findall(text))
 
 
@@ -44,7 +44,7 @@ def sets(task: Mapping[str, Any]) -> set[str]:
 
 
 def parse(text: str) -> dict[str, Any]:
-    """content or error, and the line where it starts."""
+    """Parse YAML into a dict with either "content" or "error", plus the "line" on which that starts."""
     try:
         loader = Loader(text)
         node = loader.get_single_node()

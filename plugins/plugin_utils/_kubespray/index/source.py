@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The roles and playbooks of one Kubespray, read once. Files are named by their paths below its root."""
+"""An index of one Kubespray's roles and playbooks, read once. Paths are relative to the Kubespray root."""
 
 from __future__ import annotations
 
@@ -25,14 +25,14 @@ from .parsing import parse, words_of
 
 INCLUDES = ("import_tasks", "include_tasks", "import_role", "include_role")
 YAML = (".yml", ".yaml")
-# Raise it whenever the code changes that computes something cached.
+# Increment this whenever the code that computes cached data changes.
 _FORMAT = 2
 _KINDS = ("defaults", "vars", "tasks", "handlers", "templates", "meta", "files", "molecule")
 _EXPRESSION = re.compile(r"(?:\{\{.*?\}\})+", re.DOTALL)
 
 
 class Index:
-    """Results are shared between callers, which must not change them."""
+    """The files of one Kubespray. Results are shared between callers, which must not modify them."""
 
     def __init__(self, root: Path, contents: Mapping[str, bytes | OSError]) -> None:
         self.root, self.contents = root, contents
@@ -42,11 +42,11 @@ class Index:
             self._directories.setdefault(posixpath.dirname(file), []).append(file)
 
     def files(self, *kinds: str) -> list[str]:
-        """The files in these directories of any role."""
+        """Return the files in the given subdirectories ("tasks", "defaults", ...) of all roles."""
         return [file for file in self.contents if role_and_kind(file)[1] in kinds]
 
     def matching(self, pattern: str) -> list[str]:
-        """As in a shell, * does not match a slash."""
+        """Return the files that match a glob pattern. As in a shell, * does not match a slash."""
         directory = posixpath.dirname(pattern)
         files = self.contents if "*" in directory else self._directories.get(directory, ())
         return [
@@ -56,21 +56,21 @@ class Index:
         ]
 
     def raw(self, file: str) -> bytes:
-        """Raises OSError."""
+        """Return the file's bytes. Raises OSError."""
         content = self.contents[file] if file in self.contents else _read(f"{self.root}/{file}")
         if isinstance(content, OSError):
             raise content
         return content
 
     def text(self, file: str) -> str:
-        """Raises KubesprayError."""
+        """Return the file's text. Raises KubesprayError."""
         try:
             return self.raw(file).decode()
         except (OSError, ValueError) as exc:
             raise unreadable(self.root / file, exc) from exc
 
     def words(self, file: str) -> frozenset[str]:
-        """Empty for a file that cannot be read."""
+        """Return the possible variable names in a file, or an empty set if the file is unreadable."""
         if file not in self._words:
             self._words[file] = frozenset(self._parsed.get(file, {}).get("words", "").split())
         return self._words[file]
@@ -104,7 +104,7 @@ class Index:
         }
 
     def target(self, file: str, task: Mapping[str, Any]) -> str:
-        """The pattern of the files that an include in this file can name."""
+        """Return a glob pattern for the files that the include `task` in `file` can load."""
         kind, options = include_of(task)
         if kind.endswith("role"):
             role = pattern_of(options.get("name") or options.get("role")).removeprefix(
@@ -120,7 +120,7 @@ class Index:
 
     @cached_property
     def digest(self) -> str:
-        """The key of whatever is cached about this content."""
+        """A hash of all file names and contents, used as the cache key."""
         found = hashlib.sha256()
         for file, content in self.contents.items():
             found.update(
@@ -141,7 +141,7 @@ _known: dict[Path, Index] = {}
 
 
 def of(root: Path) -> Index:
-    """The index of the files as they are now."""
+    """Return the index of the Kubespray in `root`, rebuilding it if any file has changed."""
     paths = [*_paths(f"{root}/playbooks"), *_paths(f"{root}/roles")]
     contents = {path[len(str(root)) + 1 :]: _read(path) for path in sorted(paths)}
     if root not in _known or _known[root].contents != contents:
@@ -150,7 +150,7 @@ def of(root: Path) -> Index:
 
 
 def document(path: Path) -> Any:
-    """Index.document for a file of a role, without checking the other files for changes."""
+    """Parse one YAML file of a role like Index.document, without checking the other files for changes."""
     root = next(each.parent for each in path.parents if each.name == "roles")
     file, index = path.relative_to(root).as_posix(), _known.get(root)
     return (index if index and index.contents.get(file) == _read(str(path)) else of(root)).document(
@@ -159,7 +159,7 @@ def document(path: Path) -> Any:
 
 
 def role_and_kind(file: str) -> tuple[str, str]:
-    """The role of a file and its directory there; both empty outside a role."""
+    """Return a file's role and its subdirectory, such as "tasks". Both are "" for a file outside a role."""
     top, *parts = file.split("/")
     for number, part in enumerate(parts if top == "roles" else ()):
         if part in _KINDS:
@@ -176,7 +176,7 @@ def include_of(task: Mapping[str, Any]) -> tuple[str, Mapping[str, Any]]:
 
 
 def pattern_of(template: object) -> str:
-    """A pattern that matches whatever a templated name can become."""
+    """Convert a templated name to a glob pattern by replacing each {{ }} expression with *."""
     return _EXPRESSION.sub("*", str(template or ""))
 
 

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The tasks of a playbook in run order, whatever their conditions, and the handlers that they notify."""
+"""List a playbook's tasks in run order, ignoring their conditions, and the handlers that they notify."""
 
 from __future__ import annotations
 
@@ -20,13 +20,16 @@ from .parsing import BLOCKS, LINE, sets, words_of
 from .source import Index, include_of, pattern_of, role_and_kind
 
 _SECTIONS = ("pre_tasks", "roles", "tasks", "post_tasks")
-# Kubespray overrides these to treat UnionTech as Red Hat, which matters only if a role has variables for either.
+# Kubespray overrides these facts to treat UnionTech as Red Hat. That matters only if a role has a vars file for either.
 _RED_HAT_FACTS = {"ansible_os_family", "ansible_distribution_major_version"}
 _OTHER_TEMPLATE = re.compile(r"\{%-?\s*(?:include|import|from|extends)\b|template\\?['\"]\s*,")
 
 
 class Scope(NamedTuple):
-    """A role entry, block or include around a task. If its target is templated, template must yield choice."""
+    """A role entry, block or include that encloses a task.
+
+    If an include's target is templated, the task runs only if `template` renders to `choice`.
+    """
 
     entry: Mapping[str, Any]
     template: str = ""
@@ -34,12 +37,12 @@ class Scope(NamedTuple):
 
 
 class Task(NamedTuple):
-    """gates are the tags of each dynamic include above it, which its tasks do not inherit."""
+    """One task of a playbook. `gates` holds the tags of each enclosing dynamic include; they are not inherited."""
 
     play: Mapping[str, Any]
     tags: frozenset[str]
     role: str = ""
-    # Of the task, its scopes and its templates.
+    # The possible variable names in the task, its enclosing scopes and its template files.
     words: frozenset[str] = frozenset()
     gates: tuple[frozenset[str], ...] = ()
     facts: frozenset[str] = frozenset()
@@ -61,7 +64,7 @@ class Task(NamedTuple):
     def reads(self, names: AbstractSet[str]) -> bool:
         if not self.words.isdisjoint(names):
             return True
-        # lookup('vars', ...) builds a name from parts.
+        # lookup('vars', ...) can build a variable name from parts, so match on the parts too.
         parts = (
             {part for word in self.words for part in word.split("_")}
             if "vars" in self.words
@@ -70,12 +73,15 @@ class Task(NamedTuple):
         return parts is not None and any({*name.split("_")} <= parts for name in names)
 
     def runs_with(self, tags: AbstractSet[str]) -> bool:
-        """Whether --tags selects it."""
+        """Return whether --tags with these tags selects the task."""
         return all("always" in each or each & tags for each in (self.tags, *self.gates))
 
 
 class Placement(NamedTuple):
-    """Where a play runs a role, directly or as a dependency. words are those of its conditions and parameters."""
+    """One use of a role in a play, direct or as a dependency.
+
+    `words` are the possible variable names in its conditions and parameters.
+    """
 
     role: str
     tags: frozenset[str]
@@ -83,7 +89,7 @@ class Placement(NamedTuple):
 
 
 class Playbook:
-    """A templated name stands for every file that it can match. Raises KubesprayError."""
+    """The tasks of a playbook. A templated include expands to every file it can match. Raises KubesprayError."""
 
     def __init__(self, index: Index, name: str) -> None:
         self._index = index
@@ -245,10 +251,10 @@ _playbook = lru_cache(maxsize=4)(Playbook)
 
 
 def playbook(index: Index, name: str = "cluster") -> Playbook:
-    """Raises KubesprayError."""
+    """Return the parsed playbook, cached. Raises KubesprayError."""
     return _playbook(index, name)
 
 
 def tag_set(value: object) -> frozenset[str]:
-    """A keyword that takes one name or a list."""
+    """Normalize a keyword that takes one name or a list, such as `tags` or `notify`, to a set."""
     return frozenset(map(str, value if isinstance(value, list) else [value] if value else []))

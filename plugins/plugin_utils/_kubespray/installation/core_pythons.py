@@ -5,15 +5,15 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Which Pythons an ansible-core runs on: the one home of a fact that no package says whole.
+"""The control node Python versions that each ansible-core supports, from its documented support matrix.
 
-The metadata of ansible-core has the lowest Python only (Requires-Python), and is not at hand without the web. This is
-the support matrix of its documentation. The file imports nothing, so that noxfile.py can read it too.
+The package metadata has only the lowest version (Requires-Python), and is not available offline. This file has no
+imports, so that noxfile.py can read it too.
 """
 
 from __future__ import annotations
 
-# The lowest and the highest Python 3.N for the control node, by ansible-core: those that this collection runs on.
+# Maps each ansible-core that this collection supports to the lowest and highest Python 3 minor version.
 CORE_PYTHONS = {
     "2.17": (10, 12),
     "2.18": (11, 13),

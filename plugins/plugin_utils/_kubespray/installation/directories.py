@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Whether a folder can be the cluster directory into which a Kubespray is installed."""
+"""Validate the cluster directory that Kubespray is to be installed into."""
 
 from __future__ import annotations
 
@@ -20,14 +20,14 @@ from ..._text.outside import show
 
 
 def mistakes(directory: str) -> list[str]:
-    """Why this cannot be the cluster directory, as the user has written it."""
+    """Return the reasons why this user-supplied path cannot be the cluster directory."""
     if not directory:
         return ["No cluster directory was specified. Add: -e k8n_dir=NAME"]
     path = Path(os.path.abspath(os.path.expanduser(directory)))
     if safe_directory.is_root_directory(str(path)):
         return [safe_directory.root_mistake("k8n_dir", directory)]
     if re.search(r"[:\x00-\x1f\ud800-\udfff]", str(path)):
-        # Ansible's list of collection paths has colons between them.
+        # Ansible separates collection paths with colons.
         return [
             f"k8n_dir is {show(str(path))}; the path must not contain colons or non-printable characters."
         ]
@@ -40,7 +40,7 @@ def mistakes(directory: str) -> list[str]:
 
 
 def inside_mistakes(directory: Path, own: Path) -> list[str]:
-    """A directory within a checkout of this collection would become a part of what is copied into it."""
+    """Reject a directory inside this collection's checkout, which would be copied into itself."""
     if not directory.is_relative_to(own):
         return []
     try:

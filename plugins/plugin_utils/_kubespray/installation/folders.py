@@ -5,10 +5,10 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The folders of one installation: made one by one, marked with the run that makes them, and taken back one by one.
+"""Create the directories of an installation, and remove them again if the run fails.
 
-Others may work beside it meanwhile. Only a release with the mark of this run is removed as a whole; of the folders
-above it only those go that this run has made and that are empty.
+Other runs may be active at the same time. A release directory is removed recursively only if it has this run's marker.
+A parent directory is removed only if this run created it and it is empty.
 """
 
 from __future__ import annotations
@@ -20,19 +20,19 @@ import subprocess
 from collections.abc import Iterable
 from pathlib import Path
 
-# In a release as long as it is not complete: which run is at work there.
+# The marker file in an incomplete release directory. It identifies the run that is installing there.
 MARK = ".installing"
 _PRIVATE, _SHARED = 0o700, 0o755
 _PROCESSES = Path("/proc")
 
 
 def run(process: int) -> str:
-    """What tells a run from all others: its main process, and when that was started, as numbers of processes return."""
+    """Return a unique id for a run: the PID of its main process plus the start time, because PIDs are reused."""
     return f"{process} {_started(process)}"
 
 
 def is_at_work(release: Path) -> bool:
-    """Whether a run that is still there has marked this release."""
+    """Return whether a run that is still alive is installing into this release directory."""
     try:
         mark = (release / MARK).read_text(encoding="utf-8", errors="replace")[:100]
     except OSError:
@@ -41,7 +41,7 @@ def is_at_work(release: Path) -> bool:
 
 
 def is_alive(mark: str) -> bool:
-    """Whether the run that has this mark is still there."""
+    """Return whether the run identified by `mark` is still running."""
     try:
         process = int(mark.split(" ")[0])
     except ValueError:
@@ -50,9 +50,10 @@ def is_alive(mark: str) -> bool:
 
 
 def make(directory: Path, release: Path, mark: str) -> list[Path]:
-    """Make the cluster directory, which is going to hold credentials, and the release, which must not be there.
+    """Create the release directory, which must not exist, and its parents. Write the run id `mark` into it.
 
-    Returns the folders that were made, the topmost first; mark is that of this run. Raises OSError, with nothing made.
+    A new cluster directory gets mode 0700, because it will hold credentials. Return the created directories, outermost
+    first. On OSError, nothing is left behind.
     """
     made: list[Path] = []
     try:
@@ -63,7 +64,7 @@ def make(directory: Path, release: Path, mark: str) -> list[Path]:
         (release / MARK).write_text(mark, encoding="utf-8")
     except OSError:
         if release in made:
-            # Of a full disk: it is there, and empty.
+            # On a full disk, the marker file may exist but be empty.
             (release / MARK).unlink(missing_ok=True)
         _remove_empty(made)
         raise
@@ -71,7 +72,7 @@ def make(directory: Path, release: Path, mark: str) -> list[Path]:
 
 
 def undo(made: Iterable[Path], release: Path, mark: str) -> list[Path]:
-    """Remove the release, if it is that of this run, and those of the made folders that are empty then."""
+    """Remove the release directory if this run owns it, then the directories in `made` that are empty."""
     removed = []
     with contextlib.suppress(OSError):
         if (release / MARK).read_text(encoding="utf-8") == mark:
@@ -83,7 +84,7 @@ def undo(made: Iterable[Path], release: Path, mark: str) -> list[Path]:
 def _remove_empty(made: Iterable[Path]) -> list[Path]:
     removed = []
     for path in reversed(list(made)):
-        # Refused where somebody else has put something into it.
+        # rmdir fails if another process has put files there.
         with contextlib.suppress(OSError):
             path.rmdir()
             removed.append(path)
@@ -91,19 +92,19 @@ def _remove_empty(made: Iterable[Path]) -> list[Path]:
 
 
 def _started(process: int) -> str:
-    """When a process was started, by the kernel's count; empty for one that is not there."""
+    """Return the start time of a process as the kernel reports it, or "" if the process does not exist."""
     if not _PROCESSES.is_dir():  # macOS
         return subprocess.run(
             ["ps", "-o", "lstart=", "-p", str(process)],
             capture_output=True,
             check=False,
             text=True,
-            # It is compared with what other runs have read.
+            # Fix the locale and time zone, because the output is compared between runs.
             env={**os.environ, "LC_ALL": "C", "TZ": "UTC0"},
         ).stdout.strip()
     try:
         text = (_PROCESSES / str(process) / "stat").read_text(encoding="utf-8", errors="replace")
     except OSError:
         return ""
-    # The name before it, in brackets, may hold anything.
+    # Skip past the command name in parentheses, which may contain any character.
     return text.rpartition(")")[2].split()[19]

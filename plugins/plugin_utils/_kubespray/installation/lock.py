@@ -5,10 +5,10 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""One run at a time works on the installations of a cluster directory.
+"""A lock that lets only one run at a time change the installations of a cluster directory.
 
-The tasks of a run are processes of their own, none of which lives as long as it. So what is held is the mark of the
-run's main process; that of one that has ended holds nothing.
+Each Ansible task is a separate, short-lived process, so the lock file stores the id of the run's main process. If that
+process has exited, the lock is stale and is ignored.
 """
 
 from __future__ import annotations
@@ -26,11 +26,11 @@ _LONGEST = 100
 
 
 class LockedError(Exception):
-    """Another run is at work; the text says which, and what to do."""
+    """Another run holds the lock. The message names its process and the next step."""
 
 
 def take(home: Path, mark: str) -> None:
-    """Hold the folder of the installations for the run with this mark. Raises LockedError, or OSError."""
+    """Lock the installations directory for the run identified by `mark`. Raises LockedError or OSError."""
     file = home / FILE
     with _looked_at(home):
         other = _read(file)
@@ -48,7 +48,7 @@ def take(home: Path, mark: str) -> None:
 
 
 def free(home: Path, mark: str) -> None:
-    """Hold it no longer, if this run does. Raises OSError."""
+    """Release the lock if this run holds it. Raises OSError."""
     with _looked_at(home):
         if _read(home / FILE) == mark:
             (home / FILE).unlink()
@@ -64,9 +64,9 @@ def _read(file: Path) -> str:
 
 @contextlib.contextmanager
 def _looked_at(home: Path) -> Iterator[None]:
-    """No other process takes or frees it meanwhile. Of the folder, since the file comes and goes.
+    """Serialize access to the lock file. flock is on the directory, because the file is created and deleted.
 
-    NFS lets nobody lock a folder; there only runs that begin in the same instant do not see each other.
+    NFS cannot lock a directory. There, two runs can both get the lock, but only if they start at the same instant.
     """
     handle = os.open(home, os.O_RDONLY | os.O_DIRECTORY | os.O_CLOEXEC)
     try:

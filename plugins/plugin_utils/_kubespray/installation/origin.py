@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Where a Kubespray comes from: a tag or branch of its git repository, a folder, or the installed collection."""
+"""Resolve the source of a Kubespray: a git tag or branch, a directory, or the installed collection."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ _LONGEST_SAID = 300
 _TRUST = "git config --global --add safe.directory "
 _COMMIT = re.compile(r"[0-9a-f]{7,64}")
 STORE_CREDENTIALS = on_control_node("git config --global credential.helper store")
-# Of a URL; what it begins with is whose it is.
+# The error for a URL that contains a secret. The caller prefixes the variable name.
 _SECRET = Fix(
     "contains credentials or a token, which git would expose to every user of this machine. Remove them from the "
     "URL, and use git's credential store.",
@@ -44,30 +44,30 @@ _SECRET = Fix(
 
 
 class OriginError(Exception):
-    """There is no Kubespray there; the text says what is wanted."""
+    """No Kubespray is available from the given source. The message explains what to specify instead."""
 
 
 @dataclass(frozen=True)
 class Origin:
-    """A Kubespray that can be fetched."""
+    """A resolved source from which Kubespray can be installed."""
 
     # tag, branch, path or installed
     kind: str
-    # The name of a tag or branch, else the version in the collection's metadata.
+    # The tag or branch name; for a directory, the version in the collection's metadata.
     version: str
-    # The git repository's URL or path, else the folder.
+    # The git repository's URL or path, or the directory.
     place: str
-    # The commit, else the digest of the folder's content.
+    # The commit hash; for a directory, the digest of its content.
     identity: str
 
 
 def is_folder(version: str) -> bool:
-    """Whether a kubespray_version means a folder: a branch's name may hold a slash, but not begin with one."""
+    """Return whether kubespray_version is a path. A branch name may contain a slash, but not start with one."""
     return bool(_FOLDER.match(version))
 
 
 def of_folder(folder: Path, kind: str = "path") -> Origin:
-    """The Kubespray in a folder."""
+    """Return the Origin of the Kubespray in a directory."""
     if not folder.is_dir():
         raise OriginError(f"kubespray_version: {folder} is not a directory.")
     try:
@@ -84,26 +84,26 @@ def of_folder(folder: Path, kind: str = "path") -> Origin:
 
 
 def installed() -> Origin:
-    """The collection that Ansible finds now."""
+    """Return the Origin of the Kubespray collection in Ansible's collection paths."""
     folder = collection.find()
     if folder is None:
         raise OriginError(
             f"kubespray_version is '{INSTALLED}', but the collection {collection.COLLECTION} was not found in "
             f"Ansible's collection paths. Specify a release instead, such as {collection.TESTED_VERSION}."
         )
-    # A checkout in its place is fetched as one.
+    # A git checkout in the collection path is treated like any other directory.
     checkout = not (folder / "MANIFEST.json").is_file()
     return of_folder(folder, "path" if checkout else INSTALLED)
 
 
 def repository(source: str) -> str:
-    """A repository's URL as git takes it; a path becomes one, so that git does not copy its whole history."""
+    """Return the URL to pass to git. A path becomes a file:// URL, so that git can make a shallow clone."""
     path = Path(os.path.abspath(os.path.expanduser(source)))
     return path.as_uri() if is_folder(source) or path.is_dir() else source
 
 
 def source_mistakes(source: str) -> list[str]:
-    """What is wrong with k8n_kubespray_source, never quoting it where it may hold a secret."""
+    """Validate k8n_kubespray_source. The errors never quote the value, which may contain a secret."""
     if secrets.in_url(source):
         return [f"k8n_kubespray_source {_SECRET}"]
     try:
@@ -116,7 +116,7 @@ def source_mistakes(source: str) -> list[str]:
 
 
 def name_mistakes(version: str) -> list[str]:
-    """What is wrong with the name of a tag or branch."""
+    """Return an error if `version` is not a valid tag or branch name."""
     if collection.REF.fullmatch(version):
         return []
     return [
@@ -134,14 +134,14 @@ def remote_refs(source: str, proxy: str) -> dict[str, str]:
 
 
 def fetch(source: str, tag: str, folder: Path, proxy: str) -> None:
-    """Put what a tag has into a new folder, without its history."""
+    """Shallow-clone a tag into a new directory."""
     quiet = ["-c", "advice.detachedHead=false", "clone", "--quiet", "--depth", "1"]
     command = [*quiet, "--branch", tag, "--", repository(source), str(folder)]
     _git(command, source, proxy, _FETCH_SECONDS)
 
 
 def _git(command: list[str], source: str, proxy: str, seconds: int) -> str:
-    """What git prints; raises OriginError where it cannot read the repository."""
+    """Run git and return its stdout. Raises OriginError if git cannot read the repository."""
     git = shutil.which("git")
     if not git:
         raise OriginError(
@@ -161,7 +161,7 @@ def _git(command: list[str], source: str, proxy: str, seconds: int) -> str:
             check=False,
             text=True,
             timeout=seconds,
-            # Else git asks for a login, at a terminal that may not be there, and says why it fails in any language.
+            # Disable credential prompts, because there may be no terminal, and force English error messages.
             env={
                 **os.environ,
                 **_proxy.environment(proxy),
@@ -176,7 +176,7 @@ def _git(command: list[str], source: str, proxy: str, seconds: int) -> str:
     if done.returncode:
         lines = done.stderr.splitlines()
         said = next((line for line in lines if line.startswith("fatal:")), "")
-        # Of a repository that belongs to another user.
+        # git suggests this command if the repository belongs to another user.
         trust = next((line.strip() for line in lines if line.strip().startswith(_TRUST)), "")
         for secret in _proxy.secrets(proxy):
             said = said.replace(secret, "********")
@@ -197,7 +197,7 @@ def _git(command: list[str], source: str, proxy: str, seconds: int) -> str:
 
 
 def compared(found: Origin, commit: str) -> Origin:
-    """The tag or branch, if it is that commit or none is wanted."""
+    """Return `found`. Raises OriginError if `commit` is given and the tag or branch points to another commit."""
     if commit and found.identity != commit:
         raise OriginError(
             f"kubespray_version: the {found.kind} {found.version} of {found.place} points to commit {found.identity}, "
@@ -208,10 +208,10 @@ def compared(found: Origin, commit: str) -> Origin:
 
 
 def of_refs(refs: Mapping[str, str], version: str, source: str) -> Origin:
-    """A tag of that name, or else a branch."""
+    """Resolve `version` to a tag, or to a branch if no such tag exists."""
     tag, branch = f"refs/tags/{version}", f"refs/heads/{version}"
     if tag in refs:
-        # An annotated tag has a commit behind it, under this name.
+        # For an annotated tag, the ref with the suffix ^{} holds the commit.
         return Origin("tag", version, source, refs.get(f"{tag}^{{}}", refs[tag]))
     if branch in refs:
         return Origin("branch", version, source, refs[branch])

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What to do so that a cluster directory has the Kubespray that was asked for; nothing is changed here."""
+"""Plan the installation of the requested Kubespray into a cluster directory, without changing anything."""
 
 from __future__ import annotations
 
@@ -22,19 +22,19 @@ from .. import collection
 from . import directories, folders, origin, proxy, pythons, release, tree
 from .origin import Origin
 
-# This collection as it is running.
+# The root of the running copy of this collection.
 OWN = Path(__file__).resolve().parents[4]
-# What of it runs; the rest differs between a checkout and an installed copy.
+# The directories used at run time. The other files differ between a checkout and an installed copy.
 _OWN_PARTS = ("meta", "playbooks", "plugins", "roles")
 
 
 class PlanError(MistakesError):
-    """It cannot be installed as asked."""
+    """Kubespray cannot be installed with the given options."""
 
 
 @dataclass(frozen=True)
 class Wanted:
-    """What the user asked for; an empty text is the default."""
+    """The user's installation options. An empty string selects the default."""
 
     directory: str
     version: str = ""
@@ -48,40 +48,40 @@ class Wanted:
 
 @dataclass(frozen=True)
 class Plan:
-    """The way there. Paths are absolute."""
+    """The installation plan. All paths are absolute."""
 
     directory: Path
     origin: Origin
-    # Whether its commit was given, and not only looked up.
+    # True if the user pinned the commit, false if it was only resolved from the name.
     commit_given: bool
-    # What git is given for a tag or branch.
+    # The URL to clone a tag or branch from.
     repository: str
     own_collection: Path
     digest: str
     release: Path
-    # Whether the release is there and sound.
+    # True if the release is already installed and passes release.check.
     ready: bool
-    # The release that is current now.
+    # The release that the `current` symlink points to.
     current: Path | None
-    # All that are complete.
+    # All completely installed releases.
     complete: list[Path]
-    # An interpreter that was asked for by name.
+    # The interpreter that the user requested, or "".
     python: str
     lock_file: str
     wheelhouse: str
     requirements: list[str]
-    # Of runs that were interrupted.
+    # Incomplete releases left by interrupted runs.
     half_made: list[Path]
-    # Releases that are neither wanted nor the one to go back to, once another is current.
+    # Releases to remove after the switch. The new, the previous and the running release are kept.
     obsolete: list[Path]
 
     @property
     def changes(self) -> bool:
-        """Whether there is anything to do beside the file activate."""
+        """Whether the plan changes anything other than the `activate` script."""
         return bool(not self.ready or self.current != self.release or self.half_made)
 
     def text(self) -> str:
-        """What is going to be done, one line each."""
+        """Describe the planned actions, one per line."""
         label = f"Kubespray {self.origin.version} ({self.origin.kind}, {self.origin.identity[:12]})"
         lines = [f"{label} is installed in {self.release}"]
         if not self.ready:
@@ -96,7 +96,7 @@ class Plan:
         return "\n".join(lines)
 
     def _not_pinned(self) -> list[str]:
-        """What is fetched by its name alone, and how its content is pinned."""
+        """Return warnings about downloads that are not pinned by hash, with instructions for pinning them."""
         lines = []
         if self.origin.kind in ("tag", "branch") and not self.commit_given:
             pinned = f"kubespray_version={self.origin.version}@{self.origin.identity}"
@@ -110,7 +110,7 @@ class Plan:
         return lines
 
     def diff(self) -> dict[str, str]:
-        """The releases before and after, as Ansible shows a difference."""
+        """Return the releases before and after, in Ansible's diff format."""
         gone = {*self.half_made, *self.obsolete}
         before = {*self.complete, *self.half_made}
         return {
@@ -121,7 +121,7 @@ class Plan:
         }
 
     def facts(self) -> dict[str, Any]:
-        """All of it as a task's result."""
+        """Return the plan as a task result."""
         return {
             "directory": str(self.directory),
             "origin": asdict(self.origin),
@@ -140,20 +140,20 @@ class Plan:
 
 
 def make(wanted: Wanted, running: Path) -> Plan:
-    """Work it out; running is the prefix of the Python that runs this, whose release is not removed.
+    """Compute the plan. Raises PlanError with all errors.
 
-    Raises PlanError with every mistake.
+    `running` is the prefix of the current Python. The release that contains it is never removed.
     """
     try:
         return _make(wanted, running)
     except OSError as exc:
-        # Such as a name that is too long, or a folder that this login may not look into.
+        # For example, a name that is too long, or a directory that this user cannot read.
         raise PlanError(f"{exc.filename}: {exc.strerror}.") from exc
 
 
 def _make(wanted: Wanted, running: Path) -> Plan:
     mistakes = [*directories.mistakes(wanted.directory), *proxy.mistakes(wanted.proxy)]
-    # What is written in a directory of somebody else's is not read, and a wrong proxy is not gone through.
+    # After these errors, do not read the directory (another user may own it) and do not use the proxy.
     unfit = bool(mistakes)
     directory = Path(os.path.abspath(os.path.expanduser(wanted.directory)))
     lock_file, wheelhouse = (
@@ -219,7 +219,7 @@ def _make(wanted: Wanted, running: Path) -> Plan:
 
 
 def _origin(wanted: Wanted, complete: list[Path], unfit: bool) -> Origin:
-    """unfit: the directory or the proxy is refused, and nobody is asked over the network."""
+    """Resolve the Kubespray source. If `unfit` is true (invalid directory or proxy), do not use the network."""
     version = wanted.version or collection.TESTED_VERSION
     source = wanted.source or collection.SOURCE
     if version == origin.INSTALLED:
@@ -230,8 +230,8 @@ def _origin(wanted: Wanted, complete: list[Path], unfit: bool) -> Origin:
     mistakes = origin.name_mistakes(version) + origin.source_mistakes(source)
     if mistakes or unfit:
         raise PlanError(*mistakes)
-    # A tag does not move: what is here needs no network, and who names no source means that of the tag that is here,
-    # unless it is another commit than the one that is wanted.
+    # Tags are assumed not to move, so reuse an installed tag without network access, unless the user requested a
+    # different source or commit.
     known = (Origin(**(release.record(path) or {})["origin"]) for path in complete)
     for tag in known:
         if (
@@ -246,8 +246,10 @@ def _origin(wanted: Wanted, complete: list[Path], unfit: bool) -> Origin:
 
 
 def _digest(found: Origin, wanted: Wanted, lock_file: str) -> str:
-    """Of all that determines what a release holds. A Python chosen here is not part of it: one more on the
-    machine is no reason to install anew."""
+    """Hash all inputs that determine a release's content.
+
+    An automatically chosen Python is excluded, so that adding a Python to the machine does not cause a reinstall.
+    """
     parts = {
         "kubespray": [found.kind, found.version, found.identity],
         "collection": tree.digest(*(OWN / part for part in _OWN_PARTS)),
@@ -259,13 +261,13 @@ def _digest(found: Origin, wanted: Wanted, lock_file: str) -> str:
 
 
 def _releases(home: Path) -> tuple[list[Path], list[Path]]:
-    """Those that are complete, and what interrupted runs left."""
+    """Return the complete releases, and the incomplete ones left by interrupted runs."""
     if not home.is_dir():
         return [], []
     found = sorted(path for path in home.iterdir() if path.is_dir() and not path.is_symlink())
     complete = [path for path in found if release.record(path) is not None]
     rest = (path for path in found if path not in complete)
-    # Another run may be at work in one at this moment.
+    # Skip a release that another run is still installing.
     return complete, [path for path in rest if not folders.is_at_work(path)]
 
 
@@ -278,7 +280,7 @@ def _is_sound(path: Path, ara: bool) -> bool:
 
 
 def _new_name(home: Path, version: str, digest: str, taken: set[Path]) -> Path:
-    """A damaged release is replaced like any other: by one beside it."""
+    """Return an unused release path. A damaged release is not repaired in place: a new one is created beside it."""
     base = f"{version.replace('/', '-')}-{digest[:8]}"
     names = (home / (f"{base}.{number}" if number > 1 else base) for number in range(1, 1000))
     return next(path for path in names if path not in taken and not folders.is_at_work(path))

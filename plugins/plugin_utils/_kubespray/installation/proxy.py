@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""A proxy for the programs that fetch something: in their environment, and nowhere else."""
+"""Pass a proxy to git and pip through their environment only, and mask its credentials in output."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ WANTED = "http://[USER:PASSWORD@]HOST:PORT"
 
 
 def mistakes(proxy: str) -> list[str]:
-    """What is wrong with it, never quoting it: it may hold a password."""
+    """Validate the proxy URL. The error never quotes the URL, which may contain a password."""
     try:
         parts = urlsplit(proxy)
         good = parts.scheme in ("http", "https") and parts.hostname and parts.port
@@ -27,12 +27,12 @@ def mistakes(proxy: str) -> list[str]:
 
 
 def environment(proxy: str) -> dict[str, str]:
-    """The variables that git and pip read it from; none for an empty proxy, which leaves those in force."""
+    """Return the proxy variables for git and pip. If `proxy` is empty, return none, so inherited ones apply."""
     return dict.fromkeys(_VARIABLES, proxy) if proxy else {}
 
 
 def redacted(value: Any, hidden: set[str]) -> Any:
-    """A module's result with these secrets masked in all of its strings."""
+    """Return a module result with the `hidden` secrets masked in all of its strings."""
     if isinstance(value, dict):
         return {key: redacted(each, hidden) for key, each in value.items()}
     if isinstance(value, (list, tuple)):
@@ -45,8 +45,8 @@ def redacted(value: Any, hidden: set[str]) -> Any:
 
 
 def secrets(proxy: str) -> set[str]:
-    """What must not be seen in any output."""
+    """Return the parts of the proxy URL that must be masked in output."""
     parts = urlsplit(proxy)
-    # The user alone may be a token.
+    # The user name itself may be a token.
     secrets = {part for part in (parts.username, parts.password) if part}
     return {proxy, *secrets, *map(unquote, secrets)} if secrets else set()

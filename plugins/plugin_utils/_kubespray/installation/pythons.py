@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The Pythons of this machine, and which of them run the ansible-core that a Kubespray wants."""
+"""Find the Python interpreters on this machine, and choose one for the ansible-core that Kubespray requires."""
 
 from __future__ import annotations
 
@@ -25,11 +25,11 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, 
 from ..collection import TESTED_VERSION, Kubespray
 from .core_pythons import CORE_PYTHONS
 
-# ansible-core itself depends on packaging; only ansible-test's import check is without it.
+# ansible-core depends on packaging, so this import fails only in ansible-test's import check.
 with contextlib.suppress(ImportError):
     from packaging.specifiers import SpecifierSet
 
-# The system's own comes first, since it gets the system's security updates.
+# The system Python is preferred, because it gets the distribution's security updates.
 SYSTEM = Path("/usr/bin")
 _HOMES = (".pyenv/versions/*/bin", ".local/share/uv/python/*/bin", ".local/bin")
 _NAME = re.compile(r"python3(\.[0-9]+)?")
@@ -46,18 +46,18 @@ _PROBE_SECONDS = 20
 
 
 class PythonError(Exception):
-    """No Python of this machine fits; the text says what to install."""
+    """No suitable Python is installed. The message explains how to install one."""
 
 
 @dataclass(frozen=True)
 class Python:
-    """An interpreter that starts; where it was found in a venv, the one that the venv was made from."""
+    """A working interpreter. For a Python in a venv, `path` is the base interpreter."""
 
     path: str
     version: tuple[int, int, int]
-    # Whether it can make a venv; Debian leaves that to a package of its own.
+    # True if it can create a venv. On Debian that requires a separate package.
     venv: bool
-    # Neither PyPy nor free-threaded, for which not all packages that Kubespray pins can be had.
+    # False for PyPy and free-threaded builds, for which some of Kubespray's pinned packages are unavailable.
     usual: bool = True
 
     @property
@@ -66,7 +66,7 @@ class Python:
 
 
 def probe(path: str) -> Python | None:
-    """What is at that path, or None where it is no Python that starts."""
+    """Run the interpreter at `path` and describe it. Return None if it is not a working Python."""
     try:
         done = subprocess.run(
             [path, "-I", "-c", _PROBE],
@@ -77,7 +77,7 @@ def probe(path: str) -> Python | None:
         )
         found = json.loads(done.stdout)
         major, minor, micro = found["version"]
-        # A wrapper around a Python may answer by itself, and not to all that is asked.
+        # A wrapper script may print its own answer and omit this key.
         usual = found.get("usual", True)
         return Python(str(found["path"]), (major, minor, micro), found["venv"], usual)
     except (OSError, ValueError, KeyError, subprocess.SubprocessError):
@@ -85,13 +85,13 @@ def probe(path: str) -> Python | None:
 
 
 def on_this_machine(search_path: str) -> list[Python]:
-    """All usual ones that start: the system's, of search_path (like PATH), of pyenv and uv, and the running one."""
+    """Return the working standard CPython builds: system, `search_path` (like PATH), pyenv, uv and the current one."""
     folders = [SYSTEM, *(Path(folder) for folder in search_path.split(":") if folder)]
     for pattern in _HOMES:
         folders += sorted(Path.home().glob(pattern))
     if pyenv := os.environ.get("PYENV_ROOT"):
         folders += sorted(Path(pyenv).glob("versions/*/bin"))
-    # By the file that a name leads to in the end, so that each is started once.
+    # Keyed by resolved path, so that each interpreter is probed only once.
     names = {str(Path(sys.executable).resolve()): sys.executable}
     for folder in reversed(folders):
         with contextlib.suppress(OSError):
@@ -107,9 +107,10 @@ def on_this_machine(search_path: str) -> list[Python]:
 
 
 def bounds(window: SpecifierSet) -> tuple[int, int | None]:
-    """The lowest and highest Python 3.N for an ansible-core in the window.
+    """Return the lowest and highest Python 3 minor version for the ansible-core range `window`.
 
-    A core newer than the table needs at least what the newest in it does; pip knows the rest when it installs it.
+    For an ansible-core newer than CORE_PYTHONS, use the newest entry's minimum and no maximum. pip checks the actual
+    requirement during installation.
     """
     fitting = [minors for core, minors in CORE_PYTHONS.items() if _holds(window, core)]
     if not fitting:
@@ -118,18 +119,18 @@ def bounds(window: SpecifierSet) -> tuple[int, int | None]:
 
 
 def is_too_old(window: SpecifierSet) -> bool:
-    """Whether it holds no ansible-core of the table, and none newer."""
+    """Return whether the range allows only ansible-core versions older than those in CORE_PYTHONS."""
     first = int(next(iter(CORE_PYTHONS)).partition(".")[2])
     return not any(_holds(window, f"2.{minor}") for minor in range(first, first + 50))
 
 
 def _holds(window: SpecifierSet, core: str) -> bool:
-    """Whether any patch release is in the window, which may begin or end among them."""
+    """Return whether the range contains any patch release of the minor version `core`."""
     return any(window.contains(f"{core}.{patch}") for patch in range(100))
 
 
 def wanted(kubespray: Kubespray, asked_for: str, search_path: str) -> Python:
-    """The Python for a Kubespray: the one asked for, or the best of this machine's; raises PythonError."""
+    """Choose the Python for a Kubespray: `asked_for` if given, else the best installed one. Raises PythonError."""
     window = kubespray.ansible_core
     if is_too_old(window):
         raise PythonError(
@@ -151,7 +152,7 @@ def wanted(kubespray: Kubespray, asked_for: str, search_path: str) -> Python:
 
 
 def choose(pythons: Iterable[Python], window: SpecifierSet) -> Python | None:
-    """The first that fits, the system's own before others, those by version, the newest first; or None."""
+    """Return the best compatible Python, or None. System Pythons come first, then newer versions."""
     low, high = bounds(window)
     fitting = [
         python
@@ -164,7 +165,10 @@ def choose(pythons: Iterable[Python], window: SpecifierSet) -> Python | None:
 
 
 def none_fits(pythons: Iterable[Python], window: SpecifierSet, packages: Iterable[str]) -> Fix:
-    """What to say then: what is wanted, what was found, what to install; packages are those that apt offers."""
+    """Build the error for "no compatible Python": required versions, found versions and install commands.
+
+    `packages` are the package names that apt offers.
+    """
     low, high = bounds(window)
     span = f"3.{low} or later" if high is None else f"3.{low} to 3.{high}"
     found = [
@@ -190,7 +194,7 @@ def none_fits(pythons: Iterable[Python], window: SpecifierSet, packages: Iterabl
 
 
 def _apt_packages() -> list[str]:
-    """The Pythons that this machine's package lists offer; none where there is no apt."""
+    """Return the python3.* package names that apt offers, or [] without apt."""
     if not shutil.which("apt-cache"):
         return []
     done = subprocess.run(

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""A release: one self-contained installation in a cluster directory, and whether it is sound."""
+"""Locate and verify a release: one self-contained Kubespray installation in a cluster directory."""
 
 from __future__ import annotations
 
@@ -25,27 +25,27 @@ from .. import collection as _kubespray
 from .. import needs
 from .origin import Origin
 
-# ansible-core itself depends on packaging; only ansible-test's import check is without it.
+# ansible-core depends on packaging, so this import fails only in ansible-test's import check.
 with contextlib.suppress(ImportError):
     from packaging.requirements import Requirement
     from packaging.specifiers import SpecifierSet
 
-# Below the cluster directory.
+# Relative to the cluster directory.
 HOME = Path(".k8n") / "controller"
 CURRENT = "current"
-# Written last: a release without it is half made.
+# This file is written last, so a release without it is incomplete.
 RECORD = "release.json"
 OWN_COLLECTION = "k8n.cluster"
-# What `ansible-galaxy collection install` of Kubespray needs and Kubespray does not ask for.
+# `ansible-galaxy collection install` needs this package for Kubespray, but Kubespray does not declare it.
 DISTLIB = "distlib"
-# With the part that keeps the database and serves its pages.
+# The `server` extra provides ARA's database and web interface.
 ARA = "ara[server]"
 _START_SECONDS = 60
 
 
 @dataclass(frozen=True)
 class Sound:
-    """The versions in a release that has all that its Kubespray asks for."""
+    """The versions installed in a release that meets all of Kubespray's requirements."""
 
     kubespray: str
     ansible_core: str
@@ -53,11 +53,11 @@ class Sound:
 
 
 class ReleaseError(Exception):
-    """A release is not as its Kubespray wants it; the text has one line for each mistake."""
+    """A release does not meet Kubespray's requirements. The message has one line per problem."""
 
 
 def collection(release: Path, name: str) -> Path:
-    """Where a release has a collection of its own."""
+    """Return the path of a collection inside a release."""
     return release / "collections" / "ansible_collections" / Path(*name.split("."))
 
 
@@ -66,7 +66,7 @@ def _parse(data: dict[str, Any]) -> dict[str, Any]:
     return {**data, "path": str(data["path"]), "origin": origin}
 
 
-# The role controller writes it.
+# The controller role writes this file.
 STATE = StateFile(
     Path(RECORD),
     1,
@@ -77,9 +77,9 @@ STATE = StateFile(
 
 
 def record(release: Path) -> dict[str, Any] | None:
-    """What was written when the release was complete; None where it is half made, was moved or was copied.
+    """Return the content of release.json, or None if the release is incomplete, moved or copied.
 
-    A venv works at the path that it was made for only. Raises StateError.
+    A venv works only at the path where it was created. Raises StateError.
     """
     data = STATE.read(release)
     try:
@@ -89,12 +89,12 @@ def record(release: Path) -> dict[str, Any] | None:
 
 
 def extra_requirements(ara: bool) -> list[str]:
-    """What is installed beside the requirements.txt of Kubespray."""
+    """Return the packages to install in addition to Kubespray's requirements.txt."""
     return [DISTLIB, ARA] if ara else [DISTLIB]
 
 
 def check(release: Path, ara: bool) -> Sound:
-    """Compare what is installed in a release with what the Kubespray in it asks for; raises ReleaseError."""
+    """Verify a release against its Kubespray's requirements, and return the versions. Raises ReleaseError."""
     python = _python_version(release)
     try:
         path = collection(release, _kubespray.COLLECTION)
@@ -107,7 +107,7 @@ def check(release: Path, ara: bool) -> Sound:
     except _kubespray.KubesprayError as exc:
         raise ReleaseError(exc.why) from exc
     mistakes = []
-    # A newer Python behind the same name does not look into the folder of the older one.
+    # Use the interpreter's actual version: after a Python upgrade, the old site-packages is no longer searched.
     minor = python.rpartition(".")[0]
     libraries = release / "venv" / "lib" / f"python{minor}" / "site-packages"
     packages = _packages(libraries)
@@ -128,7 +128,7 @@ def check(release: Path, ara: bool) -> Sound:
 
 
 def usage(sound: Sound, activate: str) -> str:
-    """The closing words; the last line is to be copied."""
+    """Return the final message of the installation. Its last line is the command to copy."""
     return (
         f"Kubespray {sound.kubespray}, ansible-core {sound.ansible_core}, Python {sound.python}. "
         f"To use them in this shell:\n. {shlex.quote(activate)}"
@@ -136,7 +136,7 @@ def usage(sound: Sound, activate: str) -> str:
 
 
 def _python_version(release: Path) -> str:
-    """The venv's own word: its Python may have gone with an upgrade of the system."""
+    """Get the version by running the venv's Python, which a system upgrade may have removed or replaced."""
     python = release / "venv" / "bin" / "python"
     code = "import sys; print('.'.join(map(str, sys.version_info[:3])))"
     try:
@@ -167,7 +167,10 @@ def _mistakes(version: str | None, requirement: Requirement) -> list[str]:
 def _dependency_mistakes(
     release: Path, libraries: Path, name: str, text: str, versions: SpecifierSet
 ) -> list[str]:
-    """What is wrong with a collection that Kubespray depends on; the package ansible brings them all."""
+    """Return errors if a collection that Kubespray requires is missing or has the wrong version.
+
+    The `ansible` package normally provides all of these collections.
+    """
     places = [collection(release, name), libraries / "ansible_collections" / Path(*name.split("."))]
     for place in places:
         try:
@@ -182,5 +185,5 @@ def _dependency_mistakes(
 
 
 def _normal(name: str) -> str:
-    """A package's name as PyPI compares names."""
+    """Normalize a package name as PyPI does."""
     return re.sub(r"[-_.]+", "-", name).lower()

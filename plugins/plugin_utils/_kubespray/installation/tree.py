@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The content of a folder as one digest."""
+"""Compute one digest of the content of directory trees."""
 
 from __future__ import annotations
 
@@ -14,14 +14,14 @@ import os
 from collections.abc import Iterator
 from pathlib import Path
 
-# What git keeps for itself and what Python leaves behind: none of it is the content.
+# git metadata and Python bytecode are excluded from the digest.
 _NOT_CONTENT = {".git", "__pycache__"}
 
 
 def _files(root: Path) -> Iterator[Path]:
     for folder, folders, names in os.walk(root):
         here = Path(folder)
-        # A venv in a checkout is none of its content either.
+        # Skip virtual environments too.
         folders[:] = sorted(
             name
             for name in folders
@@ -32,7 +32,7 @@ def _files(root: Path) -> Iterator[Path]:
 
 
 def digest(*roots: Path) -> str:
-    """A SHA-256 over names, contents and link targets; the same wherever the folders lie."""
+    """Return a SHA-256 of the relative file names, contents and symlink targets under `roots`."""
     total = hashlib.sha256()
     for number, root in enumerate(roots):
         for path in _files(root):

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Decide before a run whether one of Kubespray's tasks will run. What depends on the host stays unknown."""
+"""Predict whether a Kubespray task will run. Conditions that depend on the host evaluate to unknown."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ from ..index.tasks import Scope, Task, playbook
 from ..settings.files import as_templates
 from ..settings.values import Values
 
-# Stands in for a value that only the run knows.
+# The placeholder for a value that is known only at run time.
 UNKNOWN = "k8n-unknown"
 OF_HOST = re.compile(r"ansible_\w+|inventory_hostname\w*|(?:access_)?ip6?|hostvars")
 # A lookup can generate a password or run a command.
@@ -45,14 +45,14 @@ def defaults(index: Index) -> dict[str, Any]:
 
 @lru_cache(maxsize=2)
 def set_at_run_time(index: Index) -> frozenset[str]:
-    """Facts and registered results."""
+    """Return the names of all variables that tasks set as facts or register."""
     return frozenset(
         name for task in playbook(index).tasks for name in (*task.facts, task.register)
     )
 
 
 def prepared(index: Index, values: Values) -> Values:
-    """A host's variables with the defaults of all roles, and without anything that is unsafe to evaluate."""
+    """Return a host's variables merged with all role defaults, with unsafe lookups replaced by UNKNOWN."""
 
     def edit(given: Mapping[str, Any]) -> dict[str, Any]:
         groups, own = given.get("groups", {}), [*given.get("group_names", ())]
@@ -71,7 +71,7 @@ def prepared(index: Index, values: Values) -> Values:
 
 
 def has_lookup(value: object) -> bool:
-    """Whether evaluating it may have side effects."""
+    """Return whether the value contains a lookup that may have side effects when evaluated."""
     try:
         return any("(" in text and _LOOKUP.search(text) for text in strings(value))
     except RecursionError:
@@ -88,7 +88,7 @@ def is_loop(entry: Mapping[str, Any]) -> bool:
 
 
 def loop_items(entry: Mapping[str, Any], values: Values) -> list[Any] | None:
-    """None if they cannot be predicted."""
+    """Return the items of a task's loop, or None if they cannot be predicted."""
     found = values.evaluate(as_templates(entry.get("loop", entry.get("with_items"))))
     if not isinstance(found, list) or "loop_var" in entry.get("loop_control", ()):
         return None
@@ -99,7 +99,10 @@ def loop_items(entry: Mapping[str, Any], values: Values) -> list[Any] | None:
 
 
 class Conditions:
-    """values come from prepared(). A condition that reads one of the names in ignored counts as true."""
+    """Predicts task conditions. `values` comes from prepared().
+
+    A condition that reads a variable in `ignored` counts as true.
+    """
 
     def __init__(
         self, index: Index, values: Values, ignored: AbstractSet[str] = frozenset()
@@ -108,7 +111,7 @@ class Conditions:
         self._decided: dict[tuple[int, str], bool | None] = {}
 
     def runs(self, task: Task) -> bool | None:
-        """Conditions on the items of the task's own loop are left to the caller."""
+        """Return whether the task runs, or None if unknown. Conditions on its loop items are left to the caller."""
         result: bool | None = True
         for number, scope in enumerate(task.scopes):
             key = id(scope.entry), scope.choice
@@ -123,7 +126,7 @@ class Conditions:
         return result
 
     def is_known(self, template: str, values: Values | None = None) -> bool:
-        """Whether the inventory alone decides its value."""
+        """Return whether the template's value depends only on the inventory."""
         values = values or self._values
         return not has_lookup(template) and not any(
             name in self._unknown or OF_HOST.fullmatch(name) or values.raw(name) is UNKNOWN
@@ -162,7 +165,7 @@ class Conditions:
 
 
 def _variables(entry: Mapping[str, Any]) -> list[str]:
-    """Any key of a role entry may be a parameter."""
+    """Return the variables that an entry defines. In a role entry, any key may be a role parameter."""
     return [*entry.get("vars", ()), *(entry if "role" in entry else ())]
 
 

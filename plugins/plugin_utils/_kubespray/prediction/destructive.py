@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Kubespray's tasks and handlers that delete or restart something, and the decisions in destructive.yml."""
+"""Find the Kubespray tasks and handlers that delete or restart something; destructive.yml classifies them."""
 
 from __future__ import annotations
 
@@ -57,7 +57,7 @@ def decision(task: Task) -> Mapping[str, Any] | None:
 
 
 def listed(playbook: Playbook) -> Iterator[tuple[Task, Task]]:
-    """Each destructive task or handler, after the task that leads to it."""
+    """Yield (cause, task) for each destructive task or handler. `cause` is the task itself, or the notifier."""
     known: dict[tuple[str, int], list[Task]] = {}
     for task in playbook.tasks:
         if task.source not in known:
@@ -73,7 +73,10 @@ def announcements(
     changed: AbstractSet[tuple[str, int]],
     conditions: Conditions,
 ) -> Iterator[str]:
-    """For a run with these tags, or a full one without. changed are the tasks that read a changed setting."""
+    """Yield the plan's warnings for a run with `tags`, or for a full run if `tags` is empty.
+
+    `changed` holds the (file, line) of the tasks that read a changed setting.
+    """
     for cause, task in listed(playbook):
         decided = decision(task) or {
             "announce": f"Not reviewed, and may delete or restart something: {title(task)}."

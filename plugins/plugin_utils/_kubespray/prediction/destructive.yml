@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # A decision for each task and handler of Kubespray that deletes or restarts something. tasks are wildcard patterns of
 # "FILE: TASK NAME" below roles/; the first decision that matches counts.
-#   guarded: it can delete users' data; how that is prevented
+#   guarded: the task can delete user data; the value explains how that is prevented
 #   announce: a sentence for the plan, if the task can run. With on_change, only if it follows from a changed setting
 #   harmless: why the plan need not mention it
 - guarded: apply skips the task, and namespace_guard refuses any other run.

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What a variable changes: Kubespray's outputs with its present value, against those with another one."""
+"""Predict the effect of changing a variable by rendering Kubespray's tasks with the old and new values."""
 
 from __future__ import annotations
 
@@ -27,12 +27,12 @@ from .rendering import Renderer, has_output
 from .usage import readers
 
 _PLACEHOLDERS = (UNKNOWN, base64.b64encode(UNKNOWN.encode()).decode(), "checksum")
-# The API server omits these.
+# The API server omits fields with these values.
 _EMPTY = ("", "0", "0.000s", "false", "[]", "{}", "null")
 
 
 class Change(NamedTuple):
-    """An output with the entries that it gains and loses. is_leftover: only the other value leads to it."""
+    """The entries that one output gains and loses. `is_leftover` is true if only the old value produces it."""
 
     output: Output
     added: frozenset[Entry] = frozenset()
@@ -42,21 +42,21 @@ class Change(NamedTuple):
 
 
 class Difference(NamedTuple):
-    """is_complete: every task that reads the variable could be rendered."""
+    """The changes caused by one variable. `is_complete` is true if every task that reads it could be rendered."""
 
     changes: tuple[Change, ...] = ()
     is_complete: bool = False
 
 
 class Predictor:
-    """For hosts that have the same variables. Raises KubesprayError."""
+    """Predicts changes for a set of hosts that have identical variables. Raises KubesprayError."""
 
     def __init__(self, roles: Roles, values: Values) -> None:
         self._roles, self.values = roles, prepared(roles.index, values)
         self._now = Renderer(roles.index, self.values)
 
     def difference(self, name: str, old: Any, max_tasks: int) -> Difference:
-        """old is None if the variable was not set."""
+        """Compare the outputs for the variable's current value and for `old`, which is None if it was not set."""
         if self._or_default(name, old) == self.values.raw(name):
             return Difference((), True)
         values = self.with_old({name: old})
@@ -76,7 +76,7 @@ class Predictor:
         if gone := {each[:2] for each in before if each.kind == "sysctl"} - {
             each[:2] for each in after
         }:
-            # Kubespray sets some keys whatever this variable is.
+            # A sysctl key is not a leftover if another task still sets it.
             others = self._now.render(
                 [task for task in self._roles.playbook.tasks if "sysctl" in task.entry]
             )
@@ -84,7 +84,7 @@ class Predictor:
         return Difference(tuple(_compare(before, after)), is_complete)
 
     def written(self, name: str, old: Mapping[str, Any]) -> dict[tuple[str, str], frozenset[Entry]]:
-        """What the readers of a variable wrote with all these old values, by kind and target."""
+        """Render the tasks that read `name` with the `old` values, and return the entries by (kind, target)."""
         rendered = Renderer(self._roles.index, self.with_old(old)).render(self._tasks(name))
         return {each[:2]: each.entries for found in rendered for each in found or ()}
 
@@ -103,7 +103,7 @@ class Predictor:
         )
 
     def _tasks(self, name: str) -> list[Task]:
-        """The readers, and the tasks that set their loops and file names."""
+        """Return the tasks that read the variable, plus the set_fact tasks for their loops and file names."""
         found = {id(task): task for task in readers(self._roles, {name}) if has_output(task)}
         loops = words_of(str([*map(selector, found.values())]))
         return [
@@ -119,7 +119,7 @@ def _compare(before: Iterable[Output], after: Iterable[Output]) -> Iterator[Chan
     )
     for key, output in new.items():
         if key not in old:
-            # A whole file has too many parts that depend on the host.
+            # Omit the entries of a new file or object: too many of them depend on the host.
             yield Change(
                 output,
                 frozenset() if output.kind in ("file", "object") else _known(output.entries),
@@ -127,7 +127,7 @@ def _compare(before: Iterable[Output], after: Iterable[Output]) -> Iterator[Chan
             )
             continue
         added, removed = output.entries - old[key].entries, old[key].entries - output.entries
-        # The run may give such an entry its old value.
+        # An entry whose new value is unknown may keep its old value, so do not report it as removed.
         open_names = {name for name, _value in added - _known(added)}
         removed = frozenset(each for each in removed if each[0] not in open_names)
         if output.kind == "object":
@@ -138,7 +138,7 @@ def _compare(before: Iterable[Output], after: Iterable[Output]) -> Iterator[Chan
 
 
 def patterns(entries: frozenset[Entry]) -> frozenset[Entry]:
-    """The same, with ANY for each value that only the run knew."""
+    """Return the entries with ANY in place of each value that is known only at run time."""
     return _known(entries) | {(name, ANY) for name, _value in entries - _known(entries)}
 
 

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Find variables with which Kubespray keeps a manual edit. Each candidate is tried on its template."""
+"""Find the Kubespray variables that would preserve a manual edit. Each candidate is verified by rendering."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from ansible_collections.k8n.cluster.plugins.module_utils._cluster.settings impo
 from ..index.parsing import words_of
 from .overwrites import Edit, Templates, has
 
-# A host's text must not become a template.
+# Excludes Jinja syntax, so that text read from a host is never evaluated as a template.
 _PLAIN = re.compile(r"""[\w"'./:,=%*@#+ \[\]-]*""")
 _RUNTIME = re.compile(r".*\.runtimes\.([\w-]+)\.(runtime_type|options\.\w+)")
 _COREFILE = ".data.Corefile:"
@@ -27,7 +27,10 @@ _MAX_EDITS = 20
 
 
 def variables(templates: Templates, edits: Sequence[Edit]) -> tuple[dict[str, Any], list[Edit]]:
-    """The variables, whose lists and mappings add to the user's own, and the edits that they keep."""
+    """Return the suggested variables and the edits that they preserve.
+
+    Suggested lists and mappings are additions to the user's existing values.
+    """
     plain = [*filter(_is_plain, edits)][:_MAX_EDITS]
     found: dict[str, Any] = {}
     kept: list[Edit] = []
@@ -67,7 +70,7 @@ def _candidates(
         yield from _of_corefile(templates, edit, edits)
         return
     value = _typed(edit.value)
-    # KEY: {{ variable }}, or kubeadm's name and value on two lines.
+    # Match `KEY: {{ variable }}`, or kubeadm's two-line form with `name:` and `value:`.
     for name in dict.fromkeys(
         re.findall(
             rf"(?<![\w-]){re.escape(edit.key)}(?:\s+value)? *[:=] *[\"']?\{{\{{ *(\w+)", text
@@ -78,7 +81,7 @@ def _candidates(
     nested = {edit.key: value}
     for parent in reversed(edit.name.split(".")[:-1]) if edit.path.endswith(".yaml") else ():
         nested = {parent: nested}
-    # An entry that the template has would appear twice.
+    # Skip the *_extra_* variables if the template already writes this entry, which would then appear twice.
     for name in () if edit.written or edit.is_object else sorted(words_of(text)):
         if "_extra_" in name and isinstance(templates.values.raw(name), Mapping):
             yield {name: {edit.key: edit.value} if edit.is_flag else nested}
@@ -87,9 +90,9 @@ def _candidates(
 def _of_corefile(
     templates: Templates, edit: Edit, edits: Sequence[Edit]
 ) -> Iterator[dict[str, Any]]:
-    """The forwarders and the new directives of the default zone."""
+    """Yield candidate variables for edited forwarders and new directives in the Corefile's default zone."""
     if edit.name == f"{_COREFILE}.:53/forward":
-        # A printed list adds to the user's own.
+        # A suggested list is added to the user's list, so it can reproduce the edit only if the user has none.
         if not templates.values.raw("upstream_dns_servers"):
             yield {"upstream_dns_servers": edit.value.split()[2:]}
         return
@@ -108,7 +111,7 @@ def _of_corefile(
 
 
 def _directive(head: Edit, body: Sequence[Edit]) -> list[str]:
-    """Its lines; none if blocks are nested, or a repeated line has lost its order."""
+    """Return a Corefile directive's lines, or [] if it has nested blocks or repeated lines of unknown order."""
     if not all(
         _is_plain(each) and ", " not in each.value and each.name.count("/") < 3
         for each in (head, *body)

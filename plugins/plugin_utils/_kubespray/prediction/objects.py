@@ -5,9 +5,10 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The fields of API objects that Kubespray's templates do not produce.
+"""Find manually edited fields of API objects that a Kubespray run would overwrite.
 
-kubectl apply resets the fields that a manifest has, and keeps the others. It replaces each file of a ConfigMap whole.
+kubectl apply resets the fields that are in the manifest and keeps the others. It replaces each file in a ConfigMap as a
+whole.
 """
 
 from __future__ import annotations
@@ -27,21 +28,27 @@ from .difference import selector
 from .outputs import Output
 from .overwrites import Edit, Files, Templates, destination
 
-# kubeadm writes it, and fills in its own defaults for these values.
+# kubeadm writes this ConfigMap, and replaces the _UNSET values with its own defaults.
 _KUBE_PROXY = "ConfigMap/kube-system/kube-proxy"
 _UNSET = ("", "0", "0.000s", "[]", "{}", "null")
 _ROLES = ("kubernetes-apps", "network_plugin")
 
 
 class Objects(Templates):
-    """runs(task, by_kubeadm) selects the tasks. A path is KIND/NAMESPACE/NAME."""
+    """The Templates comparison for API objects. A path is KIND/NAMESPACE/NAME.
+
+    The callback `runs(task, by_kubeadm)` selects the tasks to render.
+    """
 
     def __init__(self, index: Index, values: Values, runs: Callable[[Task, bool], bool]) -> None:
         self._runs = runs
         super().__init__(index, values)
 
     def unpredicted(self, files: Files) -> list[str]:
-        """A template that cannot be rendered is matched to an edited object by its file name."""
+        """Return the objects that cannot be compared: too large, or edited while their template cannot be rendered.
+
+        Such a template is matched to an object by its file name.
+        """
         return [
             path
             for path, live in files.items()
@@ -74,7 +81,7 @@ class Objects(Templates):
         return output.target if output.kind == "object" and is_applied else ""
 
     def _survives(self, edit: Edit) -> bool:
-        # It follows from a ConfigMap, which is compared itself.
+        # A checksum field is derived from a ConfigMap, which is compared separately.
         if "checksum" in edit.name:
             return True
         if edit.path == _KUBE_PROXY:

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What a rendered file or manifest leads to in the running cluster."""
+"""Convert rendered files and manifests to outputs: the files, flags and objects expected in the cluster."""
 
 from __future__ import annotations
 
@@ -30,17 +30,18 @@ _COMPONENTS = {
 }  # fmt: skip
 # calicoctl stores its objects as custom resources.
 _GROUPS = {"projectcalico.org": "crd.projectcalico.org"}
-# Other files, such as the kubelet's configuration, are compared line by line.
+# Matches the files to parse as manifests. Others, such as the kubelet configuration, are compared line by line.
 _MANIFEST = re.compile(r"^(metadata:|kind: (Cluster|KubeProxy)Configuration)", re.MULTILINE)
 _MTU = {"calico": "calico_mtu", "cilium": "cilium_mtu"}
-# What of_variables() reads.
+# The variables that of_variables() reads.
 VARIABLES = ("node_labels", "node_taints", *_MTU.values())
 
 
 class Output(NamedTuple):
-    """kind is one that settings_probe observes. The target of an object is KIND/NAMESPACE/NAME.
+    """One result of a task, such as a file, a sysctl or an API object.
 
-    is_certain: no condition that only the run can decide stands before it.
+    `kind` is one of the kinds that settings_probe observes. For an object, `target` is KIND/NAMESPACE/NAME.
+    `is_certain` is true if the output depends on no condition that is known only at run time.
     """
 
     kind: str
@@ -51,9 +52,10 @@ class Output(NamedTuple):
 
 
 def of_file(path: str, text: str) -> Iterator[Output]:
-    """path is empty for the input of kubectl. Raises ValueError for an invalid manifest.
+    """Yield the outputs of a rendered file. `path` is empty for text that is piped to kubectl.
 
-    Its objects must not count as absent: they would be taken for new ones, or for leftovers.
+    Raises ValueError for an invalid manifest. Otherwise its objects would look absent, and be reported as new or as
+    leftovers.
     """
     try:
         documents = (
@@ -91,7 +93,7 @@ def of_document(document: Any) -> Iterator[Output]:
 
 
 def of_variables(values: Values) -> Iterator[Output]:
-    """What Kubespray sets with commands, and what follows from a setting without any task."""
+    """Yield the outputs that no template produces: node labels, taints and the pod MTU."""
     labels, taints = values.get("node_labels"), values.get("node_taints")
     for key, value in labels.items() if isinstance(labels, Mapping) else ():
         yield _output("label", str(key), of_object({"metadata": {"labels": {key: value}}}))

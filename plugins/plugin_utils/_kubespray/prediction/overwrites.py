@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The entries of a host's configuration files that Kubespray's templates do not produce."""
+"""Find manual edits in a host's configuration files that a Kubespray run would overwrite."""
 
 from __future__ import annotations
 
@@ -27,9 +27,9 @@ from .conditions import UNKNOWN, defaults, set_at_run_time
 from .outputs import Output
 from .rendering import Renderer
 
-# By path and name, as the drift check reads them.
+# Maps a path to its entries (name to value), as the drift check reads them.
 Files = Mapping[str, Mapping[str, str]]
-# Other programs rewrite the rest of the files that the drift check reads.
+# The files that Kubespray writes. The drift check also reads others, which other programs write.
 _WRITTEN = (
     "/config.toml",
     "/etcd.env",
@@ -37,7 +37,7 @@ _WRITTEN = (
     "/kubelet-config.yaml",
     "/kubeadm-config.yaml",
 )
-# kubeadm adds these itself: controlplane/manifests.go and etcd/local.go in cmd/kubeadm/app/phases.
+# kubeadm adds these flags itself: see controlplane/manifests.go and etcd/local.go in cmd/kubeadm/app/phases.
 _OF_KUBEADM = re.compile(
     r"--(advertise-address|allocate-node-cidrs|allow-privileged|authorization-mode|bind-address|client-ca-file"
     r"|cluster-(cidr|name|signing-(cert|key)-file)|enable-bootstrap-token-auth|etcd-(\w+file|servers)|(\w+-)?kubeconfig"
@@ -52,7 +52,11 @@ _OF_KUBEADM = re.compile(
 
 
 class Edit(NamedTuple):
-    """written is what Kubespray puts in its place; empty if it removes the entry. A deleted entry has no value."""
+    """A manually edited entry of a file or object.
+
+    `value` is the live value, or empty if the entry was deleted. `written` is the value that Kubespray would write, or
+    empty if Kubespray would remove the entry.
+    """
 
     path: str
     name: str
@@ -73,7 +77,10 @@ class Edit(NamedTuple):
 
 
 class Templates:
-    """values come from prepared(). Raises KubesprayError."""
+    """Compares a host's files with Kubespray's rendered templates.
+
+    `values` comes from prepared(). Raises KubesprayError.
+    """
 
     def __init__(self, index: Index, values: Values) -> None:
         self.index, self.values = index, values
@@ -89,16 +96,16 @@ class Templates:
         ]
         self._now = self.render(values)
         self._accepted = [self._now, self.render(values.beside(self._of_run()))]
-        # The run adds these if it detects that cgroup driver.
+        # Kubespray adds these kubelet settings if it detects the cgroupfs driver at run time.
         if cgroupfs := values.raw("kubelet_config_extra_args_cgroupfs"):
             self.accept(values.beside({"kubelet_config_extra_args": cgroupfs}))
 
     def accept(self, values: Values) -> None:
-        """What these variables produce is no edit either."""
+        """Treat the entries that these variables produce as expected too, not as manual edits."""
         self._accepted.append(self.render(values))
 
     def render(self, values: Values, path: str = "") -> dict[str, frozenset[Entry]]:
-        """By path. A file whose template cannot be predicted is left out."""
+        """Return the rendered entries by path, omitting files whose template cannot be predicted."""
         tasks, found = [*self._facts, *([self.tasks[path]] if path else self._writers)], {}
         for task, outputs in zip(tasks, Renderer(self.index, values).render(tasks)):
             if outputs is None and values is self.values:
@@ -116,13 +123,16 @@ class Templates:
         return task.entry["template"].get("src")
 
     def _target(self, output: Output, values: Values) -> str:
-        """Empty if it is not compared."""
+        """Return the path under which the output is compared, or "" if it is not compared."""
         if output.kind == "flags" and not values.raw("kubeadm_patches"):
             return f"{values.text('kube_config_dir')}/manifests/{output.target}.yaml"
         return output.target if output.kind == "file" else ""
 
     def unknown_among(self, names: Iterable[str]) -> set[str]:
-        """The variables that need facts or a lookup. A text becomes a placeholder, but a mapping loses its keys."""
+        """Return the non-string variables among `names` that need facts or a lookup.
+
+        An unknown string can be replaced by a placeholder, but an unknown mapping would lose its keys.
+        """
         raw = {name: self.values.raw(name) for name in names}
         return {
             name
@@ -163,19 +173,22 @@ class Templates:
                 yield Edit(path, name, "", expected[name])
 
     def _deleted(self, path: str, expected: Sequence[str], live: Collection[str]) -> list[str]:
-        """None if the file lacks most entries: then it does not come from this template."""
+        """Return the expected entries that the file lacks.
+
+        If it lacks half or more, return [], because the file does not come from this template.
+        """
         missing = [name for name in expected if name not in live]
         return missing if 2 * len(missing) < len(expected) else []
 
     def _survives(self, edit: Edit) -> bool:
-        """Whether the run keeps or adds it, whatever the template has."""
+        """Return whether the run keeps or adds this entry regardless of the template."""
         is_kubeadms = edit.name[:2] != "--" or bool(
             _OF_KUBEADM.fullmatch(f"{edit.name}={edit.value}")
         )
         return edit.is_flag and not edit.written and is_kubeadms
 
     def _of_run(self) -> dict[str, Any]:
-        """The defaults that a run may replace, and the texts that depend on which hosts there are."""
+        """Map to UNKNOWN the string variables that the run may override or that depend on group membership."""
         later = set_at_run_time(self.index)
         return {
             name: UNKNOWN
@@ -188,19 +201,19 @@ class Templates:
 
 
 def _unquoted(entry: Entry) -> Entry:
-    """kubeadm quotes a flag such as --bind-address=::, and hosts.json keeps those quotes in the name and the value."""
+    """Strip the quotes that kubeadm puts around flags such as --bind-address=::, which hosts.json keeps."""
     flag = re.fullmatch(r"spec\.containers\.command\.([\"'])(--.+)", entry[0])
     return (flag[2], entry[1].removesuffix(flag[1])) if flag else entry
 
 
 def destination(task: Task) -> str:
-    """Of the template module, before templating; empty for other tasks."""
+    """Return the unrendered `dest` of a template task, or "" for any other task."""
     options = task.entry.get("template")
     return str(options.get("dest")) if isinstance(options, Mapping) else ""
 
 
 def has(entries: Iterable[Entry], edit: Edit) -> bool:
-    """Whether they may keep the edit."""
+    """Return whether the rendered entries may contain the edited value."""
 
     def parts(value: str) -> set[str]:
         return {normal(edit.name, part) for part in value.split(", ")}

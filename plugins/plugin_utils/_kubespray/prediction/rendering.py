@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Render Kubespray's tasks on the control node, with placeholders for what only the run knows."""
+"""Render Kubespray's tasks on the control node, with placeholders for values known only at run time."""
 
 from __future__ import annotations
 
@@ -46,13 +46,13 @@ _MAX_ITEMS = 100
 
 
 class _UnpredictableError(Exception):
-    """Only the run can evaluate this task."""
+    """The task can be evaluated only at run time."""
 
 
 def has_output(task: Task) -> bool:
-    """Whether Renderer understands it."""
+    """Return whether Renderer can predict the output of this kind of task."""
     entry = task.entry
-    # These facts only locate downloads, and evaluating `downloads` for them would take most of a prediction.
+    # Skip the download role's facts: they only locate downloads, and evaluating them would dominate the run time.
     if task.source[0].startswith("roles/download/") and "set_fact" in entry:
         return False
     return bool(
@@ -68,7 +68,7 @@ def _is_optional(name: str, template: str) -> bool:
 
 
 class Renderer:
-    """values come from prepared()."""
+    """Renders tasks to their outputs for one set of variables. `values` comes from prepared()."""
 
     def __init__(self, index: Index, values: Values) -> None:
         self._index, self._values = index, values.resolved()
@@ -84,7 +84,7 @@ class Renderer:
         )
 
     def render(self, tasks: Sequence[Task]) -> list[list[Output] | None]:
-        """The outputs of each task; None if they cannot be predicted."""
+        """Return the outputs of each task, with None for a task that cannot be predicted."""
         for task in (each for each in tasks if id(each) not in self._rendered):
             try:
                 self._rendered[id(task)] = [*self._task(task)] if self.may_run(task) else []
@@ -179,7 +179,7 @@ class Renderer:
         return self._text(self._index.text(file), values)
 
     def _text(self, template: str, values: Values) -> str:
-        # The comment keeps Ansible from converting the result.
+        # A leading comment line stops Ansible from converting the result to a list or dict.
         return str(self._evaluate(f"#\n{template}", values, escape_backslashes=False)).removeprefix(
             "#\n"
         )
@@ -207,7 +207,7 @@ class Renderer:
             failing = [
                 name for name in names if values.raw(name) is not None and values.get(name) is None
             ]
-            # Such a variable may have been removed together with the one that enabled this task.
+            # An undefined required variable may have been removed together with the variable that enabled this task.
             failing += [
                 name
                 for name in _REQUIRED.findall(text)

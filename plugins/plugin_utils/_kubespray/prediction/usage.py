@@ -36,7 +36,7 @@ _COMPUTED_NAME = re.compile(r"""['"](?:ansible\.builtin\.)?vars['"]|\bvars\[""")
 
 
 class Unused(NamedTuple):
-    """is_dormant: enabling another feature would put the variable to use."""
+    """Why a variable has no effect. `is_dormant` is true if enabling another feature would make it take effect."""
 
     reason: str
     advice: str = ""
@@ -56,9 +56,9 @@ def readers(roles: Roles, names: AbstractSet[str]) -> Iterator[Task]:
 def unused(
     roles: Roles, name: str, hosts: Sequence[Values], changed: AbstractSet[str] = frozenset()
 ) -> Unused | None:
-    """None if it may have an effect.
+    """Return why the variable has no effect, or None if it may have one.
 
-    hosts come from prepared(). A task that a changed variable disables still counts.
+    `hosts` come from prepared(). A task that a variable in `changed` disables still counts as a reader.
     """
     index, names = roles.index, roles.derived({name})
     advice = _ALTERNATIVES.get(name, "Remove it.")
@@ -96,7 +96,7 @@ def unused(
 def among(
     root: Path, given: Mapping[str, Any], values: Values, directory: Path | None
 ) -> list[Unread]:
-    """Those of the user's variables that differ from their defaults and can have no effect. Raises KubesprayError."""
+    """Return the user's variables that differ from their defaults but have no effect. Raises KubesprayError."""
     index = source.of(root)
     if not index.matching("playbooks/cluster.yml"):
         return []
@@ -124,7 +124,7 @@ def among(
 
 
 def _doubtful(roles: Roles) -> dict[str, Any]:
-    """The defaults that nothing reads, or that only some of the templates read between which a task chooses."""
+    """Return the defaults that may be unused: nothing reads them, or only some of a task's alternative templates."""
     index = roles.index
     files = {
         *index.files("tasks", "handlers", "templates", "meta"),
@@ -145,7 +145,7 @@ def _doubtful(roles: Roles) -> dict[str, Any]:
 def _other_template(
     roles: Roles, task: Task, names: set[str], values: Values, decided: Conditions
 ) -> str | None:
-    """The template that reads the names, if the task reads them nowhere else and selects another one."""
+    """Return the template that reads `names`, if the task selects a different one and does not read them itself."""
     options = task.entry.get("template")
     if (
         not isinstance(options, Mapping)
@@ -164,7 +164,7 @@ def _other_template(
 
 
 def _may_be_computed(roles: Roles, names: set[str]) -> bool:
-    """lookup('vars', ...) builds a name from the strings near it."""
+    """Return whether a lookup('vars', ...) may build one of the names from the string literals on its line."""
     for file in roles.index.contents:
         if "vars" in roles.index.words(file):
             text = roles.index.text(file)

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What CNIs and add-ons fetch although it is not enabled in Kubespray's `downloads`."""
+"""The images, charts and archives that CNIs and add-ons fetch outside Kubespray's enabled `downloads`."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from ..collection import unreadable
 from . import files
 from .values import Values
 
-# Roles whose manifests name such images, by the variable that enables them.
+# Maps an add-on's enable variable to the role whose manifests reference such images.
 ROLES = {
     "local_path_provisioner_enabled": "kubernetes-apps/external_provisioner/local_path_provisioner",
     "node_feature_discovery_enabled": "kubernetes-apps/node_feature_discovery",
@@ -33,7 +33,8 @@ ROLES = {
 }
 IMAGE_LINE = re.compile(r"^[ -]*image: *(\S.*?) *$", re.MULTILINE)
 _BY_TAG = {"image": {"useDigest": False}}
-# The chart's digests are those of multi-architecture indexes, and of its own tags rather than Kubespray's.
+# Pull Cilium's images by tag. The chart's digests are for multi-architecture indexes, and for the chart's own tags
+# instead of Kubespray's.
 CILIUM_BY_TAG = {
     **_BY_TAG,
     **dict.fromkeys(("operator", "envoy", "certgen"), _BY_TAG),
@@ -42,7 +43,7 @@ CILIUM_BY_TAG = {
 
 
 class Image(NamedTuple):
-    """optional: Kubespray completes without it, and only the add-on fails."""
+    """An add-on image. `optional` is true if Kubespray succeeds without it and only the add-on fails."""
 
     what: str
     name: str
@@ -50,7 +51,7 @@ class Image(NamedTuple):
 
 
 class Chart(NamedTuple):
-    """A Helm chart. variable changes the URL of its repository; client is helm or cilium."""
+    """A Helm chart. `variable` is the setting for its repository URL, and `client` is "helm" or "cilium"."""
 
     what: str
     url: str
@@ -64,7 +65,7 @@ def has_cilium(values: Values) -> bool:
 
 
 def cilium_value(values: Values, key: str) -> Any:
-    """A Helm value that the user has set, by its dotted key; otherwise None."""
+    """Return the Cilium Helm value that the user has set for a dotted key, or None."""
     flags = values.text("cilium_install_extra_flags") or ""
     if given := re.findall(rf"""[\s,="']{re.escape(key)}=["']?([^\s,"']+)""", flags):
         return given[-1]
@@ -79,7 +80,7 @@ def cilium_uses_digests(values: Values) -> bool:
 
 
 def archives(values: Values) -> dict[str, dict[str, Any]]:
-    """The entries of `downloads` that a role fetches as files by itself, each with the keys that differ."""
+    """Return the `downloads` entries that a role fetches as files by itself, each with the keys it overrides."""
     found: dict[str, dict[str, Any]] = {}
     on = {"file": True, "container": False, "groups": ["kube_control_plane"]}
     if (
@@ -109,7 +110,7 @@ def charts(values: Values, root: Path) -> Iterator[Chart]:
 
 
 def images(values: Values, root: Path) -> Iterator[Image]:
-    """These may repeat images of `downloads`."""
+    """Yield the images of Cilium and the enabled add-ons. Some may also be listed in `downloads`."""
     if has_cilium(values):
         yield from _cilium(values)
     for role in _roles(values):
@@ -174,6 +175,6 @@ def _has_cni_chart(values: Values) -> bool:
 
 
 def _in_role(values: Values, role: Path) -> Values:
-    """Add a role's defaults. Loading those of every add-on up front would slow down each run."""
+    """Return `values` plus the role's defaults. Loading every add-on's defaults up front would slow each run."""
     defaults = files.variables(role / "defaults/main.yml")
     return values.beside({key: each for key, each in defaults.items() if values.get(key) is None})

@@ -20,12 +20,12 @@ _HOST = re.compile(r"[\w.-]+|[0-9a-fA-F]*:[0-9a-fA-F]*:[0-9a-fA-F:.]*")
 
 
 def read(root: Path, values: Values) -> dict[str, Any]:
-    """The endpoint as kubespray_settings returns it; root is where Kubespray is."""
+    """Return the API endpoint in the format of kubespray_settings. `root` is the Kubespray directory."""
     given = values.get("loadbalancer_apiserver")
     balancer = given if isinstance(given, Mapping) else {}
     address = _host(balancer.get("address"))
     name = _host(values.text("apiserver_loadbalancer_domain_name")) if balancer else None
-    # Up to 2.28, Kubespray adds the name to /etc/hosts. Later documentation still says so.
+    # Up to 2.28, Kubespray adds the name to /etc/hosts. Later releases do not, despite their documentation.
     if address and (root / "roles/kubernetes/preinstall/tasks/0090-etchosts.yml").is_file():
         name = address
     port = str(balancer.get("port") or values.number("kube_apiserver_port"))

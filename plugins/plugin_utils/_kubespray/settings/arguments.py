@@ -33,7 +33,7 @@ VARIABLES = frozenset({"kube_feature_gates", *GATES.values(), *FLAGS.values(), *
 
 
 def to_try(values: Values) -> Iterator[dict[str, Any]]:
-    """For one host. The values of flags are left out, because they may be secret."""
+    """Yield the gate, flag and plugin names to test on one host. Flag values may be secret and are omitted."""
     runs_api = "kube_control_plane" in values.raw("group_names")
     for component in FLAGS if runs_api else ("kubelet",):
         gates = GATES[component] if values.get(GATES[component]) else "kube_feature_gates"

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Booleans that are given as texts, as -e NAME=false does, and that Kubespray takes as conditions without `| bool`."""
+"""Find booleans given as strings, as with -e NAME=false, that Kubespray uses in conditions without `| bool`."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from ..collection import SWITCH
 from . import unread
 
 _MEANT = {"true": True, "yes": True, "false": False, "no": False}
-# NAME as all of a condition or one of its operands, in a task or a template.
+# Matches NAME as a whole condition or as one of its operands, in a task or a template.
 _CONDITION = (
     r"(?:\bwhen:|^ *-|\b(?:if|elif|not|and|or))[ (]+NAME(?: *\| *d(?:efault)?\(\w*\))?\)* *"
     r"(?:$|-?%\}|\}\}|(?:and|or|else)\b)"
@@ -27,7 +27,7 @@ _CONDITION = (
 
 
 class AsText(NamedTuple):
-    """A variable, its text, what that is meant to be, and the lines that set it, as far as they are found."""
+    """A boolean given as a string: the variable, the string, the intended value, and the lines that set it."""
 
     name: str
     text: str
@@ -38,10 +38,10 @@ class AsText(NamedTuple):
 def find(
     given: Mapping[str, Any], kubespray: Path, directory: Path | None, *, strict: bool
 ) -> list[AsText]:
-    """given are the variables of the inventory and the command line; directory is the inventory's.
+    """Return the string booleans in `given`, the variables from the inventory and the command line.
 
-    strict: whether this Ansible refuses a condition that is no boolean; if not, a text that means true does no harm.
-    Raises OSError with the name of a file of Kubespray that cannot be read.
+    `directory` is the inventory directory. `strict` is true if this Ansible rejects non-boolean conditions; otherwise a
+    string that means true is harmless. Raises OSError that names an unreadable Kubespray file.
     """
     texts = {
         name: str(value)
@@ -49,7 +49,7 @@ def find(
         if isinstance(value, str)
         and value.lower() in _MEANT
         and (strict or not _MEANT[value.lower()])
-        # The audit refuses it, and JSON is no cure for that.
+        # The audit rejects ignore_assert_errors anyway, so passing it as JSON would not help.
         and name != SWITCH
         and not name.startswith(unread.OURS)
     }

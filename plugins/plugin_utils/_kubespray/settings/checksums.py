@@ -22,7 +22,10 @@ _MAX_DEPTH = 4
 
 
 class Missing(NamedTuple):
-    """known has the newest version first. override is the variable for the user's own checksum, or empty."""
+    """A version without a checksum. `known` lists the versions that have one, newest first.
+
+    `override` is the variable in which the user can supply a checksum, or "".
+    """
 
     variable: str
     version: str
@@ -31,7 +34,10 @@ class Missing(NamedTuple):
 
 
 def missing(values: Values) -> list[Missing]:
-    """Includes disabled components, because Kubespray evaluates `downloads` as a whole."""
+    """Return the pinned versions without a checksum.
+
+    Disabled components are included, because Kubespray evaluates `downloads` as a whole.
+    """
     listed = values.raw("downloads")
     found: dict[str, Missing] = {}
     for download in listed.values() if isinstance(listed, Mapping) else ():
@@ -40,7 +46,7 @@ def missing(values: Values) -> list[Missing]:
         for override, table, name in _lookups(values, download.get("checksum")):
             alias = _ALIAS.fullmatch(str(values.raw(name)))
             variable = alias[1] if alias else name
-            # kube_version has its own check, and a default is taken from the table.
+            # Skip kube_version, which has its own check, and versions whose default comes from the checksum table.
             if variable == "kube_version" or "_checksums" in str(values.raw(variable)):
                 continue
             if values.evaluate(download["checksum"]) not in (None, 0, "0"):
@@ -55,7 +61,7 @@ def missing(values: Values) -> list[Missing]:
 def _lookups(
     values: Values, template: object, holder: str = "", depth: int = 0
 ) -> Iterator[tuple[str, str, str]]:
-    """Each table lookup behind a template: the variable that holds it, the table, and the version variable."""
+    """Yield (holder variable, table, version variable) for each checksum lookup that a template depends on."""
     if match := _LOOKUP.fullmatch(str(template).strip()):
         yield holder, match[1], match[2]
     elif depth < _MAX_DEPTH:

@@ -5,9 +5,9 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What somebody has set for Kubespray, on each host, as digests: they tell that a value is another, and not which.
+"""Hash the Kubespray variables that the user has set on each host, to detect changes without storing values.
 
-Of what may be a secret there is no digest either, since a short one could be guessed by it.
+Possible secrets are not hashed, because a short secret could be guessed from its hash.
 """
 
 from __future__ import annotations
@@ -31,34 +31,34 @@ from .unread import OURS, words_of_templates
 from .values import Values
 from .variables import KubesprayVariables
 
-# By host and variable.
+# Maps host to variable name to digest.
 Digests = Mapping[str, Mapping[str, str]]
 
-# Ansible's own, and what others compare: who a host is, and which Kubernetes it has.
+# Not tracked here: Ansible's internal variables, and host identity and kube_version, which are compared elsewhere.
 _NOT_OURS = frozenset(
     {
         *C.INTERNAL_STATIC_VARS, "vars", "ip", "ip6", "access_ip", "access_ip6", "etcd_member_name", "kube_version",
     }
 )  # fmt: skip
-# How a run does it, and what it leaves on this machine: often given with -e, and nothing in the cluster is another.
+# Variables that affect only the run or the control node, not the cluster. They are often passed with -e.
 _OF_RUNS = re.compile(
     "any_errors_fatal|artifacts_dir|control_plane_node_become_ready_tries|download_.*|etcd_retries"
     "|force_etcd_cert_refresh|ignore_assert_errors|kubeconfig_localhost|kubectl_localhost|retry_stagger|skip_downloads"
     "|unsafe_show_logs|upgrade_cluster_setup"
 )
-# With one of these in it a template is another value on each host. Not as in hostvars[...].ip and hostvars[...]['ip']:
-# that is of another host, and alike on all. To evaluate it on each would take as long as their number squared.
+# A template that uses one of these has a different value on each host. hostvars[...].ip and hostvars[...]['ip'] do not
+# match: they are the same on all hosts, and evaluating them per host would take quadratic time.
 _EACH_OWN = re.compile(r"""(?<![\w.'"])(?:inventory_hostname|ansible_\w+|(?:access_)?ip6?)\b""")
-# What these filters return is in another order in each run.
+# These filters return their items in a different order in each run.
 _SETS = re.compile(r"\|\s*(?:ansible\.builtin\.)?(?:union|intersect|(?:symmetric_)?difference)\b")
-# In a text what has a value, as a flag or a line of a file has one.
+# Matches the key of `key=value` or `key: value` inside a string, such as a flag or a configuration line.
 _NAMED = re.compile(r"([\w-]+)[\"']?\s*[:=]")
 _LONGEST = 10**6
 _LENGTH = 16
 
 
 class Chosen:
-    """What is set for the Kubespray in root, by the inventory, group_vars and the command line."""
+    """The Kubespray variables that the user has set in the inventory, in group_vars or on the command line."""
 
     def __init__(
         self,
@@ -69,14 +69,14 @@ class Chosen:
         hosts: Sequence[str],
         others: Iterable[str],
     ) -> None:
-        """As for KubesprayVariables; others are variables that somebody else compares.
+        """Take the same arguments as KubesprayVariables. `others` are variables that are compared elsewhere.
 
-        Raises KubesprayError, and OSError where a file of Kubespray cannot be read.
+        Raises KubesprayError, or OSError if a Kubespray file cannot be read.
         """
         self.root = root
         self._known = variable_names.known(root)
         self.others = frozenset(others)
-        # Facts are there in one run and not in the next.
+        # Ignore facts, because some runs have them and others do not.
         written = without_facts.as_written(manager)
         given = {host: written.get_vars(host=written._inventory.get_host(host)) for host in hosts}
         self._given, self._sources = given, Sources(manager, loader)
@@ -84,7 +84,7 @@ class Chosen:
         self._variables = KubesprayVariables(root, written, loader, play_vars)
         kubesprays = self._without(given[hosts[0]], hosts[0])
         self._found: dict[str, tuple[Values, dict[str, str]]] = {}
-        # As a rule many hosts have the same.
+        # Many hosts usually have identical variables, so compute their digests only once.
         alike: dict[str, tuple[Values, dict[str, str]]] = {}
         for host, variables in given.items():
             own = _own(variables)
@@ -100,7 +100,7 @@ class Chosen:
             self._found[host] = alike[key]
 
     def _without(self, given: Mapping[str, Any], host: str) -> dict[str, Any]:
-        """Kubespray's variables where nobody has set any: to put them together for each host would take too long."""
+        """Return Kubespray's variables without the user's overrides. Building them for every host would be too slow."""
         values, own = self._variables.of_host(host), _own(given)
         found = {name: values.raw(name) for name in values.names() if name not in own}
         defaults = {name: self._variables.default(name) for name in own}
@@ -116,12 +116,12 @@ class Chosen:
                     yield name, self.digest(value, has_sets and "{{" in show(written, _LONGEST))
 
     def _counts(self, name: str) -> bool:
-        """Whether it is Kubespray's. A single word may stand there by chance."""
+        """Return whether this is a Kubespray setting to track. A one-word name could match the source by chance."""
         is_read = name in self._known.names or ("_" in name and name in self._known.words)
         return is_read and not _OF_RUNS.fullmatch(name) and name not in self.others
 
     def digest(self, value: object, is_set: bool = False) -> str:
-        """The same wherever the inventory lies: each who works with it may have it in another folder."""
+        """Hash a value, ignoring the inventory directory's path, which differs between users' clones."""
         try:
             text = json.dumps(_plain(value, is_set), sort_keys=True)
         except RecursionError:
@@ -132,17 +132,17 @@ class Chosen:
 
     @property
     def digests(self) -> Digests:
-        """Of all that is set."""
+        """The digests of all variables that the user has set, by host."""
         return {host: digests for host, (_values, digests) in self._found.items()}
 
     def changed(self, before: Digests) -> dict[str, list[str]]:
-        """The variables that have another value than before, each with its hosts.
+        """Return the variables that differ from `before`, each with the affected hosts.
 
-        What is no longer set, or was not, has the value that Kubespray gives it.
+        A variable that is unset on either side is compared using Kubespray's default.
         """
         found: dict[str, list[str]] = {}
         for host, (values, now) in self._found.items():
-            # One that is new has had no others.
+            # A new host has no earlier values, so nothing has changed for it.
             was = before.get(host, now)
             for name in filter(self._counts, {**was, **now}):
                 new = now.get(name) or self.digest(values.get(name))
@@ -157,7 +157,7 @@ class Chosen:
         return _own(self._given[host])
 
     def secret_names(self, host: str) -> list[str]:
-        """Kubespray's variables that are set and have no digest."""
+        """Return the Kubespray variables that the user has set but that are not hashed, because they may be secret."""
         return [
             name
             for name in self.own(host)
@@ -181,9 +181,10 @@ class Chosen:
 
 
 def _plain(value: object, is_set: bool) -> object:
-    """Its numbers as text, since up to ansible-core 2.18 a template makes a text of them; a set in one order.
+    """Normalize a value for hashing: convert scalars to strings, and sort sets.
 
-    What is off is as what nobody has set: not every add-on that is off by default has a default.
+    Up to ansible-core 2.18, templating turns numbers into strings. False equals unset, because some add-ons that are
+    off by default have no default value.
     """
     if isinstance(value, Mapping):
         return {str(key): _plain(each, is_set) for key, each in value.items()}
@@ -194,7 +195,7 @@ def _plain(value: object, is_set: bool) -> object:
 
 
 def _own(given: Mapping[str, Any]) -> dict[str, Any]:
-    """Of a host's variables those that are a choice."""
+    """Return a host's variables without Ansible's, this collection's and those in _NOT_OURS."""
     return {
         name: value
         for name, value in given.items()
@@ -203,7 +204,7 @@ def _own(given: Mapping[str, Any]) -> dict[str, Any]:
 
 
 def is_secret(name: str, value: object) -> bool:
-    """Whether it may be one, or hold one, by what it is called and what stands in it."""
+    """Return whether a variable may be or contain a secret, judging by its name and content."""
     try:
         bounded(value)
     except OutsideError:
@@ -214,7 +215,7 @@ def is_secret(name: str, value: object) -> bool:
         return any(is_secret(name, each) for each in value)
     if value is None or isinstance(value, bool):
         return False
-    # Of what is encrypted it says that.
+    # show() describes a vault-encrypted value instead of decrypting it.
     text = show(value, _LONGEST)
     is_plain = isinstance(value, str) and "{{" not in text
     names = _NAMED.findall(text) if is_plain else [text]

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Everything that a cluster's Kubespray configuration means for its hosts."""
+"""Collect everything that the Kubespray configuration implies for the hosts, for kubespray_settings."""
 
 from __future__ import annotations
 
@@ -33,22 +33,22 @@ KEYS = (
     "swap", "memory", "selinux_state", "directories", "container_manager", "etcd", "ports", "downloads", "no_proxy",
     "api_endpoint", "dns", "prerequisites",
 )  # fmt: skip
-# Without Kubespray, or with one that cannot be read.
+# The result if Kubespray is missing or unreadable.
 NOTHING: dict[str, Any] = dict.fromkeys(KEYS)
 
-# Kubespray does not let anybody choose another: https://kubernetes.io/docs/reference/node/kubelet-files/
+# Kubespray has no variable for this path: https://kubernetes.io/docs/reference/node/kubelet-files/
 _KUBELET = "/var/lib/kubelet"
 _STORAGE = {
     "containerd": "containerd_storage_dir",
     "docker": "docker_daemon_graph",
     "crio": "crio_root",
 }
-# Since then kubelet refuses version 1 of cgroups, if not told otherwise.
+# From this Kubernetes version on, the kubelet rejects cgroup v1 by default.
 _REFUSES_CGROUP_V1 = (1, 35)
 
 
 class Cluster(NamedTuple):
-    """The variables of a host of the control plane and of an etcd member, Ansible's hostvars, and the names in -e."""
+    """The variables of one control plane host and one etcd member, Ansible's hostvars, and the names given with -e."""
 
     control_plane: Values
     etcd: Values
@@ -57,7 +57,7 @@ class Cluster(NamedTuple):
 
 
 def settings(kubespray: Kubespray, cluster: Cluster) -> dict[str, Any]:
-    """What kubespray_settings returns; a value that is undefined, or cannot be evaluated, is None."""
+    """Return the result of kubespray_settings. A value that is undefined or cannot be evaluated is None."""
     values, etcd = cluster.control_plane, cluster.etcd
     net = network.read(values)
     version = values.text("kube_version")
@@ -106,7 +106,7 @@ def settings(kubespray: Kubespray, cluster: Cluster) -> dict[str, Any]:
 
 
 def _runs_amazon_linux_extras(root: Path) -> bool:
-    """Whether Kubespray runs that program on every Amazon Linux."""
+    """Return whether Kubespray runs amazon-linux-extras unconditionally on Amazon Linux."""
     return any(
         "amazon-linux-extras" in str(task) and "when" not in task
         for path in root.glob("roles/bootstrap[-_]os/tasks/amzn.yml")
@@ -115,7 +115,7 @@ def _runs_amazon_linux_extras(root: Path) -> bool:
 
 
 def _architectures(values: Values, version: str | None) -> list[str] | None:
-    """The machines, as `uname -m` has them, for which this Kubespray has a kubelet of that version."""
+    """Return the CPU architectures (`uname -m` names) for which Kubespray has a kubelet of this version."""
     checksums, names = values.raw("kubelet_checksums"), values.raw("_host_architecture_groups")
     if not isinstance(checksums, Mapping) or version is None:
         return None
@@ -137,11 +137,11 @@ def _at_least(version: str | None, wanted: tuple[int, int]) -> bool | None:
 
 
 def _fails_cgroup_v1(values: Values, version: str | None) -> bool | None:
-    # Kubespray hands its variable to no kubelet before that.
+    # Kubespray does not pass kubelet_fail_cgroup_v1 to older kubelets.
     refuses = _at_least(version, _REFUSES_CGROUP_V1)
     if not refuses:
         return refuses
-    # They stand behind Kubespray's own in kubelet's configuration, where the last one counts.
+    # The extra args follow Kubespray's own keys in the kubelet configuration, and the last key wins.
     extra = values.get("kubelet_config_extra_args")
     if isinstance(extra, Mapping) and "failCgroupV1" in extra:
         return values.truth(extra["failCgroupV1"]) is not False
@@ -149,7 +149,7 @@ def _fails_cgroup_v1(values: Values, version: str | None) -> bool | None:
 
 
 def _ignored(values: Values) -> list[str]:
-    """The names of kubeadm's checks that shall not count, in lower case as kubeadm compares them."""
+    """Return the ignored kubeadm preflight checks, in lower case, as kubeadm compares them."""
     listed = values.get("kubeadm_ignore_preflight_errors")
     return [str(name).strip().lower() for name in listed] if isinstance(listed, list) else []
 

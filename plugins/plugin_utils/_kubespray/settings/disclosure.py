@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Which values of settings may be printed and committed. A value in doubt is hidden."""
+"""Decide which setting values may be printed and committed. If in doubt, a value is hidden."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from .chosen import Chosen, is_secret
 from .unread import words_of_templates
 
 _MAX_LENGTH = 2000
-# A template with one of these can read from anywhere.
+# A template that uses one of these names can read arbitrary data.
 _INDIRECT = frozenset({"lookup", "query", "q", "vars", "hostvars", "unvault"})
 # Broader than secrets.in_name(): a false match only hides a value.
 _SENSITIVE = re.compile(
@@ -30,7 +30,7 @@ _SENSITIVE = re.compile(
 
 
 def references(chosen: Chosen, host: str, raw: object) -> dict[str, Any]:
-    """Each word of the templates in raw and in the variables that they use, with its value before templating."""
+    """Map each name that the templates in `raw` use, directly or indirectly, to its unrendered value."""
     found: dict[str, Any] = {}
     pending = [raw]
     while pending:
@@ -58,16 +58,16 @@ def value(chosen: Chosen, host: str, name: str, default: bool = False) -> str | 
         return None
     result = chosen.values(host).evaluate(raw)
     if result is None or is_secret(name, result):
-        # It needs facts, for example: the template is the best description.
+        # Fall back to the unrendered template, for example if rendering needs facts.
         result = raw
     try:
         text = json.dumps(result, default=show, ensure_ascii=False)
     except (TypeError, ValueError):
         return None
     if directory := chosen.values(host).raw("inventory_dir"):
-        # The same in every clone.
+        # Replace the absolute path, so that the text is the same in every clone.
         text = text.replace(f"{directory}/", "{{ inventory_dir }}/")
-    # "secrets" alone is the Kubernetes resource.
+    # The exact string "secrets" is the Kubernetes resource name, not a sign of a secret.
     words = " ".join(
         [name, *(each for each in used if used[each] is not None), text.replace('"secrets"', "")]
     )

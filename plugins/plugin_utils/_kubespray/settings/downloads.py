@@ -22,11 +22,11 @@ from . import addons, images
 from .endpoints import Runtime
 from .values import Values
 
-# The variable that a download's address stands in.
+# Matches a download URL that consists of a single variable.
 _VARIABLE = re.compile(r"\{\{\s*(\w+)\s*\}\}")
-# What kubeadm pulls on its own, beside what Kubespray lists.
+# The images that kubeadm pulls in addition to Kubespray's `downloads`.
 KUBEADM_IMAGES = ("kube-apiserver", "kube-controller-manager", "kube-scheduler", "kube-proxy")
-# What is said of them where the others have their name in that list.
+# The `what` label of those images. Other images are labeled with their key in `downloads`.
 KUBEADM = "kubeadm"
 
 
@@ -40,9 +40,9 @@ class _Pull(NamedTuple):
 def read(
     values: Values, machines: Sequence[str] | None, root: Path | None = None
 ) -> dict[str, Any]:
-    """The downloads as kubespray_settings returns them; machines are those that a host of the cluster may be.
+    """Return the downloads in the format of kubespray_settings. `machines` are the hosts' possible architectures.
 
-    root is the installed Kubespray. Without it, charts and the images in manifests are left out.
+    `root` is the installed Kubespray. Without it, charts and the images in manifests are omitted.
     """
     urls: dict[str, dict[str, Any]] = {}
     enabled = _enabled(values)
@@ -96,7 +96,7 @@ def read(
 
 
 def _checksum(given: Any) -> str | None:
-    """As our programs write it; get_url takes capital letters, too, and the address of a file with it."""
+    """Lowercase a checksum for comparison. get_url also accepts a checksum URL, which is left unchanged."""
     text = str(given or "")
     return (text if "://" in text else text.lower()) or None
 
@@ -134,7 +134,7 @@ def _pulls(
 
 
 def _images(values: Values, pulls: Sequence[_Pull]) -> list[dict[str, Any]]:
-    """The images by their full names, with the digests that bundle_serve has written down."""
+    """Return the images by full name, with the digests that bundle_serve has recorded."""
     bundled, registry = values.get("k8n_images"), values.text("registry_host")
     found = {
         f"{registry}/{name}": {"name": f"{registry}/{name}", "what": KUBEADM, "digest": digest}
@@ -145,7 +145,7 @@ def _images(values: Values, pulls: Sequence[_Pull]) -> list[dict[str, Any]]:
         found.setdefault(image, {"name": image, "digest": None})["what"] = pull.what
         if pull.optional:
             found[image]["optional"] = True
-    # A registry that bundle_serve did not fill has to have them, too.
+    # kubeadm's images are also required in a registry that bundle_serve did not populate.
     repository, version = values.text("kubeadm_image_repo"), values.text("kube_version")
     if images.registry(repository) and version and not values.flag("skip_downloads"):
         for name in KUBEADM_IMAGES:
@@ -184,7 +184,7 @@ def _registries(values: Values, pulls: Sequence[_Pull]) -> list[dict[str, Any]]:
 
 
 def wrong(values: Values) -> dict[str, str]:
-    """The variables that name downloads whose value is no address, each with its value."""
+    """Return the download URL variables whose value is not a URL, each with that value."""
     found = {}
     values = values.resolved()
     for name, download in _enabled(values):
@@ -196,7 +196,7 @@ def wrong(values: Values) -> dict[str, str]:
 
 
 def _parts(url: str) -> SplitResult | None:
-    """An address in its parts, None where it is none."""
+    """Split a URL into its parts, or return None if it is not a valid URL."""
     try:
         parts = urlsplit(url.strip())
     except ValueError:
@@ -205,13 +205,13 @@ def _parts(url: str) -> SplitResult | None:
 
 
 def _variable(url: object) -> str:
-    """The name of the one variable that a download's address is; "" where it is more than that."""
+    """Return the variable name if `url` is exactly "{{ name }}", otherwise ""."""
     match = _VARIABLE.fullmatch(url.strip()) if isinstance(url, str) else None
     return match[1] if match else ""
 
 
 def _mirrors(values: Values) -> dict[str, list[str]]:
-    """By registry the addresses that containerd is told to ask in its place."""
+    """Return the mirror URLs that containerd is configured to use, by registry."""
     if values.text("container_manager") != "containerd":
         return {}
     found: dict[str, list[str]] = {}
@@ -227,13 +227,13 @@ def _mirrors(values: Values) -> dict[str, list[str]]:
 
 
 def _with_scheme(host: object) -> str:
-    """A mirror as containerd takes it: with TLS, unless it says otherwise."""
+    """Add https:// to a mirror that has no scheme, as containerd does."""
     text = str(host or "").strip()
     return text if "://" in text or not text else f"https://{text}"
 
 
 def without_login(url: Any) -> str | None:
-    """A web address without the user, the password and what looks like a token in it; None if it is none."""
+    """Return an HTTP(S) URL without credentials or a token-like query, or None if it is not such a URL."""
     try:
         parts = urlsplit(str(url or "").strip())
     except ValueError:

@@ -5,10 +5,11 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Where each container runtime pulls a repository from, with the configuration that Kubespray writes for it.
+"""Compute the registry endpoints that each container runtime pulls from, given Kubespray's configuration.
 
-An endpoint has url, to which the repository's path is appended, and verify. It may have ca and client (files on the
-host), credentials (the runtime sends some that are not passed on) and replaces (the part of the path that url covers).
+An endpoint has the keys `url` (the repository path is appended) and `verify`. Optional keys: `ca` and `client` (files
+on the host), `credentials` (true if the runtime sends credentials, which are not included here) and `replaces` (the
+part of the repository path that `url` already covers).
 """
 
 from __future__ import annotations
@@ -58,7 +59,7 @@ class Runtime:
         return any(each.get("prefix") == registry for each in _mappings(self._listed))
 
     def endpoints(self, image: Reference) -> list[Endpoint]:
-        """In the order in which they are tried."""
+        """Return the endpoints for an image, in the order in which the runtime tries them."""
         route = {"crio": self._crio, "docker": self._docker}.get(self.name, self._containerd)
         return [
             {**each, "credentials": True} if each["url"].split("/")[2] in self._private else each
@@ -70,7 +71,7 @@ class Runtime:
         entries = {str(each.get("prefix")): each for each in _mappings(self._listed)}
         entry = entries.get(image.registry) or entries.get("_default") or {}
         for mirror in _mappings(entry.get("mirrors")):
-            # Without this capability a mirror cannot serve a tag on its own.
+            # Without the `resolve` capability, a mirror cannot resolve a tag on its own.
             if "resolve" not in str(mirror.get("capabilities", "resolve")).lower():
                 continue
             url = _api(mirror.get("host"), bool(self._values.truth(mirror.get("override_path"))))
@@ -122,7 +123,7 @@ class Runtime:
     def _is_insecure(self, registry: str) -> bool:
         host = re.sub(r":\d+$", "", registry).strip("[]")
         listed = [str(each).rpartition("://")[2] for each in self._insecure]
-        # Only the host knows whether a name resolves into one of the networks.
+        # Only the host can tell whether a DNS name resolves into an insecure CIDR, so assume that it does.
         in_network = any(
             no_proxy.in_network(host, each) or not no_proxy.is_address(host)
             for each in listed

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The files with which Kubespray signs etcd certificates on the first etcd host, from its own templates."""
+"""Render the files that Kubespray uses to sign etcd certificates on the first etcd host."""
 
 from __future__ import annotations
 
@@ -21,18 +21,21 @@ _FILES = (
     ("etcd_config_dir", "openssl.conf", "0640"),
     ("etcd_script_dir", "make-ssl-etcd.sh", "0700"),
 )
-# What openssl.conf reads of each member.
+# The variables that openssl.conf reads for each etcd member.
 _ADDRESSES = (
     "main_ip", "main_ips", "main_access_ips", "access_ip", "access_ip6", "ip6", "fallback_ip6", "etcd_access_address",
 )  # fmt: skip
-# Addresses are facts, and a line of openssl.conf can load code.
+# Addresses come from host facts and must be validated, because an injected line in openssl.conf can load code.
 _ADDRESS = re.compile(r"[\w.:,-]+")
 
 
 def files(
     root: Path, values: Values, members: Mapping[str, Mapping[str, Any]]
 ) -> list[dict[str, str]]:
-    """values are those of the first member, without its facts. members has the hostvars of each, with its facts."""
+    """Return the path, mode and content of each signing file.
+
+    `values` are the first member's variables, without facts. `members` maps each member to its hostvars, with facts.
+    """
     if values.text("cert_management") != "script":
         return []
     hostvars = {host: _addresses(variables) for host, variables in members.items()}

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The tasks of Kubespray's roles, read from its files."""
+"""Read tasks and variables from the files of Kubespray's roles."""
 
 from __future__ import annotations
 
@@ -17,13 +17,13 @@ from ..index import source
 
 
 def tasks(path: Path) -> list[dict[str, Any]]:
-    """The tasks of a file, those of blocks left out; none where the file is not there."""
+    """Return the top-level tasks of a file, without descending into blocks, or [] if the file does not exist."""
     content = _content(path) if path.is_file() else []
     return [task for task in content if isinstance(task, dict)] if isinstance(content, list) else []
 
 
 def variables(path: Path) -> dict[str, Any]:
-    """The variables of a file; none if it does not exist."""
+    """Return the variables of a file, or {} if the file does not exist."""
     content = _content(path) if path.is_file() else {}
     return content if isinstance(content, dict) else {}
 
@@ -33,7 +33,7 @@ def _content(path: Path) -> Any:
 
 
 def as_templates(value: Any) -> Any:
-    """The value with its texts as templates: ansible-core 2.19 and later evaluates only what it is told to trust."""
+    """Mark the strings in a value as trusted templates. ansible-core 2.19 and later renders only trusted strings."""
     if isinstance(value, dict):
         return {key: as_templates(part) for key, part in value.items()}
     if isinstance(value, list):

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The present settings against the recorded ones, secrets included, and the next record."""
+"""Compare the current settings, including secrets, with the recorded ones, and build the next record."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ _UNKNOWN = f"{_KEYED}unknown"
 
 
 class History:
-    """Extends the digests of Chosen with keyed ones of secrets. The key stays out of git, so they cannot be guessed."""
+    """Extends the digests of Chosen with HMACs of secrets. The key is not in git, so secrets cannot be guessed."""
 
     def __init__(self, chosen: Chosen, recorded: Recorded | None, key: bytes | None) -> None:
         self.root, self.values, self.own = chosen.root, chosen.values, chosen.own
@@ -49,7 +49,7 @@ class History:
 
     @property
     def fingerprint(self) -> list[object]:
-        """Changes with any setting, also one that deployed.json records."""
+        """A value that changes whenever any setting changes, including those that deployed.json records."""
         values = self.values(next(iter(self.digests)))
         return [
             self.digests,
@@ -63,7 +63,7 @@ class History:
         return hmac.new(self._key or b"", text.encode(), "sha256").hexdigest()[:32]
 
     def _keyed(self, host: str, raw: object) -> str:
-        """Of the value as written and the variables that it uses: templating could generate a new password."""
+        """Return the HMAC of the unrendered value and the variables it uses. Rendering could generate a password."""
         own = self._chosen.own(host)
         parts = [
             raw,
@@ -81,13 +81,13 @@ class History:
         return self._prefix + self._mac(text) if self._key else _UNKNOWN
 
     def _secrets(self, before: Digests) -> Iterator[tuple[str, str, bool | None]]:
-        """Each secret with a host, and whether it has changed there; None if that is not known."""
+        """Yield (name, host, changed) for each secret. `changed` is None if it cannot be determined."""
         for host, now in self.digests.items():
             was = before.get(host, {})
             for name in {**was, **now} if host in before else ():
                 old, new = was.get(name, ""), now.get(name, "")
                 keyed = [each for each in (old, new) if each.startswith(_KEYED)]
-                # Chosen compares those that had a plain digest.
+                # Chosen.changed compares the variables that were recorded with a plain digest.
                 if not keyed or (old and old not in keyed):
                     continue
                 default = self._chosen.default(name)
@@ -116,13 +116,13 @@ class History:
         return found
 
     def uncompared(self) -> list[str]:
-        """The secrets that were recorded with another key, or not at all."""
+        """Return the secrets that cannot be compared, because they were recorded with another key or not at all."""
         return sorted(
             {name for name, _host, differs in self._secrets(self.recorded.hosts) if differs is None}
         )
 
     def describe(self, name: str, hosts: Sequence[str]) -> Iterator[str]:
-        """Old value, new value and source of a changed variable: one line for the hosts that share them."""
+        """Yield the old value, new value and source of a changed variable, one line per group of identical hosts."""
         lines: dict[str, list[str]] = {}
         for host in hosts:
             lines.setdefault(self._change(name, host), []).append(host)
@@ -148,14 +148,14 @@ class History:
         return f"{old} -> {new if source else _as_default(new)} ({origin})"
 
     def old_value(self, name: str, host: str) -> str | None:
-        """The recorded value as JSON. Version 1 stored none, but a digest is enough to recognize true."""
+        """Return the recorded value as JSON. Format version 1 has only digests, from which `true` can be recognized."""
         digest = self.recorded.hosts[host].get(name, "")
         return self.recorded.values.get(name, {}).get(
             digest, "true" if digest == self._chosen.digest(True) else None
         )
 
     def text(self, hosts: Digests, installed: bool) -> str:
-        """settings.json for these digests. installed is whether all of Kubespray has just run."""
+        """Return the content of settings.json for these digests. `installed` is true after a full Kubespray run."""
         values: dict[str, dict[str, str]] = {}
         sources: dict[str, dict[str, str]] = {}
         examples = {

@@ -19,7 +19,8 @@ from .downloads import KUBEADM_IMAGES
 from .endpoints import Runtime
 from .values import Values
 
-# With these, the role is off, does more than fill the host, or runs again after a reboot.
+# If one of these is set, the download role is disabled, does more than download to the host, or runs again after a
+# reboot.
 _OVERRIDES = (
     "skip_downloads",
     "download_always_pull",
@@ -31,13 +32,13 @@ _CHECKSUM = re.compile(r"sha(?:256|384|512):[0-9a-f]+")
 
 
 class UnverifiableError(Exception):
-    """No probe can prove that the role is unnecessary."""
+    """A probe cannot prove that the download role can be skipped."""
 
 
 def expected(values: Values, urls: dict[str, Any] | None = None) -> dict[str, Any]:
-    """The option of download_probe. Raises UnverifiableError.
+    """Return the expected files and images, as input for download_probe. Raises UnverifiableError.
 
-    It has no URL, which may hold a password. urls is filled with them, by checksum.
+    The result has no URLs, because they may contain passwords. If `urls` is given, it is filled with them, by checksum.
     """
     for name in _OVERRIDES:
         if values.flag(name):
@@ -63,7 +64,7 @@ def expected(values: Values, urls: dict[str, Any] | None = None) -> dict[str, An
         files.append(_file(values, name, entry))
         if urls is not None:
             urls[files[-1]["checksum"]] = str(values.evaluate(entry.get("url")))
-        # On the control plane, the download role also installs it.
+        # On control plane hosts, the download role also installs kubeadm into bin_dir.
         if name == "kubeadm" and "kube_control_plane" in groups:
             files.append({**files[-1], "path": f"{bin_dir}/kubeadm"})
     if values.flag("download_container") is False:
@@ -78,8 +79,8 @@ def expected(values: Values, urls: dict[str, Any] | None = None) -> dict[str, An
 def sources(
     values: Values, urls: Mapping[str, str], images: Iterable[str] = ()
 ) -> dict[str, Any] | None:
-    """What the host needs to fetch them itself; None if only Kubespray can."""
-    # network_facts computes no_proxy during the run.
+    """Return the URLs and registry settings that a host needs to download by itself, or None if it cannot."""
+    # A proxy rules this out, because network_facts computes no_proxy only during the run.
     if (
         values.text("http_proxy")
         or values.text("https_proxy")
@@ -141,5 +142,5 @@ def _value(values: Values, name: str, entry: Mapping[str, Any], key: str) -> Any
 
 
 def _flag(values: Values, name: str, entry: Mapping[str, Any], key: str) -> bool:
-    """Not parsed as a boolean: in Kubespray's conditions, the string "false" is true."""
+    """Return the value's truthiness, as Kubespray's conditions do: the string "false" counts as true."""
     return bool(_value(values, name, entry, key))

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The names of images: which registry they are from, and what Kubespray would hand on though it is no name."""
+"""Parse image names, and find invalid registry and image settings, which Kubespray does not validate."""
 
 from __future__ import annotations
 
@@ -17,12 +17,12 @@ from ansible_collections.k8n.cluster.plugins.module_utils._host import reference
 
 from .values import Values
 
-# Where a name without a registry comes from.
+# The registry of an image name that has no registry part.
 _DEFAULT_REGISTRY = "docker.io"
 _PREFIX = re.compile(
     # host[:port], in brackets where it is an IPv6 address
     r"(?:[A-Za-z0-9](?:[A-Za-z0-9.-]*[A-Za-z0-9])?|\[[0-9A-Fa-f:.]+\])(?::[0-9]+)?"
-    # what comes after it, or the path of a name of Docker Hub's
+    # the path after the host, or the rest of a Docker Hub name
     r"(?:/[a-z0-9]+(?:(?:\.|_{1,2}|-+)[a-z0-9]+)*)*"
 )
 _SCHEME = re.compile(r"^[A-Za-z][A-Za-z0-9+.-]*://")
@@ -31,7 +31,7 @@ _MIRRORS = "containerd_registries_mirrors"
 
 
 class Wrong(NamedTuple):
-    """A variable whose value is no name of a registry or an image, with a value that would be one; "" for none."""
+    """A variable with an invalid registry or image name. `name` is the suggested correction, or ""."""
 
     variable: str
     value: str
@@ -39,14 +39,14 @@ class Wrong(NamedTuple):
 
 
 def is_name(image: object) -> bool:
-    """Whether it can begin an image's name: host[:port][/path]."""
+    """Return whether the value is a valid image name prefix: host[:port][/path]."""
     return bool(_PREFIX.fullmatch(str(image)) or reference.parse(f"{image}/x"))
 
 
 def registry(image: Any) -> str | None:
-    """The registry of an image's name, with its port if it has one; a name alone is one of Docker Hub's.
+    """Return the registry (host[:port]) of an image name, or None if the name is invalid.
 
-    None where it is no name: then nobody can be asked.
+    A name without a registry host is on Docker Hub.
     """
     name = str(image or "").strip()
     if not is_name(name):
@@ -58,9 +58,9 @@ def registry(image: Any) -> str | None:
 
 
 def wrong(values: Values) -> list[Wrong]:
-    """Each variable that is to hold a registry, or the begin of an image's name, and does not.
+    """Return the variables that should hold a registry or image name prefix but have an invalid value.
 
-    One that only takes over the value of another is not named.
+    A variable that only inherits the invalid value from another is not reported.
     """
     found = {}
     for name in values.names():
@@ -80,7 +80,7 @@ def wrong(values: Values) -> list[Wrong]:
 
 
 def misshapen(values: Values) -> str:
-    """What is wrong with the form of the list of mirrors, in words; "" where nothing is."""
+    """Describe a structural error in containerd_registries_mirrors, or return "" if there is none."""
     if values.text("container_manager") != "containerd" or _MIRRORS not in values.names():
         return ""
     listed = values.get(_MIRRORS)
@@ -116,7 +116,7 @@ def _prefixes(values: Values) -> Iterator[str]:
     listed = values.get(_MIRRORS)
     for entry in listed if isinstance(listed, list) else ():
         prefix = entry.get("prefix") if isinstance(entry, dict) else None
-        # _default stands for all that have no entry of their own.
+        # `_default` applies to all registries that have no entry of their own.
         if isinstance(prefix, str) and prefix != "_default" and not is_name(prefix):
             yield prefix
 
@@ -126,7 +126,7 @@ def _mentioned(text: object) -> set[str]:
 
 
 def shown(value: str) -> str:
-    """A value without a login or a query in it, which may be secret."""
+    """Return the value without credentials and query string, which may be secret."""
     scheme = _SCHEME.match(value)
     start = scheme[0] if scheme else ""
     first, slash, path = value[len(start) :].partition("?")[0].partition("/")
@@ -134,7 +134,7 @@ def shown(value: str) -> str:
 
 
 def suggested(value: str) -> str:
-    """The name that was probably meant; "" where nobody can tell."""
+    """Return the image name that the user probably meant, or "" if there is no valid guess."""
     bare = _SCHEME.sub("", shown(value.strip()))
     name = re.sub(r"/+", "/", bare).strip("/")
     host, slash, path = name.partition("/")

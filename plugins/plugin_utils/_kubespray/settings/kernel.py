@@ -24,12 +24,12 @@ _VERSION = re.compile(r"ansible_(?:kernel|facts\W+kernel)\b.*? is version\(\W*(\
 def read(
     root: Path, values: Values, encapsulation: str | None, plugin: str | None
 ) -> dict[str, Any]:
-    """What kubespray_settings returns of the kernel; root is where Kubespray is."""
+    """Return the kernel requirements in the format of kubespray_settings. `root` is the Kubespray directory."""
     modules: dict[str, dict[str, Any]] = {}
     for module in _loaded(root, values):
         modules.setdefault(module["name"], module)
     if encapsulation:
-        # Kubespray leaves it to the network plugin, which needs the module of that name.
+        # Kubespray does not load this module, but the network plugin needs it. It is named after the encapsulation.
         why = f"{plugin} encapsulates packets with {encapsulation}"
         modules.setdefault(encapsulation, {"name": encapsulation, "why": why, "required": True})
     return {
@@ -45,7 +45,7 @@ def read(
 
 
 def _sysctls(root: Path, values: Values) -> Iterator[dict[str, Any]]:
-    """The settings that Kubespray writes. One is not certain if its condition depends on the host."""
+    """Yield the sysctls that Kubespray sets. `certain` is false if the task's condition depends on the host."""
     for path in _task_files(root, values):
         for task in files.tasks(path):
             given = task.get("ansible.posix.sysctl") or task.get("sysctl")
@@ -56,7 +56,7 @@ def _sysctls(root: Path, values: Values) -> Iterator[dict[str, Any]]:
                 own = values if item is None else values.beside({"item": item})
                 key, value = own.evaluate(given.get("name")), own.evaluate(given.get("value"))
                 if key and value is not None:
-                    # The module writes a boolean as a number.
+                    # The sysctl module writes a boolean as 0 or 1.
                     flag = own.truth(value)
                     text = str(value if flag is None else int(flag)).strip()
                     yield {"key": str(key), "value": text, "certain": holds is True}
@@ -67,12 +67,12 @@ def _loaded(root: Path, values: Values) -> Iterator[dict[str, Any]]:
     for path in _task_files(root, values):
         for task in files.tasks(path):
             given = task.get("community.general.modprobe") or task.get("modprobe")
-            # A condition that hangs on what a task found on the host does not tell whether the module is needed.
+            # Skip only if the condition is known to be false. A condition on a task's result is unknown here.
             if not isinstance(given, dict) or values.holds(task.get("when")) is False:
                 continue
             names = _names(given.get("name"), task, values)
             required = task.get("ignore_errors") is not True
-            # What may fail is tried until one of several names, of older kernels, is there.
+            # A task that ignores errors tries alternative names for older kernels. Report only the first name.
             for name in names if required else names[:1]:
                 why = str(task.get("name") or path.name)
                 yield {"name": name, "why": f"Kubespray: {why}", "required": required}
@@ -104,7 +104,7 @@ def _names(name: Any, task: dict[str, Any], values: Values) -> list[str]:
 
 
 def _least_version(root: Path, values: Values) -> str | None:
-    """The lowest kernel that all of Kubespray's checks that apply accept."""
+    """Return the lowest kernel version that passes all applicable Kubespray assertions."""
     found = []
     for task in files.tasks(root / "roles/kubernetes/preinstall/tasks/0040-verify-settings.yml"):
         given = task.get("assert") or task.get("ansible.builtin.assert")

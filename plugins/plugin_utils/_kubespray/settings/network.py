@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The networks of a cluster's pods and services, and how packets of pods go from host to host."""
+"""The cluster's pod and service networks, and the encapsulation of pod traffic between hosts."""
 
 from __future__ import annotations
 
@@ -14,19 +14,19 @@ from typing import Any
 
 from .values import Values
 
-# Where each network plugin has the MTU that its user gave it; 0 and nothing mean that the plugin finds it out.
+# The MTU variables of each network plugin. 0 or unset means that the plugin detects the MTU.
 _MTU = {
     "calico": ("calico_veth_mtu", "calico_mtu"),
     "cilium": ("cilium_mtu",),
     "kube-ovn": ("kube_ovn_mtu",),
 }
-# The addresses that Kubespray gives to the cluster's DNS, and writes into the hosts' resolv.conf.
+# The variables for the cluster DNS addresses, which Kubespray writes into the hosts' resolv.conf.
 _DNS = ("skydns_server", "skydns_server_secondary", "nodelocaldns_ip")
 _OFF = {"never", "off", "none", "disabled", "false"}
 
 
 def read(values: Values) -> dict[str, Any]:
-    """The network as kubespray_settings returns it."""
+    """Return the network settings in the format of kubespray_settings."""
     plugin = values.text("kube_network_plugin")
     ipv4, ipv6 = values.flag("ipv4_stack"), values.flag("ipv6_stack")
     mtu = next((mtu for name in _MTU.get(plugin or "", ()) if (mtu := values.number(name))), None)
@@ -58,9 +58,9 @@ def _networks(values: Values, name: str) -> list[str] | None:
 def _node_prefixes(
     values: Values, plugin: str | None, ipv4: bool | None, ipv6: bool | None
 ) -> list[int | None]:
-    """How much of the pod network a node gets, in the order of the pod networks.
+    """Return the per-node prefix length of each pod network.
 
-    Calico gives blocks instead, unless it is told to take what Kubernetes gives.
+    For Calico this is the IPAM block size, unless it uses host-local IPAM.
     """
     blocks = plugin == "calico" and not values.flag("calico_ipam_host_local")
     name = "calico_pool_blocksize" if blocks else "kube_network_node_prefix"
@@ -69,7 +69,7 @@ def _node_prefixes(
 
 
 def encapsulation(values: Values, plugin: str | None) -> str | None:
-    """What packets of pods are put into, where the network plugin does so for all hosts or some."""
+    """Return the encapsulation that the network plugin uses between some or all hosts, or None."""
     if plugin == "calico":
         return _calico(values)
     if plugin == "cilium":
@@ -84,14 +84,14 @@ def encapsulation(values: Values, plugin: str | None) -> str | None:
 
 
 def _kube_router(values: Values) -> str | None:
-    """It uses IP-in-IP between subnets unless its router or its overlay is off. The last flag counts."""
+    """kube-router uses IP-in-IP between subnets unless its router or overlay is disabled. The last flag wins."""
     flags = re.findall(r"--enable-overlay=?(\w*)", str(values.get("kube_router_extra_args")))
     overlay = not flags or values.truth(flags[-1]) is not False
     return "ipip" if overlay and values.flag("kube_router_run_router") is not False else None
 
 
 def wireguard_of_cilium(values: Values) -> bool:
-    """Whether cilium encrypts, and with WireGuard."""
+    """Return whether Cilium's WireGuard encryption is enabled."""
     return (
         values.flag("cilium_encryption_enabled") is True
         and values.text("cilium_encryption_type") == "wireguard"
@@ -108,7 +108,7 @@ def _calico(values: Values) -> str | None:
 
 
 def calico_vxlan(values: Values) -> bool:
-    """Whether calico puts packets into VXLAN; IPv6 is of importance only where that is used."""
+    """Return whether Calico uses VXLAN for any enabled IP family."""
     modes = [values.text("calico_vxlan_mode")] if values.flag("ipv4_stack") else []
     modes += [values.text("calico_vxlan_mode_ipv6")] if values.flag("ipv6_stack") else []
     return any(map(_on, modes))

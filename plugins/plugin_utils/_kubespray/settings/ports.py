@@ -5,9 +5,9 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The ports that a cluster's hosts listen on, and who connects to them.
+"""The ports that a cluster's hosts listen on, and the groups that connect to them.
 
-A number comes from Kubespray's variable, and stands in UPSTREAM where the program's own default counts.
+A port number comes from a Kubespray variable, or from UPSTREAM if the component's own default applies.
 """
 
 from __future__ import annotations
@@ -44,7 +44,7 @@ UPSTREAM = {
     # https://www.kube-router.io/docs/user-guide/ (BGP, --health-port)
     "kube-router-bgp": 179,
     "kube-router-health": 20244,
-    # https://kubeovn.github.io/docs/stable/en/reference/ports/ and Kubespray's templates of it
+    # https://kubeovn.github.io/docs/stable/en/reference/ports/ and Kubespray's kube-ovn templates
     "kube-ovn-geneve": 6081,
     "kube-ovn-vxlan": 4789,
     "kube-ovn-stt": 7471,
@@ -55,15 +55,15 @@ UPSTREAM = {
     "ovn-sb": 6642,
     "ovn-northd": 6643,
 }
-# The files of tasks that install the proxy on each node to the API servers.
+# The task files that install the node-local API server proxy, and the proxy's process name.
 _PROXIES = {"loadbalancer/nginx-proxy.yml": "nginx", "loadbalancer/haproxy.yml": "haproxy"}
 _AT_END = re.compile(r":(\d+)\"?$")
 
 
 def read(root: Path, values: Values, etcd: Values) -> list[dict[str, Any]]:
-    """The ports as kubespray_settings returns them; etcd are the variables of an etcd member.
+    """Return the ports in the format of kubespray_settings.
 
-    root is where Kubespray is.
+    `etcd` holds the variables of an etcd member, and `root` is the Kubespray directory.
     """
     found = [
         *_control_plane(values),
@@ -76,7 +76,7 @@ def read(root: Path, values: Values, etcd: Values) -> list[dict[str, Any]]:
     ]
     if values.flag("cilium_deploy_additionally"):
         found += _cilium(values)
-    # A number that this Kubespray does not have, or sets to 0, is none that anything listens on.
+    # Drop the ports that this Kubespray does not define or sets to 0: nothing listens on them.
     known = [port for port in found if port["port"]]
     return list({(port["port"], port["protocol"], port["on"]): port for port in known}.values())
 
@@ -91,7 +91,7 @@ def _port(
     not_on: str | None = None,
     address: str | None = None,
 ) -> dict[str, Any]:
-    """source is the group whose hosts connect; None where only the host itself does."""
+    """Build a port entry. `source` is the group that connects to the port, or None for local access only."""
     return {
         "port": port,
         "protocol": protocol,
@@ -131,7 +131,7 @@ def _local_proxy(root: Path, values: Values) -> Iterator[dict[str, Any]]:
         proxy = _PROXIES.get(str(task.get("import_tasks") or task.get("include_tasks")))
         when = task.get("when")
         if proxy and values.of_groups(NODES, CLUSTER).holds(when):
-            # As a rule the API itself has the port on a host of the control plane.
+            # Control plane hosts usually run no proxy, because the API server itself uses the port there.
             too = values.of_groups(CONTROL_PLANE, NODES, CLUSTER).holds(when)
             not_on = None if too else CONTROL_PLANE
             yield _port(
@@ -166,13 +166,13 @@ def _etcd(values: Values, etcd: Values) -> Iterator[dict[str, Any]]:
 
 
 def _in_url(values: Values, name: str) -> int | None:
-    """The port at the end of a URL whose host hangs on facts."""
+    """Return the port at the end of a URL variable. It is not rendered, because its host part depends on facts."""
     match = _AT_END.search(str(values.raw(name) or "").strip())
     return int(match[1]) if match else None
 
 
 def _bound(values: Values, name: str) -> int | None:
-    """The port of a variable that holds an address with one."""
+    """Return the port of a variable whose value is ADDRESS:PORT."""
     match = _AT_END.search(values.text(name) or "")
     return int(match[1]) if match else None
 
@@ -222,7 +222,7 @@ def _metallb(values: Values) -> Iterator[dict[str, Any]]:
 
 
 def _calico(values: Values) -> Iterator[dict[str, Any]]:
-    # What the kernel itself listens with has no process.
+    # The kernel itself listens on the VXLAN and WireGuard ports, so they have no process name.
     if network.calico_vxlan(values):
         vxlan = values.number("calico_vxlan_port")
         yield _port(vxlan, CLUSTER, CLUSTER, "VXLAN for calico", protocol="udp")

@@ -30,7 +30,8 @@ _OF_KUBE_VIP = {
     "kube_vip_services_interface": "kube_vip_services_enabled",
     "kube_vip_bgp_sourceif": "kube_vip_bgp_enabled",
 }
-# Kubespray reads these on each host. The others go into one manifest, with the first control plane host's value.
+# Kubespray reads these variables per host. The other prerequisites go into one manifest, with the value of the first
+# control plane host.
 PER_HOST = (
     *_OF_KUBE_VIP,
     "macvlan_interface",
@@ -48,12 +49,12 @@ Bound = tuple[int, int]
 
 
 def read(values: Values) -> list[dict[str, Any]]:
-    """The prerequisites as kubespray_settings returns them."""
+    """Return the prerequisites in the format of kubespray_settings."""
     return [*_network_plugin(values), *_control_plane(values), *_software(values)]
 
 
 def version(value: object) -> tuple[int, ...]:
-    """Major and minor version; empty if there is none."""
+    """Return (major, minor), or an empty tuple if the value contains no number."""
     return tuple(map(int, re.findall(r"[0-9]{1,9}", str(value))[:2]))
 
 
@@ -68,7 +69,7 @@ def address_range(text: str) -> tuple[Bound, Bound] | None:
 
 
 def metallb_ranges(config: object) -> Iterator[str]:
-    """Each range in metallb_config, or a description of what stands in place of a list of them."""
+    """Yield each IP range in metallb_config, or an error description if its structure is invalid."""
     pools = config.get("address_pools") if isinstance(config, Mapping) else None
     if isinstance(pools, Mapping):
         for name, pool in pools.items():
@@ -88,7 +89,7 @@ def _entry(kind: str, variable: str, value: str | None, on: str = _CLUSTER) -> d
 
 def _named(values: Values, kind: str, name: str, on: str = _CLUSTER) -> Iterator[dict[str, Any]]:
     if name in PER_HOST:
-        # The value is the default: that of the first host says nothing about the others.
+        # Report only the default, because the first host's value does not apply to the other hosts.
         yield _entry(kind, name, "eth0" if name == "macvlan_interface" else "", on)
     elif values.raw(name):
         yield _entry(kind, name, None if values.get(name) is None else values.text(name) or "", on)
@@ -96,7 +97,7 @@ def _named(values: Values, kind: str, name: str, on: str = _CLUSTER) -> Iterator
 
 def _network_plugin(values: Values) -> Iterator[dict[str, Any]]:
     plugin = values.text("kube_network_plugin") or ""
-    # flannel falls back from one to the other, so neither is required.
+    # If both interface variables are set, flannel falls back from one to the other, so neither is required.
     if not (plugin == "flannel" and all(map(values.raw, _OF_PLUGINS[plugin]))):
         for name, kind in _OF_PLUGINS.get(plugin, {}).items():
             yield from _named(values, kind, name)

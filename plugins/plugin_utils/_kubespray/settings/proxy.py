@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What is not asked for through a proxy, where Kubespray works that out itself."""
+"""Predict the no_proxy value that Kubespray computes if the user has not set one."""
 
 from __future__ import annotations
 
@@ -20,14 +20,14 @@ from ..._inventory import groups as _groups
 from . import files
 from .values import Values
 
-# What Kubespray sets the fact from: releases up to 2.30 make it of another one.
+# The facts that hold the template. Releases up to 2.30 derive no_proxy from no_proxy_prepare.
 _FACTS = ("no_proxy_prepare", "no_proxy")
 
 
 def no_proxy(root: Path, values: Values, hostvars: Mapping[str, Any]) -> str | None:
-    """The value that Kubespray, which is in root, gives no_proxy; None where it gives none.
+    """Return the no_proxy value that the Kubespray in `root` would compute, or None if it computes none.
 
-    It does so where there is a proxy and no no_proxy. hostvars are Ansible's, and read only then.
+    Kubespray computes it only if a proxy is set and no_proxy is not. Ansible's `hostvars` are read only in that case.
     """
     proxied = any(values.raw(name) is not None for name in ("http_proxy", "https_proxy"))
     if not proxied or values.raw("no_proxy") is not None:
@@ -47,7 +47,7 @@ def no_proxy(root: Path, values: Values, hostvars: Mapping[str, Any]) -> str | N
 
 
 def _written(root: Path) -> Iterator[tuple[Any, Mapping[str, Any]]]:
-    """The templates of the fact, each with the variables of its task."""
+    """Yield each set_fact template for no_proxy, with the vars of its task."""
     for path in sorted((root / "roles/network_facts/tasks").glob("*.y*ml")):
         for task in files.tasks(path):
             facts = task.get("ansible.builtin.set_fact") or task.get("set_fact")
@@ -58,7 +58,7 @@ def _written(root: Path) -> Iterator[tuple[Any, Mapping[str, Any]]]:
 
 
 def _host(name: str, hostvars: Mapping[str, Any], values: Values) -> dict[str, str]:
-    """What Kubespray knows of a host once it has asked it, as far as that is known before."""
+    """Approximate the facts that Kubespray's no_proxy template reads for a host, before they are gathered."""
     variables = hostvars[name]
     version = "4" if values.flag("ipv4_stack") else "6"
     suffix = "" if version == "4" else version
@@ -75,7 +75,7 @@ def _host(name: str, hostvars: Mapping[str, Any], values: Values) -> dict[str, s
 
 
 def _value(variables: Mapping[str, Any], name: str) -> Any:
-    # One that is made of facts has no value before there are any.
+    # A variable that depends on facts cannot be evaluated until they are gathered.
     with contextlib.suppress(*ERRORS):
         return variables.get(name)
     return None

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Kubespray's public addresses, and the variables by which it finds the same files and images in a closed place."""
+"""Convert Kubespray's download variables between public addresses and those of an air-gapped environment."""
 
 from __future__ import annotations
 
@@ -18,14 +18,14 @@ from .values import Values
 
 _OF_CLOSED = ("files_repo", "registry_host")
 _OF_DOWNLOADS = re.compile(r"\w+_(?:url|image_repo)")
-# The path below files has no login in it either.
+# Also matches credentials, because a file's path in the bundle does not contain them.
 _FILES = re.compile(r"https?://(?:[^/@]*@)?(?=\w)")
 _BEGIN = re.compile(r"\{\{\s*(\w+)\s*\}\}")
 _REGISTRY = re.compile(r"[\w.-]+(?::[0-9]+)?(?=/|$)")
 
 
 def public(values: Values, root: Path) -> Values:
-    """The variables with Kubespray's own addresses in place of those in a closed place; a mirror elsewhere stays."""
+    """Return `values` with offline addresses reset to Kubespray's public defaults. Other mirrors are kept."""
     places = tuple(address for name in _OF_CLOSED if (address := values.text(name)))
     names = [
         name
@@ -33,9 +33,9 @@ def public(values: Values, root: Path) -> Values:
         if (values.text(name) or "").startswith(places)
     ]
     defaults = {name: role_default_text(root, name) for name in names}
-    # addons.py then takes the default of the add-on's own role.
+    # Unset the image repositories, so that addons.py falls back to the default of the add-on's role.
     unset = {name: None for name in names if name.endswith("_image_repo")}
-    # Without the digests of a bundle, too, which name images of the closed place.
+    # Also clear k8n_images: the bundle's digests refer to images in the offline registry.
     return values.beside(
         {
             "k8n_images": {},
@@ -46,9 +46,9 @@ def public(values: Values, root: Path) -> Values:
 
 
 def closed(values: Values, root: Path) -> dict[str, str]:
-    """For public variables those that name the same below files_repo and registry_host, as Kubespray's sample does.
+    """Return overrides that point public addresses at files_repo and registry_host, as Kubespray's sample does.
 
-    They are the ones that all other addresses are made of: github_url, kube_image_repo and so on.
+    Only the base variables from which all other addresses derive are overridden: github_url, kube_image_repo and so on.
     """
     found = {}
     for name in sorted(filter(_OF_DOWNLOADS.fullmatch, values.names())):
@@ -57,7 +57,7 @@ def closed(values: Values, root: Path) -> dict[str, str]:
         text = str(values.raw(name))
         begin = _BEGIN.match(text)
         if begin and role_default_text(root, begin[1]) is None:
-            # A variable of the user's own, which Kubespray's addresses there are not made of.
+            # Expand a leading user-defined variable here, because it gets no override of its own.
             text = (values.text(begin[1]) or "") + text[begin.end() :]
         pattern, place = (
             (_FILES, "{{ files_repo }}/")

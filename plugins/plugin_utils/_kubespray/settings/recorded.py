@@ -21,10 +21,11 @@ Tables = Mapping[str, Mapping[str, str]]
 
 
 class Recorded(NamedTuple):
-    """hosts has a digest by host and variable; that of a secret is keyed.
+    """The content of settings.json.
 
-    values (as JSON) and sources are by variable and digest, so that they are stored once for any number of hosts.
-    untracked are the hosts recorded by version 1, which left secrets out.
+    `hosts` maps host and variable to a digest, which is an HMAC for a secret. `values` (as JSON) and `sources` are
+    keyed by variable and digest, so each is stored once for any number of hosts. `untracked` lists the hosts recorded
+    in format version 1, which omitted secrets.
     """
 
     hosts: Tables
@@ -54,7 +55,7 @@ KEY = StateFile(
 
 
 def create_key(directory: Path, check_mode: bool) -> bytes:
-    """Create the key of this copy of the directory. Raises StateError."""
+    """Create the HMAC key for this clone of the cluster directory. Raises StateError."""
     key = os.urandom(32)
     if not check_mode:
         git.protect(directory)

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The operating system releases that Kubespray's README lists. Its own assertion tests only the name."""
+"""The OS releases that Kubespray's README lists as supported. Kubespray itself checks only the distribution."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ _DEBIAN = {"Buster": "10", "Bullseye": "11", "Bookworm": "12", "Trixie": "13", "
 
 
 def read(root: Path) -> dict[str, list[str]] | None:
-    """By ID, the values of VERSION_ID or their major versions. None if the list cannot be read."""
+    """Map each os-release ID to its supported VERSION_ID values or major versions. None if the list is unreadable."""
     try:
         section = _SECTION.search((root / "README.md").read_text("utf-8", "replace"))
     except OSError:

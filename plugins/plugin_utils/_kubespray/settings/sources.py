@@ -5,9 +5,9 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Where the effective value of a variable is written.
+"""Find the file that sets a variable's effective value.
 
-Ansible decides precedence. This only looks for the file that holds the value which Ansible chose.
+Ansible decides precedence. This module only looks for the file that contains the value Ansible chose.
 """
 
 from __future__ import annotations
@@ -30,14 +30,14 @@ _LONGEST = 10**6
 
 
 class Source(NamedTuple):
-    """plain is false for an encrypted file, a file named like one with secrets, and an unknown source."""
+    """Where a variable is set. `plain` is false if the source is encrypted, unknown or named like a secrets file."""
 
     label: str
     plain: bool
 
 
 class Sources:
-    """Extra variables, host_vars, group_vars and inventory files."""
+    """Searches extra variables, host_vars, group_vars and inventory files for the source of a variable."""
 
     def __init__(self, manager: Any, loader: Any) -> None:
         self._extra, self._loader = manager.extra_vars, loader
@@ -52,7 +52,7 @@ class Sources:
         self._variables: dict[Path, Mapping[str, Any]] = {}
 
     def find(self, name: str, raw: object, host: str, groups: Sequence[str]) -> Source:
-        """The source of a variable that the user has set to raw, before templating."""
+        """Return the source that sets the variable to the unrendered value `raw`."""
         if name in self._extra:
             given = [
                 Path(each[1:]).expanduser()

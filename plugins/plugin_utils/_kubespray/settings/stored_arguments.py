@@ -23,9 +23,9 @@ import yaml
 from .arguments import FLAGS, GATES, VARIABLES
 from .values import Values
 
-# The value of a Kubespray variable.
+# A function that returns the value of a Kubespray variable.
 Reader = Callable[[str], Any]
-# Each with its key, and the component whose gates it holds.
+# Maps a ConfigMap name to its data key and the component whose feature gates it holds.
 CONFIG_MAPS = {
     "kubeadm-config": ("ClusterConfiguration", ""),
     "kube-proxy": ("config.conf", "kube-proxy"),
@@ -39,7 +39,7 @@ _SECTIONS = {
 
 
 def template_flags(root: Path) -> set[str]:
-    """The flags that this Kubespray can set by itself, among other names."""
+    """Return every word in Kubespray's kubeadm-config templates: a superset of the flags that it sets itself."""
     templates = root.glob("roles/kubernetes/control-plane/templates/kubeadm-config.*")
     return {
         name
@@ -49,7 +49,7 @@ def template_flags(root: Path) -> set[str]:
 
 
 def unknown(values: Values) -> list[str]:
-    """Variables that cannot be evaluated yet. Their entries must not be taken for removed ones."""
+    """Return the variables that cannot be evaluated yet. Their entries must not be mistaken for removed ones."""
     names = sorted({*VARIABLES, "kubeadm_feature_gates"} - {FLAGS["kubelet"]})
     return [
         name
@@ -59,7 +59,7 @@ def unknown(values: Values) -> list[str]:
 
 
 def prune(config_map: dict[str, Any], get: Reader, own_flags: Collection[str]) -> list[str]:
-    """Edit one in place. Returns what was dropped, without the values of flags."""
+    """Remove unconfigured entries from a ConfigMap in place. Return the removed names, without flag values."""
     key, component = CONFIG_MAPS[config_map["metadata"]["name"]]
     config = yaml.safe_load(config_map["data"][key])
     gates = config.get("featureGates") or {}

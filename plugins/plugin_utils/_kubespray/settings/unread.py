@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Variables that are meant for Kubespray and that nothing in it reads: misspelt, or of another release."""
+"""Find variables that look like Kubespray's but that it never reads: misspelled, or from another release."""
 
 from __future__ import annotations
 
@@ -20,19 +20,20 @@ from ..._text.outside import OutsideError, bounded
 from .. import variable_names
 from ..assertions.names import strings
 
-# Products that Kubespray installs: who begins a variable's name with one means that, or uses it in values of his own.
+# Prefixes of components that Kubespray installs. A variable with such a prefix is meant for Kubespray, unless the
+# user's own templates use it.
 _PRODUCTS = (
     "calico_", "cilium_", "containerd_", "coredns_", "crio_", "docker_", "etcd_", "flannel_", "kube_", "kubeadm_",
     "kubelet_", "metallb_", "multus_", "nodelocaldns_",
-    # Once, up to 2.30: a product or a variable that is asked for and does not come is missed late.
+    # Components and variables last seen in 2.30 or earlier. Without a warning, their absence is noticed late.
     "agent_report_interval", "cephfs_provisioner_", "dashboard_", "deploy_netchecker", "ingress_nginx_",
     "ingress_publish_status_address", "krew_", "netcheck_", "netchecker_", "rbd_provisioner_", "weave_",
 )  # fmt: skip
-# Ansible's own, which hold all others once more.
+# Ansible's magic variables that duplicate all other variables.
 _WHOLE = ("hostvars", "groups", "vars")
 NOTHING: tuple[Any, ...] = (None, False, "", [], {})
 OURS = ("ansible_", "k8n_", "prepare_", "init_", "controller_", "inventory_")
-# What else is near one of Kubespray's names is that one, misspelt.
+# Similarity thresholds for a misspelling: _NEAR without a component prefix, _LIKELY with one.
 _NEAR = 0.92
 _LIKELY = 0.8
 _SHORTEST = 8
@@ -40,12 +41,12 @@ _WORD = re.compile(r"\w+")
 
 
 class Unread(NamedTuple):
-    """A variable, the one that is probably meant, or "", and the lines that set it, as far as they are found."""
+    """A variable without effect. `meant` is the likely intended name or "", and `places` the lines that set it."""
 
     name: str
     meant: str
     places: tuple[str, ...]
-    # For a variable that Kubespray knows.
+    # Set only for a variable that Kubespray defines but does not use on this cluster.
     reason: str = ""
     advice: str = ""
 
@@ -53,11 +54,14 @@ class Unread(NamedTuple):
 def find(
     given: Mapping[str, Any], kubespray: variable_names.Known, directory: Path | None
 ) -> list[Unread]:
-    """given are the variables of the inventory and the command line; directory is the inventory's."""
+    """Return the unread variables in `given`, the variables from the inventory and the command line.
+
+    `directory` is the inventory directory.
+    """
     strange = [
         name
         for name in given
-        # The sample still shows a few that no role reads.
+        # Test against the words in the source: the sample inventory still lists variables that no role reads.
         if name not in kubespray.words and not name.startswith(OURS) and _WORD.fullmatch(name)
     ]
     if not strange:
@@ -69,7 +73,7 @@ def find(
         if name not in used
         and not is_own(name, given)
         and (meant := _meant(name, kubespray.names)) is not None
-        # Nothing is what comes of it, and nothing is what is wanted: Kubespray's own sample has such a one.
+        # An empty or false value asks for nothing, so ignoring it is harmless. Kubespray's sample has such a variable.
         and (meant or given[name] not in NOTHING)
     }
     where = places(directory, found)
@@ -77,13 +81,13 @@ def find(
 
 
 def is_own(name: str, given: Mapping[str, Any]) -> bool:
-    """Whether k8n_own_variables lists it."""
+    """Return whether the name matches a pattern in k8n_own_variables."""
     own = " ".join(strings(given.get("k8n_own_variables"))).replace(",", " ").split()
     return any(fnmatchcase(name, pattern) for pattern in own)
 
 
 def _meant(name: str, names: Collection[str]) -> str | None:
-    """The name that is meant, "" where none is near; None where it may well be a variable of the user's own."""
+    """Return the likely intended name, "" if none is similar, or None if this may be the user's own variable."""
     product = next((each for each in _PRODUCTS if name.startswith(each)), "")
     near = difflib.get_close_matches(
         name,
@@ -97,7 +101,7 @@ def _meant(name: str, names: Collection[str]) -> str | None:
 
 
 def words_of_templates(given: Mapping[str, Any]) -> Iterator[str]:
-    """The words of values that hold a template, in which a variable of the user's own is used."""
+    """Yield the words in all templated values, which show whether the user's own variables are referenced."""
     for name, value in given.items():
         if name in _WHOLE:
             continue
@@ -111,7 +115,7 @@ def words_of_templates(given: Mapping[str, Any]) -> Iterator[str]:
 
 
 def places(directory: Path | None, names: Collection[str]) -> dict[str, list[str]]:
-    """The lines below an inventory's directory that set these variables, for any host."""
+    """Return the FILE:LINE locations in the inventory directory that set each variable, for any host."""
     if not names or directory is None or not directory.is_dir():
         return {}
     try:

@@ -5,9 +5,9 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""A cluster's variables as Kubespray is going to have them on a host, each evaluated when it is asked for.
+"""A host's variables as Kubespray will see them, evaluated lazily by Ansible's templating.
 
-Evaluating is Ansible's own. What is not defined, or cannot be evaluated, is None: nothing here raises.
+A variable that is undefined or cannot be evaluated is None. Nothing in this module raises.
 """
 
 from __future__ import annotations
@@ -41,23 +41,23 @@ class Values:
     """The variables of one host."""
 
     def __init__(self, variables: Mapping[str, Any], loader: Any) -> None:
-        """variables are those that the host has; loader is Ansible's."""
+        """`variables` are the host's unrendered variables, and `loader` is Ansible's DataLoader."""
         self._variables = variables
         self._loader = loader
         self._templar = Templar(loader=loader, variables=variables)
 
     @property
     def machine(self) -> str:
-        """What `uname -m` says on the host."""
+        """The host's CPU architecture, as printed by `uname -m`."""
         return str(self._variables["ansible_facts"]["architecture"])
 
     def on(self, machine: str) -> Values:
-        """The same variables on a host that is such a machine."""
+        """Return a copy for a host with the CPU architecture `machine`."""
         facts = {**self._variables["ansible_facts"], "architecture": machine}
         return self.beside({"ansible_architecture": machine, "ansible_facts": facts})
 
     def resolved(self) -> Values:
-        """The same with _COMMON evaluated once, instead of at each use. Call on() before this, not after it."""
+        """Return a copy with the _COMMON variables evaluated once, for speed. Call on() before this, not after."""
         values = self
         for name in _COMMON:
             value = values.get(name)
@@ -66,15 +66,15 @@ class Values:
         return values
 
     def of_groups(self, *names: str) -> Values:
-        """The same variables on a host of these groups."""
+        """Return a copy for a host that is in exactly these groups."""
         return self.beside({"group_names": list(names)})
 
     def beside(self, more: Mapping[str, Any]) -> Values:
-        """The same with more variables, which are stronger."""
+        """Return a copy with additional variables, which take precedence."""
         return Values({**self._variables, **more}, self._loader)
 
     def edited(self, edit: Callable[[Mapping[str, Any]], Mapping[str, Any]]) -> Values:
-        """The variables that edit makes of these."""
+        """Return a copy whose variables are the result of calling `edit` on the current ones."""
         return Values(edit(self._variables), self._loader)
 
     def read_by(self, templates: Iterable[str]) -> set[str]:
@@ -82,53 +82,52 @@ class Values:
         return closure(templates, self._variables)
 
     def names(self) -> list[str]:
-        """The names of all variables."""
         return list(self._variables)
 
     def raw(self, name: str) -> Any:
-        """A variable as it is written; None if there is none."""
+        """Return a variable's unrendered value, or None if it is undefined."""
         return self._variables.get(name)
 
     def evaluate(self, value: Any, **options: bool) -> Any:
-        """A value with its templates filled in."""
+        """Render the templates in a value. Return None if that fails."""
         try:
             return self._templar.template(value, **options)
         except ERRORS:
             return None
 
     def get(self, name: str) -> Any:
-        """A variable's value."""
+        """Return a variable's rendered value."""
         return self.evaluate(self.raw(name))
 
     def text(self, name: str) -> str | None:
-        """A variable as text; None also where it is empty."""
+        """Return a scalar variable as a stripped string, or None if it is empty or undefined."""
         value = self.get(name)
-        # Before ansible-core 2.19, templating leaves it encrypted.
+        # Before ansible-core 2.19, templating does not decrypt a vault value.
         if is_vaulted(value):
             with contextlib.suppress(*ERRORS):
                 value = str(value)
         return str(value).strip() or None if isinstance(value, (str, int, float)) else None
 
     def number(self, name: str) -> int | None:
-        """A variable as a whole number."""
+        """Return a variable as an integer, or None if it is not one."""
         try:
             return int(self.get(name))
         except (TypeError, ValueError):
             return None
 
     def flag(self, name: str) -> bool | None:
-        """A variable as yes or no."""
+        """Return a variable as a boolean, or None if it is not one."""
         return self.truth(self.raw(name))
 
     def truth(self, value: Any) -> bool | None:
-        """A value as yes or no; None also where it is neither."""
+        """Render a value and convert it to a boolean. Return None if it is not a boolean."""
         try:
             return bool(boolean(self.evaluate(value)))
         except TypeError:
             return None
 
     def holds(self, conditions: Any) -> bool | None:
-        """Whether a condition as in `when`, or each of a list of them, is true; None where that hangs on a run."""
+        """Return whether a `when` condition, or all of a list of them, is true. None if that depends on the run."""
         listed = conditions if isinstance(conditions, list) else [conditions]
         return _all(self._condition(each) for each in listed)
 
@@ -136,7 +135,7 @@ class Values:
         if condition is None:
             return True
         try:
-            # A condition has no braces by which files.tasks() would know a template.
+            # files.tasks() trusts only strings with braces, so a bare condition must be marked as trusted here.
             text = trusted(condition) if isinstance(condition, str) else condition
             return truth(self._templar, text)
         except ERRORS:

@@ -5,10 +5,10 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The variables that a host has in Kubespray's plays, put together by Ansible's own variable manager.
+"""Build the variables that a host has in Kubespray's plays, using Ansible's variable manager.
 
-Ansible is given a play with Kubespray's roles, without their tasks. So whatever decides which of several variables
-counts, from role defaults to -e, is decided by the Ansible that runs.
+Ansible is given a play that has Kubespray's roles without their tasks. So the running Ansible decides variable
+precedence, from role defaults to -e.
 """
 
 from __future__ import annotations
@@ -27,7 +27,7 @@ from ..._inventory.groups import CLUSTER_GROUPS
 from ..collection import damaged
 from .values import Values
 
-# Of two roles the later counts, as in a play, since a role's own defaults are stronger than those that all share.
+# Later roles override earlier ones, as in a play. The shared defaults come first, so a role's own defaults win.
 _ROLES = (
     "kubespray[_-]defaults",
     "etcd",
@@ -43,7 +43,7 @@ _ROLES = (
     "system_packages",
     "network_plugin/*",
 )
-# Some variables hang on facts, which need not be there yet: then they are those of a common host.
+# Some variables depend on facts, which may not be gathered yet. These facts of a typical host are used instead.
 _STAND_IN = {
     "ansible_architecture": "x86_64",
     "ansible_distribution": "Debian",
@@ -57,12 +57,12 @@ _STAND_IN = {
     "ansible_system": "Linux",
 }
 _OF_ROLES = ("defaults", "vars")
-# The variables of a role's directory, by its files' contents. One task builds KubesprayVariables several times.
+# Cache of role variables, keyed by file contents, because one task builds KubesprayVariables several times.
 _loaded: dict[tuple[tuple[Path, bytes], ...], Any] = {}
 
 
 def given(manager: Any, groups: Mapping[str, Sequence[str]]) -> dict[str, Any]:
-    """What is set for a host of each group, of which one stands for the others, and on the command line."""
+    """Return the merged variables of the first host of each cluster group, plus the extra variables."""
     own = without_facts.of_manager(manager)
     first = {hosts[0]: None for group in CLUSTER_GROUPS if (hosts := list(groups.get(group) or ()))}
     found: dict[str, Any] = {}
@@ -73,7 +73,7 @@ def given(manager: Any, groups: Mapping[str, Sequence[str]]) -> dict[str, Any]:
 
 
 class _VariablesOnly(Role):
-    """A role with its variables alone: its tasks may use modules that are not installed here."""
+    """A role that loads only its variables, because its tasks may use modules that are not installed."""
 
     def _load_role_yaml(self, subdir: str, *arguments: Any, **options: Any) -> Any:
         if subdir not in _OF_ROLES:
@@ -86,12 +86,12 @@ class _VariablesOnly(Role):
 
 
 class KubesprayVariables:
-    """The variables of hosts as the Kubespray in root has them."""
+    """Provides each host's variables as the Kubespray in `root` would see them."""
 
     def __init__(self, root: Path, manager: Any, loader: Any, play_vars: Mapping[str, Any]) -> None:
-        """manager and loader are Ansible's; play_vars are those of the import that Kubespray runs under.
+        """`manager` and `loader` are Ansible's. `play_vars` are the vars of the import that runs Kubespray.
 
-        Raises KubesprayError naming the role whose variables cannot be read.
+        Raises KubesprayError that names the role whose variables cannot be read.
         """
         self._loader = loader
         self._manager = without_facts.of_manager(manager, _STAND_IN)
@@ -108,15 +108,15 @@ class KubesprayVariables:
         """The variables of a host of the inventory."""
         host = self._manager._inventory.get_host(name)
         found = self._manager.get_vars(play=self._play, host=host)
-        # From ansible-core 2.20 on a fact warns whoever reads it by its own name: that is Kubespray's to hear, and the
-        # warning shows the template that does, which may hold a password.
+        # From ansible-core 2.20 on, reading a fact as a top-level variable triggers a warning that shows the template,
+        # which may contain a password. Use the values from ansible_facts, which do not warn.
         for fact, value in found["ansible_facts"].items():
             if found.get(f"ansible_{fact}") == value:
                 found[f"ansible_{fact}"] = value
         return Values(found, self._loader)
 
     def default(self, name: str) -> Any:
-        """A variable as these roles give it by default; None where none does."""
+        """Return a variable's unrendered default from Kubespray's roles, or None if it has none."""
         found = [role._default_vars.get(name) for role in self._play.roles]
         return next((value for value in reversed(found) if value is not None), None)
 
@@ -127,7 +127,7 @@ class KubesprayVariables:
             variable_manager=self._manager,
             loader=self._loader,
         )
-        # Public whatever private_role_vars says: each of Kubespray's tasks has its own role's.
+        # Make the role public regardless of private_role_vars: Kubespray's tasks always see their own role's variables.
         role = _VariablesOnly(play=self._play, validate=False, public=True)
         try:
             role._load_role_data(include)
