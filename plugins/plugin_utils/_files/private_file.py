@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""A file for its owner only, whole or not at all."""
+"""Write files atomically, by default readable only by their owner."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from pathlib import Path
 
 
 def write(path: Path, content: str | bytes, mode: int = 0o600) -> None:
-    """Write it, or put it in the place of the one that is there: mode 0600 until it is whole. Raises OSError."""
+    """Create or replace the file atomically. It has mode 0600 until it is complete. Raises OSError."""
     handle, temporary = tempfile.mkstemp(prefix=f".{path.name}.", dir=path.parent)
     try:
         with os.fdopen(handle, "wb") as file:
@@ -33,9 +33,10 @@ def write(path: Path, content: str | bytes, mode: int = 0o600) -> None:
 
 
 def update(path: Path, text: str, check_mode: bool) -> str:
-    """Write it, with its folder, where it differs; in check mode only look. Returns what was there, "" for nothing.
+    """Write the file if its content differs, creating its directory. Check mode writes nothing.
 
-    Raises OSError, and ValueError where what is there is not text.
+    Return the previous content, or "" if there was none. Raises OSError, or ValueError if the existing file is not
+    text.
     """
     before = path.read_text(encoding="utf-8") if path.is_file() else ""
     if text != before and not check_mode:

@@ -5,10 +5,9 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Whether a directory of this machine is one to keep code and secrets in: for all that makes something there.
+"""Check that a directory on the control node is safe for code and secrets.
 
-What lies in a directory that others may write to is theirs: they can put another file, or a whole other directory, in
-its place.
+Any user who can write to a directory can replace the files and subdirectories in it.
 """
 
 from __future__ import annotations
@@ -25,20 +24,20 @@ from pathlib import Path
 from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, on_control_node
 
 _ROOT = 0
-# Of a user of the machine around a container or a user namespace, who is none here.
+# The UID shown for an owner that is not mapped into the current container or user namespace.
 _UNMAPPED = 65534
 
 
 def is_root_directory(given: str) -> bool:
-    """Whether a path is the root directory, however it is spelled and whatever links are on the way."""
+    """Return whether the path resolves to the root directory, following ~, .. and symlinks."""
     try:
         return bool(given) and os.path.realpath(os.path.expanduser(given)) == os.sep
-    except ValueError:  # a NUL, or what no file can be called
+    except ValueError:  # the path contains a NUL or is otherwise invalid
         return False
 
 
 def root_mistake(variable: str, given: str) -> str:
-    """What to say of one."""
+    """Return the error message for a variable that points to the root directory."""
     return (
         f"{variable} is {given!r}, which is the root directory; a shell variable in the path was probably empty. "
         "Specify a subdirectory, such as /srv/prod."
@@ -46,9 +45,9 @@ def root_mistake(variable: str, given: str) -> str:
 
 
 def mistakes(path: Path, variable: str) -> list[str]:
-    """Why nobody should keep code and secrets in path, of which the last parts need not be there yet.
+    """Return the reasons why `path` is unsafe for code and secrets. The path need not exist yet.
 
-    Raises OSError, as for a directory that may not be looked into.
+    Raises OSError, for example if a directory is not accessible.
     """
     if is_root_directory(str(path)):
         return [root_mistake(variable, str(path))]
@@ -57,14 +56,14 @@ def mistakes(path: Path, variable: str) -> list[str]:
     found: list[str] = []
     for place, directory in enumerate(there):
         below = there[place + 1].stat().st_uid if place + 1 < len(there) else None
-        # In the last one others could make the files that are not there yet.
+        # The sticky bit does not protect the target directory itself: others could create the missing files in it.
         sticky_helps = directory != whole and (below is None or below in _trusted())
         found += _mistakes(directory, variable, sticky_helps)
     return found
 
 
 def _trusted() -> set[int]:
-    """Whose directories may be on the way: root's, one's own, and who has become root with sudo can do so anyway."""
+    """Return the UIDs that may own the directories in a path: root, the current user and the user who ran sudo."""
     sudo = os.environ.get("SUDO_UID", "") if os.geteuid() == _ROOT else ""
     return {_ROOT, os.geteuid(), *([int(sudo)] if sudo.isdecimal() and len(sudo) < 11 else [])}
 
@@ -94,7 +93,7 @@ def _mistakes(directory: Path, variable: str, sticky_helps: bool) -> Iterator[st
 
 
 def _others(gid: int) -> Collection[str]:
-    """Who is in a group but for those that are trusted; a group of one's own has nobody else."""
+    """Return the names of a group's members, excluding trusted users."""
     trusted = _trusted()
     users = pwd.getpwall()
     names = {user.pw_name for user in users if user.pw_gid == gid}

@@ -37,7 +37,7 @@ def decrypt(source: Path, target: Path, identity: Path) -> None:
 
 
 def _run(arguments: Sequence[str], source: Path, target: Path) -> str | None:
-    """Returns age's error. In a new session, it cannot wait for a passphrase on the terminal."""
+    """Run age and return its error, or None. A new session keeps it from prompting for a passphrase."""
     with source.open("rb") as reading, target.open("wb") as writing:
         try:
             done = subprocess.run(

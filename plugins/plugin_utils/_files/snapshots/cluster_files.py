@@ -21,7 +21,7 @@ from ..state.git import SHARED
 from .options import StoreError, plain_str
 
 PREFIX = "cluster-directory/"
-# The key in the manifest whose value names what Ansible loads and the snapshot does not hold, one item per line.
+# The manifest key that lists, one per line, the files that Ansible loads but the snapshot does not contain.
 LACKS = "lacks"
 # In order of importance.
 _PATTERNS = (
@@ -47,10 +47,10 @@ _MAX_SOURCE_BYTES = 2**20
 def collect(
     directory: Path, loaded: Iterable[str], secret: Iterable[str] = ()
 ) -> tuple[dict[str, bytes], list[str]]:
-    """The files by their names in the archive, and the paths of those that are left out.
+    """Return the file contents by archive name, and the paths of the files that were omitted.
 
-    loaded are further files and directories that Ansible reads. secret are keys and passwords, which are neither held
-    nor named. A file that is too large or unreadable must not prevent a backup.
+    `loaded` are additional files and directories that Ansible reads. `secret` are key and password files, which are
+    neither stored nor listed. A file that is too large or unreadable is omitted, so that it cannot prevent a backup.
     """
     paths = deque(path for pattern in _PATTERNS for path in sorted(directory.glob(pattern)))
     paths += (Path(os.path.abspath(plain_str(each))) for each in loaded)
@@ -88,7 +88,7 @@ def collect(
             paths.extendleft(
                 path.parent / os.path.expanduser(each) for each in _NODES_FILE.findall(text)
             )
-            # Any other kind of file may be a password that was kept out of the variables on purpose.
+            # Store only YAML files and templates. Any other file may be a password that was deliberately kept separate.
             for each in _references(text, path.parent, directory):
                 (paths if each.suffix in _SUFFIXES else lacking).append(each)
     if (directory / "collections").is_dir():
@@ -97,12 +97,15 @@ def collect(
 
 
 def _is_stored(path: Path) -> bool:
-    """Not a pipe, which could not be read again."""
+    """Return whether the path is a regular file or directory. A pipe, for example, cannot be read twice."""
     return os.path.isfile(path) or os.path.isdir(path)
 
 
 def _references(text: str, parent: Path, directory: Path) -> Iterator[Path]:
-    """The existing files that it names. An absolute path is usually on a host, unless a lookup reads it."""
+    """Yield the existing local files that `text` mentions.
+
+    An absolute path is assumed to be on a host, unless a lookup or include reads it.
+    """
     for line in (
         re.split(r"(?:^|\s)#", each)[0] for each in text.splitlines() if not _ACCESS.search(each)
     ):

@@ -26,7 +26,7 @@ _RECORDS = {"deployed.json": "hosts and versions", "settings.json": "settings"}
 
 
 class Coverage(NamedTuple):
-    """Digests of what a snapshot holds. file is its name and size."""
+    """Digests of a snapshot's keys and state files. `file` is the snapshot's file name and size."""
 
     file: str
     kubernetes: str
@@ -36,7 +36,7 @@ class Coverage(NamedTuple):
     records: Mapping[str, str]
 
     def changed_records(self, directory: Path) -> list[str]:
-        """What the state files record that the snapshot's copies do not. Raises OSError."""
+        """Describe the state files that differ from their copies in the snapshot. Raises OSError."""
         return [
             what
             for name, what in _RECORDS.items()
@@ -56,20 +56,24 @@ def _parse(data: Mapping[str, Any]) -> Coverage:
     )
 
 
-# An encrypted snapshot cannot be read without its private key, and a large one not quickly.
+# The coverage is stored, because reading a snapshot needs the private key if it is encrypted, and is slow if it is
+# large.
 STATE = StateFile(
     DIRECTORY / "snapshot.json", 1, _parse, deleting("Delete it, and take a snapshot.")
 )
 
 
 def record(directory: Path, path: Path, content: archive.Archive) -> None:
-    """Raises StateError and OSError."""
+    """Store the coverage of a snapshot, unless it lacks the keys. Raises StateError and OSError."""
     if store.kind(path) != store.WITHOUT_KEYS:
         STATE.write(directory, STATE.dumps(_of_archive(path, content)._asdict()))
 
 
 def read(directory: Path, path: Path) -> Coverage | None:
-    """None for an encrypted snapshot without a record. Raises StateError, StoreError and OSError."""
+    """Return a snapshot's coverage, or None if it is encrypted and has no stored coverage.
+
+    Raises StateError, StoreError and OSError.
+    """
     if (recorded := STATE.read(directory)) and recorded.file == _file(path):
         return recorded
     if age.is_encrypted(path):
@@ -98,5 +102,5 @@ def _file(path: Path) -> str:
 
 
 def _digest(content: bytes) -> str:
-    """git may have changed the line endings."""
+    """Hash the content without whitespace, because git may have changed the line endings."""
     return hashlib.sha256(b"".join(content.split())).hexdigest()

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The variables that say where snapshots are stored, and how."""
+"""The variables that configure where and how snapshots are stored."""
 
 from __future__ import annotations
 
@@ -32,12 +32,15 @@ class StoreError(Exception):
 
 
 def plain_str(value: str) -> str:
-    """Without Ansible's subclass, which pathlib can reject before Python 3.12."""
+    """Convert Ansible's str subclass to a plain str. Before Python 3.12, pathlib can reject the subclass."""
     return str.__str__(value)  # pylint: disable=unnecessary-dunder-call
 
 
 class Options:
-    """Read from the first control plane host, then localhost. Each property raises StoreError for an invalid value."""
+    """The snapshot variables of the first control plane host, falling back to those of localhost.
+
+    Each property raises StoreError for an invalid value.
+    """
 
     def __init__(self, groups: Mapping[str, Sequence[str]], hostvars: Mapping[str, Any]) -> None:
         hosts = (*groups.get("kube_control_plane", ())[:1], "localhost")
@@ -72,7 +75,7 @@ class Options:
 
     @property
     def hosts(self) -> list[str]:
-        """The hosts that get a copy."""
+        """The hosts that receive a copy of the snapshot."""
         value = self._value(HOSTS, [])
         names = value if isinstance(value, (list, tuple)) else str(value).replace(",", " ").split()
         if unknown := [name for name in names if name not in self._inventory]:
@@ -123,7 +126,7 @@ class Options:
 
     def _path(self, name: str) -> Path | None:
         value = self._value(name, "")
-        # Up to ansible-core 2.18, a template with an undefined variable is returned as it is.
+        # Up to ansible-core 2.18, a template with an undefined variable is returned unrendered.
         if not isinstance(value, str) or "{{" in value:
             raise StoreError(f"{name} is {show(value)}; expected a path on the control node.")
         return self.inventory_dir / os.path.expanduser(plain_str(value)) if value else None

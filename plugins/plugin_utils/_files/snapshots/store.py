@@ -5,9 +5,9 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The snapshot directory on the control node. Functions raise StoreError and OSError.
+"""Manage the snapshot directory on the control node. Functions raise StoreError and OSError.
 
-staging is a private temporary directory. Nothing unencrypted is written elsewhere if there are recipients.
+`staging` is a private temporary directory. If age recipients are set, no unencrypted data is written outside it.
 """
 
 from __future__ import annotations
@@ -29,7 +29,7 @@ from . import age, cluster_files
 from .options import IDENTITY, StoreError
 
 TIME = "%Y-%m-%dT%H-%M-%SZ"
-# The kinds, as they follow the time in a name. Each kind is rotated on its own.
+# The snapshot kinds, as suffixes after the timestamp in a file name. Each kind is rotated separately.
 REQUESTED, AUTOMATIC, WITHOUT_KEYS = "", ".auto", ".nokeys"
 LATEST = "latest"
 _NAME = re.compile(r"(.*Z)(|\.auto|\.nokeys)\.tar\.gz(\.age)?")
@@ -45,7 +45,7 @@ def taken(path: Path) -> datetime | None:
 
 
 def snapshots(directory: Path) -> list[Path]:
-    """Oldest first."""
+    """Return the snapshots in the directory, oldest first."""
     return sorted(filter(taken, directory.glob("*Z.*tar.gz*")))
 
 
@@ -55,7 +55,7 @@ def kind(path: Path) -> str:
 
 
 def file_name(time: str, content: archive.Archive, encrypted: bool, automatic: bool = False) -> str:
-    # An external CA lacks only ca.key.
+    # Test for sa.key, because a cluster with an external CA has no ca.key.
     has_keys = "kubernetes/sa.key" not in content.missing
     label = WITHOUT_KEYS if not has_keys else AUTOMATIC if automatic else REQUESTED
     return f"{time}{label}.tar.gz{'.age' if encrypted else ''}"
@@ -69,7 +69,7 @@ def latest(directory: Path) -> Path | None:
 
 
 def prepare(directory: Path, recipients: Sequence[str]) -> None:
-    """Fail now if a snapshot could not be stored."""
+    """Create the directory, and fail early if a snapshot could not be encrypted or written there."""
     if recipients:
         age.encrypt(Path(os.devnull), Path(os.devnull), recipients)
     if not directory.is_dir():
@@ -88,15 +88,15 @@ def add(
     automatic: bool = False,
     lacking: Sequence[str] = (),
 ) -> tuple[Path, archive.Archive]:
-    """Store staging/etcd.tar.gz, with the keys in staging/pki if it comes from a dedicated etcd host.
+    """Store staging/etcd.tar.gz, adding the keys in staging/pki if it comes from a dedicated etcd host.
 
-    attached are the files of the cluster directory, and lacking names those that are left out.
+    `attached` are the files of the cluster directory, and `lacking` lists the files that were omitted.
     """
     source, database = staging / "etcd.tar.gz", staging / archive.DATABASE
     try:
         with database.open("wb") as file:
             whole = _with_keys(archive.read(source, file), staging / "pki")
-        # A host must not add files to the cluster directory.
+        # Drop any cluster directory files from the fetched archive: a host must not be able to add them.
         files = {**cluster_files.others(whole.files), **(attached or {})}
         cluster = {key: value for key, value in whole.cluster.items() if key != cluster_files.LACKS}
         cluster |= {cluster_files.LACKS: "\n".join(lacking)} if lacking else {}
@@ -122,10 +122,10 @@ def add(
 
 
 def prune(new: Path, kept: int, unfinished: int | None = None) -> list[Path]:
-    """Delete and return the oldest snapshots of the kind of new. 0 keeps all.
+    """Keep the newest `kept` snapshots of the same kind as `new` (0 keeps all). Delete and return the rest.
 
-    new stays even if the clock was set back. So does the first snapshot of the change that started at the time
-    unfinished.
+    `new` is always kept, even if the clock was set back. So is the first snapshot taken since `unfinished`, the start
+    time of an unfinished change.
     """
     others = [path for path in snapshots(new.parent) if path != new and kind(path) == kind(new)]
     since = [
@@ -171,7 +171,7 @@ def load(path: Path, staging: Path, identity: Path | None) -> tuple[Path, archiv
 
 
 def extract_keys(content: archive.Archive, staging: Path) -> dict[str, list[str]]:
-    """Write the files that a rebuild installs. Returns their paths, for etcd and for Kubernetes."""
+    """Write the key files that a rebuild installs to `staging`. Return their paths for etcd and for Kubernetes."""
     paths: dict[str, list[str]] = {}
     for kind in (archive.ETCD, archive.KUBERNETES):
         files = content.key_files(kind)
@@ -183,7 +183,7 @@ def extract_keys(content: archive.Archive, staging: Path) -> dict[str, list[str]
 
 
 def extract_etcd_certificates(content: archive.Archive, staging: Path) -> list[str]:
-    """Write the whole certificate directory of etcd as a host service. Returns the paths."""
+    """Write the certificate directory of an etcd that runs as a host service to `staging`. Return the paths."""
     target, source = (
         staging / "etcd-certificates",
         posixpath.dirname(content.ca_paths.get(archive.ETCD, "")),

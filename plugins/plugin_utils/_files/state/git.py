@@ -20,14 +20,14 @@ from .. import private_file
 from .store import DIRECTORY
 
 SHARED = ("deployed.json", "hosts.json", "init.json", "settings.json")
-# These rules take precedence over "/.k8n/*" in the directory above, whichever release of init wrote that.
+# These rules override "/.k8n/*" in the parent .gitignore, whichever release of init wrote that file.
 RULES = "*\n" + "".join(f"!/{name}\n" for name in (".gitignore", *SHARED))
 _PRIVATE = ("artifacts", "batches", "credentials", "logs", "reports")
 _TIMEOUT_SECONDS = 20
 
 
 def protect(directory: Path) -> None:
-    """Write .k8n/.gitignore unless it exists. If that fails, so does the write of the state file, with the cause."""
+    """Write .k8n/.gitignore unless it exists. Errors are ignored: writing the state file then reports the cause."""
     path = directory / DIRECTORY / ".gitignore"
     with contextlib.suppress(OSError):
         if not path.exists():
@@ -36,7 +36,7 @@ def protect(directory: Path) -> None:
 
 
 def warnings(directory: Path) -> Iterator[str]:
-    """Shared files that git ignores and, in a directory made by init, private ones that it does not."""
+    """Warn about shared files that git ignores and, if init made the directory, private ones that it does not."""
     shared = [str(DIRECTORY / name) for name in SHARED if (directory / DIRECTORY / name).is_file()]
     from_init = (directory / DIRECTORY / "init.json").is_file()
     private = [name for name in _PRIVATE if from_init and (directory / name).is_dir()]
@@ -50,7 +50,7 @@ def warnings(directory: Path) -> Iterator[str]:
         )
     except (OSError, subprocess.SubprocessError):
         return
-    # 128 outside a repository.
+    # git exits with 128 outside a repository.
     if done.returncode not in (0, 1):
         return
     ignored = done.stdout.decode(errors="replace").splitlines()

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The record of unfinished operations: how to resume them, and what an upgrade has done. Functions raise StateError."""
+"""Record unfinished operations: how to resume them, and an upgrade's progress. Functions raise StateError."""
 
 from __future__ import annotations
 
@@ -22,14 +22,14 @@ from .store import DIRECTORY, StateFile, deleting
 
 APPLY, MAINTAIN, RESTORE, UP = "apply", "maintain", "restore", "up"
 RUNNING, INTERRUPTED, FAILED, FINISHED = "running", "interrupted", "failed", "finished"
-# What the last operation printed after it lost its terminal.
+# The log of the last operation's output after it lost its terminal.
 OUTPUT = DIRECTORY / "operation.log"
 _T = TypeVar("_T")
 
 
 @dataclass
 class Attempt:
-    """The last run of an operation. command has no secrets. A killed run stays RUNNING in the file."""
+    """The last run of an operation. `command` contains no secrets. A killed run stays RUNNING in the file."""
 
     command: str = "ansible-playbook k8n.cluster.apply -b"
     cwd: str = ""
@@ -38,25 +38,25 @@ class Attempt:
     log: str = ""
     state: str = INTERRUPTED
     step: str = ""
-    # When the unfinished attempt before this one began, or 0.
+    # The start time of the earlier unfinished attempt that this one resumes, or 0.
     resumes: int = 0
 
 
 @dataclass
 class Upgrade:
-    """By host name."""
+    """The progress of an upgrade. Hosts are identified by name."""
 
     # A digest of the versions and settings that each host gets.
     targets: dict[str, str] = field(default_factory=dict)
     done: list[str] = field(default_factory=list)
-    # The order in which the current run of Kubespray drains them.
+    # The batches of hosts, in the order in which the current Kubespray run drains them.
     waves: list[list[str]] = field(default_factory=list)
-    # Those that the user has cordoned.
+    # The hosts that the user has cordoned.
     kept: list[str] = field(default_factory=list)
     is_uncordoned: bool = False
-    # Those that have passed Kubespray's plays before the first drain.
+    # The hosts that have completed Kubespray's plays before the first drain.
     prepared: list[str] = field(default_factory=list)
-    # Those that had the old kubelet when this attempt began.
+    # The hosts that had the old kubelet when this attempt began.
     outdated: list[str] = field(default_factory=list)
 
     def drains(self, waves: list[list[str]]) -> None:
@@ -72,13 +72,17 @@ class Upgrade:
 
     @property
     def cordons(self) -> list[str]:
-        """The hosts whose cordon, if they have one, is the upgrade's."""
+        """The hosts that the upgrade, not the user, may have left cordoned."""
         return [host for host in self.active if host not in self.kept and not self.is_uncordoned]
 
 
 @dataclass
 class Record:
-    """started is the first attempt of an unfinished apply, or 0. It protects the snapshot from before that change."""
+    """The content of operation.json.
+
+    `started` is the start time of the first attempt of an unfinished apply, or 0. It protects the snapshot taken before
+    that change from pruning.
+    """
 
     started: int = 0
     attempts: dict[str, Attempt] = field(default_factory=dict)
@@ -100,7 +104,7 @@ def _typed(kind: type[_T], data: dict[str, Any]) -> _T:
 
 def _parse(data: dict[str, Any]) -> Record:
     started = int(data["started"])
-    # 0.3.0 records only that.
+    # A file written by release 0.3.0 has only `started`.
     if "attempts" not in data:
         return Record(started, {APPLY: Attempt(began=started)})
     attempts = {name: _typed(Attempt, each) for name, each in data["attempts"].items()}
@@ -136,7 +140,7 @@ def read(directory: Path) -> Record:
 
 @contextmanager
 def editing(directory: Path) -> Iterator[Record]:
-    """An empty record leaves no file."""
+    """Yield the record for editing, then save it. If the record is empty, delete the file."""
     record = read(directory)
     yield record
     if record != Record():
@@ -146,7 +150,7 @@ def editing(directory: Path) -> Iterator[Record]:
 
 
 def begin(directory: Path) -> None:
-    """A retry keeps the time of the first attempt."""
+    """Record the start time of an apply. A retry keeps the time of the first attempt."""
     with editing(directory) as record:
         record.started = record.started or int(time.time())
 
@@ -164,7 +168,10 @@ def note_step(directory: Path, step: str) -> None:
 
 
 def settle(directory: Path, *names: str) -> None:
-    """The cluster shows that these operations need no resume. One that still runs ends its own record."""
+    """Forget these unfinished operations, because the live cluster shows that they need no resume.
+
+    Does nothing while an operation is running: that operation updates its own record.
+    """
     if not is_running(directory):
         with editing(directory) as record:
             record.forget(*{*names} - ({*record.attempts} - {*record.unfinished}))
@@ -174,7 +181,7 @@ def settle(directory: Path, *names: str) -> None:
 
 @contextmanager
 def holding(directory: Path) -> Iterator[None]:
-    """Marks the operation as running. Unlike a process ID, the mark ends with a kill or a reboot."""
+    """Mark the operation as running with a flock. Unlike a PID file, the lock disappears on a kill or reboot."""
     with ExitStack() as stack:
         with suppress(OSError):
             _lock(stack, directory, fcntl.LOCK_SH)

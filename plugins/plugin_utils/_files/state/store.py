@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Read and write stored JSON files: versioned, atomic, and never over a file that could not be read."""
+"""Read and write versioned JSON state files. Writes are atomic, and never overwrite an unreadable file."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ _T = TypeVar("_T")
 
 
 def deleting(text: str) -> Fix:
-    """The recovery of a file that can be deleted."""
+    """Build the recovery advice for a damaged file that can simply be deleted."""
     return Fix(text, [on_control_node("rm {path}")])
 
 
@@ -52,10 +52,10 @@ class DamagedError(StateError):
 
 @dataclass(frozen=True)
 class StateFile(Generic[_T]):
-    """One kind of stored file.
+    """One kind of state file.
 
-    parse gets the JSON object of any version from oldest to version and migrates it. A file without a version has
-    version 0. recovery is the fix for a damaged file; {path} in it is filled in, quoted for a shell.
+    `parse` receives the JSON object of any version from `oldest` to `version`, and migrates it. A file without a
+    version has version 0. `recovery` is the fix for a damaged file; {path} in it is replaced by the shell-quoted path.
     """
 
     path: Path
@@ -68,7 +68,7 @@ class StateFile(Generic[_T]):
     indent: int | None = 1
 
     def dumps(self, data: Mapping[str, Any]) -> str:
-        """The content of a file of the current version."""
+        """Serialize `data` as a file of the current version."""
         versioned = {"version": self.version, **data}
         return json.dumps(versioned, indent=self.indent, sort_keys=self.sort_keys) + "\n"
 
@@ -106,7 +106,7 @@ class StateFile(Generic[_T]):
             raise DamagedError(path, _cause(exc), fix) from exc
 
     def read(self, directory: Path, adopt: bool = False) -> _T | None:
-        """None if the file does not exist, and with adopt also if it is damaged. Raises StateError."""
+        """Parse the file. Return None if it is missing, or if it is damaged and `adopt` is true. Raises StateError."""
         content = self._content(directory)
         try:
             return None if content is None else self.loads(content, directory)
@@ -120,7 +120,7 @@ class StateFile(Generic[_T]):
     ) -> str:
         """Store text from dumps() if it differs, and return the previous content. Raises StateError.
 
-        Only adopt replaces a damaged file, and it keeps a copy beside it.
+        A damaged file is replaced only if `adopt` is true, and a copy is kept beside it.
         """
         path = directory / self.path
         before = self._content(directory)
