@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""One run of up, apply, maintain or restore, from its last question to its result."""
+"""Record one run of up, apply, maintain or restore, from its last confirmation prompt to its result."""
 
 from __future__ import annotations
 
@@ -23,14 +23,17 @@ from .child import StoppedError
 
 
 def without_terminal(directory: Path) -> AbstractContextManager[None]:
-    """Meanwhile, the loss of the terminal does not stop the run."""
+    """Return a context in which the run continues if its terminal is closed."""
     return hangup.survived(directory / operation.OUTPUT, streams.STANDARD[1:])
 
 
 @contextmanager
 def recorded(directory: Path, name: str) -> Iterator[None]:
-    """Any exception leaves the operation unfinished. Raises StateError."""
-    # up takes the cluster lock only in its child run, which is then refused.
+    """Record the enclosed code as an attempt of the operation `name`. Raises StateError.
+
+    Any exception leaves the operation marked as unfinished.
+    """
+    # Keep the record of the running operation. up takes the lock only in its child run, which will be refused.
     if name == operation.UP and operation.is_running(directory):
         streams.say(notice.of(directory).text)
         yield
@@ -48,7 +51,7 @@ def recorded(directory: Path, name: str) -> Iterator[None]:
         own.resumes = record.unfinished.get(name, operation.Attempt()).began
         others = {other: each for other, each in record.unfinished.items() if other != name}
         record.attempts = {**others, name: own}
-    # An earlier import of the same playbook may be writing to it.
+    # Keep the output file if a stream is lost: an earlier import of the same playbook may be writing to it.
     if not any(map(hangup.is_lost, streams.STANDARD[1:])):
         (directory / operation.OUTPUT).unlink(missing_ok=True)
     state = operation.FAILED
@@ -68,8 +71,8 @@ def _end(directory: Path, name: str, own: operation.Attempt, state: str) -> None
         own = record.attempts.get(name, own)
         own.state, own.log = state, journal.Operation.read(journal.own()).log
         if state == operation.FINISHED:
-            # It has verified the cluster, so a repeated restore would only discard its work.
+            # The operation has verified the cluster, so repeating an unfinished restore would only discard its work.
             record.forget(name, operation.RESTORE, operation.UP)
-        # Nobody has seen a result that went to the file.
+        # Also keep a successful attempt if its output went to the file, because the user has not seen the result.
         if state != operation.FINISHED or (directory / operation.OUTPUT).exists():
             record.attempts[name] = own

@@ -21,16 +21,16 @@ from . import processes, streams, supervisor
 
 
 class StoppedError(Exception):
-    """This run received a signal or was killed. Nothing more may start."""
+    """This run received a signal or was killed, so no further command may start."""
 
 
 def run(command: supervisor.Command) -> int:
-    """Its exit status. Raises StoppedError, after the command has stopped."""
+    """Run the command and return its exit status. Raises StoppedError, but only after the command has stopped."""
     return supervised(partial(supervisor.supervise, command))
 
 
 def supervised(work: Callable[[int, int, int], int]) -> int:
-    """The same for a function that takes main, lifeline and output, as supervisor.supervise does."""
+    """Like run(), for a function that takes `main`, `lifeline` and `output` as supervisor.supervise does."""
     main = processes.main_pid()
     if not processes.is_alive(main):
         raise StoppedError
@@ -65,7 +65,10 @@ def supervised(work: Callable[[int, int, int], int]) -> int:
 
 
 def _wait(pid: int, lines: int, main: int, received: list[int]) -> int:
-    """Not until end of file: a daemon that the command started may keep the pipe open."""
+    """Display the child's output until it exits, and return its exit status.
+
+    This does not wait for end of file, because a daemon that the command started may keep the pipe open.
+    """
     pending, ended, status = b"", 0, 0
     while True:
         if select.select([lines], [], [], 0 if ended else processes.POLL_SECONDS)[0]:

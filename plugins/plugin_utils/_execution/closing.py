@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The snapshot with which deploy, apply and restore end."""
+"""The snapshot that deploy, apply and restore take at their end."""
 
 from __future__ import annotations
 
@@ -28,7 +28,10 @@ from .parent import Parent
 
 
 def is_needed(options: Options, hosts: Collection[Installed], operation: str) -> bool:
-    """An apply without steps takes one only if the newest is known to be outdated, as after an interruption."""
+    """Return whether a closing snapshot is needed.
+
+    An apply without steps takes one only if the newest snapshot is known to be outdated, as after an interruption.
+    """
     try:
         newest = store.latest(options.directory)
         if held := newest and coverage.read(options.inventory_dir, newest):
@@ -39,7 +42,10 @@ def is_needed(options: Options, hosts: Collection[Installed], operation: str) ->
 
 
 def take(parent: Parent, options: Options, operation: str, rotate: bool) -> bool:
-    """The change is done and verified, so a failed snapshot is a warning. Raises RefusedError if interrupted."""
+    """Take the snapshot, and return whether it succeeded. Raises RefusedError if interrupted.
+
+    A failure is only a warning, because the change is already done and verified.
+    """
     call = runs.caller(
         parent, f"k8n.cluster.{operation}", options.inventory_dir, ("tags", "skip_tags"), False
     )

@@ -21,7 +21,7 @@ from .._progress import command
 from .._progress.command import INHERITED
 from . import options
 
-# Not --limit, --tags or --check, which apply to one run, nor SSH arguments, which can contain any secret.
+# The options to repeat. --limit, --tags and --check apply to one run only, and SSH arguments can contain secrets.
 _REPEATED = frozenset({
     "inventory", "vault_ids", "vault_password_files", "ask_vault_pass", "remote_user", "private_key_file", "ask_pass",
     "connection_password_file", "become_method", "become_user", "become_ask_pass", "become_password_file",
@@ -31,16 +31,19 @@ _PLAYBOOK = re.compile(
     r"^ +ansible-playbook(?= (?:k8n\.cluster|kubernetes_sigs\.kubespray)\.(?!(?:init|controller|up)\b))",
     re.MULTILINE,
 )
-# From here on, the commands are for a directory that has its own inventory.
+# Commands after this marker run in another directory, which has its own inventory.
 _ELSEWHERE = re.compile(r"^( +cd |In the cluster directory, )", re.MULTILINE)
 
 
 def added(text: str) -> str:
-    """The text with the options in each playbook command. They come first, so the command's own -e has precedence."""
+    """Insert this run's options into each playbook command in `text`.
+
+    They are inserted first, so that the command's own -e takes precedence.
+    """
     here, *elsewhere = _ELSEWHERE.split(text, maxsplit=1)
     if not _PLAYBOOK.search(here) or not (given := of_run()):
         return text
-    # The recorded command of an operation has them already.
+    # Skip lines that already have the options, such as the recorded command of an operation.
     lines = (
         line
         if f" {given} " in f"{line} "
@@ -51,7 +54,10 @@ def added(text: str) -> str:
 
 
 def of_run(without: Collection[str] = ()) -> str:
-    """The options as shell text. Empty if one contains a secret or names a pipe, or outside ansible-playbook."""
+    """Return this run's options as shell text.
+
+    Return "" if one of them contains a secret or names a pipe, or if this is not an ansible-playbook run.
+    """
     if INHERITED in os.environ:
         return os.environ[INHERITED]
     if "start_at_task" not in context.CLIARGS:

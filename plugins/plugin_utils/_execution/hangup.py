@@ -5,9 +5,9 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""An operation outlives its terminal, and prints to a file from then on.
+"""Keep an operation running after its terminal is closed, with its output redirected to a file.
 
-At any other time a hangup ends the run as usual: Ansible would wait for the answer to a prompt forever.
+Outside an operation, SIGHUP terminates the run as usual: otherwise Ansible would wait forever at a prompt.
 """
 
 from __future__ import annotations
@@ -24,12 +24,12 @@ from . import processes
 
 
 def _link() -> Path:
-    """It exists while the run is protected, and names the file."""
+    """Return the path of a symlink to the output file. The symlink exists only while the run survives hangups."""
     return processes.run_directory() / "k8n-output"
 
 
 def install() -> None:
-    """In the main process. Its tasks inherit the handler."""
+    """Install the SIGHUP handler. Call this in the main process; its tasks inherit the handler."""
     if (
         threading.current_thread() is threading.main_thread()
         and signal.getsignal(signal.SIGHUP) == signal.SIG_DFL
@@ -47,7 +47,7 @@ def _hung_up(number: int, _frame: object) -> None:
 
 
 def is_lost(descriptor: int) -> bool:
-    """Whether it is a closed terminal, or a pipe without a reader."""
+    """Return whether the descriptor is a closed terminal, or a pipe without a reader."""
     poll = select.poll()
     poll.register(descriptor, select.POLLOUT)
     return any(events & (select.POLLERR | select.POLLHUP) for _descriptor, events in poll.poll(0))
@@ -55,7 +55,7 @@ def is_lost(descriptor: int) -> bool:
 
 @contextmanager
 def replacement() -> Iterator[int]:
-    """The descriptor of the file. Raises OSError outside an operation."""
+    """Open the output file that replaces a lost stream. Raises OSError outside an operation."""
     descriptor = os.open(_link().readlink(), os.O_WRONLY | os.O_APPEND | os.O_CREAT, 0o600)
     try:
         yield descriptor
@@ -65,7 +65,7 @@ def replacement() -> Iterator[int]:
 
 @contextmanager
 def survived(output: Path, streams: tuple[int, ...]) -> Iterator[None]:
-    """streams are the standard output and error of the main process."""
+    """Survive a hangup in this context by writing to `output`. `streams` are the main process's stdout and stderr."""
     with suppress(FileExistsError):
         _link().symlink_to(output)
     try:
@@ -74,6 +74,6 @@ def survived(output: Path, streams: tuple[int, ...]) -> Iterator[None]:
         if not any(map(is_lost, streams)):
             _link().unlink(missing_ok=True)
         else:
-            # A closed pipe sends no signal.
+            # A closed pipe causes no SIGHUP, so send one to make the main process switch to the file.
             with suppress(OSError):
                 os.kill(processes.main_pid(), signal.SIGHUP)

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Child runs from the deprecated lookups, which stand in the hosts of a play."""
+"""Start child runs from the deprecated lookups, which are used in the `hosts` keyword of a play."""
 
 from __future__ import annotations
 
@@ -20,12 +20,12 @@ from ansible.utils.display import Display
 from .._ansible.refused import RefusedError
 
 _READ_ONLY = ("check", "syntax", "listhosts", "listtasks", "listtags")
-# By path: its version after the run, and the error. Ansible evaluates the hosts of a play several times.
+# Path -> (its mtime after the run, the error). Needed because Ansible evaluates a play's hosts several times.
 _finished: dict[Path, tuple[int, str]] = {}
 
 
 def run_once(path: Path, run: Callable[[], object]) -> None:
-    """Run, unless that was done for this version of the file. Raises AnsibleError."""
+    """Call `run`, unless it has already run for this version of the file. Raises AnsibleError."""
     if any(map(context.CLIARGS.get, _READ_ONLY)):
         return
     version, error = _finished.get(path, (-1, ""))

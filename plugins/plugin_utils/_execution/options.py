@@ -15,7 +15,7 @@ from typing import NamedTuple
 
 
 class Option(NamedTuple):
-    """name is its key in context.CLIARGS; words are the flag and any value."""
+    """A command-line option. `name` is its key in context.CLIARGS; `words` are the flag and its value, if any."""
 
     name: str
     words: tuple[str, ...]
@@ -23,7 +23,7 @@ class Option(NamedTuple):
 
 def of_command(argv: list[str]) -> list[Option]:
     """The options of a command line that ansible-playbook has accepted."""
-    # Importing ansible.cli checks the standard streams, and exits if they are not those of a command.
+    # Imported here, because importing ansible.cli exits if the standard streams are not those of a command-line run.
     from ansible.cli.playbook import PlaybookCLI
 
     cli = PlaybookCLI(argv)
@@ -32,7 +32,7 @@ def of_command(argv: list[str]) -> list[Option]:
 
 
 def split(arguments: Sequence[str], actions: Mapping[str, Action]) -> Iterator[Option]:
-    """The options among arguments that a parser with these actions, by flag, has accepted."""
+    """Yield the options in an accepted command line. `actions` maps the parser's flags to argparse actions."""
     words = iter(arguments)
     for word in words:
         if word == "--":
@@ -49,7 +49,7 @@ def split(arguments: Sequence[str], actions: Mapping[str, Action]) -> Iterator[O
 
 
 def _flags(word: str, actions: Mapping[str, Action]) -> Iterator[tuple[str, str | None]]:
-    """Each flag in a word, with the value attached to it: --user=admin, --use, -bKuadmin."""
+    """Yield (flag, attached value) for each flag in a word such as --user=admin, --use or -bKuadmin."""
     if word.startswith("--"):
         prefix, equals, value = word.partition("=")
         flag = min((each for each in actions if each.startswith(prefix)), key=len)

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What a child run inherits from this one: options, environment, passwords and the variables of the import."""
+"""Pass this run's options, environment, passwords and import variables on to a child run."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ from .supervisor import Command
 
 
 def is_imported(playbook: str) -> bool:
-    """Whether the command line names something other than this playbook of the collection."""
+    """Return whether this playbook of the collection was imported, rather than named on the command line."""
     path = Path(__file__).resolve().parents[3] / "playbooks" / f"{playbook.rpartition('.')[2]}.yml"
     return not any(
         each.removesuffix(".yml") == playbook or Path(each).resolve() == path
@@ -36,7 +36,7 @@ def is_imported(playbook: str) -> bool:
 
 
 class Parent:
-    """This run. task is None in a lookup, which has neither the passwords nor an import."""
+    """The parent of child runs. In a lookup, `task` is None, and no passwords or variables are passed on."""
 
     def __init__(self, loader: Any, task: Any = None) -> None:
         self._loader, self._task = loader, task
@@ -44,11 +44,14 @@ class Parent:
         self.extra_vars = load_extra_vars(loader)
 
     def argv(self, playbook: str, without: Collection[str]) -> list[str]:
-        """This run's command without its playbooks and the named options. playbook is the one that starts the child."""
+        """Return this run's command line without its playbooks and the options in `without`.
+
+        `playbook` is the playbook that starts the child run.
+        """
         dropped = {*without, "start_at_task"}
         if self._task:
             dropped.update(passwords.OPTIONS)
-            # Tags that select an import select all of it.
+            # If --tags selected this import, the child runs in full.
             if set(context.CLIARGS["tags"]) & {*self._task.tags, "tagged", "untagged"} - {"always"}:
                 dropped.add("tags")
             if is_imported(playbook):
@@ -60,7 +63,7 @@ class Parent:
         return [sys.argv[0], *first, *kept]
 
     def run(self, argv: Sequence[str], playbook: str, environment: Mapping[str, str]) -> int:
-        """Run a command of which playbook is one word. Returns its exit status; raises child.StoppedError."""
+        """Run `argv`, which contains `playbook`, and return its exit status. Raises child.StoppedError."""
         with tempfile.TemporaryDirectory(prefix=GENERATED, dir=processes.run_directory()) as name:
             directory = Path(name)
             secrets = (
@@ -81,11 +84,11 @@ class Parent:
 def _environment() -> dict[str, str]:
     found = {**os.environ, "PYTHONUNBUFFERED": "1", journal.PARENT: str(journal.own())}
     if streams.in_runner():
-        # ansible-runner would take the child's recap for that of the job.
+        # ansible-runner would mistake the child's recap for the job's.
         del found["ANSIBLE_STDOUT_CALLBACK"]
         if original := found.get("ORIGINAL_STDOUT_CALLBACK"):
             found["ANSIBLE_STDOUT_CALLBACK"] = original
-    # Ansible also searches beside the playbook, and the child runs a different one.
+    # Ansible also searches for plugins next to the playbook, but the child runs a different playbook.
     playbooks = [Path(each).absolute() for each in context.CLIARGS["args"] if Path(each).is_file()]
     for name, variable, configured in (
         ("collections", "ANSIBLE_COLLECTIONS_PATH", C.COLLECTIONS_PATHS),

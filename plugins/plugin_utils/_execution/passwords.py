@@ -30,8 +30,8 @@ OPTIONS = (
 
 
 def typed() -> dict[str, Any]:
-    """The passwords from prompts and password files. Works only in a task."""
-    # In the action's own copy, the variables of its host have replaced the passwords that were typed.
+    """Return the passwords from prompts and password files. Works only in a task."""
+    # Use the worker's play context: in the action's own copy, host variables have replaced the typed passwords.
     worker: Any = multiprocessing.current_process()
     return {
         "connection": worker._play_context.password,
@@ -40,8 +40,8 @@ def typed() -> dict[str, Any]:
 
 
 def handed_over(loader: Any, directory: Path) -> Command:
-    """What to add to the child's command. Works only in a task."""
-    # ansible.cfg can ask for a prompt, too.
+    """Return the arguments, environment and pipes that pass the passwords to a child. Works only in a task."""
+    # Disable the prompts that ansible.cfg may enable.
     environment = {
         f"ANSIBLE_{name.upper()}": "false" for name in _PROMPTS if context.CLIARGS.get(name)
     }
@@ -64,7 +64,7 @@ def handed_over(loader: Any, directory: Path) -> Command:
 
 
 def _script(pipe: Path) -> Path:
-    """Ansible strips spaces from a password file, but not from the output of a script."""
+    """Write a script that prints the password. Ansible strips spaces from a password file, but not from a script."""
     path = pipe.with_suffix(".sh")
     path.write_text('#!/bin/sh\nexec cat "${0%.sh}"\n', encoding="utf-8")
     path.chmod(0o700)

@@ -25,7 +25,7 @@ POLL_SECONDS = 0.1
 
 
 def main_pid() -> int:
-    """The main process of this Ansible run."""
+    """Return the process ID of this Ansible run's main process."""
     parent = multiprocessing.parent_process()
     return parent.pid if parent and parent.pid else os.getpid()
 
@@ -36,7 +36,7 @@ def run_directory() -> Path:
 
 
 def _stat(pid: int) -> list[str]:
-    """The fields of proc_pid_stat(5) from the state on; empty without /proc."""
+    """Return the fields of proc_pid_stat(5), starting with the state. Empty without /proc."""
     try:
         return Path(f"/proc/{pid}/stat").read_bytes().rpartition(b")")[2].decode().split()
     except OSError:
@@ -44,7 +44,7 @@ def _stat(pid: int) -> list[str]:
 
 
 def is_alive(pid: int) -> bool:
-    """A zombie is not."""
+    """Return whether the process exists and is not a zombie."""
     try:
         os.kill(pid, 0)
     except OSError:
@@ -53,20 +53,23 @@ def is_alive(pid: int) -> bool:
 
 
 def is_suspended(pid: int) -> bool:
-    """As after Ctrl-Z."""
+    """Return whether the process is stopped, as after Ctrl-Z."""
     return _stat(pid)[:1] == ["T"]
 
 
 def is_foreground(pid: int) -> bool:
-    """Whether keyboard input is meant for it. tcgetpgrp() works only within its session."""
+    """Return whether the process is in the terminal's foreground group.
+
+    This reads /proc, because tcgetpgrp() works only within the process's session.
+    """
     fields = _stat(pid)
     return not fields or fields[5] in (fields[2], "-1")
 
 
 def detach(work: Callable[[], int], keep: Collection[int]) -> int:
-    """Fork work into its own session, beyond signals to the run's process group. Returns its pid.
+    """Fork `work` into its own session, where signals to the run's process group miss it. Return its pid.
 
-    Only the descriptors in keep are inherited, so that no reader of Ansible's pipes waits for it.
+    Only the descriptors in `keep` are inherited, so that readers of Ansible's pipes do not wait for it.
     """
     if pid := os.fork():
         return pid
@@ -74,11 +77,11 @@ def detach(work: Callable[[], int], keep: Collection[int]) -> int:
     try:
         os.setsid()
         for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
-            # Not SIG_IGN, which the commands that it starts would inherit.
+            # Use a no-op handler, because commands started from here would inherit SIG_IGN.
             signal.signal(number, lambda *_arguments: None)
         null = os.open(os.devnull, os.O_RDWR)
         for descriptor in set(map(int, os.listdir("/dev/fd"))) - {null, *keep}:
-            # Not closed: inherited objects would write to whatever reuses the number.
+            # Redirect instead of closing: inherited file objects would write to whatever reuses the descriptor.
             os.dup2(null, descriptor)
         code = work()
     finally:
@@ -86,7 +89,10 @@ def detach(work: Callable[[], int], keep: Collection[int]) -> int:
 
 
 def remove_run_directory_at_exit() -> None:
-    """Ansible leaves it behind if a signal ends the run. Call this before writing a secret there."""
+    """Delete the run directory when the run exits. Call this before writing a secret there.
+
+    Ansible leaves the directory behind if a signal terminates the run.
+    """
     directory, watched = run_directory(), (main_pid(), os.getpid())
 
     def remove() -> int:
@@ -100,7 +106,7 @@ def remove_run_directory_at_exit() -> None:
 
 
 class Group(contextlib.AbstractContextManager["Group"]):
-    """Processes of this run that others can wait for without being their parent."""
+    """A set of this run's processes, which other processes can wait for without being their parent."""
 
     def __init__(self, name: str) -> None:
         self.descriptor = os.open(run_directory() / f"k8n-{name}", os.O_RDWR | os.O_CREAT, 0o600)
@@ -109,7 +115,7 @@ class Group(contextlib.AbstractContextManager["Group"]):
         os.close(self.descriptor)
 
     def join(self) -> None:
-        """Membership lasts until the last process has closed the descriptor."""
+        """Join the group. Membership lasts until every process that inherited the descriptor has closed it."""
         fcntl.flock(self.descriptor, fcntl.LOCK_SH)
 
     def wait(self) -> None:

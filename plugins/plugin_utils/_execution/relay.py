@@ -23,13 +23,13 @@ from . import hangup, streams
 from .processes import POLL_SECONDS
 
 _LOCAL_MODES = 3
-# Not ISIG: Ctrl-C always reaches the parent run.
+# The terminal modes copied from the child. ISIG is excluded, so that Ctrl-C always reaches the parent run.
 _MIRRORED = termios.ECHO | termios.ICANON
 _CHUNK = 65536
 
 
 class Relay:
-    """Copies input, output, the window size and the input mode."""
+    """Copies input, output, the window size and the input mode between the two terminals."""
 
     def __init__(self, keyboard: int, screen: int, has_input: bool) -> None:
         self._keyboard, self._screen = keyboard, screen
@@ -49,7 +49,7 @@ class Relay:
             output = os.read(self._master, _CHUNK) if self._master in ready else b""
             if listening:
                 self._resize()
-                # Before the prompt appears, so that a password is never echoed.
+                # Set the mode before the prompt is printed, so that a password is never echoed.
                 self._set_mode(termios.tcgetattr(self._master)[_LOCAL_MODES] & _MIRRORED)
             streams.write(self._screen, output.replace(b"\r\n", b"\n"))
             if self._keyboard in ready:
@@ -78,7 +78,7 @@ class Relay:
 
 
 class Pipe:
-    """Between a child run and a pipe of the parent, so that the child does not fail if the reader exits."""
+    """Forwards a child run's output to a pipe of the parent, so that the child survives if the reader exits."""
 
     def __init__(self, target: int) -> None:
         self._target, self._closed = target, threading.Event()
@@ -89,7 +89,7 @@ class Pipe:
         self._thread.start()
 
     def close(self) -> None:
-        """Print the remaining output. A daemon of the child may keep the pipe open."""
+        """Forward the remaining output without waiting for EOF: a daemon of the child may keep the pipe open."""
         self._closed.set()
         self._thread.join()
 

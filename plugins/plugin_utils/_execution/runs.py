@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The child runs of apply and up. Both return the values of a task result, or raise RefusedError."""
+"""The child runs of apply and up. steps() and site() return a task result, or raise RefusedError."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ INTERRUPTED = "Interrupted. To resume, run the same command again."
 
 
 def announce(text: str) -> None:
-    """Print a message between child runs. A summary ends with why the steps stopped, so that is left to it."""
+    """Print a message between child runs. Omit the STOPPED message if the final summary will show it."""
     if not (text.startswith(run.STOPPED) and journal.Operation.read(journal.own()).is_summarised):
         streams.say(fix_options.added(text))
 
@@ -89,8 +89,11 @@ def caller(
     without: Sequence[str] = (),
     cache_facts: bool = True,
 ) -> Callable[[Sequence[str]], int]:
-    """A function that runs one step of playbook with this run's options and lock. It raises StoppedError."""
-    # A run with --limit needs the facts that the previous one cached.
+    """Return a function that runs one step of `playbook` with this run's options and lock.
+
+    That function raises StoppedError.
+    """
+    # Drop --flush-cache: a run with --limit needs the facts that the previous run cached.
     program, *options = parent.argv(playbook, without=("flush_cache", *without))
     command = [*up.program(program), *options, *([] if context.CLIARGS.get("become") else ["-b"])]
     environment = {
@@ -103,7 +106,10 @@ def caller(
 
 
 def fact_cache(directory: Path) -> dict[str, str]:
-    """Kubespray needs the facts of hosts outside a limit. They include root's environment, so keep them private."""
+    """Return the environment that enables a private fact cache, unless one is already configured.
+
+    Kubespray needs the facts of hosts outside --limit. Facts include root's environment, so they must stay private.
+    """
     if C.CACHE_PLUGIN not in ("memory", "ansible.builtin.memory"):
         return {}
     facts = directory / DIRECTORY / "facts"
@@ -126,7 +132,7 @@ def site(parent: Parent, directory: Path, check_mode: bool = False) -> dict[str,
         extra={**parent.variables, **parent.extra_vars},
     )
     if not journal.Operation.read(journal.own()).is_summarised:
-        # An earlier import of up may have been for another cluster.
+        # Reset the journal: an earlier import of up may have been for another cluster.
         journal.Operation().write(journal.own())
     site_playbook = str(directory / up.SITE)
     environment = {

@@ -7,8 +7,8 @@
 
 """The standard streams of the main process, for use in a task.
 
-From ansible-core 2.19 on a worker has none, and Display does not flush a pipe. Strategies import an action plugin in
-the main process before they fork its worker, so the streams are duplicated on import.
+Since ansible-core 2.19, workers have no standard streams, and Display does not flush a pipe. Strategies import an
+action plugin in the main process before they fork its worker, so the streams are duplicated on import.
 """
 
 from __future__ import annotations
@@ -33,11 +33,11 @@ def _duplicate() -> tuple[int, ...]:
 
 
 STANDARD = _duplicate()
-# isatty() is false once a terminal is closed.
+# Determined now, because isatty() returns false once a terminal is closed.
 TERMINALS = frozenset(filter(os.isatty, STANDARD))
 if STANDARD:
     hangup.install()
-# Otherwise a plan or a warning would reach a pipe only after the output of the child runs that it announces.
+# Without line buffering, a plan or a warning would reach a pipe after the output of the child runs that follow it.
 if STANDARD and isinstance(sys.stdout, io.TextIOWrapper):
     sys.stdout.reconfigure(line_buffering=True)
 
@@ -53,7 +53,7 @@ def is_direct() -> bool:
 
 
 def write(descriptor: int, data: bytes) -> None:
-    """Write all of it. During an operation, a file takes the place of a lost stream."""
+    """Write all of `data`. During an operation, fall back to the output file if the stream is lost."""
     try:
         while data:
             data = data[os.write(descriptor, data) :]

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The process between a task and its child run. It stops the child if the task or its run ends, even by SIGKILL."""
+"""The process between a task and its child run. It stops the child if the task or its run exits, even by SIGKILL."""
 
 from __future__ import annotations
 
@@ -27,13 +27,16 @@ from . import processes, streams
 from .relay import Pipe, Relay
 
 GROUP = "children"
-# Each with the seconds to wait. From ansible-core 2.19 on only a signal that the child catches reaches its workers.
+# (signal, seconds to wait). Since ansible-core 2.19, only a signal that the child catches reaches its workers.
 _ESCALATION = ((signal.SIGINT, 3), (signal.SIGTERM, 3))
 _NOT_FOUND, _SIGNALLED = 127, 128
 
 
 class Command(NamedTuple):
-    """pipes are files that the command reads once. They are named pipes, so their content is never on disk."""
+    """A command to supervise. `pipes` maps paths to content that the command reads once.
+
+    They are created as named pipes, so their content is never on disk.
+    """
 
     argv: Sequence[str]
     environment: Mapping[str, str]
@@ -41,9 +44,9 @@ class Command(NamedTuple):
 
 
 def supervise(command: Command, main: int, lifeline: int, output: int) -> int:
-    """Run the command while the process main lives and the pipe lifeline is open. Returns its exit status.
+    """Run the command while the process `main` is alive and the pipe `lifeline` is open. Return its exit status.
 
-    output is the pipe for what goes through Display.
+    `output` is the pipe for output that goes through Display.
     """
     (stdin, stdout, stderr), relay, pipes = _connect(output)
     try:
@@ -80,7 +83,7 @@ def supervise(command: Command, main: int, lifeline: int, output: int) -> int:
 
 
 def _connect(output: int) -> tuple[list[int], Relay | None, list[Pipe]]:
-    """The child's standard streams. It gets none that can be lost."""
+    """Return the child's standard streams, with the relay and pipes that shield it from a closed terminal or pipe."""
     keyboard = streams.STANDARD[0] if streams.STANDARD else subprocess.DEVNULL
     targets = streams.STANDARD[1:] if streams.is_direct() else (output, output)
     terminals = [each for each in (*targets, keyboard) if each in streams.TERMINALS]
@@ -95,7 +98,7 @@ def _connect(output: int) -> tuple[list[int], Relay | None, list[Pipe]]:
         elif target == output or stat.S_ISREG(os.fstat(target).st_mode):
             found.append(target)
         else:
-            # With 2>&1, one pipe keeps the order.
+            # With 2>&1, use one pipe for both streams to keep their order.
             if not (pipes and os.path.sameopenfile(*targets)):
                 pipes.append(Pipe(target))
             found.append(pipes[-1].inlet)
@@ -108,7 +111,7 @@ def _take_terminal() -> None:
 
 def _serve(path: Path, content: bytes) -> None:
     with contextlib.suppress(OSError), open(os.open(path, os.O_WRONLY), "wb") as pipe:
-        # Ansible opens a file again to quote it in an error. That must fail, not block.
+        # Ansible reopens a file to quote it in an error. Unlink the pipe, so that this fails instead of blocking.
         path.unlink()
         pipe.write(content)
 

@@ -26,13 +26,13 @@ TEMPLATE = re.compile(r"\{[{%#]|^#jinja2:")
 
 
 def of_import(task: Any) -> dict[str, Any]:
-    """Ansible merges them into the vars of each imported play."""
+    """Return the variables of the import_playbook, which Ansible merges into the vars of each imported play."""
     given = task.get_play().vars
     return {name: given[name] for name in given if not name.startswith(_INTERNAL)}
 
 
 def playbook(name: str, given: Mapping[str, Any], manager: Any) -> bytes:
-    """A playbook that imports the named one with these variables."""
+    """Return a generated playbook that imports the playbook `name` with the `given` variables."""
     plays: list[dict[str, Any]] = [{"ansible.builtin.import_playbook": name, "vars": given}]
     if facts := _referenced(given, manager):
         tasks = [
@@ -53,7 +53,7 @@ def playbook(name: str, given: Mapping[str, Any], manager: Any) -> bytes:
 
 
 def _referenced(given: Mapping[str, Any], manager: Any) -> dict[str, dict[str, Any]]:
-    """By host, what include_vars, set_fact and register have set under a name that the import uses."""
+    """Return, by host, the values from include_vars, set_fact and register that the import's variables refer to."""
     names = {*given, *_words(given)}
     found: dict[str, dict[str, Any]] = {}
     for cache in (manager._vars_cache, manager._nonpersistent_fact_cache):
@@ -64,7 +64,7 @@ def _referenced(given: Mapping[str, Any], manager: Any) -> dict[str, dict[str, A
 
 
 def _evaluated(manager: Any, host: str, name: str, value: object) -> object:
-    """include_vars stores templates, which may refer to variables that the child lacks."""
+    """Evaluate a value if it is a template. Those from include_vars may refer to variables that the child lacks."""
     return manager._hostvars[host][name] if _words(value) else value
 
 
@@ -85,7 +85,7 @@ def is_trusted(text: str) -> bool:
 
 
 def _dump(value: object) -> bytes:
-    """YAML in which vault values stay encrypted and text from a host does not become a template."""
+    """Serialize to YAML, keeping vault values encrypted and marking text from hosts as unsafe."""
     return str(yaml.serialize(_node(value))).encode()
 
 

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""This run's side of the cluster lock, across its hosts and tasks."""
+"""Acquire and release the cluster lock for this run, across its hosts and tasks."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ _INHERITED = "K8N_PARENT_LOCK"
 
 @dataclasses.dataclass
 class _State:
-    """Kept in a file, since each task is another process."""
+    """This run's lock state. It is stored in a file, because each task runs in a separate process."""
 
     id: str
     holder: str
@@ -64,7 +64,7 @@ def _load() -> _State:
 
 
 def shared() -> dict[str, str]:
-    """The environment in which a child run uses this run's lock."""
+    """Return the environment variables with which a child run shares this run's lock."""
     state = _load()
     return {_INHERITED: state.id} if state.locked else {}
 
@@ -104,9 +104,9 @@ def claim(name: str, host: lease.Host, broken: Collection[str]) -> None:
 
 
 def confirm(required: bool) -> list[str]:
-    """The hosts that hold this run's lease. Raises RefusedError, after releasing them.
+    """Return the hosts on which this run holds a lease. On failure, release them and raise RefusedError.
 
-    One host is enough: a restore must work when most of them are lost.
+    One host is enough, because a restore must work when most hosts are lost.
     """
     state = _load()
     if state.hosts and not state.refusal:
@@ -126,6 +126,6 @@ def confirm(required: bool) -> list[str]:
 
 
 def release() -> None:
-    """Returns when the leases are gone from all reachable hosts."""
+    """Release the lock, and wait until the leases are removed from all reachable hosts."""
     _path().unlink(missing_ok=True)
     keeper.wait()

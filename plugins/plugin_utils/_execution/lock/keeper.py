@@ -5,7 +5,10 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The process that renews a lease. It also releases it, because Ansible runs no task after a failure or a kill."""
+"""The background process that renews a lease.
+
+It also releases the lease, because Ansible runs no task after a failure or a kill.
+"""
 
 from __future__ import annotations
 
@@ -22,7 +25,7 @@ _GROUP = "keepers"
 
 
 def start(host: Host, lease: Lease, marker: Path) -> None:
-    """Keep the lease while this run lives and the file marker exists."""
+    """Start a process that renews the lease while this run is alive and the file `marker` exists."""
     main = processes.main_pid()
     with processes.Group(_GROUP) as keepers, processes.Group(supervisor.GROUP) as children:
 

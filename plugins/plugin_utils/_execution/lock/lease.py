@@ -5,10 +5,10 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The cluster lock on one host: a lease file per run, written with a shell and no privileges.
+"""The cluster lock on one host: one lease file per run, written by a shell without privileges.
 
-A run writes its own file, then lists all of them, and holds the host only if it sees no other valid lease. Of two
-runs, the later writer always sees the other. No run needs to delete a file of another SSH user.
+A run writes its own file, then lists all files, and holds the lock only if it sees no other valid lease. If two runs
+compete, the later writer always sees the other's file. No run needs to delete a file of another SSH user.
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ RENEW_SECONDS = 10
 EXPIRY_SECONDS = 120
 ALL = "all"
 
-# Without line breaks: the login shell may be csh.
+# These scripts have no line breaks, because the login shell may be csh.
 _WRITE = (
     "if new=$(mktemp .k8n-lock.XXXXXXXX); then "
     r"""printf '%s\n' {content} >"$new" && chmod 644 "$new" && mv -fT "$new" k8n-lock.{id} && echo k8n-written; """
@@ -42,7 +42,7 @@ _LINE = re.compile(r"^k8n-lock\.([0-9a-f]{12}) (-?\d{1,12}) (\d{1,12}) ([^\r\n]*
 
 
 class Lease(NamedTuple):
-    """age is in seconds since the last renewal, by the host's clock."""
+    """One run's lease. `age` is the number of seconds since its last renewal, by the host's clock."""
 
     id: str
     holder: str
@@ -55,7 +55,7 @@ class HostError(Exception):
 
 
 class HeldError(Exception):
-    """A live run holds the host."""
+    """Another active run holds the lock on this host."""
 
     def __init__(self, lease: Lease) -> None:
         super().__init__(lease.holder)
@@ -63,7 +63,10 @@ class HeldError(Exception):
 
 
 class Host:
-    """execute runs a shell command there and returns its output. All methods raise its HostError."""
+    """The lease files on one host. All methods raise HostError.
+
+    `execute` runs a shell command on the host and returns its output.
+    """
 
     def __init__(self, execute: Callable[[str], str], directory: str) -> None:
         self._execute, self._directory = execute, directory
@@ -72,11 +75,11 @@ class Host:
         return self._execute(f"cd {shlex.quote(self._directory)} || exit; echo; {script}true")
 
     def leases(self) -> list[Lease]:
-        """All of them, including expired ones."""
+        """Return all leases, including expired ones."""
         return _parse(self._run(_LIST))
 
     def write(self, own: Lease) -> list[Lease]:
-        """Create or renew a lease, then list all."""
+        """Create or renew a lease, and return all leases on the host."""
         content = shlex.quote(f"{own.renewals} {printable(own.holder)}")
         output = self._run(_WRITE.format(content=content, id=own.id) + _LIST)
         found = _parse(output)
@@ -85,7 +88,7 @@ class Host:
         return found
 
     def remove(self, *leases: Lease) -> None:
-        """Those of other SSH users may remain."""
+        """Delete the leases. Those that belong to other SSH users may remain."""
         self._run("".join(f"rm -f k8n-lock.{each.id}; " for each in leases))
 
 
@@ -99,9 +102,9 @@ def _parse(output: str) -> list[Lease]:
 def acquire(
     host: Host, own: Lease, broken: Collection[str], waiting: Callable[[Lease], None]
 ) -> None:
-    """Take the host, ignoring the leases named in broken. Raises HeldError and HostError.
+    """Acquire the lock on a host, ignoring the lease IDs in `broken`. Raises HeldError and HostError.
 
-    Only a renewal proves that a holder is alive, so this waits until its lease is renewed, released or expired.
+    Only a renewal proves that a holder is alive, so this waits until the other lease is renewed, released or expired.
     """
     first_seen: dict[str, tuple[int, float]] = {}
     deadline = time.monotonic() + 2 * EXPIRY_SECONDS
@@ -113,7 +116,7 @@ def acquire(
             first_seen[lease.id] = (lease.renewals, time.monotonic())
             waiting(lease)
         renewals, since = first_seen[lease.id]
-        # The age alone would not do if the host's clock was set back.
+        # Also use our own clock, because the lease's age is wrong if the host's clock was set back.
         return lease.renewals != renewals or time.monotonic() - since <= EXPIRY_SECONDS
 
     while True:

@@ -16,13 +16,14 @@ from typing import NamedTuple
 
 # Kubespray allows kubeadm 600 s.
 WAIT_SECONDS, _POLL_SECONDS = 660, 3
-# Arguments can be secret, so they stay on the host. With pipelining, a module is a Python without arguments.
+# Process arguments can be secret, so they are matched on the host. With pipelining, a module runs as Python without
+# arguments.
 _LIST = (
     'echo; ps -ww -e -o pid= -o ppid= -o etimes= -o comm= -o args= | awk \'{print "k8n", $1, $2, $3, '
     "/BECOME-SUCCES[S]|Ansiball[Z]|async_wrappe[r]|python[0-9.]* && slee[p] 0/, $4}'"
 )
 _LINE = re.compile(r"^k8n (\d{1,9}) (\d{1,9}) (\d{1,12}) ([01]) ([\w.-]{1,16})\r?$", re.MULTILINE)
-# On their own, they may wait forever for input from a control node that has lost power.
+# Wrapper processes are not waited for: they may wait forever for input from a control node that has lost power.
 _WRAPPER = re.compile(r"(?:ba|da|c|tc|z)?sh|ssh|su|sudo|timeout|(?:platform-)?python[\d.]*")
 
 
@@ -34,7 +35,7 @@ class _Process(NamedTuple):
 
 
 def find(output: str, seconds: float) -> dict[int, str]:
-    """The names, by process ID, of the commands of Ansible tasks that started in the last seconds."""
+    """Return {pid: name} for the commands of Ansible tasks that started within the last `seconds`."""
     found = {
         int(pid): _Process(int(parent), int(age), task == "1", name)
         for pid, parent, age, task, name in _LINE.findall(output)
@@ -51,7 +52,10 @@ def find(output: str, seconds: float) -> dict[int, str]:
 def wait(
     execute: Callable[[str], str], since: float, waiting: Callable[[dict[int, str]], None]
 ) -> dict[int, str]:
-    """since is when the interrupted run began. Returns what has not ended in time; raises HostError."""
+    """Wait for the commands started after the time `since`, and return those that still run at the deadline.
+
+    `since` is when the interrupted run began. Raises HostError.
+    """
     deadline = time.monotonic() + WAIT_SECONDS
     if running := find(execute(_LIST), time.time() - since):
         waiting(running)
