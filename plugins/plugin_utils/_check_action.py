@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What the action plugins of the checks share."""
+"""The base class of the action plugins that check a host."""
 
 from __future__ import annotations
 
@@ -39,11 +39,11 @@ from ._text.outside import show
 def validate(
     options: Mapping[str, Any], given: Mapping[str, Any]
 ) -> tuple[dict[str, Any], list[str]]:
-    """The options of a task with their defaults and types, and every mistake in them."""
+    """Validate a task's arguments. Return them with defaults and types applied, and a list of all errors."""
     mistakes = []
     fit = dict(given)
     for name, option in options.items():
-        # ansible-core's validator breaks on a number where it wants a dictionary.
+        # ansible-core's validator crashes if it gets a number instead of a dictionary.
         if option["type"] == "dict" and not isinstance(fit.get(name, {}), Mapping):
             value = fit.pop(name)
             if value is not None:
@@ -58,7 +58,7 @@ def validate(
 
 
 def _too_small(options: Mapping[str, Any], values: Mapping[str, Any], place: str = "") -> list[str]:
-    """Every value of a numeric option that is not above 0; place is the option they are in."""
+    """Return an error for each numeric option that is not positive. `place` is the parent option's prefix."""
     mistakes = []
     for name, option in options.items():
         value = values.get(name)
@@ -72,7 +72,7 @@ def _too_small(options: Mapping[str, Any], values: Mapping[str, Any], place: str
 
 
 class ModuleError(Exception):
-    """A module did not run; result is what Ansible made of that."""
+    """A module did not run. `result` is Ansible's task result."""
 
     def __init__(self, result: dict[str, Any]) -> None:
         super().__init__(result.get("msg"))
@@ -80,7 +80,7 @@ class ModuleError(Exception):
 
 
 class CheckAction(ActionBase):
-    """An action that checks one host as its login user and changes nothing on it."""
+    """An action that checks one host as the SSH user and changes nothing on it."""
 
     options: ClassVar[dict[str, Any]]
 
@@ -88,9 +88,9 @@ class CheckAction(ActionBase):
     def check(
         self, options: dict[str, Any], variables: dict[str, Any]
     ) -> tuple[dict[str, Any], list[Problem]]:
-        """Do it; options are those of the task, variables those of the host.
+        """Run the check with the task's `options` and the host's `variables`.
 
-        Returns the values that were found, and the problems. Raises ModuleError.
+        Return the measured values and the problems. Raises ModuleError.
         """
 
     def run(
@@ -99,7 +99,7 @@ class CheckAction(ActionBase):
         result: dict[str, Any] = super().run(tmp, task_vars)
         options, mistakes = validate(self.options, self._task.args)
         if mistakes:
-            # Not raised: up to 2.18 ansible-core prints "The error was: NoneType: None" for it.
+            # Return the failure: if it is raised, ansible-core up to 2.18 prints "The error was: NoneType: None".
             return {"failed": True, "msg": f"{self._task.action}: {'; '.join(mistakes)}."}
         variables = task_vars or {}
         try:
@@ -118,9 +118,9 @@ class CheckAction(ActionBase):
     def run_module(
         self, name: str, arguments: dict[str, Any], variables: dict[str, Any]
     ) -> dict[str, Any]:
-        """Run a module of this collection: what it returned, as module_result.cleaned() leaves it.
+        """Run a module of this collection, and return its result after module_result.cleaned().
 
-        Raises ModuleError if it could not run, or where what it has measured is none of that.
+        Raises ModuleError if the module could not run, or if its result has no measurements.
         """
         result: dict[str, Any] = self._execute_module(
             module_name=f"k8n.cluster.{name}", module_args=arguments, task_vars=variables
@@ -134,7 +134,7 @@ class CheckAction(ActionBase):
     def judged_sudo(
         self, given: object, options: Mapping[str, Any]
     ) -> tuple[dict[str, Any], list[Problem]]:
-        """What the sudo that a host has measured means; options are those of sudo_check. Raises MeasuredError."""
+        """Evaluate a host's sudo measurements with the options of sudo_check. Raises MeasuredError."""
         control = Control(None, self._pipelining(), timeouts_of(self._connection).connection)
         return judge_sudo(
             measured.sudo(given), control, options["timeout"], options["slow_seconds"]
@@ -143,13 +143,14 @@ class CheckAction(ActionBase):
     def judged_hostname(
         self, given: object, options: Mapping[str, Any]
     ) -> tuple[dict[str, Any], list[Problem]]:
-        """What the names that a host has measured mean; options are those of hostname_check. Raises MeasuredError."""
+        """Evaluate a host's hostname measurements with the options of hostname_check. Raises MeasuredError."""
         return judge_names(options["expected"], *measured.hostname(given), options["renamed"])
 
     def _is_pipelining_enabled(self, module_style: str, wrap_async: bool = False) -> bool:
-        """Also where it is switched off, if the connection can: sudo, for which that may be, starts on the host.
+        """Use pipelining whenever the connection supports it, even if it is disabled.
 
-        A file that is uploaded stays there if the run is killed, and these have the become password in them.
+        Pipelining may be disabled because of sudo, but these modules start sudo themselves on the host. An uploaded
+        module would stay on the host if the run is killed, and these modules contain the become password.
         """
         if super()._is_pipelining_enabled(module_style, wrap_async):
             return True
@@ -161,7 +162,7 @@ class CheckAction(ActionBase):
 
     @contextlib.contextmanager
     def _as_login(self) -> Iterator[None]:
-        """Whatever become says: sudo is what is being checked."""
+        """Disable become in this context, because sudo itself is being checked."""
         self._become = self._connection.become
         self._connection.set_become_plugin(None)
         try:
@@ -170,7 +171,7 @@ class CheckAction(ActionBase):
             self._connection.set_become_plugin(self._become)
 
     def host_name(self, variables: Mapping[str, Any]) -> str:
-        """The inventory's name of the host that the task runs on."""
+        """Return the inventory name of the host that the task runs on."""
         return str(self._task.delegate_to or variables["inventory_hostname"])
 
     def host_variables(self, variables: dict[str, Any]) -> dict[str, Any]:
@@ -180,18 +181,18 @@ class CheckAction(ActionBase):
         return variables
 
     def value(self, variables: dict[str, Any], name: str, default: object = None) -> Any:
-        """A variable of the host as the inventory has it, whatever the host says; the default where it has no value."""
+        """Return a host's inventory variable, ignoring any fact of that name, or `default` if it has no value."""
         if name not in self.host_variables(variables):
             return default
         own = self.host_variables(without_facts.of_task(variables))
         template = self._templar.copy_with_new_env(available_variables=own).template
-        # One that is made of facts has no value before there are any.
+        # A template that refers to facts cannot be evaluated here, so the default applies.
         with contextlib.suppress(AnsibleError):
             return template(own[name]) if name in own else default
         return default
 
     def control(self, variables: dict[str, Any]) -> dict[str, Any]:
-        """What the sudo check must know from the control node."""
+        """Return the become and connection settings that the sudo check needs from the control node."""
         variables = self.host_variables(variables)
         template = self._templar.copy_with_new_env(available_variables=variables).template
         method = variables.get("ansible_become_method")
@@ -211,7 +212,7 @@ class CheckAction(ActionBase):
         }
 
     def _pipelining(self) -> bool:
-        """That of all other tasks."""
+        """Return whether pipelining is enabled for ordinary tasks."""
         return bool(super()._is_pipelining_enabled("new"))
 
     def latency(
@@ -219,7 +220,7 @@ class CheckAction(ActionBase):
         options: Mapping[str, Any],
         through: Callable[[Any, int], list[float]] = through_channel,
     ) -> tuple[dict[str, Any], list[Problem]]:
-        """Measure the connection: the values that ssh_latency returns, and the problems."""
+        """Measure the connection's latency. Return the values for ssh_latency, and the problems."""
         measured = measure(
             self._connection,
             lambda command: self._low_level_execute_command(command, sudoable=False),
@@ -230,5 +231,5 @@ class CheckAction(ActionBase):
         return _latency.judge(measured, options["max_connect_seconds"], options["max_rtt_ms"])
 
     def shell_problem(self, exc: ShellError) -> Problem:
-        """A login shell that does not work, as a problem."""
+        """Convert the error of a broken login shell into a problem."""
         return exc.as_problem(self._get_remote_user())

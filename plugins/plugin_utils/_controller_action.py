@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What the action plugins share that work on the control node and contact no host."""
+"""The base class of the action plugins that run on the control node and contact no host."""
 
 from __future__ import annotations
 
@@ -34,18 +34,18 @@ _MOST_COLUMNS = 120
 
 
 def bulleted(mistakes: Iterable[str]) -> str:
-    """Mistakes, each on a line of its own."""
+    """Format errors as a bulleted list, one per line."""
     return "\n".join(f"- {mistake}" for mistake in mistakes)
 
 
 def say(text: str, color: str | None = None) -> None:
-    """Print a text of our own, which may hold names and words of others."""
+    """Print a message, with this run's options added to its commands. Untrusted text in it is made printable."""
     display.display(printable_lines(fix_options.added(text)), color=color)
 
 
 def _say_refusal(refusal: RefusedError) -> None:
     if str(refusal):
-        # Printed, since a task's result shows a line break as \n.
+        # Print it directly, because a task result shows line breaks as escape sequences.
         say(str(refusal), C.COLOR_ERROR)
         journal.note_cause(printable_lines(str(refusal)))
     elif f" on {CONTROL_NODE}:\n" in refusal.msg:
@@ -53,7 +53,7 @@ def _say_refusal(refusal: RefusedError) -> None:
 
 
 def say_operation(task_vars: dict[str, Any]) -> None:
-    """Once per run, unless the progress callback says it on the last screen."""
+    """Print the notice about a recorded operation once per run, unless the progress callback prints it at the end."""
     said, hosts = journal.own().with_suffix(".notice"), task_vars["groups"].get("all")
     if not hosts or C.DEFAULT_STDOUT_CALLBACK == "k8n.cluster.progress" or said.exists():
         return
@@ -64,33 +64,33 @@ def say_operation(task_vars: dict[str, Any]) -> None:
 
 
 def columns() -> int:
-    """How wide our own tables may be: as COLUMNS says, else as wide as the terminal.
+    """Return the maximum table width: $COLUMNS if it is set, or else the terminal's width.
 
-    Not asked of the terminal here: from ansible-core 2.19 on a task's process has none.
+    The terminal is not queried here, because since ansible-core 2.19 a task's process has none.
     """
     return min(int(os.environ.get("COLUMNS") or 0) or display.columns, _MOST_COLUMNS)
 
 
 class ControllerAction(ActionBase):
-    """An action that needs no connection, in check mode as well as without."""
+    """An action that needs no connection, and that supports check mode."""
 
     TRANSFERS_FILES = False
     _requires_connection = False
     _supports_check_mode = True
 
     spec: ClassVar[dict[str, Any]] = {}
-    # Whether it is about what Kubespray will see, to which a host's facts under any name belong.
+    # Whether the action's variables include host facts. Needed to evaluate variables as Kubespray will see them.
     sees_facts: ClassVar[bool] = False
-    # Options of type raw that take the results of earlier tasks as _ansible/registered says: of one, of each host.
+    # Raw options that take an earlier task's result (see _ansible/registered): a single result, or one per host.
     results: ClassVar[Sequence[str]] = ()
     results_of_hosts: ClassVar[Sequence[str]] = ()
 
     @abstractmethod
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        """Do it: arguments are those of the task by spec. Returns the values of the result; raises RefusedError."""
+        """Run the action with the task's validated `arguments`. Return the result's values; raises RefusedError."""
 
     def update(self, path: Path, text: str) -> str:
-        """Write a file for its owner only where it differs, as private_file.update does; raises RefusedError."""
+        """Write an owner-only file if its content differs, as private_file.update does. Raises RefusedError."""
         try:
             return private_file.update(path, text, self._task.check_mode)
         except (OSError, ValueError) as exc:
@@ -101,7 +101,7 @@ class ControllerAction(ActionBase):
     ) -> dict[str, Any]:
         result: dict[str, Any] = super().run(tmp, task_vars)
         arguments = self.validate_argument_spec(argument_spec=self.spec)[1]
-        # What a task loads stays until its process ends, so frequent garbage collection finds nothing.
+        # A task's objects live until its process exits, so frequent garbage collection would free nothing.
         gc.set_threshold(100_000)
         variables = task_vars or {}
         if not self.sees_facts:
@@ -124,7 +124,7 @@ class ControllerAction(ActionBase):
         return {**result, "changed": False, **found}
 
     def _read_results(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> None:
-        """Put results in the place of the names by which they were given; raises RefusedError."""
+        """Replace the names of registered variables in `arguments` with their results. Raises RefusedError."""
         ways = ((self.results, registered.result), (self.results_of_hosts, registered.of_hosts))
         mistakes = []
         for names, way in ways:

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""An action that runs the module of its own name on the host, where Ansible does not do what the answer says."""
+"""An action that runs the module of the same name, and keeps Ansible from acting on the host's result."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from ._ssh.module_result import cleaned
 
 
 class HostModule(ActionBase):
-    """The result is the module's, without facts, and with warnings that say whose they are."""
+    """Returns the module's result without facts, and with each warning attributed to its host."""
 
     _supports_check_mode = True
     _supports_async = True
@@ -39,7 +39,7 @@ class HostModule(ActionBase):
 
 
 def journal_fix(message: str, host: str) -> Fix | None:
-    """How to read the journal that a module's error refers to. The command takes no text from the host."""
+    """Return the command to read the journal that a module's error mentions. It contains no text from the host."""
     for unit in ("etcd", "kubelet"):
         if f"the {unit} journal" in message:
             command = on_host(["journalctl", "-u", unit, "-n", "50"], host, purpose=DIAGNOSE)

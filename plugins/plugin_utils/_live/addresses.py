@@ -19,12 +19,12 @@ ADDRESSES = ("ip", "access_ip", "ip6", "access_ip6", "ansible_host")
 
 
 def addresses(variables: Mapping[str, Any]) -> set[str]:
-    """Those in a host's variables, as addresses() of a cluster returns them."""
+    """Return the normalized addresses in a host's variables."""
     return {normal(str(variables[key])) for key in ADDRESSES if variables.get(key)}
 
 
 def normal(address: str) -> str:
-    """An address in its one written form; anything else as it is, in small letters."""
+    """Return an IP address in canonical form, or any other string in lower case."""
     try:
         return str(ipaddress.ip_address(address))
     except ValueError:
@@ -32,7 +32,7 @@ def normal(address: str) -> str:
 
 
 def hosts_of(urls: Iterable[str]) -> set[str]:
-    """The addresses in URLs."""
+    """Return the normalized host parts of the URLs, skipping invalid ones."""
     found = set()
     for url in urls:
         try:

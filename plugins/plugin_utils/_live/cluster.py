@@ -30,31 +30,32 @@ class InventoryHost(Protocol):
 
     @property
     def groups(self) -> frozenset[str]:
-        """The names of its groups."""
+        """The names of the host's groups."""
 
     @property
     def variables(self) -> Mapping[str, Any]:
-        """Its inventory variables."""
+        """The host's inventory variables."""
 
     @property
     def is_control_plane(self) -> bool:
-        """Whether it is in kube_control_plane."""
+        """Whether the host is in the group kube_control_plane."""
 
     @property
     def is_etcd_member(self) -> bool:
-        """Whether it is in etcd."""
+        """Whether the host is in the group etcd."""
 
     @property
     def is_node(self) -> bool:
-        """Whether it is in kube_node."""
+        """Whether the host is in the group kube_node."""
 
 
 @dataclass(frozen=True)
 class Cluster:
-    """hosts are those of the inventory, in its order; found is what cluster_probe returned of a host.
+    """The inventory hosts and their probe results.
 
-    unseen tells of every other host why nothing is known of it, as a sentence; the hosts were asked between started
-    and now, both in seconds since 1970; thresholds has every threshold.
+    `hosts` is in inventory order. `found` maps hosts to their cluster_probe results, and `unseen` maps every other host
+    to a sentence that explains why it has none. The hosts were probed between `started` and `now`, both Unix times.
+    `thresholds` holds the value of every threshold.
     """
 
     hosts: Mapping[str, InventoryHost]
@@ -65,11 +66,11 @@ class Cluster:
     thresholds: Mapping[str, float]
 
     def part(self, host: str, name: str) -> Any:
-        """One part of what was found on a host, None where nothing was."""
+        """Return one section of a host's probe result, or None if it is missing."""
         return self.found.get(host, {}).get(name)
 
     def why_unseen(self, host: str) -> str:
-        """Why a part of what could have been found on a host is not known."""
+        """Return the reason why a host's probe data is missing."""
         return self.unseen.get(host, "no data was collected from this host.")
 
     @cached_property
@@ -78,14 +79,14 @@ class Cluster:
 
     @cached_property
     def etcd(self) -> list[str]:
-        """The hosts that are to be etcd members; without a group etcd that is the control plane."""
+        """The hosts that should be etcd members: the group etcd, or the control plane if that group is empty."""
         return [
             name for name, host in self.hosts.items() if host.is_etcd_member
         ] or self.control_plane
 
     @cached_property
     def kubelets(self) -> list[str]:
-        """The hosts that are to be nodes of Kubernetes."""
+        """The hosts that should be Kubernetes nodes."""
         return [name for name, host in self.hosts.items() if host.groups & _KUBELET_GROUPS]
 
     def addresses(self, host: str) -> set[str]:
@@ -93,19 +94,19 @@ class Cluster:
         return addresses(self.hosts[host].variables)
 
     def from_api(self, what: str) -> Any:
-        """The answer of the first control plane host that has one, None where none has."""
+        """Return the API data named `what` from the first control plane host that has it, or None."""
         parts = (self.part(host, "kubernetes") or {} for host in self.control_plane)
         return next((part[what] for part in parts if part.get(what) is not None), None)
 
     @cached_property
     def nodes(self) -> list[Node] | None:
-        """None if no API server listed them."""
+        """The cluster's nodes, or None if no API server listed them."""
         listed = self.from_api("nodes")
         return None if listed is None else [parse_node(each) for each in listed]
 
     @cached_property
     def node_of(self) -> dict[str, Node]:
-        """The node that each host is: by its name, else by an address."""
+        """The Node of each host, matched by name, or else by address."""
         nodes = self.nodes or ()
         by_name = {node.name: node for node in nodes}
         by_address = {normal(address): node for node in nodes for address in node.addresses}
@@ -125,7 +126,7 @@ class Cluster:
 
     @cached_property
     def api_versions(self) -> dict[str, str]:
-        """The version of each API server that answers, by host."""
+        """The version of each responding API server, by host."""
         parts = {host: self.part(host, "kubernetes") or {} for host in self.control_plane}
         return {host: part["version"] for host, part in parts.items() if part.get("version")}
 
@@ -149,7 +150,7 @@ class Cluster:
 
     @cached_property
     def etcd_reports(self) -> dict[str, EtcdHost]:
-        """By host, including hosts outside the etcd group."""
+        """The etcd report of each host that has one, including hosts outside the etcd group."""
         return {host: parse_host(part) for host in self.hosts if (part := self.part(host, "etcd"))}
 
     @cached_property

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Which situation a cluster is in. Every playbook asks this one function, so their advice cannot conflict."""
+"""Diagnose the state of a cluster. Every playbook uses diagnose(), so their advice cannot conflict."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from .installed import Hosts, Installed
 
 
 class State(Enum):
-    """Of one host. The value continues "HOST is"."""
+    """The state of one host. Each value completes the sentence "HOST is ..."."""
 
     HEALTHY = "installed"
     DOWN = "down or cannot be inspected"
@@ -29,7 +29,7 @@ class State(Enum):
 
 
 class Backup(Enum):
-    """The best snapshot on the control node."""
+    """The quality of the best snapshot on the control node."""
 
     NONE = auto()
     WITHOUT_KEYS = auto()
@@ -37,16 +37,16 @@ class Backup(Enum):
 
 
 class Action(Enum):
-    """The one thing to do next."""
+    """The single next action that the cluster needs."""
 
     NONE = auto()
     START_HOSTS = auto()
     SEPARATE_CLUSTERS = auto()
     START_API = auto()
-    # plan and apply.
+    # Performed by plan and apply.
     REINSTALL = auto()
     RECOVER_MEMBERS = auto()
-    # restore.
+    # Performed by restore.
     RESTORE_KEYS = auto()
     REPLACE_KEYS = auto()
     RESTORE_DATA = auto()
@@ -58,7 +58,7 @@ class Action(Enum):
 
 
 class Known(NamedTuple):
-    """What the cluster is known to have had. A host that is in none of the three groups is new, not lost."""
+    """The hosts that the cluster is known to have had. A host in none of the three lists is new, not lost."""
 
     control_plane: Collection[str] = ()
     members: Collection[str] = ()
@@ -88,7 +88,7 @@ _CA = "kubernetes"
 
 
 def diagnose(hosts: Hosts, known: Known) -> Diagnosis:
-    """Without all control plane and etcd hosts, as with --limit, there is no diagnosis."""
+    """Return the cluster's diagnosis, or NOTHING if a control plane or etcd host was not probed, as with --limit."""
     if not hosts.control_plane or {*hosts.core} - {*hosts.found}:
         return NOTHING
     recorded = bool(known.control_plane)
@@ -111,7 +111,10 @@ def diagnose(hosts: Hosts, known: Known) -> Diagnosis:
 
 
 def _exists(hosts: Hosts, remembered: bool) -> bool:
-    """False during a first deployment, even if a record or a used worker is left from an earlier cluster."""
+    """Return whether a cluster exists.
+
+    This is false during a first deployment, even if a record or a used worker is left from an earlier cluster.
+    """
     if hosts.having("recovering"):
         return True
     if hosts.having("control_plane", hosts.control_plane[:1]) and not hosts.having("network"):
@@ -133,7 +136,10 @@ def _states(hosts: Hosts, known: Known) -> dict[str, State]:
 
 
 def _foreign(found: Mapping[str, Installed]) -> set[str]:
-    """In a rotation, a bundle links the hosts of both CAs. Without a majority, no side is favoured."""
+    """Return the hosts whose Kubernetes CA differs from the majority's, or all hosts if there is no majority.
+
+    During a CA rotation, a CA bundle links the hosts of both CAs into one cluster.
+    """
     files = {each.fingerprints[_CA]: each for each in found.values()}
     clusters: list[set[str]] = []
     for file, each in files.items():
@@ -155,7 +161,7 @@ def _state(host: str, found: Installed | None, hosts: Hosts, known: Known) -> St
     serves = host in hosts.control_plane and host in known.control_plane
     stores = serves if hosts.by_kubeadm else host in hosts.members and host in known.members
     if serves:
-        # If only a manifest is missing, its own finding has the fix.
+        # A host that only lacks a static pod manifest counts as installed: a separate finding has the fix for that.
         installed = found.control_plane or (found.kubeadm_ran and "sa.key" in found.key_files)
     else:
         installed = (

@@ -19,12 +19,12 @@ from .._text.outside import is_word
 from .addresses import hosts_of
 from .shape import fits
 
-# What etcdctl says of the health of a member that answers as it should, while any member has raised an alarm.
+# etcdctl reports this error for a healthy, responding member while any member has an active alarm.
 _ONLY_ALARM = "Active Alarm(s)"
 
 
 class Member(NamedTuple):
-    """An entry of the member list."""
+    """An entry of etcd's member list."""
 
     id: str
     name: str
@@ -34,7 +34,7 @@ class Member(NamedTuple):
 
 
 class Status(NamedTuple):
-    """A member's endpoint status. version is "" if unknown."""
+    """A member's endpoint status. `version` is "" if unknown."""
 
     cluster: str
     member: str
@@ -51,7 +51,7 @@ class Endpoint(NamedTuple):
 
 
 class EtcdHost(NamedTuple):
-    """One host's report. empty means that it has no data; v2_keys is None if the v2 store could not be read."""
+    """One host's etcd report. `empty` is true if it has no data; `v2_keys` is None if the v2 store was unreadable."""
 
     configured: bool
     urls: Sequence[str]
@@ -63,7 +63,7 @@ class EtcdHost(NamedTuple):
 
 
 def parse_host(data: Mapping[str, Any]) -> EtcdHost:
-    """The etcd part of a result of cluster_probe."""
+    """Parse the etcd section of a cluster_probe result."""
     keys, status = data.get("v2_keys", ()), data["status"]
     return EtcdHost(
         configured=data["configured"],
@@ -83,25 +83,25 @@ def _status(data: Mapping[str, Any]) -> Status:
 
 @dataclass(frozen=True)
 class EtcdState:
-    """Whom they know, who answers, and who does not."""
+    """The etcd members, and which of them respond."""
 
     status: Mapping[str, Status]
-    # The id of the cluster that counts, which is that of the most hosts.
+    # The etcd cluster ID that most hosts report.
     cluster: str | None
-    # By id, None where no host could list them.
+    # The members by ID, or None if no host could list them.
     members: Mapping[str, Member] | None
-    # Host -> the id of its member.
+    # Host -> member ID.
     member_of: Mapping[str, str]
-    # Address -> who could not reach it, with the error.
+    # Member address -> (host, error) for each host that could not reach it.
     errors: Mapping[str, list[tuple[str, str]]]
-    # The addresses of members that have answered another one.
+    # The addresses of the members that passed a health check from some host.
     heard: frozenset[str]
     # Whether kubeadm runs etcd as static pods.
     in_pods: bool
 
     @property
     def answering(self) -> list[str]:
-        """The ids of the members that answer, whether the inventory knows them or not."""
+        """The IDs of the responding members, including those that are not in the inventory."""
         own = {status.member for status in self.status.values() if status.cluster == self.cluster}
         return [
             member_id
@@ -114,12 +114,12 @@ class EtcdState:
         return [host for host, status in self.status.items() if status.leader == "0"]
 
     def of(self, host: str) -> Member | None:
-        """The member that the host is."""
+        """Return the etcd member that runs on the host, or None."""
         return (self.members or {}).get(self.member_of.get(host, ""))
 
     @property
     def versions(self) -> dict[str, str]:
-        """The version that runs on each host."""
+        """The etcd version that runs on each host."""
         return {host: each.version for host, each in self.status.items() if each.version}
 
     @property
@@ -130,7 +130,7 @@ class EtcdState:
 
     @property
     def standing(self) -> str:
-        """What is left, which Kubespray's own test does not count."""
+        """A sentence on how many members respond and how many more may fail. Kubespray's own check ignores this."""
         if self.members is None:
             return "The number of responding members is unknown."
         count = len(self.members)
@@ -149,7 +149,7 @@ class EtcdState:
 
 
 def combine(addresses: Mapping[str, set[str]], reports: Mapping[str, EtcdHost]) -> EtcdState:
-    """addresses are those of each host that should be a member."""
+    """Combine the hosts' reports into one state. `addresses` maps each expected member host to its addresses."""
     parts = {host: part for host in addresses if (part := reports.get(host))}
     status = {host: part.status for host, part in parts.items() if part.status}
     counted = Counter(each.cluster for each in status.values()).most_common(1)
@@ -169,7 +169,7 @@ def combine(addresses: Mapping[str, set[str]], reports: Mapping[str, EtcdHost]) 
             for address in hosts_of([each.url]):
                 errors.setdefault(address, []).append((host, each.error))
     members = _members_of(addresses, parts, seen)
-    # Only the etcd service has its URLs in an environment file.
+    # Only etcd as a systemd service has its URLs in an environment file, so no URLs means static pods.
     in_pods = any(part.configured and not part.urls for part in parts.values())
     return EtcdState(status, main, seen or None, members, errors, frozenset(heard), in_pods)
 
@@ -179,7 +179,7 @@ def _members_of(
     reports: Mapping[str, EtcdHost],
     members: Mapping[str, Member],
 ) -> dict[str, str]:
-    """The member that each etcd host is: what it says itself, else by its addresses."""
+    """Map each etcd host to its member ID: the one that it reports, or else the one that matches its addresses."""
     found = {}
     for host, known in addresses.items():
         part = reports.get(host)

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What the hosts hold of a cluster. This is known without a running API server or etcd."""
+"""The cluster components installed on each host. Determined without a running API server or etcd."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ from .shape import Added, fits
 
 
 class Installed(NamedTuple):
-    """One host, as restore_probe documents it. The defaults are a blank host."""
+    """One host's restore_probe result; see that module for the fields. The defaults describe a blank host."""
 
     control_plane: bool = False
     api_stopped: bool = False
@@ -40,7 +40,7 @@ class Installed(NamedTuple):
     missing_files: Sequence[Mapping[str, str]] = ()
     ca_keys: Mapping[str, Sequence[str]] = MappingProxyType({})
     service_account_key: str = ""
-    # These only with the option read_data.
+    # The remaining fields are set only with the option read_data.
     encrypted_sample: Mapping[str, str] | None = None
     data_version: str = ""
     kubelet_version: str = ""
@@ -51,7 +51,10 @@ class Installed(NamedTuple):
         return self.etcd_data and not self.etcd_damaged
 
     def has_other_ca(self, kind: str, other: Installed) -> bool:
-        """False if either has none. Stored results of 0.3.0 have only the digests of the files."""
+        """Return whether the two hosts have different CAs of this kind. False if either has none.
+
+        Stored results of release 0.3.0 have only file digests, so those are the fallback.
+        """
         if self.ca_keys.get(kind) and other.ca_keys.get(kind):
             return not same_ca(self.ca_keys[kind], other.ca_keys[kind])
         return len({each.fingerprints.get(kind) for each in (self, other)} - {None}) > 1
@@ -74,7 +77,7 @@ _SHAPE = {
 
 
 def parse(result: Any) -> Installed | None:
-    """None if the host could not be inspected."""
+    """Parse a restore_probe result. Return None if the host could not be inspected."""
     if not fits(result, _SHAPE):
         return None
     return Installed(**{key: result[key] for key in _SHAPE if result.get(key) is not None})
@@ -82,7 +85,10 @@ def parse(result: Any) -> Installed | None:
 
 @dataclass(frozen=True)
 class Hosts:
-    """found has each host that was queried, with None if that failed. The groups are in inventory order."""
+    """The hosts of a cluster and their installed components.
+
+    `found` has an entry for each probed host, which is None if the probe failed. The groups are in inventory order.
+    """
 
     found: Mapping[str, Installed | None]
     control_plane: Sequence[str]
@@ -111,7 +117,7 @@ class Hosts:
         return [*dict.fromkeys([*self.control_plane, *self.members])]
 
     def having(self, part: str, hosts: Iterable[str] | None = None) -> list[str]:
-        """The inspected hosts on which this attribute of Installed is true."""
+        """Return the inspected hosts on which the Installed attribute `part` is true."""
         among = self.found if hosts is None else hosts
         return [host for host in among if (each := self.found.get(host)) and getattr(each, part)]
 
@@ -122,7 +128,7 @@ class Hosts:
 
     @property
     def established(self) -> list[str]:
-        """The hosts that prove a finished kubeadm init. Before that, there is nothing to lose."""
+        """The hosts whose state proves that kubeadm init has finished. Before that, there is no cluster to lose."""
         first = self.control_plane[:1]
         return [
             host

@@ -14,14 +14,14 @@ from typing import Any, NamedTuple
 
 
 class Pressure(NamedTuple):
-    """A pressure condition that is true."""
+    """A node pressure condition whose status is True."""
 
     type: str
     why: str
 
 
 class Node(NamedTuple):
-    """ready is the status of the Ready condition: "True", "False" or "Unknown". why is its reason."""
+    """A Node. `ready` is the status of its Ready condition ("True", "False" or "Unknown"), and `why` is the reason."""
 
     name: str
     addresses: Sequence[str]
@@ -38,7 +38,7 @@ class Node(NamedTuple):
 
 
 def parse_node(data: Mapping[str, Any]) -> Node:
-    """One node in the result of cluster_probe."""
+    """Parse one node of a cluster_probe result."""
     node = Node(**{key: data[key] for key in Node._fields if key in data})
     return node._replace(
         pressure=[Pressure(each["type"], each["why"]) for each in data.get("pressure", ())]

@@ -15,7 +15,7 @@ from dataclasses import dataclass
 
 @dataclass(frozen=True)
 class Maybe:
-    """The value has this shape or is None."""
+    """A shape that also accepts None."""
 
     shape: object
 
@@ -33,7 +33,7 @@ SETTINGS = [{"place": str, "name": str, "value": str}]
 
 
 def fits(value: object, shape: object) -> bool:
-    """Whether a value has a shape."""
+    """Return whether the value matches the shape, within the size limits."""
     if isinstance(shape, Maybe):
         return value is None or fits(value, shape.shape)
     if isinstance(shape, dict):
