@@ -27,7 +27,7 @@ _ROLLOUT_SECONDS = 1800.0
 
 
 def follow_up(host: Host, entry: Mapping[str, str], check_mode: bool) -> bool:
-    """Returns whether there was anything to do."""
+    """Run one follow-up action. Return True if it changed something, or would in check mode."""
     action, target = entry["action"], entry["target"]
     if action in ("file", "line"):
         return _edit(action, target, check_mode)
@@ -62,7 +62,7 @@ def _command(host: Host, action: str, target: str) -> list[str]:
         present = taints if action == "taint" else node["metadata"].get("labels", ())
         return host.kubectl(action, "node", name, f"{key}-") if key in present else []
     found = host.get(target)
-    # Another tool may have taken it over since the plan.
+    # Another tool may have taken over the object since the plan was made.
     if not found or ownership.has_other_owner(found):
         return []
     kind, namespace, name = target.split("/")
@@ -91,9 +91,10 @@ def _edit(action: str, target: str, check_mode: bool) -> bool:
 
 
 def _rewrite(host: Host, resource: str) -> str | None:
-    """An empty patch stores an object again if its encryption is outdated.
+    """Re-encrypt all objects of a resource type. Return an error message, or None on success.
 
-    kubectl replace would copy the data into last-applied-configuration, and the next kubectl apply would remove it.
+    An empty patch makes the API server store an object again if its encryption is outdated. kubectl replace would copy
+    the data into last-applied-configuration, and the next kubectl apply would remove it.
     """
     try:
         if do(host.kubectl("get", "-A", "-o", "name", resource), AskError):
@@ -114,7 +115,7 @@ def _rewrite(host: Host, resource: str) -> str | None:
 
 
 def _wait_for_rollout(host: Host, target: str) -> None:
-    """The time limit starts again whenever another pod is replaced."""
+    """Wait for a rollout to finish. The timeout restarts whenever another pod is replaced."""
 
     def progress() -> object:
         found = host.get(target)
@@ -130,7 +131,10 @@ def _wait_for_rollout(host: Host, target: str) -> None:
 
 
 def restart_daemon_sets(host: Host, check_mode: bool) -> list[str]:
-    """Those that have not loaded their ConfigMap, each by its own update strategy. Returns their names."""
+    """Restart the DaemonSets that run with an outdated ConfigMap, and return their names.
+
+    Each restart follows the DaemonSet's own update strategy.
+    """
     stale = [*host.stale_daemon_sets()]
     for name in () if check_mode else stale:
         do(host.kubectl("rollout", "restart", "-n", "kube-system", f"daemonset/{name}"), AskError)
@@ -139,7 +143,7 @@ def restart_daemon_sets(host: Host, check_mode: bool) -> list[str]:
 
 
 def restart_components(host: Host, check_mode: bool) -> list[str]:
-    """Those that have not loaded their files. Returns their names."""
+    """Restart the components that run with outdated configuration files, and return their names."""
     stale = [each for each in host.components() if each.changed]
     for each in () if check_mode else stale:
         _restart(host, each)
@@ -147,7 +151,10 @@ def restart_components(host: Host, check_mode: bool) -> list[str]:
 
 
 def _restart(host: Host, old: Component) -> None:
-    """Return once the new process is healthy. systemctl waits until etcd and the container runtime are ready."""
+    """Restart a component and wait until the new process is healthy.
+
+    For etcd and the container runtime, systemctl itself waits for readiness.
+    """
     if old.sandbox:
         bin_dir = host.options["bin_dir"]
         until_well(lambda: _not_removed(f"{bin_dir}/crictl", old.sandbox), _WAIT_SECONDS, AskError)

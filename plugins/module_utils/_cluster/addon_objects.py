@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The configuration of the add-ons in kube-system, in the form of settings.collect()."""
+"""Read the configuration of the add-ons in kube-system, in the format of settings.collect()."""
 
 from __future__ import annotations
 
@@ -14,9 +14,9 @@ from typing import Any, Iterator, Mapping
 from . import entries, ownership, settings
 
 KINDS = "configmaps,daemonsets,deployments"
-# The name of an entry that an object has if its field managers show a manual edit.
+# Marker entry for an object whose field managers show a manual edit.
 EDITED = "edited"
-# The only entry of an object that is too large to compare, such as a user's dashboard.
+# Marker that replaces all entries of an object that is too large to compare, such as a user's dashboard.
 TOO_LARGE = "too large"
 _APPLIED = "kubectl.kubernetes.io/last-applied-configuration"
 _ALWAYS = ("coredns", "kube-proxy")
@@ -24,7 +24,7 @@ _MAX_ENTRIES, _MAX_NAME = 500, 300
 
 
 def rows(listed: Mapping[str, Any]) -> Iterator[dict[str, str]]:
-    """Of the objects that Kubespray may have applied. They must include managedFields."""
+    """Yield the settings of the objects that Kubespray may have applied. `listed` must include managedFields."""
     for item in listed["items"]:
         metadata = item["metadata"]
         if metadata["name"] not in _ALWAYS and _APPLIED not in metadata.get("annotations", ()):
@@ -44,6 +44,7 @@ def rows(listed: Mapping[str, Any]) -> Iterator[dict[str, str]]:
 def _is_edited(item: Mapping[str, Any]) -> bool:
     if item["metadata"]["name"] != "kube-proxy":
         return ownership.has_other_owner(item)
-    # Kubespray replaces the API address in it, and stored_arguments drops old feature gates.
+    # kube-proxy has more legitimate field managers: Kubespray replaces the API address in its ConfigMap, and
+    # stored_arguments drops old feature gates.
     managers = {each.get("manager") for each in item["metadata"].get("managedFields") or ()}
     return bool(managers - {"kubeadm", "kubectl", "kubectl-replace"})

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The API server's settings on which stored data and access depend. No key leaves the host."""
+"""Read the API server settings that affect stored data and client access. No key leaves the host."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ FLAGS = (
     "service-account-issuer", "token-auth-file",
 )  # fmt: skip
 _FLAG = re.compile(r"""^\s*- (["']?)--([a-z-]+)=(.*?)\1[ \t]*$""", re.MULTILINE)
-# Hosts may have no YAML parser.
+# Regular expressions, because hosts may have no YAML parser.
 _PROVIDER = re.compile(r"""\b(aescbc|aesgcm|secretbox|kms)["']?\s*:""")
 _KEY_NAME = re.compile(r"""\bname["']?\s*:\s*["']?([^\s"',}]+)""")
 _RESOURCES = re.compile(
@@ -31,7 +31,7 @@ _RESOURCE = re.compile(r"[a-z*][a-z0-9*.-]*")
 
 
 def collect(kube_config_dir: str) -> dict[str, Any] | None:
-    """None if the host has no API server manifest. A flag can have several values."""
+    """Return the flags (a list of values each) and encryption settings, or None without an API server manifest."""
     manifest = text(f"{kube_config_dir}/manifests/kube-apiserver.yaml")
     if manifest is None:
         return None

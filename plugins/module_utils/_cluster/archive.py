@@ -37,12 +37,12 @@ _MAX_FILE_BYTES = 64 * 2**20
 
 
 class ArchiveError(Exception):
-    """The archive cannot be restored. The text continues "the snapshot ..."."""
+    """The archive cannot be restored. The message completes the sentence "the snapshot ..."."""
 
 
 @dataclass(frozen=True)
 class Archive:
-    """A verified archive. ca_paths has the entry of each CA certificate, by ETCD and KUBERNETES."""
+    """A verified archive. `ca_paths` maps ETCD and KUBERNETES to the archive path of their CA certificate."""
 
     files: Mapping[str, bytes]
     ca_paths: Mapping[str, str]
@@ -53,7 +53,7 @@ class Archive:
     encrypted: bool = False
 
     def key_files(self, kind: str) -> dict[str, bytes]:
-        """The files of ETCD or KUBERNETES that a rebuild installs, by their base names."""
+        """Return the files that a rebuild installs for `kind` (ETCD or KUBERNETES), keyed by base name."""
         if kind not in self.ca_paths:
             return {}
         directory = posixpath.dirname(self.ca_paths[kind])
@@ -62,7 +62,7 @@ class Archive:
 
     @property
     def missing(self) -> list[str]:
-        """What it lacks for a rebuild on blank hosts."""
+        """The files that a rebuild on fresh hosts needs but the archive lacks."""
         return [
             f"{kind}/{name}"
             for kind in (ETCD, KUBERNETES)
@@ -100,7 +100,7 @@ def fingerprint(content: bytes) -> str:
 def check_cluster(fingerprints: Mapping[str, Any], certificates: Mapping[str, Path]) -> None:
     """Raise ArchiveError unless the archive has this host's etcd CA or, if it has no etcd CA, its Kubernetes CA.
 
-    fingerprints are the archive's ca_keys, or its fingerprints, which match only the same file.
+    `fingerprints` is Archive.ca_keys or Archive.fingerprints. The latter matches only an identical file.
     """
     for kind in (ETCD, KUBERNETES):
         path = certificates[kind]
@@ -121,7 +121,7 @@ def write(
     ca_paths: Mapping[str, str],
     cluster: Mapping[str, Any],
 ) -> None:
-    """cluster describes the origin: name, versions, time. Raises OSError."""
+    """Write an archive. `cluster` describes its origin (name, versions, time). Raises OSError."""
     with database.open("rb") as file:
         checksums = {DATABASE: _copy(file, None)[0]}
     checksums.update((name, fingerprint(data)) for name, data in files.items())
@@ -190,7 +190,7 @@ def _find_cas(files: Mapping[str, bytes]) -> dict[str, str]:
 
 
 def _copy(source: IO[bytes], target: IO[bytes] | None) -> tuple[str, bool]:
-    """Returns the SHA-256 of the content, and whether it has encrypted values."""
+    """Copy `source` to `target`, if given. Return its SHA-256 and whether it contains encrypted values."""
     digest, encrypted, tail = hashlib.sha256(), False, b""
     while chunk := source.read(_CHUNK):
         digest.update(chunk)

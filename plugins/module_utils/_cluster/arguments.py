@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Ask Kubernetes binaries whether they accept feature gates, flags and admission plugins. None of them starts."""
+"""Test whether Kubernetes binaries accept feature gates, flags and admission plugins, without starting a server."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ _GATE_ERROR = re.compile(r"(?:unrecognized feature gate|cannot set feature gate)
 
 
 def rejected(trial: Mapping[str, Any], bin_dir: str) -> str | None:
-    """What the binary rejects; empty if nothing, and None if it cannot be asked."""
+    """Return the arguments that the binary rejects: empty if there are none, None if the binary cannot be run."""
     try:
         with _binary(trial["component"], trial["source"], bin_dir) as binary:
             return (
@@ -57,9 +57,9 @@ def _output(*argv: str) -> str:
 
 @contextmanager
 def _binary(component: str, source: str, bin_dir: str) -> Iterator[str]:
-    """source is a downloaded file or an image."""
+    """Yield the path of the component's binary. `source` is a downloaded file or a container image."""
     if source.startswith("/"):
-        # The default is under /tmp.
+        # The default download directory is under /tmp, where any user can create files.
         if any(os.lstat(each).st_uid != os.geteuid() for each in (source, os.path.dirname(source))):
             raise AskError(f"{source} belongs to another user")
         yield source

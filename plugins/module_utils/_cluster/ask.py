@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Commands of the cluster: run with a bound, without what root's own environment would add."""
+"""Run cluster tools such as kubectl and etcdctl with a timeout and a clean environment."""
 
 from __future__ import annotations
 
@@ -17,28 +17,29 @@ from urllib.parse import quote
 
 from .._commands import CommandTimeoutError, run, run_read_only, timed_out
 
-# Proxies and the tools' own variables would lead elsewhere; etcdctl even refuses a variable beside its flag.
+# Proxy variables and the tools' own variables could redirect requests. etcdctl also fails if an option is set by both a
+# variable and a flag.
 BARE = ["/usr/bin/env", "-i", "PATH=/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "ETCDCTL_API=3"]
 _MAX_OUTPUT = 32 * 1024 * 1024
 _MAX_ERROR = 300
-# Each command is a process of some 50 MiB on a host that may have little memory.
+# Limit on parallel commands: each takes about 50 MiB, and the host may have little memory.
 _AT_ONCE = 4
-# So that neither the answer of the API server nor what is kept of it grows with the cluster.
+# Items per list request, so that the size of a response does not grow with the cluster.
 _PAGE = 500
-# Less than k8n_probe_timeout.
+# Must be less than k8n_probe_timeout.
 _LIST_SECONDS = 60.0
 _COMMAND_SECONDS = 120.0
 
 
 class AskError(Exception):
-    """There is no usable answer; the text says why, in one line."""
+    """A command returned no usable result. The message gives the reason in one line."""
 
 
 def ask_all(questions: Mapping[str, Callable[[], Any]]) -> dict[str, Any]:
-    """The answers by the questions' names, some asked at the same time.
+    """Call the functions in `questions` concurrently, and return their results under the same keys.
 
-    One that raises AskError, or whose answer has another form than it expects, is None, and its reason is in the
-    dictionary errors.
+    If a function raises AskError or gets a response in an unexpected format, its result is None and the reason is
+    stored under the key "errors".
     """
     errors: dict[str, str] = {}
 
@@ -56,16 +57,16 @@ def ask_all(questions: Mapping[str, Callable[[], Any]]) -> dict[str, Any]:
 
 
 def ask(argv: list[str], timeout: float) -> Any:
-    """The JSON that the command prints, whatever it ends with; timeout is in seconds.
+    """Run a command and return its parsed JSON output, regardless of the exit status.
 
-    Raises AskError where it prints none, or an empty one.
+    `timeout` is in seconds. Raises AskError if the output is not JSON or is an empty value.
     """
     done = run_read_only({"kind": "command", "argv": [*BARE, *argv]}, timeout, _MAX_OUTPUT)
     try:
         answer = json.loads(done["stdout"])
     except ValueError:
         answer = None
-    # etcdctl prints an empty list when nothing has answered it.
+    # etcdctl prints an empty list if no endpoint responded.
     if not answer:
         raise AskError(_reason(done, argv[0]))
     return answer
@@ -86,7 +87,10 @@ def failure(argv: Sequence[str], timeout: float) -> str | None:
 
 
 def output(argv: Sequence[str], timeout: float, name: str, error: type[Exception]) -> str:
-    """What the command prints; timeout is in seconds. Where it fails, this error says so of it by this name."""
+    """Run a command and return its standard output. `timeout` is in seconds.
+
+    If the command fails, raise `error` with a message that refers to the command as `name`.
+    """
     done = run({"kind": "command", "argv": [*BARE, *argv]}, timeout)
     if done["rc"]:
         said = [line for line in done["stderr"].splitlines() if line.strip()] or ["no output"]
@@ -95,16 +99,16 @@ def output(argv: Sequence[str], timeout: float, name: str, error: type[Exception
 
 
 def do(argv: Sequence[str], error: type[Exception]) -> str:
-    """As output(), for a command that takes two minutes at most and has no secret among its arguments."""
+    """Like output(), with a two-minute timeout. Errors quote `argv`, so it must not contain secrets."""
     return output(argv, _COMMAND_SECONDS, f"'{' '.join(argv)}'", error)
 
 
 def ask_pages(
     argv: list[str], path: str, keep: Callable[[Any], Any], timeout: float
 ) -> dict[str, Any]:
-    """All items of a list of the API, as a list would have them; of each only what keep returns.
+    """Fetch all pages of an API list, and return {"items": [...]} with `keep` applied to each item.
 
-    argv is the command without the path; timeout is in seconds, for one page. Raises AskError.
+    `argv` is the command without the path. `timeout` is in seconds per page. Raises AskError.
     """
     items: list[Any] = []
     more = ""
@@ -121,7 +125,7 @@ def ask_pages(
 
 
 def _reason(done: dict[str, Any], program: str) -> str:
-    """The line that tells most: these tools put their error last."""
+    """Return the last line of standard error, which is where these tools print the cause."""
     lines = [" ".join(line.split()) for line in done["stderr"].splitlines() if line.strip()]
     said = lines[-1] if lines else f"{program} exited with status {done['rc']} and no output"
     return said[:_MAX_ERROR]

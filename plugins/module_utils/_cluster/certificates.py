@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Until when certificates are good, without a library: their dates stand at a fixed place."""
+"""Read the expiry dates and names of X.509 certificates by parsing the DER, without a crypto library."""
 
 from __future__ import annotations
 
@@ -21,16 +21,16 @@ from typing import Any, Iterator, Sequence
 from .._host.files import text
 from .._host.x509 import PEM, elements, signed_parts
 
-# In a kubeconfig.
+# A client certificate that is embedded in a kubeconfig.
 _EMBEDDED = re.compile(r"^\s*client-certificate-data:\s*(\S+)\s*$", re.MULTILINE)
 _NAMED = 5
 
-# Who has made a certificate, and so can make it again. ROTATED are those that the kubelet renews by itself, LOGIN is
-# one that somebody has put into its kubeconfig.
+# Certificate categories, by the tool that issues and can renew them. ROTATED: the kubelet renews the certificate
+# itself. LOGIN: a client certificate embedded in the kubelet's kubeconfig.
 KUBEADM, KUBELET, ROTATED, LOGIN, AUTHORITY, ETCD, OTHER = (
     "kubeadm", "kubelet", "rotated", "login", "authority", "etcd", "other",
 )  # fmt: skip
-# What the kubelet logs in with. Once that has ended, the kubelet can no longer ask for another one.
+# The kubelet's client certificate. Once it has expired, the kubelet cannot request a new one.
 CLIENT = "kubelet-client-current.pem"
 _MAKERS = {
     "kubelet.crt": KUBELET,
@@ -46,18 +46,18 @@ _MAKERS = {
     ),
 }  # fmt: skip
 
-# The tags of DER (X.690) that are met on the way.
+# The DER tags (X.690) that the parser needs.
 _EXTENSIONS, _UTC_TIME, _GENERALIZED_TIME, _DNS, _IP = 0xA3, 0x17, 0x18, 0x82, 0x87
 # 2.5.29.17, subjectAltName.
 _ALTERNATIVE_NAMES = b"\x55\x1d\x11"
 
 
 class CertificateError(Exception):
-    """It is no certificate."""
+    """The data is not a valid certificate."""
 
 
 def maker(path: str) -> str:
-    """Who has made the certificate in this file."""
+    """Return the category of a certificate file (KUBEADM, KUBELET, ...), based on its name."""
     name = path.rpartition("/")[2]
     if name.endswith("-current.pem"):
         return ROTATED
@@ -65,7 +65,7 @@ def maker(path: str) -> str:
 
 
 def of_kubernetes(kube_cert_dir: str, kube_config_dir: str, kubelet: str) -> list[str]:
-    """The patterns of what kubeadm and the kubelet have made; kubelet is the folder of its own."""
+    """Return glob patterns for the certificates of kubeadm and the kubelet. `kubelet` is its PKI directory."""
     return [
         f"{kube_cert_dir}/*.crt",
         f"{kube_cert_dir}/etcd/*.crt",
@@ -76,15 +76,15 @@ def of_kubernetes(kube_cert_dir: str, kube_config_dir: str, kubelet: str) -> lis
 
 
 def collect(patterns: Sequence[str]) -> dict[str, Any]:
-    """Of all files that the patterns match: how many certificates, the first to end, and files that tell nothing."""
+    """Summarize the matching files: the certificate count, the earliest expiries, and unreadable files."""
     ends, unreadable = dates(patterns)
     return {"count": len(ends), "first": ends[:_NAMED], "unreadable": unreadable[:_NAMED]}
 
 
 def dates(patterns: Sequence[str]) -> tuple[list[dict[str, Any]], list[str]]:
-    """Path and not_after of each file that the patterns match, the first to end first, and files that tell nothing.
+    """Return the path and expiry of each matching file, earliest first, and the list of unreadable files.
 
-    not_after is in seconds since 1970. Of a file with several certificates the first to end counts.
+    `not_after` is a Unix timestamp. If a file has several certificates, the earliest expiry counts.
     """
     ends: list[dict[str, Any]] = []
     unreadable: list[str] = []
@@ -113,9 +113,9 @@ def pems(content: str) -> Iterator[str]:
 
 
 def not_after(pem: str) -> int:
-    """The last moment of a certificate, in seconds since 1970. Raises CertificateError."""
+    """Return a certificate's expiry as a Unix timestamp. Raises CertificateError."""
     try:
-        # serial, algorithm, issuer, validity (X.509, RFC 5280 section 4.1).
+        # The fields are serial, algorithm, issuer, validity (RFC 5280 section 4.1).
         tag, date = elements(signed_parts(pem)[3][1])[1]
         layout = {_UTC_TIME: "%y%m%d%H%M%SZ", _GENERALIZED_TIME: "%Y%m%d%H%M%SZ"}[tag]
         return calendar.timegm(time.strptime(date.decode("ascii"), layout))
@@ -124,7 +124,7 @@ def not_after(pem: str) -> int:
 
 
 def names(pem: str) -> list[str]:
-    """The host names and addresses that a certificate is for. Raises CertificateError."""
+    """Return the DNS names and IP addresses in a certificate's subjectAltName. Raises CertificateError."""
     try:
         tag, content = signed_parts(pem)[-1]
         for _tag, extension in elements(elements(content)[0][1]) if tag == _EXTENSIONS else ():

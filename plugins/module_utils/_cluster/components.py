@@ -21,13 +21,16 @@ from . import static_pod
 from .ask import ask_all, ask_pages, failure
 from .kubernetes import Places
 
-# With the default of --secure-port.
+# The default --secure-port of each component.
 PORTS = {"kube-controller-manager": 10257, "kube-scheduler": 10259}
 _MAX_TEXT = 300
 
 
 def collect(places: Places, timeout: float) -> dict[str, Any]:
-    """Each part, or None with the reason in errors. timeout is in seconds, for each request."""
+    """Run the health checks. A check that fails to run is None, with the reason under "errors".
+
+    `timeout` is in seconds per request.
+    """
     get = places.get(timeout)
     manifests = Path(places.kubeconfig).parent / "manifests"
     return ask_all(
@@ -41,13 +44,13 @@ def collect(places: Places, timeout: float) -> dict[str, Any]:
 
 
 def settled(found: Mapping[str, Any]) -> bool:
-    """Whether there is nothing to wait for. A missing manifest does not appear by waiting."""
+    """Return whether polling can stop. A missing manifest is no reason to wait, since it will not appear."""
     starting = [each for each in found["components"] or () if each["error"]]
     return found["readyz"] == "ok" and not starting and not found["api_services"]
 
 
 def api_server_seconds(proc: Path = Path("/proc")) -> int | None:
-    """How long the newest API server on this host has run."""
+    """Return the uptime in seconds of the newest API server process on this host."""
     ages = (
         processes.seconds(pid, proc) for pid, _line in processes.commands("kube-apiserver", proc)
     )

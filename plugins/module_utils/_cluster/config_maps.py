@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Kubespray's DaemonSets whose pods read a ConfigMap only when they start."""
+"""Find Kubespray's DaemonSets whose pods must restart to load a changed ConfigMap."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from urllib.parse import quote
 from .ask import ask_pages
 from .kubernetes import Places
 
-# With the label of their pods.
+# ConfigMaps that pods read only at startup, mapped to the label selector of those pods.
 READ_AT_START = {
     "kube-proxy": "k8s-app=kube-proxy",
     "calico-config": "k8s-app=calico-node",
@@ -27,7 +27,7 @@ _SYSTEM = "/api/v1/namespaces/kube-system"
 
 
 def not_loaded(places: Places, timeout: float) -> dict[str, str]:
-    """By DaemonSet, the ConfigMap whose data is newer than one of its pods. Raises AskError."""
+    """Map each DaemonSet that has a pod older than its ConfigMap's data to that ConfigMap. Raises AskError."""
     get, found = places.get(timeout), {}
     for name, written in ask_pages(get, f"{_SYSTEM}/configmaps", _written, timeout)["items"]:
         if name in READ_AT_START:
@@ -47,7 +47,10 @@ def _written(config_map: Any) -> tuple[str, str]:
 
 
 def _started(pod: Any) -> tuple[str, str]:
-    """Its DaemonSet if it runs, and since when. The creation time guards against a node clock that is behind."""
+    """Return the DaemonSet and start time of a running pod, or two empty strings.
+
+    The creation time is a lower bound, in case the node's clock is behind.
+    """
     metadata, states = (
         pod["metadata"],
         [each["state"] for each in pod["status"].get("containerStatuses", ())],

@@ -5,9 +5,9 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""On which nodes a DaemonSet of the system has no pod, though it is meant for them.
+"""Find the nodes on which a kube-system DaemonSet should have a pod but does not.
 
-What the DaemonSet itself counts as desired does not tell: a node that its template excludes is then none of its nodes.
+The DaemonSet's desiredNumberScheduled is not enough, because it omits nodes that the template excludes.
 """
 
 from __future__ import annotations
@@ -17,15 +17,15 @@ from typing import Any, Collection, Mapping
 from .pods import Workload
 
 _CRITICAL = "system-node-critical"
-# The kubelet knows these of itself, and sets a label again that somebody has taken away.
+# Labels that the kubelet restores if they are removed, mapped to the nodeInfo field with their value.
 _OF_THE_KUBELET = {"kubernetes.io/os": "operatingSystem", "kubernetes.io/arch": "architecture"}
-# Of what serves the node itself, no single node is left out by its name.
+# A system-node-critical DaemonSet is not expected to exclude a node by this label.
 _NAME = "kubernetes.io/hostname"
 _KEEPS_AWAY = ("NoSchedule", "NoExecute")
 
 
 def keep(daemonset: Any) -> dict[str, Any]:
-    """What is needed of a DaemonSet, in its own form."""
+    """Return a copy of a DaemonSet with only the fields that this module needs."""
     template = daemonset["spec"]["template"]["spec"]
     wanted = ("nodeSelector", "affinity", "tolerations", "priorityClassName")
     return {
@@ -35,9 +35,9 @@ def keep(daemonset: Any) -> dict[str, Any]:
 
 
 def lacking(sets: Any, nodes: Any, owned: Collection[Workload]) -> list[dict[str, Any]]:
-    """The DaemonSets that have no pod on a node that they are meant for, with these nodes.
+    """Return the DaemonSets that lack a pod on a node where one is expected, each with those nodes.
 
-    sets and nodes are lists of the API, owned are the workloads that have pods.
+    `sets` and `nodes` are API list objects. `owned` is the workloads that have pods.
     """
     found = []
     for each in sets["items"]:
@@ -67,10 +67,10 @@ def lacking(sets: Any, nodes: Any, owned: Collection[Workload]) -> list[dict[str
 
 
 def is_meant_for(spec: Any, node: Any, by_name: bool = False) -> bool:
-    """Whether pods of this template are meant for the node.
+    """Return whether a pod with this spec is expected on the node.
 
-    A template that serves the node itself is also meant for a node that it excludes by its name, unless by_name. One
-    that names its nodes is meant for these.
+    For a system-node-critical spec, a rule that excludes the node by name is ignored unless `by_name` is true. A rule
+    that selects nodes by name always applies.
     """
     critical = spec.get("priorityClassName") == _CRITICAL and not by_name
     labels = dict(node["metadata"].get("labels") or {})
@@ -86,7 +86,7 @@ def is_meant_for(spec: Any, node: Any, by_name: bool = False) -> bool:
         _fits(term, labels, critical) for term in required["nodeSelectorTerms"]
     ):
         return False
-    # The DaemonSet controller lets its pods tolerate what Kubernetes itself adds.
+    # The DaemonSet controller adds tolerations for the built-in node.kubernetes.io taints.
     return all(
         taint["key"].startswith("node.kubernetes.io/")
         or any(_tolerates(each, taint) for each in spec.get("tolerations") or ())

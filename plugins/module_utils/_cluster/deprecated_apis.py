@@ -18,7 +18,7 @@ _SERIES = re.compile(r"^apiserver_requested_deprecated_apis\{(.*)\} 1$", re.MULT
 
 
 def requested(places: Places, timeout: float) -> list[dict[str, str]] | None:
-    """None if the metrics cannot be read. Raises CommandTimeoutError."""
+    """Return the requested deprecated APIs, or None if the metrics cannot be read. Raises CommandTimeoutError."""
     return parse(read([*BARE, *places.get(timeout), "/metrics"], timeout))
 
 

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Whether the name servers that the kubelet gives to pods answer for the cluster's own names."""
+"""Check that the DNS servers that the kubelet configures for pods resolve cluster names."""
 
 from __future__ import annotations
 
@@ -23,17 +23,17 @@ _TRIES = 2
 _MAX_SERVERS = 3
 _DOMAIN = re.compile(r"^clusterDomain:\s*[\"']?([A-Za-z0-9.-]{1,200})[\"']?\s*$", re.MULTILINE)
 _SERVERS = re.compile(r"^clusterDNS:[ \t]*\n((?:[ \t]*-[ \t]*\S+[ \t]*\n)+)", re.MULTILINE)
-# The records A and AAAA. Services may be of IPv6 alone behind a name server with an IPv4 address, as nodelocaldns is,
-# and the other way round.
+# Record types A and AAAA. Both are tried, because a DNS server with an IPv4 address, such as nodelocaldns, may serve
+# IPv6-only Services, and vice versa.
 _KINDS = (1, 28)
 _NO_ADDRESS = "no address"
 _RCODES = {1: "FORMERR", 2: "SERVFAIL", 3: "NXDOMAIN", 4: "NOTIMP", 5: "REFUSED"}
 
 
 def collect(kubelet_config: str, timeout: float) -> dict[str, Any] | None:
-    """For each name server its error, None where it answers; None where there is no such file.
+    """Query each DNS server and return its error (None on success). Return None without a kubelet config.
 
-    timeout is in seconds, for each of two tries.
+    `timeout` is in seconds, for each of two attempts.
     """
     config = text(kubelet_config)
     if config is None:
@@ -67,7 +67,7 @@ def _is_address(word: str) -> bool:
 
 
 def ask(server: str, name: str, timeout: float, port: int = 53) -> str | None:
-    """None if the server knows an address of the name, else what is wrong; timeout in seconds is for each try."""
+    """Resolve `name` at `server`. Return an error message, or None on success. `timeout` is seconds per attempt."""
     error = "no answer"
     for _try in range(_TRIES):
         try:
@@ -84,7 +84,7 @@ def ask(server: str, name: str, timeout: float, port: int = 53) -> str | None:
 
 
 def _answer(server: str, name: str, kind: int, timeout: float, port: int) -> str | None:
-    """One question and its answer; kind is that of the record. Raises OSError."""
+    """Send one query for the record type `kind`. Return an error message or None. Raises OSError."""
     family = socket.AF_INET6 if ":" in server else socket.AF_INET
     message = query(name, kind)
     deadline = time.monotonic() + timeout
@@ -97,7 +97,7 @@ def _answer(server: str, name: str, kind: int, timeout: float, port: int) -> str
                 raise socket.timeout
             asked.settimeout(left)
             answer = asked.recv(4096)
-            # Another answer is late, or not from there.
+            # Ignore a response with another query ID: it is late or from another sender.
             if len(answer) >= 12 and answer[:2] == message[:2]:
                 break
     return error_in(answer)

@@ -24,7 +24,7 @@ _CHUNK_BYTES = 2**20
 
 
 def first_missing(expected: Mapping[str, Any]) -> str | None:
-    """The first file or image that is absent, different or unreadable."""
+    """Return the first file or image that is missing, different or unreadable, or None."""
     for file in expected["files"]:
         try:
             intact = _is_intact(Path(file["path"]), file["checksum"], file["extracted"])
@@ -45,7 +45,8 @@ def missing_images(expected: Mapping[str, Any]) -> list[str]:
 
 
 def _is_intact(path: Path, checksum: str, extracted: bool) -> bool:
-    # The default is under /tmp, and the download role would take the directory from any other owner.
+    # The default download directory is under /tmp. If another user owns it, the download role must run to take
+    # ownership.
     if any(
         each.stat().st_uid != os.geteuid() or each.stat().st_mode & 0o002
         for each in (path, path.parent)

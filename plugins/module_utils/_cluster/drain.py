@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What goes when nodes are drained, and which PodDisruptionBudgets forbid it, before anything is."""
+"""Predict which pods a drain would evict, and which PodDisruptionBudgets would block it."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ from .kubernetes import Places
 from .pods import is_gone, workload
 
 _MAX_NAMED = 20
-# Their pods stay: a drain leaves them alone.
+# Owner kinds whose pods a drain does not evict.
 _STAY = ("DaemonSet", "Node")
 
 
@@ -30,9 +30,9 @@ def collect(
     timeout: float,
     pod_selectors: Mapping[str, str] | None = None,
 ) -> dict[str, Any]:
-    """For each of the nodes what forecast() says, None where the API server does not answer; errors says why.
+    """Return forecast() for each node. If an API request fails, "nodes" is None and "errors" has the reason.
 
-    timeout is in seconds, for each page. pod_selectors has the --pod-selector of each node's drain.
+    `timeout` is in seconds per page. `pod_selectors` maps a node to the --pod-selector of its drain.
     """
     base = [*places.command, "get", "--raw"]
     selectors = {node: str(each) for node, each in (pod_selectors or {}).items() if each}
@@ -71,7 +71,7 @@ def collect(
 
 
 def keep_pod(pod: Any) -> dict[str, Any]:
-    """What is needed of a pod: nothing of its environment, which may hold secrets."""
+    """Extract the pod fields that the forecast needs. The environment is omitted: it may hold secrets."""
     metadata, spec = pod["metadata"], pod["spec"]
     owners = metadata.get("ownerReferences") or ()
     owner = next((each for each in owners if each.get("controller")), None)
@@ -99,9 +99,9 @@ def keep_pod(pod: Any) -> dict[str, Any]:
 
 
 def keep_volume(volume: Any) -> dict[str, Any]:
-    """The claim of a PersistentVolume, whether it is a folder or a disk of a host, and where alone it can be used.
+    """Extract a PersistentVolume's claim, whether it is local or hostPath, and the node it is pinned to.
 
-    A driver such as TopoLVM's has disks of its host, too, and names that by a label of its own.
+    CSI drivers such as TopoLVM also use a host's disks, and identify the host by their own node label.
     """
     spec = volume["spec"]
     claim = spec.get("claimRef")
@@ -110,7 +110,7 @@ def keep_volume(volume: Any) -> dict[str, Any]:
     return {
         "claim": f"{claim['namespace']}/{claim['name']}" if claim else "",
         "local": "local" in spec or "hostPath" in spec,
-        # With several terms any of them will do.
+        # Several terms are ORed, so only a single term can pin the volume.
         "only": [
             each["values"][0]
             for each in (terms[0].get("matchExpressions") or () if len(terms) == 1 else ())
@@ -120,7 +120,7 @@ def keep_volume(volume: Any) -> dict[str, Any]:
 
 
 def keep_budget(budget: Any) -> dict[str, Any]:
-    """What is needed of a PodDisruptionBudget."""
+    """Extract the PodDisruptionBudget fields that the forecast needs."""
     spec, status = budget["spec"], budget.get("status") or {}
     return {
         "namespace": str(budget["metadata"]["namespace"]),
@@ -138,7 +138,10 @@ def _name(item: Any) -> str:
 
 
 def _evictions(pods: Any, budgets: Any) -> dict[str, Any]:
-    """What the eviction API would refuse. Neither list is cut, since budgets are accepted by name."""
+    """Return the budgets and pods for which the eviction API would refuse.
+
+    Neither list is truncated, because the user accepts budgets by name.
+    """
     forbidden, overlapping = set(), []
     for pod in pods:
         if pod["pending"]:
@@ -159,7 +162,10 @@ def _evictions(pods: Any, budgets: Any) -> dict[str, Any]:
 
 
 def spread(ready: Iterable[tuple[str, str]]) -> dict[str, dict[str, int]]:
-    """From the node and the workload of each ready pod: by node, its workloads and how many nodes serve each."""
+    """Map each node to its workloads, and each workload to the number of nodes that run it.
+
+    `ready` has a (node, workload) pair for each ready pod.
+    """
     distinct = set(ready)
     nodes = Counter(name for _node, name in distinct)
     found: dict[str, dict[str, int]] = {}
@@ -171,12 +177,14 @@ def spread(ready: Iterable[tuple[str, str]]) -> dict[str, dict[str, int]]:
 def forecast(
     pods: Any, budgets: Any, node: str, volumes: Any = (), selected: Collection[str] | None = None
 ) -> dict[str, Any]:
-    """How many pods leave the node; the names of some.
+    """Return the number of pods that draining `node` evicts, and the names of those at risk.
 
-    single have no other pod that does their work meanwhile, lost are made again by nobody, data have a volume that goes
-    with them, bound have one that stays on the host; forbidden are the budgets that let none of the node's pods go now.
-    together have other replicas, but no ready one on another node. spread is described in spread().
-    overlapping are pods under several budgets. If selected is given, the drain evicts only those pods.
+    "single" pods have no other replica. "together" pods have other replicas, but no ready one on another node. "lost"
+    pods have no controller to recreate them. "data" pods lose an emptyDir volume. "bound" pods have a volume that stays
+    on the host. "overlapping" pods are covered by several budgets. "forbidden" lists the budgets that currently block
+    an eviction. For "spread", see spread().
+
+    If `selected` is given, the drain evicts only those pods.
     """
     there = {each["claim"] for each in volumes if each["local"] or node in each["only"]}
     alive = [pod for pod in pods if not pod["over"]]

@@ -5,10 +5,9 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What leads to the API server of the first control plane host leads to that of this host.
+"""Repoint kubeconfigs and ConfigMaps from the former first control plane host to this host's API server.
 
-Without a load balancer kubeadm writes the address of the first one into kubeconfigs and ConfigMaps, and no playbook of
-Kubespray changes it there.
+Without a load balancer, kubeadm writes the first host's address into them, and no Kubespray playbook updates it.
 """
 
 from __future__ import annotations
@@ -29,7 +28,7 @@ _SERVER = re.compile(r"^( *server: https://)(\S+)", re.MULTILINE)
 _ENDPOINT = re.compile(r"^(controlPlaneEndpoint: [\"']?)([^\"'\s]+)", re.MULTILINE)
 _LOCAL = ("127.0.0.1:", "localhost:", "[::1]:")
 _OF_PODS = ("controller-manager.conf", "scheduler.conf")
-# Namespace, name and key. New hosts join by the first two.
+# Namespace, name, data key and address pattern. Joining hosts read the first two ConfigMaps.
 _MAPS = (
     ("kube-public", "cluster-info", "kubeconfig", _SERVER),
     ("kube-system", "kubeadm-config", "ClusterConfiguration", _ENDPOINT),
@@ -38,16 +37,17 @@ _MAPS = (
 
 
 class EndpointError(Exception):
-    """What was not done, and why."""
+    """The API endpoint could not be changed."""
 
 
 def move(places: Places, is_first: bool, timeout: float, check_mode: bool) -> list[str]:
-    """Returns the files and ConfigMaps that led elsewhere; only the new first host changes ConfigMaps.
+    """Update the API endpoint, and return the files and ConfigMaps that pointed elsewhere.
 
-    What restarts has timeout seconds to come. Raises EndpointError and OSError.
+    Only the new first host (`is_first`) changes ConfigMaps. `timeout` is the seconds to wait for a restarted component.
+    Raises EndpointError and OSError.
     """
     config = Path(places.kube_config_dir, "kubeadm-config.yaml")
-    # Kubespray writes the load balancer there, and without one the address of the host itself.
+    # Kubespray sets controlPlaneEndpoint to the load balancer or, without one, to this host's address.
     found = _ENDPOINT.search(text(config) or "")
     if not found:
         raise EndpointError(f"{config} has no controlPlaneEndpoint")
@@ -63,7 +63,7 @@ def _files(places: Places, endpoint: str, timeout: float, check_mode: bool) -> I
     if not found or found[2].startswith(_LOCAL) or found[2] in (endpoint, own.partition("//")[2]):
         return
     old = f"server: https://{found[2]}\n"
-    # admin.conf last: it tells a second run that the first one was cut off.
+    # Update admin.conf last: its old address is how a rerun detects an interrupted run.
     for path in (
         *(folder / name for name in ("kubelet.conf", *_OF_PODS)),
         Path(places.login),
@@ -87,7 +87,7 @@ def _maps(places: Places, endpoint: str, check_mode: bool) -> Iterator[str]:
     kubectl = kubernetes.Places(f"{places.bin_dir}/kubectl", admin).command
     for namespace, name, key, pattern in _MAPS:
         there = [*kubectl, f"--namespace={namespace}"]
-        # As a list, which is empty in a cluster without kube-proxy.
+        # Query a list, so that a cluster without kube-proxy gives an empty result instead of an error.
         get = ["get", "configmaps", f"--field-selector=metadata.name={name}", "--output=json"]
         try:
             items = ask([*there, *get], _ASK_SECONDS)["items"]
@@ -104,6 +104,6 @@ def _maps(places: Places, endpoint: str, check_mode: bool) -> Iterator[str]:
         argv = [*there, "patch", "configmap", name, f"--patch={patch}"]
         output(argv, _ASK_SECONDS, f"'kubectl patch configmap {name}'", EndpointError)
         if name == "kube-proxy":
-            # A rollout would wait for the pod on a host that is dead.
+            # Delete the pods directly: a rollout would wait for the pod on a dead host.
             pods = ["pods", "--selector=k8s-app=kube-proxy", "--wait=false"]
             do([*there, "delete", *pods], EndpointError)

@@ -29,7 +29,7 @@ _QUANTITIES = {
     "Mi": 2**20,
     "Gi": 2**30,
 }
-# A quoted text, a comment or a bare word.
+# A quoted string, a comment or a bare word.
 _COREFILE_WORD = re.compile(r'"(?:\\.|[^"\\])*"?|#.*|[^\s#]+')
 _JSON_SCALAR = re.compile(r'("(?:\\.|[^"\\])*"?)|[^\s{}\[\],:"]+')
 _DURATION = re.compile(r"(\d+(?:\.\d+)?)(ms|h|m|s)")
@@ -37,9 +37,12 @@ _QUANTITY = re.compile(rf"(\d+(?:\.\d+)?)({'|'.join(_QUANTITIES)})")
 
 
 def of_text(content: str) -> Iterator[Entry]:
-    """JSON is read by its structure, because programs such as kube-router rewrite their file on one line."""
+    """Parse a configuration file into entries.
+
+    JSON is parsed by structure, because programs such as kube-router rewrite their file on one line.
+    """
     if content.lstrip().startswith("{"):
-        # With every scalar quoted, a template's placeholder is valid too.
+        # Quote every scalar, so that a template placeholder is valid JSON too.
         quoted = _JSON_SCALAR.sub(lambda match: match[1] or f'"{match[0]}"', content)
         with suppress(ValueError):
             return of_object(json.loads(quoted))
@@ -51,7 +54,7 @@ def of_object(value: Any) -> Iterator[Entry]:
 
 
 def fields(value: Any, path: str = "") -> Iterator[Entry]:
-    """With the values as they are written. List items are identified by their names, not their positions."""
+    """Flatten an object into (path, raw value) pairs. List items are identified by name, not by position."""
     if isinstance(value, Mapping):
         for key, each in value.items():
             if key == "taints":
@@ -68,7 +71,7 @@ def fields(value: Any, path: str = "") -> Iterator[Entry]:
     elif isinstance(value, str) and path.startswith(".data.Corefile"):
         yield from _directives(value, f"{path}:")
     elif isinstance(value, str) and path.startswith(".data."):
-        # One line of JSON becomes one line for each member.
+        # Split single-line JSON into one line per member.
         text = (
             re.sub(r"[{},]", "\n", value).replace('":', '": ') if value.startswith('{"') else value
         )
@@ -78,7 +81,7 @@ def fields(value: Any, path: str = "") -> Iterator[Entry]:
 
 
 def _directives(corefile: str, prefix: str) -> Iterator[Entry]:
-    """Each line, named by its first word and those of the blocks around it."""
+    """Yield each Corefile line, keyed by its first word and the first words of the enclosing blocks."""
     blocks: list[str] = []
     for line in corefile.splitlines():
         words = [word for word in _COREFILE_WORD.findall(line) if word[0] != "#"]
@@ -97,7 +100,7 @@ def digests(entries: Iterable[Entry]) -> set[str]:
 
 
 def normal(name: str, value: str) -> str:
-    """The API server and kubeadm write quantities and durations in their own form."""
+    """Normalize a value for comparison: the API server and kubeadm reformat quantities and durations."""
     value = value.strip("\"'")
     quantity = _QUANTITY.fullmatch(value)
     if quantity and "resources." in name:

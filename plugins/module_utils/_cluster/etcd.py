@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What etcd on this host says of itself and of its cluster."""
+"""Query this host's etcd member for its own status and that of its cluster."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ _ENDPOINT = "https://127.0.0.1:2379"
 
 @dataclass(frozen=True)
 class Places:
-    """Where Kubespray puts etcd: env is its environment file; certificates and manifest are those of kubeadm's etcd."""
+    """The paths of etcd. `env` is its environment file; `certificates` and `manifest` apply to kubeadm's etcd."""
 
     etcdctl: str = "/usr/local/bin/etcdctl"
     env: str = ETCD_ENV
@@ -53,7 +53,10 @@ class Places:
 
 
 def pod_settings(places: Places) -> dict[str, str]:
-    """The flags of kubeadm's static pod, named as in /etc/etcd.env. kubeadm mounts host paths under the same names."""
+    """Return the flags of kubeadm's etcd static pod, under the variable names of /etc/etcd.env.
+
+    Paths are valid on the host too, because kubeadm mounts host paths at the same location.
+    """
     given = flags(text(places.manifest) or text(places.stopped_manifest) or "")
     if not given:
         return {}
@@ -67,9 +70,10 @@ def pod_settings(places: Places) -> dict[str, str]:
 
 
 def collect(places: Places, timeout: float) -> dict[str, Any]:
-    """What is set up here, and the answers of etcdctl, each None with its reason in errors where there is none.
+    """Return this host's etcd configuration and the results of etcdctl.
 
-    timeout is in seconds, for each question; they are asked at once.
+    A query that fails is None, with the reason under "errors". The queries run concurrently, each with `timeout`
+    seconds.
     """
     env = assignments(text(places.env) or "")
     tls = login(env, places.certificates)
@@ -96,7 +100,7 @@ def collect(places: Places, timeout: float) -> dict[str, Any]:
     }
     if tls is None:
         return found
-    # The question for all members' health is two: first who they are.
+    # `endpoint health --cluster` makes two requests (it lists the members first), so each gets under half the timeout.
     common = [
         places.etcdctl,
         *tls,
@@ -121,7 +125,7 @@ def collect(places: Places, timeout: float) -> dict[str, Any]:
 
 
 def v2_keys(env: Mapping[str, str], timeout: float) -> list[str] | None:
-    """The first keys at the top of the v2 store; None where etcd does not tell, as from 3.6 on."""
+    """Return the first 20 top-level keys of the v2 store, or None if it is unavailable, as in etcd 3.6 and later."""
     try:
         context = trusting(None, env["ETCDCTL_CACERT"])
         context.load_cert_chain(env["ETCDCTL_CERT"], env["ETCDCTL_KEY"])
@@ -135,30 +139,31 @@ def v2_keys(env: Mapping[str, str], timeout: float) -> list[str] | None:
 
 
 def data_dir(env: Mapping[str, str]) -> Path:
-    """Where the member with this environment keeps its data."""
+    """Return the data directory of the member with this environment."""
     return Path(env.get("ETCD_DATA_DIR") or "/var/lib/etcd")
 
 
 def database(env: Mapping[str, str]) -> Path:
-    """The file in which it keeps its keys."""
+    """Return the path of the member's database file."""
     return data_dir(env) / "member" / "snap" / "db"
 
 
 def is_empty(path: Path) -> bool:
-    """Whether this database is missing or has no key of Kubernetes. One that cannot be read may have some.
+    """Return whether the database is missing or has no Kubernetes key. An unreadable one counts as not empty.
 
-    An etcd that starts on a new disk makes the file before it fails. etcdutl would wait for the lock of one that runs.
+    The file's existence proves nothing: etcd on a new disk creates it before failing. The file is searched directly,
+    because etcdutl would wait for the lock of a running etcd.
     """
     return not contains(path, b"/registry/")
 
 
 def status(answer: Any) -> dict[str, Any]:
-    """What `endpoint status` says of the one endpoint here; sizes are in bytes, ids in hexadecimal."""
+    """Parse `etcdctl endpoint status` for the local endpoint. Sizes are in bytes, IDs in hexadecimal."""
     said = answer[0]["Status"]
     return {
         "cluster": _hex(said["header"]["cluster_id"]),
         "member": _hex(said["header"]["member_id"]),
-        # 0 is left out of the JSON.
+        # etcdctl omits fields whose value is 0.
         "leader": _hex(said.get("leader", 0)),
         "term": int(said.get("raftTerm", 0)),
         "version": str(said.get("version", "")),
@@ -169,7 +174,7 @@ def status(answer: Any) -> dict[str, Any]:
 
 
 def members(answer: Any) -> list[dict[str, Any]]:
-    """The members in `member list`. One that has never started has not told its client URLs yet."""
+    """Parse `etcdctl member list`. A member that has never started has no client URLs."""
     return [
         {
             "id": _hex(each["ID"]),
@@ -186,7 +191,7 @@ def members(answer: Any) -> list[dict[str, Any]]:
 
 
 def health(answer: Any) -> list[dict[str, Any]]:
-    """What `endpoint health` says of each endpoint; error is None where it is healthy."""
+    """Parse `etcdctl endpoint health`. "error" is None for a healthy endpoint."""
     return [
         {
             "url": str(each["endpoint"]),
@@ -205,7 +210,7 @@ def _number(digits: str | None) -> int | None:
 
 
 def login(env: Mapping[str, str], certificates: str) -> list[str] | None:
-    """How etcdctl logs in here; None where no etcd is set up."""
+    """Return the endpoint and TLS flags for etcdctl, or None if etcd is not configured on this host."""
     if env.get("ETCDCTL_CERT"):
         return [
             f"--endpoints={env.get('ETCDCTL_ENDPOINTS') or _ENDPOINT}",

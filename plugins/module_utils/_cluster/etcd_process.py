@@ -22,7 +22,7 @@ from .static_pod import last_words
 from .waiting import until_well
 
 _ASK_SECONDS = 10.0
-# Below /run, so that a reboot forgets it, and Kubespray's own files stay as they are.
+# Under /run, so that the drop-in disappears at reboot and Kubespray's files stay unchanged.
 _DROP_IN = Path("/run/systemd/system/etcd.service.d/k8n-join.conf")
 _TEMPORARY = "# Temporary: k8n.cluster is joining this member to etcd.\n"
 # The kubelet may be starting the pod at the moment its manifest is removed.
@@ -30,17 +30,17 @@ _SETTLE_SECONDS = 3.0
 
 
 class RecoveryError(Exception):
-    """What was not done, and why."""
+    """A step of the etcd recovery failed."""
 
 
 class Service:
-    """etcd_deployment_type: host."""
+    """An etcd member that runs as a systemd service (etcd_deployment_type: host)."""
 
     def __init__(self, timeout: float) -> None:
         self._timeout = timeout
 
     def stop(self) -> bool:
-        """Returns whether it ran, or tried to."""
+        """Stop etcd. Return True if it was running or starting."""
         try:
             was = service.state("etcd.service", _ASK_SECONDS)
         except CommandTimeoutError:
@@ -49,14 +49,14 @@ class Service:
         return was not in ("inactive", "failed")
 
     def start(self) -> None:
-        """systemd returns when the member serves."""
+        """Start etcd. systemctl returns once the member serves requests."""
         try:
             output(["systemctl", "start", "etcd"], self._timeout, "systemctl", RecoveryError)
         except RecoveryError as exc:
             raise RecoveryError("etcd has not started. Fix the error in the etcd journal") from exc
 
     def start_among(self, peers: Sequence[str]) -> None:
-        """Start without data, in the cluster of these NAME=URL."""
+        """Start a member without data, joining the existing cluster of `peers` (NAME=URL each)."""
         env = _DROP_IN.with_suffix(".env")
         env.parent.mkdir(parents=True, exist_ok=True)
         try:
@@ -74,7 +74,10 @@ class Service:
 
 
 class StaticPod:
-    """etcd_deployment_type: kubeadm. The methods are those of Service. Other components only stop and resume."""
+    """An etcd member that runs as a static pod (etcd_deployment_type: kubeadm), with the interface of Service.
+
+    For any other `component`, only stop() and resume() apply.
+    """
 
     def __init__(self, places: etcd.Places, timeout: float, component: str = "etcd") -> None:
         self._places, self._timeout = places, timeout
@@ -118,7 +121,8 @@ class StaticPod:
         hidden.write_text(_TEMPORARY + content, encoding="utf-8")
         hidden.replace(self._manifest)
         until_well(self._not_serving, self._timeout, RecoveryError)
-        # With data, etcd ignores both flags. It is still a learner, so this restart cannot cost the quorum.
+        # Restart with the original manifest: once etcd has data, it ignores both flags. The member is still a learner,
+        # so the restart cannot break quorum.
         self.stop()
         self.start()
 

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Remember how ready the workloads of a node are before its drain, and find those that have not recovered.
+"""Record the readiness of a node's workloads before a drain, and find those that have not recovered.
 
 The records stay on the first control plane host, so that a resumed run finds them. Functions raise AskError.
 """
@@ -23,7 +23,7 @@ from urllib.parse import quote
 from . import drain, policies
 from .ask import AskError
 
-# Lists an API path, and keeps of each item what the second argument returns.
+# A function that lists an API path and applies its second argument to each item.
 Lister = Callable[[str, Callable[[Any], Any]], Sequence[Any]]
 _NOT_REPLACED = ("DaemonSet", "Job", "Node")
 _SCALED = {"ReplicaSet": "replicasets", "StatefulSet": "statefulsets"}
@@ -33,7 +33,7 @@ _MAX_AGE_SECONDS = 7 * 86400
 
 
 class Pod(NamedTuple):
-    """workload is KIND/NAMESPACE/NAME of its controller, and empty if a drain leads to no new pod."""
+    """A pod. `workload` is KIND/NAMESPACE/NAME of its controller, or empty if an evicted pod is not replaced."""
 
     workload: str
     node: str
@@ -47,7 +47,7 @@ def _pod(item: Any) -> Pod:
     owner = next(
         (each for each in metadata.get("ownerReferences") or () if each.get("controller")), None
     )
-    # A pod that runs to completion is not expected back.
+    # A pod that runs to completion is not expected to be replaced.
     is_replaced = (
         owner
         and owner["kind"] not in _NOT_REPLACED
@@ -70,7 +70,10 @@ class Records:
         self._directory, self._listed = Path(kube_config_dir, "k8n-evicted"), listed
 
     def record(self, nodes: Collection[str]) -> list[str]:
-        """Returns what a drain may wait for. A resumed drain keeps the higher number."""
+        """Record the ready pod counts, and return the workloads and budgets that may slow the drain.
+
+        If a record exists from an interrupted drain, the higher count is kept.
+        """
         selector = f"?fieldSelector=spec.nodeName%3D{quote(min(nodes))}" if len(nodes) == 1 else ""
         pods = [
             pod
@@ -101,7 +104,7 @@ class Records:
         return slow
 
     def _budgets(self, pods: Sequence[Pod]) -> Iterator[str]:
-        """Those that allow fewer disruptions than a node has pods."""
+        """Yield the PodDisruptionBudgets that allow fewer disruptions than they cover pods on one node."""
         by_namespace: dict[str, list[Pod]] = {}
         for pod in pods:
             by_namespace.setdefault(pod.workload.split("/")[1], []).append(pod)
@@ -120,11 +123,14 @@ class Records:
             )
 
     def waiting(self, nodes: Collection[str], accepted: Collection[str]) -> Iterator[str]:
-        """One request for each recorded workload. accepted are NAMESPACE/NAME."""
+        """Yield the recorded workloads that have fewer ready pods than before, using one request for each.
+
+        Workloads in `accepted` (NAMESPACE/NAME) are skipped.
+        """
         before = {workload: count for node in nodes for workload, count in self._read(node).items()}
         for workload, count in before.items():
             kind, _slash, name = workload.partition("/")
-            # A Deployment's ReplicaSet has its name and a hash.
+            # A ReplicaSet is named after its Deployment, plus a hash.
             if name not in accepted and not (
                 kind == "ReplicaSet" and name.rpartition("-")[0] in accepted
             ):
@@ -134,7 +140,7 @@ class Records:
                     yield f"{kind} {name} ({ready} of {needed} ready)"
 
     def wait(self, nodes: Collection[str], accepted: Collection[str], seconds: float) -> list[str]:
-        """What is still not ready after this time. If that is nothing, the records are deleted."""
+        """Wait up to `seconds`, and return the workloads that are still not ready. If none, delete the records."""
         deadline = time.monotonic() + seconds
         while seconds:
             try:
@@ -151,7 +157,7 @@ class Records:
         return []
 
     def _state(self, workload: str) -> tuple[int, int | None]:
-        """Ready and desired pods. An operator's own kind has no standard field for either."""
+        """Return the ready and desired pod counts. Desired is None for a custom kind, which has no standard field."""
         kind, namespace, name = workload.split("/")
         if kind in _SCALED:
             path = f"/apis/apps/v1/namespaces/{namespace}/{_SCALED[kind]}?fieldSelector=metadata.name%3D{quote(name)}"

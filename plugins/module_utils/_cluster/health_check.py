@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The control plane after a restart: its leaders, and the Job with which `kubeadm upgrade apply` tests it.
+"""Wait for control plane leader election, and inspect the health check Job of `kubeadm upgrade apply`.
 
 A new kubelet restarts the control plane pods, and Kubespray starts kubeadm without waiting for their leader election.
 """
@@ -21,9 +21,9 @@ from typing import Any
 from .ask import AskError
 from .evicted import Lister
 
-# The name ends with this host's time in milliseconds.
+# The Job's name ends with this host's Unix time in milliseconds.
 _NAME = re.compile(r"upgrade-health-check-(\d{10})\d{3}")
-# kubeadm waits for 15 s, and looks once a second.
+# kubeadm polls the Job once a second for 15 s.
 _LATE_SECONDS, _RECENT_SECONDS = 14, 180
 _WAIT_SECONDS, _POLL_SECONDS = 90, 2
 _LEADERS = ("kube-controller-manager", "kube-scheduler")
@@ -33,7 +33,7 @@ _COMPLETED = "/api/v1/namespaces/kube-system/events?fieldSelector=involvedObject
 
 
 def was_late(listed: Lister) -> bool:
-    """Whether the newest Job has completed, but after kubeadm gave up. Events outlive the Job."""
+    """Return whether the newest Job completed after kubeadm timed out. Uses Events, which outlive the Job."""
     since, deadline = time.time() - _RECENT_SECONDS, time.monotonic() + _WAIT_SECONDS
     while time.monotonic() < deadline:
         with suppress(AskError):
@@ -51,7 +51,10 @@ def was_late(listed: Lister) -> bool:
 
 
 def wait_for_leaders(listed: Lister, seconds: float) -> None:
-    """Until both have renewed their leases. A timeout is no error: leader election can be turned off."""
+    """Wait until the controller manager and the scheduler have renewed their leases.
+
+    A timeout is not an error, because leader election can be disabled.
+    """
     deadline = time.monotonic() + seconds
     first: set[Any] = set()
     while time.monotonic() < deadline:

@@ -18,7 +18,7 @@ _PAUSE = re.compile(r"(^|[/-])pause(-\w+)?:[\w.-]+$")
 
 
 def names(crictl: str, timeout: float) -> dict[str, bool]:
-    """Each tagged name, and whether it is pinned. Empty if the runtime is down. Raises CommandTimeoutError."""
+    """Map each tagged image to whether it is pinned. Empty if the runtime is down. Raises CommandTimeoutError."""
     try:
         images = json.loads(read([*BARE, crictl, "images", "-o", "json"], timeout))["images"]
         return {
@@ -31,7 +31,7 @@ def names(crictl: str, timeout: float) -> dict[str, bool]:
 
 
 def pause_image(crictl: str, timeout: float) -> str | None:
-    """The sandbox image. A pinned one comes first, because garbage collection never removes it."""
+    """Return the sandbox image. A pinned image is preferred, because garbage collection never removes it."""
     found = names(crictl, timeout)
     return max(
         filter(_PAUSE.search, found),

@@ -19,7 +19,9 @@ from typing import Mapping, Sequence
 
 
 def read(directory: Path, patterns: Sequence[str]) -> dict[str, str]:
-    """The matching files in base64. Not links, by which Kubespray gives a host's own certificate other names."""
+    """Return the matching files in base64. Symlinks are skipped: Kubespray uses them as aliases of a host's
+    certificate.
+    """
     return {
         path.name: base64.b64encode(path.read_bytes()).decode()
         for path in sorted(directory.iterdir())
@@ -30,7 +32,10 @@ def read(directory: Path, patterns: Sequence[str]) -> dict[str, str]:
 def write(
     directory: Path, patterns: Sequence[str], files: Mapping[str, str], check_mode: bool
 ) -> bool:
-    """The names come from another host, so they must match the patterns. Returns whether a file differed."""
+    """Write the files, and return whether any changed.
+
+    The names come from another host, so they are validated against `patterns`.
+    """
     if not all(_matches(name, patterns) for name in files):
         raise ValueError(f"a file name does not match {', '.join(patterns)}")
     present = read(directory, patterns) if directory.is_dir() else {}

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The host as a node: its kubelet and container engine, how the kubelet logs in, the range of its pods."""
+"""Inspect this node: the kubelet, the container runtime, the kubelet's API access and the pod CIDR."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ _UNITS = {
     "crio": ("crio.service",),
     "docker": ("docker.service", "cri-dockerd.service"),
 }
-# The bridges that plugins make out of .spec.podCIDR: flannel and others, kube-router.
+# The bridges that CNI plugins configure from .spec.podCIDR: cni0 (flannel and others) and kube-router's.
 _BRIDGES = ("cni0", "kube-bridge")
 FLANNEL = "/run/flannel/subnet.env"
 _SUBNET = re.compile(r"^FLANNEL_(?:IPV6_)?SUBNET=(\S+)$", re.MULTILINE)
@@ -49,7 +49,7 @@ _MEMORY = "/proc/self/fd/"
 
 @dataclass(frozen=True)
 class Places:
-    """What Kubespray has written: the kubelet's kubeconfig and configuration; engine is its container_manager."""
+    """The paths of the kubelet's kubeconfig and configuration. `engine` is Kubespray's container_manager."""
 
     kubeconfig: str
     config: str
@@ -57,7 +57,7 @@ class Places:
 
 
 def collect(places: Places, name: str, timeout: float) -> dict[str, Any]:
-    """name is the host's in the inventory; timeout is in seconds, for each question."""
+    """Collect the node's state. `name` is the inventory hostname; `timeout` is in seconds per query."""
     kubelet = state("kubelet.service", timeout)
     return {
         "service": kubelet,
@@ -77,19 +77,19 @@ def _said(timeout: float) -> str | None:
     """The last error in the kubelet's journal."""
     argv = ["journalctl", "-u", "kubelet.service", "-n", "60", "-o", "cat", "--no-pager"]
     lines = str(run({"kind": "command", "argv": argv}, timeout)["stdout"]).splitlines()
-    # Of systemd's own lines none tells why.
+    # Keep only the kubelet's error lines: systemd's own messages do not give the cause.
     telling = [line for line in lines if re.match(r"[EF]\d{4} |Error:", line) or "err=" in line]
     return " ".join(telling[-1].split())[:_MAX_TEXT] if telling else None
 
 
 def _health(config: str) -> str | None:
-    """Why the kubelet does not say that it is well; None where it does, or says so to nobody."""
+    """Return the error from the kubelet's /healthz, or None if it is healthy or the endpoint is disabled."""
     content = text(config) or ""
     found, bound = _HEALTHZ.search(content), _HEALTHZ_ADDRESS.search(content)
     port = int(found.group(1)) if found else _HEALTHZ_PORT
     if not port:
         return None
-    # Where it listens on all addresses, the one that says so leads to this host.
+    # A wildcard bind address works too: connecting to it reaches this host.
     address = bound.group(1) if bound else "127.0.0.1"
     asked = http.client.HTTPConnection(address, port, timeout=_HEALTH_SECONDS)
     try:
@@ -106,10 +106,10 @@ def _health(config: str) -> str | None:
 
 
 def login(kubeconfig: str, name: str, timeout: float) -> dict[str, Any] | None:
-    """What the API server answers to the kubelet's own kubeconfig; None where there is none.
+    """Test the kubelet's kubeconfig against the API server. Return None if there is no kubeconfig.
 
-    Asked for its node: that is what a kubelet may always see. status is that of HTTP, None without an answer, which
-    error then explains; known is whether the API server knows who asks.
+    The request gets the kubelet's own Node, which a kubelet may always read. "status" is the HTTP status, or None with
+    the reason in "error". "known" is true if the API server authenticated the client.
     """
     config = text(kubeconfig) or ""
     server = _field(config, "server")
@@ -141,7 +141,7 @@ def login(kubeconfig: str, name: str, timeout: float) -> dict[str, Any] | None:
             "error": f"the API server certificate could not be verified against the cluster CA ({exc.verify_message})",
         }
     except (OSError, http.client.HTTPException, ValueError, binascii.Error) as exc:
-        # What ssl says of a file never holds any of it.
+        # Safe to report: ssl errors never quote the content of a file.
         return {**found, "error": (getattr(exc, "strerror", None) or str(exc))[:_MAX_TEXT]}
     known = answer.status != 401 and not (answer.status == 403 and _ANONYMOUS in said)
     return {**found, "status": answer.status, "known": known}
@@ -164,7 +164,7 @@ def _field(config: str, key: str) -> str | None:
 
 
 def _context(config: str) -> ssl.SSLContext:
-    """TLS as the kubeconfig has it. Raises OSError, ValueError."""
+    """Build a TLS context from a kubeconfig's CA and client certificate. Raises OSError, ValueError."""
     context = trusting(
         _field(config, "certificate-authority-data"), _field(config, "certificate-authority")
     )
@@ -183,7 +183,7 @@ def _context(config: str) -> ssl.SSLContext:
 
 
 def _in_memory(data: str | None) -> str | None:
-    """A path to the decoded text that is on no disk: it may be a key."""
+    """Decode base64 data into an in-memory file and return its path, so that a key never reaches the disk."""
     if not data:
         return None
     file = os.memfd_create("k8n")
@@ -192,7 +192,7 @@ def _in_memory(data: str | None) -> str | None:
 
 
 def bridges(timeout: float) -> list[dict[str, str]]:
-    """The bridges of network plugins that take the node's range, with an address in it."""
+    """Return the name and address of each CNI bridge that is configured from the node's pod CIDR."""
     argv = ["ip", "-j", "address", "show", "type", "bridge"]
     try:
         links = json.loads(read(argv, timeout) or "[]")
@@ -202,7 +202,7 @@ def bridges(timeout: float) -> list[dict[str, str]]:
 
 
 def flannel(path: str = FLANNEL) -> list[dict[str, str]]:
-    """The ranges that flannel has told the pods of this host since it was started, which may have no bridge yet."""
+    """Return the pod subnets in flannel's subnet.env, which may exist before the bridge does."""
     found = _SUBNET.findall(text(path) or "")
     return [{"name": path, "address": address[:_MAX_TEXT]} for address in found[:_MAX_BRIDGES]]
 

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What the API server on this control plane host says of the cluster, cut down to what is judged."""
+"""Query this control plane host's API server for the cluster state that the checks evaluate."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ from .._host.files import text
 from . import daemonsets, nodes, pods, policies, static_pod, webhooks
 from .ask import AskError, ask, ask_all, ask_pages
 
-# Where a list is, and what is kept of each of its items.
+# The API path of a list, and a function that extracts the needed fields from each item.
 Listing = Tuple[str, Callable[[Any], Any]]
 
 _WEBHOOK_SECONDS = 3.0
@@ -39,7 +39,7 @@ _LISTS: dict[str, Listing] = {
     "policies": (f"/apis/networking.k8s.io/v1/{_SYSTEM}/networkpolicies", lambda item: item),
     **{kind: (f"{_ADMISSION}/{kind}", webhooks.keep) for kind in _WEBHOOKS},
 }
-# What is returned, of the answers to the version and to all lists.
+# The result keys that are derived from API responses.
 _KEYS = (
     "version", "nodes", "pods", "daemonsets", "dns_replicas", "budgets", "dns_policies", "webhooks",
 )  # fmt: skip
@@ -54,23 +54,26 @@ class Places:
 
     @property
     def command(self) -> list[str]:
-        """kubectl for this host's own API server.
+        """The kubectl command for this host's own API server.
 
-        The kubeconfig names the load balancer, or the first control plane host: one that is silent would be found on
-        all hosts, or on none.
+        The kubeconfig points to the load balancer or the first control plane host. With that address, a failed API
+        server would be reported for all hosts or for none.
         """
         manifest = Path(self.kubeconfig).parent / control_plane.API_SERVER
         server = control_plane.api_server(text(manifest) or "")
         return [self.kubectl, f"--kubeconfig={self.kubeconfig}", f"--server={server}"]
 
     def get(self, timeout: float) -> list[str]:
-        """The command that prints the API path appended to it."""
-        # Raw: anything else makes kubectl keep a cache in root's home.
+        """Return a `kubectl get --raw` command, to which the caller appends an API path."""
+        # Without --raw, kubectl writes a cache to root's home directory.
         return [*self.command, f"--request-timeout={max(1, int(timeout * 0.8))}s", "get", "--raw"]
 
 
 def collect(places: Places, timeout: float) -> dict[str, Any]:
-    """Its answers, each None with its reason in errors where there is none; timeout is in seconds for each."""
+    """Query the API server. A query that fails is None, with the reason under "errors".
+
+    `timeout` is in seconds per request.
+    """
     missing = [path for path in (places.kubectl, places.kubeconfig) if not os.path.exists(path)]
     nothing: dict[str, Any] = {
         "missing": missing,
@@ -87,7 +90,7 @@ def collect(places: Places, timeout: float) -> dict[str, Any]:
 
     first = ask_all({"version": version})
     if first["version"] is None:
-        # Everything else would wait as long for the same.
+        # Skip the other queries, which would time out in the same way.
         errors = dict.fromkeys(_KEYS, first["errors"]["version"])
         return {**nothing, "last_words": static_pod.last_words("kube-apiserver"), "errors": errors}
 
@@ -111,7 +114,7 @@ def collect(places: Places, timeout: float) -> dict[str, Any]:
 def _made(
     answers: Mapping[str, Any], service: Callable[[str, str], Any]
 ) -> dict[str, Callable[[], Any]]:
-    """What is returned, by its name, as functions that raise AskError where one of the answers to it is missing."""
+    """Map each result key to a function that computes it, or raises AskError if a required query failed."""
 
     def needs(*names: str) -> list[Any]:
         for name in names:
@@ -138,7 +141,7 @@ def _made(
 
 
 def _replicas(answer: Any) -> list[dict[str, Any]]:
-    """The Deployments of CoreDNS with the number of pods that they are to have."""
+    """Return the CoreDNS Deployments with their desired replica counts."""
     return [
         {
             "name": str(each["metadata"]["name"])[:260],
@@ -149,15 +152,15 @@ def _replicas(answer: Any) -> list[dict[str, Any]]:
 
 
 def settled(found: Mapping[str, Any]) -> bool:
-    """Whether all nodes are Ready, all system pods run and all webhooks answer: there is nothing to wait for.
+    """Return whether polling can stop: all nodes are Ready, all system pods run and all webhooks respond.
 
-    Kubespray does not wait for cert-manager, which the API server must ask from then on.
+    Webhooks count because Kubespray does not wait for cert-manager, whose webhook the API server must call.
     """
     nodes_there, pods_there = found["nodes"], found["pods"]
     return (
         bool(nodes_there)
         and all(node["ready"] == "True" for node in nodes_there)
-        # Flannel's pod on a new node is ready a moment before it has written into the node.
+        # On a new node, flannel's pod is ready shortly before it annotates the Node.
         and len({node["in_flannel"] for node in nodes_there}) == 1
         and pods_there is not None
         and not pods_there["not_well"]

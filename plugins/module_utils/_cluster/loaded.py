@@ -28,13 +28,13 @@ _FILES = {
     "crio": ["/etc/crio/crio.conf"],
 }
 _CONFIG_FLAG = re.compile(r"(.+-)?(config|config-file|policy-file|token-auth-file)")
-# Kubespray rewrites the others after etcd has started. They matter only for a new member.
+# Ignore ETCD_INITIAL_*: Kubespray rewrites them after etcd has started, and they matter only to a new member.
 _ETCD_SETTING = re.compile(r"ETCD_(?!INITIAL_)")
 _SLACK_SECONDS = 1.0
 
 
 class Component(NamedTuple):
-    """sandbox is the id of its pod, and empty for a systemd unit."""
+    """A running component. `sandbox` is the ID of its pod sandbox, or empty for a systemd unit."""
 
     name: str
     pid: int
@@ -43,14 +43,14 @@ class Component(NamedTuple):
 
     @property
     def changed(self) -> list[str]:
-        """The files that it has not loaded."""
+        """The configuration files that changed after the process loaded them."""
         return [path for path in self.files if _is_changed(self, path)]
 
 
 def components(
     bin_dir: str, kube_config_dir: str, containerd_cfg_dir: str, timeout: float
 ) -> list[Component]:
-    """Those that run. Raises CommandTimeoutError."""
+    """Return the components that run on this host. Raises CommandTimeoutError."""
     own = {
         **_FILES,
         "kubelet": [f"{kube_config_dir}/kubelet-config.yaml"],
@@ -68,7 +68,7 @@ def _units(timeout: float) -> Iterator[Component]:
         found = assignments(block)
         name, pid = found.get("Id", "").partition(".")[0], int(found.get("MainPID") or 0)
         if pid and name in UNITS:
-            # The directory shows a drop-in that was added or deleted.
+            # Include the drop-in directory: its mtime reveals an added or deleted drop-in.
             yield Component(
                 name,
                 pid,
@@ -93,7 +93,7 @@ def _pods(crictl: str, kube_config_dir: str, timeout: float) -> Iterator[Compone
         name = each["metadata"]["name"]
         if name in manifests and each["labels"]["io.kubernetes.pod.name"].startswith(f"{name}-"):
             status = read([*BARE, crictl, "inspect", each["id"]], timeout)
-            # The container's own view of the pid is 1.
+            # The output also has the PID inside the container, which is 1, so take the largest.
             pid = max(map(int, re.findall(r'"pid": (\d+)', status)), default=0)
             files = _FILES.get(name) or [*_named_by(text(manifests[name]) or "")]
             if pid > 1:
@@ -110,7 +110,10 @@ def _named_by(manifest: str) -> Iterator[str]:
 
 
 def _is_changed(component: Component, path: str) -> bool:
-    """By content if the process still has the old one, otherwise by modification time."""
+    """Return whether a file changed after the component loaded it.
+
+    Compare content if the process still has the old content, otherwise use the modification time.
+    """
     process = f"/proc/{component.pid}"
     try:
         if component.name.startswith("etcd") and path.endswith(".env"):
@@ -118,7 +121,7 @@ def _is_changed(component: Component, path: str) -> bool:
             written = assignments(text(path) or "")
             names = filter(_ETCD_SETTING.match, written)
             return bool(running) and any(written[name] != running.get(name) for name in names)
-        # A file that is mounted alone keeps its old content when Ansible replaces it.
+        # A single-file bind mount keeps the old content when Ansible replaces the file.
         if component.sandbox and not os.path.samefile(path, f"{process}/root{path}"):
             return text(path) != text(f"{process}/root{path}")
         ticks = int((text(f"{process}/stat") or "").rpartition(")")[2].split()[19])

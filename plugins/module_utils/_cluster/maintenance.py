@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What rolling maintenance needs to know of a host's operating system."""
+"""Collect the operating system facts that rolling maintenance needs."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from .._commands import run_read_only
 from .._host.files import line, text
 from .ask import BARE, AskError, output
 
-# Kubespray decides their versions.
+# Packages whose versions Kubespray manages.
 RUNTIME_PACKAGES = (
     "containerd", "containerd.io", "cri-dockerd", "cri-o", "docker-ce", "docker-ce-cli", "docker.io", "kubeadm",
     "kubelet",
@@ -29,7 +29,8 @@ _NOTIFIERS = (
     "usr/share/update-notifier/notify-reboot-required",
     "etc/kernel/postinst.d/unattended-upgrades",
 )
-# Each with its exit status and output for "yes". dnf also exits with 1 on errors.
+# Each command, with the exit status and output that mean a reboot is required. The output is needed because dnf also
+# exits with 1 on errors.
 _REBOOT_QUERIES = (
     (["dnf", "needs-restarting", "-r"], 1, "Reboot is required"),
     (["zypper", "needs-rebooting"], 102, ""),
@@ -53,7 +54,7 @@ def collect(root: Path = Path("/")) -> dict[str, Any]:
 
 
 def identity(root: Path = Path("/")) -> dict[str, str]:
-    """The running kernel and the PID namespace of this process. Both are empty without /proc."""
+    """Return the kernel's boot ID and this process's PID namespace. Both are empty without /proc."""
     try:
         namespace = os.readlink(root / "proc/self/ns/pid")
     except OSError:
@@ -63,7 +64,7 @@ def identity(root: Path = Path("/")) -> dict[str, str]:
 
 
 def reboot_required(root: Path) -> bool | None:
-    """None if the operating system cannot tell."""
+    """Return whether the host needs a reboot, or None if the operating system does not report it."""
     if (root / "run/reboot-required").exists():
         return True
     if (root / "etc/debian_version").exists():

@@ -5,10 +5,10 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The members of etcd change: one is taken out, and the API server of this host is told who they are.
+"""Remove an etcd member, and update the etcd endpoints of this host's API server.
 
-No playbook of Kubespray does the first without a reset of the whole host, nor the second without an upgrade; its
-docs/operations/nodes.md has both done by hand.
+No Kubespray playbook does the first without resetting the whole host, or the second without an upgrade. Kubespray's
+docs/operations/nodes.md describes both as manual steps.
 """
 
 from __future__ import annotations
@@ -28,17 +28,17 @@ from .waiting import api_server_ill, until_well
 _ASK_SECONDS = 10.0
 _COMMAND_SECONDS = 120.0
 _FLAG = re.compile(r"(--etcd-servers=)[^\s\"']+")
-# Below it kubeadm-config.yaml has each member on a line of its own.
+# The etcd endpoints in kubeadm-config.yaml, one per line.
 _ENDPOINTS = re.compile(r"^ *endpoints:\n((?: *- \S+\n)+)", re.MULTILINE)
 
 
 class MembersError(Exception):
-    """What was not done, and why."""
+    """The etcd membership could not be read or changed."""
 
 
 @dataclass(frozen=True)
 class Places:
-    """Where Kubespray has put things."""
+    """Kubespray's installation directories."""
 
     bin_dir: str = "/usr/local/bin"
     kube_config_dir: str = "/etc/kubernetes"
@@ -50,9 +50,10 @@ def find(member: str, bin_dir: str) -> bool:
 
 
 def remove(member: str, bin_dir: str, timeout: float) -> bool:
-    """Take the member with this id out of etcd, of which this host has another one; False where it is none.
+    """Remove the etcd member with this ID, through this host's member. Return False if there is no such member.
 
-    All others must be well before, and are again when it ends; they have timeout seconds. Raises MembersError.
+    All other members must be healthy beforehand, and have `timeout` seconds to be healthy again afterwards. Raises
+    MembersError.
     """
     etcdctl = _etcdctl(bin_dir)
     if member not in _others(etcdctl, ""):
@@ -62,16 +63,16 @@ def remove(member: str, bin_dir: str, timeout: float) -> bool:
             f"{why}, and all remaining members must be healthy before one is removed"
         )
     output([*etcdctl, "member", "remove", member], _COMMAND_SECONDS, "etcdctl", MembersError)
-    # Where it was the leader they have to elect another one.
+    # If the removed member was the leader, the others must elect a new one.
     until_well(lambda: _ill(etcdctl, member), timeout, MembersError)
     return True
 
 
 def tell(places: Places, is_first: bool, timeout: float) -> bool:
-    """Have the API server of this host use the members that Kubespray has written down; whether that changed any.
+    """Set this host's API server to the etcd endpoints in kubeadm-config.yaml. Return whether they changed.
 
-    The first host of the control plane tells the cluster, too, from which other hosts take it when they join. What is
-    started again has timeout seconds to come. Raises MembersError and OSError.
+    The first control plane host also uploads the configuration to the cluster, where joining hosts read it. `timeout`
+    is the seconds to wait for the restart. Raises MembersError and OSError.
     """
     manifest = Path(places.kube_config_dir, API_SERVER)
     before = text(manifest)
@@ -85,7 +86,8 @@ def tell(places: Places, is_first: bool, timeout: float) -> bool:
         pods = _servers(places)
         replace(manifest, _FLAG.sub(lambda found: found.group(1) + members, before))
         until_well(lambda: _not_restarted(places, pods), timeout, MembersError)
-    # Also where nothing was to be done: an earlier run may have given up here, and the next host's restarts after this.
+    # Wait even if nothing changed: an earlier run may have timed out here, and the next host's API server restarts
+    # after this.
     until_well(
         lambda: api_server_ill(places.bin_dir, places.kube_config_dir, before),
         timeout,
@@ -109,7 +111,7 @@ def _etcdctl(bin_dir: str) -> list[str]:
 
 
 def _others(etcdctl: Sequence[str], but: str) -> dict[str, list[str]]:
-    """The URLs of each member but one, by their ids."""
+    """Return the URLs of all members by ID, except the member `but`."""
     try:
         said = etcd.members(ask([*etcdctl, "--write-out=json", "member", "list"], _ASK_SECONDS))
     except (AskError, AttributeError, KeyError, TypeError, ValueError) as exc:
@@ -118,7 +120,7 @@ def _others(etcdctl: Sequence[str], but: str) -> dict[str, list[str]]:
 
 
 def _ill(etcdctl: Sequence[str], but: str) -> str | None:
-    """The first member that is not well, but for one; None where all are."""
+    """Describe the first unhealthy member other than `but`, or return None if all are healthy."""
     argv = [*etcdctl, "--write-out=json", "endpoint", "health", "--cluster"]
     try:
         others = _others(etcdctl, but)
@@ -126,7 +128,7 @@ def _ill(etcdctl: Sequence[str], but: str) -> str | None:
     except (MembersError, AskError, AttributeError, KeyError, TypeError, ValueError) as exc:
         return f"etcd does not respond: {exc}"
     for urls in others.values():
-        # One that has never started has told no URL for clients.
+        # A member that has never started has no client URL.
         said = [health[url] for url in urls if url in health] or ["it has never started"]
         if said[0] is not None:
             return f"the member {urls[0]} is unhealthy ({said[0]})"
@@ -139,7 +141,7 @@ def _servers(places: Places) -> list[str]:
 
 
 def _not_restarted(places: Places, pods: Sequence[str]) -> str | None:
-    """Why the one that runs is still the old one. The kubelet looks for itself, within 20 seconds."""
+    """Return an error message until the API server pod is replaced. The kubelet rereads manifests every 20 s."""
     try:
         now = _servers(places)
     except MembersError as exc:

@@ -12,9 +12,9 @@ from __future__ import annotations
 import time
 from typing import Any, Callable, Mapping, Sequence, Tuple
 
-# From arguments to exit status, standard output and standard error.
+# A function that runs kubectl with the arguments, and returns its exit status, stdout and stderr.
 Kubectl = Callable[[Sequence[str]], Tuple[int, str, str]]
-# The only API server may still be starting.
+# Many retries, because the cluster's only API server may still be starting.
 _UNCORDON_RETRIES = 60
 _CORDON_RETRIES = 3
 _DELAY_SECONDS = 5
@@ -22,13 +22,16 @@ _MAX_ERROR = 1500
 
 
 class KubectlError(Exception):
-    """The last attempt failed."""
+    """kubectl failed on its last attempt."""
 
 
 def drain(
     kubectl: Kubectl, node: str, selector: str, attempts: Sequence[Mapping[str, Any]]
 ) -> bool:
-    """Cordon, then use each of attempts until one succeeds. Returns whether anything changed; raises KubectlError."""
+    """Cordon and drain a node, trying each of `attempts` in turn. Return whether anything changed.
+
+    Raises KubectlError.
+    """
     changed = _set_schedulable(kubectl, "cordon", node, _CORDON_RETRIES)
     for number, each in enumerate(attempts, 1):
         argv = [

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The nodes in a NodeList, cut down to what is judged."""
+"""Reduce a NodeList to the fields that the checks evaluate."""
 
 from __future__ import annotations
 
@@ -14,12 +14,12 @@ from typing import Any
 _MAX_TEXT = 200
 _ROLE = "node-role.kubernetes.io/"
 _CORDONED = "node.kubernetes.io/unschedulable"
-# By this annotation the flannels of other nodes know of a node.
+# The annotation by which flannel on other nodes discovers a node.
 _FLANNEL = "flannel.alpha.coreos.com/kube-subnet-manager"
 
 
 def keep(node: Any) -> dict[str, Any]:
-    """What is needed of a node: its list of images and its history alone are most of its text."""
+    """Return a copy of a Node with only the needed fields. Its image list and history make up most of its size."""
     metadata, status = node["metadata"], node["status"]
     info = status.get("nodeInfo", {})
     annotations = metadata.get("annotations") or {}
@@ -42,7 +42,7 @@ def keep(node: Any) -> dict[str, Any]:
 
 
 def nodes(answer: Any) -> list[dict[str, Any]]:
-    """The nodes in a NodeList."""
+    """Summarize each node of a NodeList."""
     return [_node(each) for each in answer["items"]]
 
 
@@ -56,7 +56,7 @@ def _node(node: Any) -> dict[str, Any]:
         "addresses": [
             each["address"] for each in status.get("addresses", ()) if each["type"] != "Hostname"
         ],
-        # True, False or Unknown, which is what it is when the kubelet has fallen silent.
+        # "True", "False" or "Unknown" (the kubelet has stopped reporting).
         "ready": ready.get("status", "Unknown"),
         "why": "" if ready.get("status") == "True" else str(ready.get("message", ""))[:_MAX_TEXT],
         "roles": [
@@ -67,7 +67,7 @@ def _node(node: Any) -> dict[str, Any]:
         "taints": [f"{each['key']}:{each['effect']}" for each in taints],
         "version": status.get("nodeInfo", {}).get("kubeletVersion", ""),
         "cordoned": bool(spec.get("unschedulable", False)),
-        # Kubernetes writes the time into the taint that it adds for it.
+        # Kubernetes records the time of the cordon in the unschedulable taint.
         "cordoned_since": next(
             (str(each["timeAdded"])[:40] for each in taints
              if each["key"] == _CORDONED and each.get("timeAdded")), None,
@@ -78,7 +78,7 @@ def _node(node: Any) -> dict[str, Any]:
             if each
         ],
         "in_flannel": node["metadata"].get("annotations", {}).get(_FLANNEL) == "true",
-        # The kubelet's other conditions, such as DiskPressure, are well when they are False.
+        # For the other conditions, such as DiskPressure, False means healthy.
         "pressure": [
             {"type": str(each["type"]), "why": str(each.get("message", ""))[:_MAX_TEXT]}
             for each in conditions

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Compare the running components with what a setting should have led to."""
+"""Check whether settings have taken effect in the running components."""
 
 from __future__ import annotations
 
@@ -22,8 +22,8 @@ from . import addon_objects, config_maps, entries, loaded, ownership
 from .ask import BARE, AskError, ask, ask_pages, read
 from .kubernetes import Places
 
-# WRITTEN: the file has it, and no known component reads that file. STALE: the component has not loaded it.
-# FOREIGN: apply would delete it, but it is no longer Kubespray's.
+# WRITTEN: the setting is in a file that no known component reads. STALE: the component has not loaded the setting.
+# FOREIGN: apply would delete the target, but Kubespray no longer owns it.
 ACTIVE, WRITTEN, STALE, DIFFERS, MISSING, UNSEEN, FOREIGN = STATES = (
     "active", "written", "stale", "differs", "missing", "unseen", "foreign",
 )  # fmt: skip
@@ -33,7 +33,7 @@ _MAX_OUTPUT = 2**25
 
 
 class Host:
-    """options are those of the module."""
+    """Access to this host's components and API server. `options` are the Ansible module's parameters."""
 
     def __init__(self, options: Mapping[str, Any]) -> None:
         self.options = options
@@ -42,7 +42,7 @@ class Host:
         )
 
     def components(self) -> list[loaded.Component]:
-        """Raises CommandTimeoutError."""
+        """Return the components that run on this host. Raises CommandTimeoutError."""
         given = self.options
         return loaded.components(
             given["bin_dir"],
@@ -52,14 +52,14 @@ class Host:
         )
 
     def stale_daemon_sets(self) -> dict[str, str]:
-        """Raises AskError."""
+        """Map each DaemonSet that runs with an outdated ConfigMap to that ConfigMap. Raises AskError."""
         return config_maps.not_loaded(self.api, _TIMEOUT_SECONDS)
 
     def kubectl(self, *arguments: str) -> list[str]:
         return [*self.api.command, "--cache-dir=/dev/null", *arguments]
 
     def addons(self) -> list[dict[str, str]] | None:
-        """None if they cannot be read."""
+        """Return the settings of the add-ons in kube-system, or None if they cannot be read."""
         argv = self.kubectl(
             "get", addon_objects.KINDS, "-n", "kube-system", "--show-managed-fields", "-o", "json"
         )
@@ -96,14 +96,18 @@ class Host:
 
 
 class Observer:
-    """Each method returns the entries that it finds, or None, and the state if they match."""
+    """Determine the state of a setting on this host.
+
+    Each kind of check has a method `_<kind>`. It returns the entries found (None if the target is missing), and the
+    state to report if they match.
+    """
 
     def __init__(self, host: Host) -> None:
         self._host = host
         self._objects: dict[str, Any] = {}
 
     def state(self, check: Mapping[str, Any]) -> str:
-        """One of STATES."""
+        """Return the state of one check, as one of STATES."""
         try:
             found, state = getattr(self, f"_{check['kind']}")(check["target"])
         except (AskError, CommandTimeoutError, OSError, KeyError, ValueError):

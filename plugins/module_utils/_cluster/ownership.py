@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Whether a file or an API object is still Kubespray's. A matching name is no proof."""
+"""Determine whether Kubespray still owns a file or an API object. A matching name is not proof."""
 
 from __future__ import annotations
 
@@ -14,21 +14,21 @@ from typing import Any, Collection, Iterable, Mapping
 
 from .entries import Entry, digests
 
-# Kubespray's kubectl apply, the restarts of settings_activate, and the components that complete an object.
+# Expected field managers: Kubespray's kubectl apply, restarts by settings_activate, and Kubernetes components.
 _MANAGERS = (
     "kubectl", "kubectl-client-side-apply", "kubectl-last-applied", "kubectl-rollout", "before-first-apply",
     "kube-apiserver", "kube-controller-manager", "cluster-proportional-autoscaler",
 )  # fmt: skip
-# A tool that adopts an object unchanged may own none of its fields.
+# Label and annotation prefixes of deployment tools. A tool that adopts an object unchanged may manage no field.
 _TOOL = re.compile(
     r"(helm\.sh|argoproj\.io|fluxcd\.io|k14s\.io|cattle\.io|applyset\.kubernetes\.io)/"
 )
-# In the place of a value that cannot be predicted.
+# Wildcard for a value that cannot be predicted.
 ANY = "\0"
 
 
 def has_other_owner(found: Mapping[str, Any]) -> bool:
-    """Whether another tool manages this object, or someone has edited it. It must include managedFields."""
+    """Return whether another tool manages the object or someone has edited it. `found` must include managedFields."""
     metadata = found["metadata"]
     labels = metadata.get("labels") or {}
     return bool(
@@ -43,10 +43,13 @@ def has_other_owner(found: Mapping[str, Any]) -> bool:
 
 
 def lacks_names(found: Iterable[Entry], own: Collection[str]) -> bool:
-    """kubectl apply of another manifest keeps the field manager, but drops Kubespray's labels."""
+    """Return whether the object lacks an entry that Kubespray sets.
+
+    kubectl apply of another manifest keeps the field manager, but drops Kubespray's labels.
+    """
     return not digests((name, ANY) for name, _value in found).issuperset(own)
 
 
 def has_other_entries(found: Iterable[Entry], own: Collection[str]) -> bool:
-    """own are the digests of what Kubespray has written."""
+    """Return whether `found` has an entry that Kubespray did not write. `own` has the digests of those it wrote."""
     return any(digests([(name, value), (name, ANY)]).isdisjoint(own) for name, value in found)

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Give new addresses to the pods whose address records a restore has lost."""
+"""Assign new IP addresses to pods whose IPAM records were lost in an etcd restore."""
 
 from __future__ import annotations
 

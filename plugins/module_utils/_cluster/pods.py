@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The pods of the system in a PodList: those that do not do their work, and where the cluster's DNS runs."""
+"""Analyze the kube-system PodList: find unhealthy pods, and count the cluster DNS pods."""
 
 from __future__ import annotations
 
@@ -17,9 +17,9 @@ from typing import Any, Collection, Mapping, Tuple
 Workload = Tuple[str, str, str]
 
 _MAX_TEXT = 200
-# The label of CoreDNS with Kubespray and kubeadm; with dns_mode coredns_dual there are two.
+# The k8s-app label of CoreDNS in Kubespray and kubeadm. dns_mode coredns_dual adds the second one.
 _DNS = ("kube-dns", "kube-dns-secondary")
-# Without a pull no image: the states in which a container waits for one.
+# The waiting reasons of a container whose image cannot be pulled.
 PULL_STATES = (
     "ErrImagePull",
     "ImagePullBackOff",
@@ -27,15 +27,15 @@ PULL_STATES = (
     "RegistryUnavailable",
     "ErrImageNeverPull",
 )
-# As the scheduler says that no node takes a pod beside another one.
+# The scheduler's message when anti-affinity or a host port conflict rules out every node.
 _FULL = re.compile(
     r"0/(\d+) nodes are available: \1 node\(s\) didn't "
     r"(?:match pod anti-affinity rules|have free ports for the requested pod ports)\b"
 )
-# It lives, so that its present log says what it waits for.
+# The container is running, so its current log shows why it is not ready.
 NOT_READY = "Running, not ready"
-# A container that has ended as often, and so soon, and has only just started, will end again. Not longer: controllers
-# end while no API server answers, and are well afterwards.
+# Crash loop thresholds: the restart count, the longest previous run, and the age of the current run. The age is short,
+# because controllers exit during API downtime and are healthy afterwards.
 _LOOP_RESTARTS = 3
 _LOOP_LIVED_SECONDS = 600
 _LOOP_YOUNG_SECONDS = 30
@@ -47,7 +47,7 @@ _STARTING_SECONDS = 60
 
 
 def keep(pod: Any) -> dict[str, Any]:
-    """What is needed of a pod: its template's volumes and environment, which may hold secrets, are not."""
+    """Return a copy of a pod with only the needed fields. Volumes and environment may hold secrets."""
     metadata, spec, status = pod["metadata"], pod.get("spec") or {}, pod["status"]
     wanted = ("name", "labels", "ownerReferences", "deletionTimestamp")
     return {
@@ -58,7 +58,7 @@ def keep(pod: Any) -> dict[str, Any]:
 
 
 def _meant_for(spec: Any) -> str:
-    """The node for which a DaemonSet has made a pod that is not placed yet."""
+    """Return the target node of a DaemonSet pod that is not scheduled yet."""
     affinity = (spec.get("affinity") or {}).get("nodeAffinity") or {}
     required = affinity.get("requiredDuringSchedulingIgnoredDuringExecution") or {}
     for term in required.get("nodeSelectorTerms") or ():
@@ -69,9 +69,9 @@ def _meant_for(spec: Any) -> str:
 
 
 def pods(answer: Any, now: float) -> dict[str, Any]:
-    """How many pods a PodList has, those that do not do their work, and those of the cluster's DNS.
+    """Summarize a PodList: the pod count, the unhealthy pods and the cluster DNS pods.
 
-    now is in seconds since 1970.
+    `now` is a Unix timestamp.
     """
     items = answer["items"]
     alive = {
@@ -97,7 +97,7 @@ def pods(answer: Any, now: float) -> dict[str, Any]:
 
 
 def owned(answer: Any) -> set[Workload]:
-    """The workloads that have a pod, DaemonSets on each node that has one of theirs."""
+    """Return the workloads that have a pod. A DaemonSet has one entry for each node that runs its pod."""
     there = (None if is_gone(pod) else workload(pod) for pod in answer["items"])
     return {each for each in there if each is not None}
 
@@ -112,7 +112,7 @@ def _is_ready(pod: Any) -> bool:
 
 
 def _pod(pod: Any, alive: Collection[Workload | None], now: float) -> dict[str, Any]:
-    """state is empty where all is well: all containers ready, done with their work, or replaced by another pod."""
+    """Summarize a pod. "state" is empty if the pod is ready, has completed or has been replaced."""
     found = {"state": "", "why": "", "image": ""} if _is_over(pod, alive) else _state(pod, now)
     starting = found["state"] in _STARTING_STATES and _has_just_started(pod["status"], now)
     return {
@@ -125,7 +125,10 @@ def _pod(pod: Any, alive: Collection[Workload | None], now: float) -> dict[str, 
 
 
 def _has_just_started(status: Any, now: float) -> bool:
-    """Whether the pod, its sandbox or a container that is not ready has. A static pod keeps its startTime."""
+    """Return whether the pod, its sandbox or an unready container has just started.
+
+    startTime is not enough, because a static pod keeps it across restarts.
+    """
     unready = (each for each in status.get("containerStatuses") or () if not each.get("ready"))
     running = ((each.get("state") or {}).get("running") or {} for each in unready)
     times = [status.get("startTime"), *(each.get("startedAt") for each in running)]
@@ -138,7 +141,7 @@ def _has_just_started(status: Any, now: float) -> bool:
 
 
 def _failing_container(status: Any, now: float) -> dict[str, Any]:
-    """The container whose log explains the pod's state, and whether the log of its previous run does."""
+    """Return the container whose log explains the pod's state, and whether to read its previous log."""
     for key in ("initContainerStatuses", "containerStatuses"):
         for each in status.get(key) or ():
             state = each.get("state") or {}
@@ -153,47 +156,50 @@ def _failing_container(status: Any, now: float) -> dict[str, Any]:
 
 
 def is_gone(pod: Any) -> bool:
-    """Whether it has failed, or is on its way out."""
+    """Return whether the pod has failed or is terminating."""
     return pod["status"].get("phase") == "Failed" or "deletionTimestamp" in pod["metadata"]
 
 
 def _is_over(pod: Any, alive: Collection[Workload | None]) -> bool:
-    """Whether it is one that nobody misses: what was evicted, or ended with its node, stays in the list for long."""
+    """Return whether a failed or terminating pod can be ignored.
+
+    Pods that were evicted, or stopped with their node, stay in the list long after they are replaced.
+    """
     if not is_gone(pod):
         return False
     owner = workload(pod)
     if owner is None:
-        # Nothing puts another in the place of a pod that was made by hand, or by its node, unless somebody deleted it.
+        # Nothing replaces a bare or static pod, so ignore it only if it was deleted on purpose.
         return "deletionTimestamp" in pod["metadata"]
-    # A Job's pod is over when it is.
+    # A Job's finished pod needs no replacement.
     return owner[0] == "Job" or owner in alive
 
 
 def _is_spare(pod: Any, ready: Mapping[Workload | None, Collection[str]]) -> bool:
-    """Whether each node has one that does the same, and none takes a second.
+    """Return whether the pod is unschedulable only because every node already runs a ready replica.
 
-    Kubespray makes two operators of cilium, also in a cluster of one node.
+    Kubespray deploys two cilium operators even in a single-node cluster.
     """
     full = _FULL.match(_not_scheduled(pod["status"]))
     return full is not None and len(ready.get(workload(pod), ())) == int(full.group(1))
 
 
 def workload(pod: Any) -> Workload | None:
-    """What makes a pod anew where it fails (kind, name, and the node that it is for), None where nothing does."""
+    """Return the pod's controller as (kind, name, node), or None. The node is set only for a DaemonSet."""
     owners = pod["metadata"].get("ownerReferences") or ()
     owner = next((each for each in owners if each.get("controller")), None)
-    # The kubelet's own pods, such as those of the control plane, have their node for a controller.
+    # Static pods, such as those of the control plane, have their Node as controller.
     if owner is None or owner["kind"] == "Node":
         return None
     kind, name = str(owner["kind"]), str(owner["name"])
     if kind == "ReplicaSet":
-        # A Deployment has another one after each change.
+        # Strip the hash: a Deployment gets a new ReplicaSet with each change.
         name = name.rpartition("-")[0] or name
     return kind, name, pod.get("spec", {}).get("nodeName", "") if kind == "DaemonSet" else ""
 
 
 def _state(pod: Any, now: float) -> dict[str, str]:
-    """state, why it is so, and the image that could not be pulled."""
+    """Return the pod's state, the reason for it, and the image if a pull failed."""
     status = pod["status"]
     phase = str(status.get("phase", "Unknown"))
     if phase == "Succeeded":
@@ -206,7 +212,7 @@ def _state(pod: Any, now: float) -> dict[str, str]:
     ]
     for container in containers:
         waiting = container.get("state", {}).get("waiting") or {}
-        # An init container that is done is not ready either, but waits for nothing.
+        # Check `waiting` rather than `ready`: a completed init container is not ready either.
         if reason := str(waiting.get("reason") or ""):
             if reason in PULL_STATES:
                 return _said(
@@ -245,12 +251,12 @@ def _not_scheduled(status: Any) -> str:
 
 
 def _is_in_a_loop(container: Any, status: Any, now: float) -> bool:
-    """Whether it runs only for a moment: its last life was short, like those before, and this one is young."""
+    """Return whether a running container is crash-looping: many restarts, a short last run and a recent start."""
     ended = (container.get("lastState") or {}).get("terminated") or {}
     running = (container.get("state") or {}).get("running") or {}
     if int(container.get("restartCount") or 0) < _LOOP_RESTARTS or not ended or not running:
         return False
-    # containerd reports that of a container which was running when its host went down.
+    # containerd reports this reason for a container that was running when its host went down.
     if ended.get("reason") == "Unknown":
         return False
     try:
@@ -265,7 +271,7 @@ def _is_in_a_loop(container: Any, status: Any, now: float) -> bool:
 
 
 def _sandbox_started(status: Any) -> int:
-    """0 if the pod does not report it. Raises ValueError."""
+    """Return the Unix time at which the pod's sandbox started, or 0 if not reported. Raises ValueError."""
     times = {
         each["type"]: each.get("lastTransitionTime") for each in status.get("conditions") or ()
     }
@@ -274,5 +280,5 @@ def _sandbox_started(status: Any) -> int:
 
 
 def _seconds(text: Any) -> int:
-    """A time as Kubernetes writes it, in seconds since 1970. Raises ValueError."""
+    """Convert a Kubernetes timestamp to Unix time. Raises ValueError."""
     return calendar.timegm(time.strptime(str(text), "%Y-%m-%dT%H:%M:%SZ"))

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What stands in the way by a rule that somebody made: PodDisruptionBudgets, NetworkPolicies before the DNS."""
+"""Find PodDisruptionBudgets that block every eviction, and NetworkPolicies that block cluster DNS."""
 
 from __future__ import annotations
 
@@ -13,12 +13,12 @@ from typing import Any, Mapping
 
 _MAX_NAMED = 20
 _DNS_PORT = 53
-# The labels of CoreDNS as Kubespray and kubeadm set them, beside those that a hash or a version makes.
+# The labels that Kubespray and kubeadm give CoreDNS pods, without hash and version labels.
 _DNS_LABELS = {"k8s-app": "kube-dns"}
 
 
 def keep_budget(budget: Any) -> dict[str, Any]:
-    """What is needed of a PodDisruptionBudget, in its own form."""
+    """Return a copy of a PodDisruptionBudget with only the needed fields."""
     metadata = budget["metadata"]
     return {
         "metadata": {"namespace": metadata["namespace"], "name": metadata["name"]},
@@ -32,7 +32,7 @@ def keep_budget(budget: Any) -> dict[str, Any]:
 
 
 def budgets(answer: Any) -> dict[str, Any]:
-    """The PodDisruptionBudgets that let no pod go even while all of theirs are well, and how many there are more."""
+    """Return the budgets that allow no eviction even if all their pods are healthy. "more" counts unlisted ones."""
     found = []
     for each in answer["items"]:
         status = each["status"]
@@ -50,9 +50,9 @@ def budgets(answer: Any) -> dict[str, Any]:
 
 
 def dns_policies(answer: Any) -> list[str] | None:
-    """The NetworkPolicies of kube-system that select CoreDNS, where none of them lets a DNS question in; else None.
+    """Return the kube-system NetworkPolicies that select CoreDNS if none allows DNS queries, otherwise None.
 
-    One that admits only some is somebody's intention.
+    A policy that allows only some clients is assumed to be intentional.
     """
     selecting = [
         policy
@@ -71,7 +71,7 @@ def _is_about_ingress(spec: Any) -> bool:
 
 
 def selects(selector: Mapping[str, Any], labels: Mapping[str, str]) -> bool:
-    """Whether a selector of pods has those with these labels among them."""
+    """Return whether a label selector matches these labels."""
     wanted = selector.get("matchLabels") or {}
     if any(labels.get(key) != value for key, value in wanted.items()):
         return False
@@ -97,7 +97,7 @@ def _is_dns(port: Any) -> bool:
     if port.get("protocol") == "TCP":
         return False
     first = port.get("port")
-    # A name of CoreDNS's own.
+    # A string is a named port, and CoreDNS calls its UDP port "dns".
     if first is None or isinstance(first, str):
         return first in (None, "dns")
     return bool(first <= _DNS_PORT <= int(port.get("endPort") or first))

@@ -37,11 +37,17 @@ Opener = Callable[[str], IO[bytes]]
 
 
 class FetchError(Exception):
-    """Kubespray's role has to run, and reports the cause. The text has no URL, which may hold a password."""
+    """Prefetching failed, so Kubespray's download role must run, and will report the cause.
+
+    The message contains no URL, because a URL may include a password.
+    """
 
 
 def fetch(expected: Mapping[str, Any], sources: Mapping[str, Any], open_url: Opener) -> None:
-    """sources has the URLs by checksum, the registries by image, and the pull command. Raises FetchError."""
+    """Download the missing files and images. Raises FetchError.
+
+    `sources` has the URLs by checksum, the registries by image, and the pull command.
+    """
     began = time.monotonic()
     files = [
         each
@@ -56,7 +62,7 @@ def fetch(expected: Mapping[str, Any], sources: Mapping[str, Any], open_url: Ope
         elif images and time.monotonic() - began > _FAST_SECONDS:
             raise FetchError("the link is too slow to pull the images in the background")
         elif images:
-            # Nothing would report a failure in the background.
+            # Test each pull first, because a background pull cannot report a failure.
             list(pool.map(lambda image: _check(image, sources["registries"].get(image)), images))
             _pull_later(expected["crictl"], pull, images)
 
@@ -106,7 +112,10 @@ def _check(image: str, registry: Mapping[str, Any] | None) -> None:
 
 
 def _pull_later(crictl: str, pull: Sequence[str], images: Sequence[str]) -> None:
-    """Kubespray has yet to install the container runtime. The kubelet pulls whatever is still missing."""
+    """Pull the images in the background once Kubespray has installed the container runtime.
+
+    The kubelet pulls any image that is still missing.
+    """
     script, null = (
         _WHEN_READY.format(crictl=shlex.quote(crictl), pull=shlex.join(pull)),
         subprocess.DEVNULL,

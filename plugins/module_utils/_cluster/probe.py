@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Everything that is to be known of one host of a deployed cluster, asked at once."""
+"""Collect the state of one host of a deployed cluster, running all probes concurrently."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ T = TypeVar("T")
 
 _DNS_SECONDS = 2.0
 _PAUSE_SECONDS = 3.0
-# What is returned; "clock" is when the host was asked, by its own clock.
+# The keys of the result. "clock" is the host's own time at the start of the probe.
 PARTS = (
     "etcd",
     "kubernetes",
@@ -62,7 +62,7 @@ PARTS = (
 
 @dataclass(frozen=True)
 class Wanted:
-    """What the host is by the inventory, and where Kubespray has put things on it; times are in seconds."""
+    """The probe's options: the host's inventory roles and Kubespray's paths. Times are in seconds."""
 
     name: str
     etcd: bool
@@ -80,8 +80,8 @@ class Wanted:
 
 
 def collect(wanted: Wanted) -> dict[str, Any]:
-    """What was found, None for what the host has no part in."""
-    # First of all: what waits below takes its time.
+    """Run the probes. A part that does not apply to this host is None."""
+    # Read the clock first, because the probes below may take a while.
     now = int(time.time())
     wait = wanted.wait
     units = kubelet.units(wanted.container_manager) if wanted.node else []
@@ -140,7 +140,7 @@ def collect(wanted: Wanted) -> dict[str, Any]:
 
 
 def settle(ask: Callable[[], T], is_settled: Callable[[T], bool], seconds: float) -> T:
-    """The answer once it is settled, or the last one before the seconds are over. Asked at least once."""
+    """Call `ask` at least once, until `is_settled` accepts its result or `seconds` pass. Return the last result."""
     deadline = time.monotonic() + seconds
     while True:
         found = ask()
@@ -150,12 +150,12 @@ def settle(ask: Callable[[], T], is_settled: Callable[[T], bool], seconds: float
 
 
 def _is_settled(found: dict[str, Any]) -> bool:
-    # What is not installed does not come by waiting.
+    # If kubectl or the kubeconfig is missing, waiting will not help.
     return bool(found["missing"]) or kubernetes.settled(found)
 
 
 def _reaches(found: dict[str, Any]) -> bool:
-    # Kubespray's load balancer on the node looks every 15 s whether an API server is back.
+    # Worth retrying: Kubespray's node-local load balancer rechecks the API servers only every 15 s.
     return found["login"] is None or found["login"]["status"] is not None
 
 
@@ -180,7 +180,7 @@ def _config_maps(places: kubernetes.Places, timeout: float) -> list[dict[str, st
 
 
 def _settings(wanted: Wanted) -> list[dict[str, str]]:
-    """What Kubespray has set up here, beside what other parts judge."""
+    """Collect the settings that Kubespray has written on this host, except those that other probes cover."""
     files = [
         f"{wanted.kube_config_dir}/kubelet-config.yaml",
         f"{wanted.kube_config_dir}/kubelet.env",
@@ -198,7 +198,10 @@ def _settings(wanted: Wanted) -> list[dict[str, str]]:
 
 
 def _patterns(wanted: Wanted) -> list[str]:
-    """The certificates that this host itself uses: an etcd member's folder also holds those of others, long gone."""
+    """Return glob patterns for this host's own certificates.
+
+    An etcd member's directory also holds the certificates of other members, including removed ones.
+    """
     own = [
         f"{wanted.etcd_cert_dir}/{kind}-{wanted.name}.pem" for kind in ("member", "admin", "node")
     ]

@@ -5,10 +5,10 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The way back for the etcd member of this host: it starts a new etcd from what is left, or joins one without data.
+"""Recover this host's etcd member: start a new cluster from its data or a snapshot, or rejoin without data.
 
-Nothing is deleted: what was in its data folder stays there, as member.before-TIME.
-Source: https://etcd.io/docs/v3.6/op-guide/recovery/ and runtime-configuration/.
+Nothing is deleted: the old data stays in the data directory as member.before-TIME. Source:
+https://etcd.io/docs/v3.6/op-guide/recovery/ and runtime-configuration/.
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ from .etcd_process import RecoveryError, Service, StaticPod
 from .waiting import until_well
 
 _ASK_SECONDS = 10.0
-# Whoever has seen a later revision than the restored one must read all again. etcd's guide takes this number.
+# Revision bump that forces clients that saw a later revision to list again. The value is from etcd's recovery guide.
 _BUMP = 1_000_000_000
 # A fixed bump would repeat revisions if a snapshot is restored twice, and watches would miss changes. So the new
 # revision comes from the clock, which outruns any cluster. _BUMP applies only if the data is ahead of the clock.
@@ -39,7 +39,7 @@ _NEEDED = (
 
 
 def free_bytes(directory: Path) -> int:
-    """The directory need not exist yet."""
+    """Return the free disk space for a directory, which need not exist yet."""
     existing = next(each for each in (directory, *directory.parents) if each.exists())
     return shutil.disk_usage(str(existing)).free
 
@@ -54,10 +54,10 @@ def check_space(directory: Path, size: int) -> None:
 
 
 class Member:
-    """The member that Kubespray or kubeadm has installed here. All of it raises RecoveryError and OSError.
+    """The etcd member that Kubespray or kubeadm installed on this host. Methods raise RecoveryError and OSError.
 
-    timeout is in seconds, for each thing that it waits for. peers are the peer URLs of other members, which kubeadm's
-    manifest does not list.
+    `timeout` is in seconds per wait. `peers` are the peer URLs of other members, which kubeadm's manifest does not
+    list.
     """
 
     def __init__(self, places: etcd.Places, timeout: float, peers: Sequence[str] = ()) -> None:
@@ -83,7 +83,7 @@ class Member:
         }
 
     def check(self, fingerprints: Mapping[str, object] | None, size: int | None) -> str:
-        """Refuse another cluster's snapshot, and a disk without size bytes free. Returns the peer URL."""
+        """Reject another cluster's snapshot, or a disk with less than `size` bytes free. Return the peer URL."""
         try:
             if fingerprints is not None:
                 archive.check_cluster(fingerprints, self._cas)
@@ -96,11 +96,11 @@ class Member:
         return self._url
 
     def stop(self) -> bool:
-        """Stop it; whether it ran, or tried to."""
+        """Stop the member. Return True if it was running or starting."""
         return self._process.stop()
 
     def revision(self) -> int:
-        """How far the data of the stopped member goes; 0 where it has none."""
+        """Return the latest revision in the stopped member's data, or 0 if it has no data."""
         database = etcd.database(self._env)
         if etcd.is_empty(database):
             return 0
@@ -116,16 +116,18 @@ class Member:
             raise RecoveryError(f"{database} cannot be read ({exc}). {fix}") from exc
 
     def empty(self) -> bool:
-        """Put its data aside, so that it cannot go on with the old etcd; whether there was any."""
+        """Stop the member and move its data aside, so that it cannot resume the old cluster. Return whether it had
+        data.
+        """
         self.stop()
         self._check_alone()
         return self._put_aside()
 
     def restore(self, snapshot: str | None) -> None:
-        """Start an etcd of this one member, from its own data or from an archive of k8n.cluster.snapshot."""
+        """Start a single-member cluster from this member's data, or from an archive of k8n.cluster.snapshot."""
         self.stop()
         self._check_alone()
-        # On the same disk, for a rename.
+        # Work on the same file system, so that the result can be renamed into place.
         work = self._data / "k8n-restore"
         shutil.rmtree(str(work), ignore_errors=True)
         self._data.mkdir(mode=0o700, parents=True, exist_ok=True)
@@ -134,7 +136,7 @@ class Member:
             source = (
                 [self._unpacked(snapshot, work)]
                 if snapshot
-                # Only a snapshot ends with a hash.
+                # Unlike a snapshot, a database file has no trailing hash.
                 else [str(etcd.database(self._env)), "--skip-hash-check"]
             )
             floor = int(time.time()) * _REVISIONS_PER_SECOND
@@ -144,7 +146,7 @@ class Member:
                 f"--name={self._name}", f"--initial-cluster={self._name}={self._url}",
                 f"--initial-advertise-peer-urls={self._url}",
                 f"--bump-revision={bump if bump > 0 else _BUMP}", "--mark-compacted",
-                # Another id for the cluster: it does not listen to old members that come back.
+                # A new token gives a new cluster ID, so old members that come back are rejected.
                 f"--initial-cluster-token=k8n-{_now()}",
             ]  # fmt: skip
             output(argv, self._timeout, "etcdutl", RecoveryError)
@@ -156,10 +158,11 @@ class Member:
         self._clear_alarms()
 
     def _clear_alarms(self) -> None:
-        """They are stored in the database, and would keep the new etcd read-only."""
+        """Clear etcd's alarms, which are stored in the database and would keep the new cluster read-only."""
         if not self._locally("alarm", "list").get("alarms"):
             return
-        # NOSPACE returns at once unless the file shrinks. compact fails if the restore has already done it.
+        # The NOSPACE alarm comes back at once unless the file shrinks. A failure of compact is ignored: the restore may
+        # already have compacted.
         revision = self._locally("endpoint", "status")[0]["Status"]["header"]["revision"]
         failure([*self._local_etcdctl(), "compact", "--physical", str(revision)], self._timeout)
         for words in (["defrag"], ["alarm", "disarm"]):
@@ -181,7 +184,8 @@ class Member:
     def prune(self, readmit: bool) -> None:
         """Remove the members that are not among the peers and do not respond.
 
-        readmit adds the one missing member of the initial cluster again, so that it joins when it first starts.
+        If `readmit` is true, add the one missing member of the initial cluster again, so that it joins when it first
+        starts.
         """
         kept = {self._url, *self._peers}
         self._until(lambda: self._remove_dead(kept))
@@ -209,21 +213,24 @@ class Member:
                 self._locally("member", "remove", member["id"])
 
     def leave(self) -> bool:
-        """Stop it, and take it out of etcd: one that has forgotten how it voted must not vote under its old id."""
+        """Stop the member and remove it from the cluster.
+
+        A member that has lost its Raft state must not vote again under its old ID.
+        """
         changed = self.stop()
         if own := self._own():
             self._until(lambda: self._own() and self._tell("member", "remove", own["id"]))
         return self._put_aside() or changed or bool(own)
 
     def join(self) -> bool:
-        """Let it join as a learner, so that the others keep their majority until it has all data."""
+        """Join the cluster as a learner, so that quorum is unaffected until the member has caught up."""
         own = self._own()
         if own and not own["learner"]:
             return False
         add = ["member", "add", self._name, "--learner", f"--peer-urls={self._url}"]
-        # etcd refuses a change until all members have been in touch for five seconds.
+        # etcd rejects a membership change until all members have been connected for five seconds.
         self._until(lambda: self._own() or self._tell(*add))
-        # etcd compares the addresses only, and wants exactly those of its members.
+        # etcd compares only the peer URLs, not the names, and requires exactly those of the current members.
         peers = [
             f"{self._name if self._url in each['urls'] else each['id']}={each['urls'][0]}"
             for each in self._members()
@@ -240,7 +247,7 @@ class Member:
             self._tell("member", "promote", own["id"])
 
     def _check_alone(self) -> None:
-        """Two etcds would each get a part of what the API servers write."""
+        """Fail if an old member still runs: two etcd clusters would each receive part of the API servers' writes."""
         if not self._others():
             return
         try:
@@ -253,7 +260,10 @@ class Member:
         )
 
     def _unpacked(self, snapshot: str, folder: Path) -> str:
-        """The database in it. Snapshots outlive a reset, so it may be that of an earlier cluster."""
+        """Extract the snapshot's database and return its path.
+
+        The CA is checked because snapshots survive a reset, and may belong to an earlier cluster.
+        """
         path = folder / archive.DATABASE
         try:
             with path.open("wb") as file:
@@ -270,7 +280,7 @@ class Member:
         return True
 
     def _others(self) -> list[str]:
-        """Where the other members serve clients. Kubespray has no variable for either port."""
+        """Return the client URLs of the other members. Kubespray has no variable for the client or peer port."""
         listed = (each.partition("=")[2] for each in self._env["ETCD_INITIAL_CLUSTER"].split(","))
         urls = dict.fromkeys([*listed, *self._peers])
         return [f"{url.rpartition(':')[0]}:2379" for url in urls if url != self._url]
@@ -284,7 +294,7 @@ class Member:
         return output([*self._etcdctl(), *words], _ASK_SECONDS, name, RecoveryError)
 
     def _members(self) -> list[dict[str, Any]]:
-        """Retried, since the request fails during a leader election or a disk stall."""
+        """List the members with retries, because the request fails during a leader election or a disk stall."""
         members: list[dict[str, Any]] = []
         self._until(lambda: members.extend(self._list_members()))
         return members

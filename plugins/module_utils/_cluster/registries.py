@@ -5,10 +5,10 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Whether the registries from which this host's container engine has its images still answer it.
+"""Check that the registries from which this host pulled its images still respond.
 
-Only those that somebody has configured for containerd, and only where an image on the host is from there: what was
-loaded by hand needs no registry.
+Only registries that are configured for containerd and that an image on the host comes from are checked. Manually loaded
+images need no registry.
 """
 
 from __future__ import annotations
@@ -28,16 +28,16 @@ _LINE = re.compile(r"^\s*(?P<key>[\w\"-]+)\s*=\s*(?P<value>.+?)\s*$")
 _HOST = re.compile(r"^\s*\[host\.\"(?P<url>[^\"]+)\"\]\s*$")
 _BELOW = re.compile(r"/v2/.*")
 _QUOTED = re.compile(r"\"([^\"]*)\"")
-# As containerd writes a port into a folder's name.
+# containerd encodes a port in a directory name as _PORT_.
 _PORT = re.compile(r"_(\d+)_$")
 _PROXY = re.compile(r"\b(https?_proxy|no_proxy)=(\S*?)(?=[\"\s]|$)", re.IGNORECASE)
 _ALL = "_default"
 
 
 def collect(folder: str, crictl: str, timeout: float) -> list[dict[str, Any]] | None:
-    """Each registry with what its servers say (error is None where one answers); None where none is configured.
+    """Return each registry with the error of each of its servers (None if it responds), or None without registries.
 
-    folder is containerd's with a hosts.toml for each registry; timeout is in seconds, for one question.
+    `folder` is containerd's directory with a hosts.toml per registry. `timeout` is in seconds per command.
     """
     try:
         configured = sorted(os.listdir(folder))
@@ -66,7 +66,7 @@ def _used(crictl: str, timeout: float) -> set[str]:
 
 
 def read(hosts: str) -> list[tuple[str, bool]]:
-    """The URLs to ask in a hosts.toml, each with whether its certificate must be one that the host trusts."""
+    """Parse a hosts.toml into the URLs to probe, each with whether to verify TLS against the system trust store."""
     servers: list[tuple[str, dict[str, str]]] = []
     fallback = None
     for line in hosts.splitlines():
@@ -79,7 +79,7 @@ def read(hosts: str) -> list[tuple[str, bool]]:
                 fallback = next(iter(_QUOTED.findall(pair.group("value"))), None)
     asked = [
         (
-            # What follows is the place of images, as a proxy of Harbor has it, and answers to no question of its own.
+            # Cut the path after /v2: it is an image prefix, as in a Harbor proxy cache, and cannot be probed itself.
             _BELOW.sub("/v2", url)
             if values.get("override_path") == "true" or url.rstrip("/").endswith("/v2")
             else f"{url.rstrip('/')}/v2",
@@ -102,7 +102,7 @@ def _ask(servers: Iterable[tuple[str, bool]], proxies: Mapping[str, str]) -> lis
             proxies, _SECONDS, verify, Behavior(go=True, response_seconds=RUNTIME_SECONDS)
         )("GET", url)
         error = answer.error
-        # Who is not logged in is refused, and that is an answer.
+        # An authentication error still proves that the registry responds.
         if error is None and answer.status not in (200, 206, 401, 403, 429):
             error = f"HTTP {answer.status}"
         return {"url": url[:_MAX_TEXT], "error": error and " ".join(error.split())[:_MAX_TEXT]}

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Certificates that end soon are made again on this host, and what reads them only at its start is started again."""
+"""Renew this host's expiring certificates, and restart the components that load them only at startup."""
 
 from __future__ import annotations
 
@@ -23,17 +23,17 @@ from .certificates import CLIENT, KUBEADM, KUBELET, dates, maker, of_kubernetes
 from .waiting import api_server_ill, until_well
 
 _DAY_SECONDS = 86400
-# What two copies of a kubeconfig may differ in: one of them was renewed.
+# The client credentials in a kubeconfig: the only difference between two copies after one is renewed.
 _LOGIN = re.compile(r"client-(certificate|key)-data: (\S+)")
 
 
 class RenewalError(Exception):
-    """What was not done, and why."""
+    """A certificate could not be renewed."""
 
 
 @dataclass(frozen=True)
 class Places:
-    """Where Kubespray has put things; login is the kubeconfig of root, and kubelet has the kubelet's certificates."""
+    """Kubespray's paths. `login` is root's kubeconfig, and `kubelet` is the kubelet's PKI directory."""
 
     bin_dir: str = "/usr/local/bin"
     kube_config_dir: str = "/etc/kubernetes"
@@ -43,13 +43,16 @@ class Places:
 
 
 def ending(places: Places, days: float) -> dict[str, int]:
-    """The files whose certificates end within so many days and can be made again here, with their ends."""
+    """Map each certificate file that expires within `days`, and that this host can renew, to its expiry time."""
     until = time.time() + days * _DAY_SECONDS
     return {path: end for path, end in _ends(places).items() if end < until}
 
 
 def renew(places: Places, days: float, timeout: float) -> list[str]:
-    """Make those again; returns their paths. What is started again has timeout seconds to come. Raises RenewalError."""
+    """Renew the certificates that expire within `days`, and return their paths.
+
+    `timeout` is the seconds to wait for a restarted component. Raises RenewalError.
+    """
     before = ending(places, days)
     makers = {maker(path) for path in before}
     if KUBEADM in makers:
@@ -57,11 +60,13 @@ def renew(places: Places, days: float, timeout: float) -> list[str]:
     if KUBELET in makers:
         _kubelet(places, timeout)
     manifests = Path(places.kube_config_dir, "manifests")
-    # Members of kubeadm's etcd whose certificates have ended need each other: until all are done no API server answers.
+    # Do not wait if kubeadm's etcd had expired certificates: without quorum, no API server responds until the other
+    # members are renewed too.
     has_ended = any(end < time.time() for path, end in before.items() if maker(path) == KUBEADM)
     if has_ended and (manifests / "etcd.yaml").exists():
         return [*before]
-    # Also where nothing was to be done: an earlier run may have given up here, and the next host's restarts after this.
+    # Wait even if nothing changed: an earlier run may have timed out here, and the next host's API server restarts
+    # after this.
     if manifest := text(manifests / "kube-apiserver.yaml"):
         until_well(
             lambda: api_server_ill(places.bin_dir, places.kube_config_dir, manifest),
@@ -72,19 +77,22 @@ def renew(places: Places, days: float, timeout: float) -> list[str]:
 
 
 def is_locked_out(places: Places) -> bool:
-    """Whether the certificate that the kubelet logs in with has ended: then it cannot ask for another one."""
+    """Return whether the kubelet's client certificate has expired, so that it cannot request a new one."""
     ends, _unreadable = dates([f"{places.kubelet}/{CLIENT}"])
     return any(each["not_after"] < time.time() for each in ends)
 
 
 def let_in(places: Places, kubeconfig: str) -> None:
-    """Give the kubelet the certificate and the key of this kubeconfig, and restart it. Raises RenewalError, OSError."""
+    """Install this kubeconfig's client certificate and key for the kubelet, and restart it.
+
+    Raises RenewalError and OSError.
+    """
     found = dict(_LOGIN.findall(kubeconfig))
     try:
         pair = b"".join(base64.b64decode(found[each]) for each in ("certificate", "key"))
     except (KeyError, ValueError) as exc:
         raise RenewalError("the kubeconfig lacks a client certificate or key") from exc
-    # The kubelet renews it later only if it stays a link.
+    # Write to the symlink's target: the kubelet rotates the certificate only if the path remains a symlink.
     restarts.replace(Path(places.kubelet, CLIENT).resolve(), pair.decode("ascii", "replace"))
     _do(["systemctl", "restart", "kubelet"])
 
@@ -100,9 +108,10 @@ def _ends(places: Places) -> dict[str, int]:
 
 def _control_plane(places: Places, before: Mapping[str, int], timeout: float) -> None:
     admin, login = Path(places.kube_config_dir, "admin.conf"), Path(places.login)
-    # One that has other clusters, too, is its owner's.
+    # Update root's kubeconfig only if it is a copy of admin.conf. One with other clusters belongs to the user.
     is_copy = _LOGIN.sub("", text(login) or "none") == _LOGIN.sub("", text(admin) or "")
-    # First: what cannot be restarted would go on with the old ones, and later nothing would tell that it must be.
+    # Check first that restarts can work. Otherwise the pods would keep the old certificates, and no later run could
+    # detect that.
     try:
         _do(["systemctl", "is-active", "kubelet"])
     except RenewalError as exc:
@@ -115,11 +124,12 @@ def _control_plane(places: Places, before: Mapping[str, int], timeout: float) ->
     kubeadm = f"{places.bin_dir}/kubeadm"
     said = _do([kubeadm, "certs", "renew", "all", f"--cert-dir={places.kube_cert_dir}"])
     new = _ends(places)
-    # Also where some could not be renewed: the others no longer end soon, so no later run would do it.
+    # Restart even after a partial renewal: the renewed certificates no longer expire soon, so a later run would not
+    # restart the pods.
     if new != old:
         if is_copy:
             login.write_bytes(admin.read_bytes())
-        # Only now: one that has started meanwhile has the old ones, too.
+        # List the pods only now: a pod that started during the renewal has the old certificates too.
         pods = restarts.pods(places.bin_dir, RenewalError)
         until_well(
             lambda: restarts.not_stopped(places.bin_dir, pods, "the old certificates"),
@@ -135,7 +145,10 @@ def _control_plane(places: Places, before: Mapping[str, int], timeout: float) ->
 
 
 def _kubelet(places: Places, timeout: float) -> None:
-    """It makes them where they are missing, unless the cluster has signed it another one, which it then uses."""
+    """Delete the kubelet's self-signed serving certificate, and restart the kubelet.
+
+    The kubelet creates a new one, unless it has a certificate signed by the cluster, which it uses instead.
+    """
     certificate = Path(places.kubelet, "kubelet.crt")
     for path in (certificate, certificate.with_suffix(".key")):
         path.unlink(missing_ok=True)

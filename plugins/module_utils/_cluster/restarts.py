@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Change a file of the control plane on this host, and restart the pods that read theirs only when they start."""
+"""Replace a control plane file on this host, and restart the pods that read their files only at startup."""
 
 from __future__ import annotations
 
@@ -19,12 +19,12 @@ from .._host.files import text
 from .ask import AskError, do
 from .waiting import api_server_ill, until_well
 
-# Static pods, by the names that kubelet gives them. kube-vip logs in with admin.conf as it was at its start.
+# The name prefixes of the static pods. kube-vip is included because it reads admin.conf only at startup.
 _PODS = "^(kube-apiserver|kube-controller-manager|kube-scheduler|kube-vip|etcd)-"
 
 
 def replace(path: Path, content: str) -> None:
-    """In one moment, since the kubelet reads it at any time. It passes over names that begin with a dot."""
+    """Replace a file atomically, because the kubelet may read it at any time. The kubelet ignores dotfiles."""
     new = path.with_name(f".{path.name}")
     new.touch(0o600)
     new.write_text(content, encoding="utf-8")
@@ -35,15 +35,15 @@ def replace(path: Path, content: str) -> None:
 
 
 def pods(bin_dir: str, error: type[Exception]) -> list[str]:
-    """The ids of the control plane's pods. Raises error."""
+    """Return the sandbox IDs of the control plane pods. Raises `error`."""
     argv = ["pods", "--namespace=kube-system", f"--name={_PODS}", "-q"]
     return do([f"{bin_dir}/crictl", *argv], error).split()
 
 
 def not_stopped(bin_dir: str, old: Sequence[str], has: str) -> str | None:
-    """Stop those of these pods that are still there, for the kubelet to start them again; why one did not stop.
+    """Remove the remaining sandboxes in `old`, so that the kubelet recreates them. Return an error message or None.
 
-    has says what they would go on with.
+    `has` names what the old pods still use, for the message.
     """
     stop = [f"{bin_dir}/crictl", "rmp", "-f"]
     try:
@@ -65,7 +65,10 @@ def restart(
     error: type[Exception],
     keep: Sequence[str] = (),
 ) -> None:
-    """Restart all of them but the ids in keep, and wait up to timeout seconds for the API server. Raises error."""
+    """Restart the control plane pods except the IDs in `keep`, and wait for the API server.
+
+    `timeout` is in seconds. Raises `error`.
+    """
     old = [pod for pod in pods(bin_dir, error) if pod not in keep]
     until_well(lambda: not_stopped(bin_dir, old, has), timeout, error)
     manifest = text(Path(kube_config_dir, API_SERVER)) or ""

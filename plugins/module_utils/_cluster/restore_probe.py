@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What this host holds of a cluster, and whether its etcd member works."""
+"""Find which cluster files and data this host has, and whether its etcd member is healthy."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ from .recovery import free_bytes
 from .static_pod import last_words
 
 _ASK_SECONDS = 10.0
-# What bbolt, the WAL and raft log before etcd exits on data that it cannot load.
+# Messages that bbolt, the WAL and raft log before etcd exits on corrupt data.
 _DAMAGED = re.compile(
     "invalid database|checksum error|crc mismatch|failed to get all reachable pages|failed to recover v3 backend"
     "|raft log corrupted|wal: (file not found|max entry size limit exceeded)"
@@ -29,7 +29,7 @@ _DAMAGED = re.compile(
 
 
 def collect(given: Mapping[str, Any]) -> dict[str, Any]:
-    """The return values of the module restore_probe, from its options. Raises OSError."""
+    """Compute the result of the restore_probe module from its options. Raises OSError."""
     found = installed.collect(given)
     places = etcd.Places.of(given["bin_dir"], given["kube_config_dir"], given["kube_cert_dir"])
     status = _status(places) if found["etcd"] else None
@@ -62,7 +62,7 @@ def _status(places: etcd.Places) -> dict[str, Any] | None:
 
 
 def _is_damaged(places: etcd.Places) -> bool:
-    """By the log of its latest start only: an earlier one may have had other data."""
+    """Return whether etcd logged data corruption in its latest start. An earlier start may have had other data."""
     if not Path(places.env).exists():
         return bool(_DAMAGED.search(last_words("etcd") or ""))
     try:

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What systemd says of a service."""
+"""Query systemd for the state of services."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ _NOT_AT_BOOT = ("disabled", "masked", "enabled-runtime", "linked", "linked-runti
 
 
 def state(unit: str, timeout: float) -> str | None:
-    """What systemd says of a unit, such as active, failed or activating; None where there is no such unit."""
+    """Return a unit's state, such as active, failed or activating, or None if the unit does not exist."""
     argv = ["systemctl", "show", "-p", "LoadState", "-p", "ActiveState", unit]
     lines = read(argv, timeout).splitlines()
     found = dict(line.split("=", 1) for line in lines if "=" in line)
@@ -29,13 +29,13 @@ def state(unit: str, timeout: float) -> str | None:
 
 
 def not_enabled(units: Iterable[str], timeout: float) -> list[dict[str, str]]:
-    """Those of the installed units that will not start at boot. Raises CommandTimeoutError."""
+    """Return the installed units that will not start at boot. Raises CommandTimeoutError."""
     show = ["systemctl", "show", "-p", "UnitFileState", "-p", "WantedBy", "-p", "RequiredBy"]
     found = {unit: assignments(read([*show, unit], timeout)) for unit in units}
     states = {unit: properties.get("UnitFileState", "") for unit, properties in found.items()}
 
     def is_pulled_in(unit: str) -> bool:
-        """Kubespray's kubelet.service wants the container runtime."""
+        """Return whether an enabled unit depends on this one, as Kubespray's kubelet does on the container runtime."""
         others = f"{found[unit].get('WantedBy', '')} {found[unit].get('RequiredBy', '')}".split()
         return states[unit] != "masked" and any(states.get(other) == "enabled" for other in others)
 

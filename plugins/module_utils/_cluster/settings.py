@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What Kubespray has set up on the host, to be compared later: settings, programs, the names in certificates."""
+"""Collect a host's settings, binary versions and certificate names, for drift detection."""
 
 from __future__ import annotations
 
@@ -24,28 +24,31 @@ _PODS = (
 )  # fmt: skip
 _PROGRAMS = ("kubelet", "containerd", "runc", "etcd")
 _MAX_TEXT = 300
-# A name and its value as YAML, TOML, sysctl, a shell or a flag has them. A colon within a value has no space after it.
+# A name and its value in YAML, TOML, sysctl, shell or flag syntax. A colon separates them only if whitespace or the end
+# of the line follows.
 _PAIR = re.compile(r"([^\s=:]+|\"[^\"]+\")\s*(?:=|:(?=\s|$))\s*(.*)")
 _HIDDEN = "(not shown)"
-# A registry's login, a pod's environment, a header. What a flag says of the place of a key is no secret.
+# Names of secret settings, such as registry credentials, pod environments and headers. The path of a key file is not
+# secret.
 _SECRET = re.compile(
     r"\.auth\.|env\.value$|passw|secret|credential|identitytoken|(?<![a-z])token$|authorization$|header\.",
     re.IGNORECASE,
 )
-# In a value: a login in a URL, or a flag among others.
+# Secrets inside a value: credentials in a URL, or a secret flag in a list of flags.
 _LOGIN = re.compile(r"://[^/\s]*@|(?:passw\w*|secret|token)=", re.IGNORECASE)
-# Of a file that the balancer on the node reads, which is another one with each host of the control plane.
+# Suffix of the checksum of the node-local load balancer's configuration. Ignored, because it changes with the set of
+# control plane hosts.
 _CHECKSUM = "-cfg-checksum"
-# The identity of an etcd member. Other checks compare it, and a recovery changes it.
+# Settings that identify an etcd member. Ignored, because other checks compare them and a recovery changes them.
 _MEMBER = re.compile(r"ETCDCTL_|ETCD_(INITIAL_|NAME$|DATA_DIR$|\w+_(CLIENT|PEER)_URLS$)")
 
 
 def collect(
     files: Iterable[str], certs: Iterable[str], bin_dir: str, timeout: float
 ) -> list[dict[str, str]]:
-    """Each setting with its place, name and value; what is not on the host is left out.
+    """Return the location, name and value of each setting. Missing files and binaries are skipped.
 
-    timeout is in seconds, for each program. The value is empty where a program does not tell its version in time.
+    `timeout` is in seconds per binary. The value is empty if a binary does not print its version in time.
     """
     rows = [
         (path, name, value)
@@ -66,14 +69,14 @@ def is_collected(name: str) -> bool:
 
 
 def static_pods(kube_config_dir: str) -> list[str]:
-    """The files of those that kubeadm and Kubespray write; others may hold anything."""
+    """Return the paths of the static pod manifests of kubeadm and Kubespray. Other manifests may hold anything."""
     return [f"{kube_config_dir}/manifests/{name}" for name in _PODS]
 
 
 def settings(content: str) -> dict[str, str]:
-    """The values in a file by their names, with those of the sections they are in; no secret is among them.
+    """Parse a configuration file into values by name, with section prefixes and with secrets hidden.
 
-    Hosts have no parser of YAML or TOML for certain. Values of the same name are one, in any order.
+    Hosts may have no YAML or TOML parser. Values with the same name are merged, regardless of their order.
     """
     return grouped(pairs(content))
 
@@ -112,7 +115,7 @@ def pairs(content: str) -> Iterator[tuple[str, str]]:
 
 
 def is_exact(value: str) -> bool:
-    """Whether settings() has neither hidden nor shortened it."""
+    """Return whether a value from settings() is complete, that is, neither hidden nor truncated."""
     return value != _HIDDEN and len(value) <= _MAX_TEXT
 
 

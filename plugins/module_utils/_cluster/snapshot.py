@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""A snapshot of etcd that is known to come back: it is restored beside the cluster, and its keys are counted."""
+"""Take an etcd snapshot, and verify it by restoring it to a temporary directory and counting its keys."""
 
 from __future__ import annotations
 
@@ -23,17 +23,18 @@ from . import archive
 from .ask import BARE, AskError, ask, output
 from .etcd import Places, database, is_empty, login, pod_settings
 
-# Each key of Kubernetes lies below /registry/; those of the network plugin do not.
+# Count all keys, not only those under /registry/: the network plugin may store keys elsewhere.
 _COUNT = ["get", "", "--from-key", "--count-only", "--consistency=s", "--write-out=fields"]
 _FOUND = re.compile(r'"Count"\s*:\s*([0-9]+)')
-# Kubernetes writes and deletes all the time, events above all.
+# Minimum ratio of restored keys to live keys. Below 1, because Kubernetes constantly writes and deletes keys,
+# especially Events.
 _LEAST = 0.9
 _ASK_SECONDS = 10.0
 _START_SECONDS = 60.0
 
 
 class SnapshotError(Exception):
-    """There is no snapshot that could be relied on; the text says why."""
+    """No reliable snapshot could be taken."""
 
 
 def save(
@@ -43,11 +44,11 @@ def save(
     timeout: float,
     cluster: Mapping[str, Any],
 ) -> dict[str, Any]:
-    """Write folder/etcd.tar.gz with a test-restored database; returns the number of keys and of bytes.
+    """Write `folder`/etcd.tar.gz with a test-restored database. Return the number of keys and of bytes.
 
-    The certificate directories of etcd and Kubernetes are included, and those in certificates. cluster goes into the
-    manifest. folder is a new one, for root only, and holds nothing else afterwards. timeout is in seconds, for each of
-    saving and restoring. Raises SnapshotError and OSError.
+    The archive includes the certificate directories of etcd and Kubernetes, and those in `certificates`. `cluster` goes
+    into the manifest. `folder` must be new and accessible only to root, and holds only the archive afterwards.
+    `timeout` is in seconds, for the save and for the restore. Raises SnapshotError and OSError.
     """
     bin_dir = Path(places.etcdctl).parent
     service = assignments(text(places.env) or "")
@@ -95,7 +96,10 @@ def save(
 
 
 def _copy(source: Path, snapshot: Path) -> None:
-    """For a member that serves no clients, such as one that restarted without quorum. A snapshot ends with its hash."""
+    """Make a snapshot by copying the database file and appending its hash.
+
+    This is for a member that serves no clients, such as one that restarted without quorum.
+    """
     digest, changed = hashlib.sha256(), source.stat().st_mtime_ns
     with source.open("rb") as old, snapshot.open("wb") as new:
         while chunk := old.read(2**20):
@@ -109,7 +113,10 @@ def _copy(source: Path, snapshot: Path) -> None:
 
 
 def _tried_offline(snapshot: Path, data: Path, bin_dir: Path, timeout: float) -> int:
-    """With kubeadm, the host has no etcd binary. Older versions of etcdutl count revisions as keys."""
+    """Test-restore the snapshot and count its keys with etcdutl, since a kubeadm host has no etcd binary.
+
+    Older versions of etcdutl count revisions as keys.
+    """
     etcdutl = [str(bin_dir / "etcdutl"), "snapshot"]
     try:
         _do([*etcdutl, "restore", str(snapshot), f"--data-dir={data}"], timeout)
@@ -122,7 +129,10 @@ def _tried_offline(snapshot: Path, data: Path, bin_dir: Path, timeout: float) ->
 
 
 def _check_room(folder: Path, file: Path) -> None:
-    """etcd itself stops where its disk is full, which may be this one. The snapshot, what is restored, the archive."""
+    """Require disk space for the snapshot, the test restore and the archive.
+
+    etcd may share this disk, and stops if it fills up.
+    """
     wanted = 3 * file.stat().st_size if file.is_file() else 0
     free = shutil.disk_usage(str(folder)).free
     if free < wanted:
@@ -144,11 +154,11 @@ def _count(etcdctl: Sequence[str]) -> int:
 
 
 def _tried(snapshot: Path, data: Path, bin_dir: Path, timeout: float) -> int:
-    """How many keys an etcd has that was made of it; nobody else can reach that one."""
+    """Start a private, temporary etcd from the snapshot, and return its number of keys."""
     tool = bin_dir / "etcdutl"
     restore = str(tool if tool.exists() else bin_dir / "etcdctl")
     _do([restore, "snapshot", "restore", str(snapshot), f"--data-dir={data}"], timeout)
-    # By sockets in a folder for root only: a port would show all secrets to every login of the host.
+    # Use Unix sockets in a root-only directory: a TCP port would expose all Secrets to every user of the host.
     client, peer = data / "client", data / "peer"
     argv = [
         str(bin_dir / "etcd"), f"--data-dir={data}", f"--listen-client-urls=unix://{client}",

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What a pod of the kubelet's own said last, where no API server is there to be asked for it."""
+"""Read a static pod's last error from its log files, which works while the API server is down."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ _MAX_TEXT = 300
 
 
 def last_words(name: str, logs: str = "/var/log/pods") -> str | None:
-    """The line in the newest log of the container that tells best why it ended; None where there is no log."""
+    """Return the line of the container's latest log that best explains its exit, or None if there is no log."""
     paths = glob.glob(f"{logs}/kube-system_{name}-*/{name}/*.log")
     newest = sorted(((_changed(path), path) for path in paths), reverse=True)
     for _when, path in newest[:2]:
@@ -48,10 +48,10 @@ def _tail(path: str) -> list[str]:
 
 
 def _written(line: str) -> str:
-    """The text in a line of a log: of containerd and CRI-O it has a time, a stream and a mark before it."""
+    """Return the message of a log line. containerd and CRI-O prefix it with a timestamp, a stream and a tag."""
     if not line.startswith("{"):
         return "".join(line.split(" ", 3)[3:])
-    # Docker's own form; the first line may be cut off.
+    # Docker's JSON log format. The first line may be truncated.
     try:
         return str(json.loads(line)["log"])
     except (KeyError, ValueError):
@@ -59,7 +59,10 @@ def _written(line: str) -> str:
 
 
 def _telling(lines: list[str]) -> str:
-    """Kubernetes' programs end with `Error: ...`, or with a line of the level F or E; their others tell nothing."""
+    """Pick the line that best explains an exit.
+
+    Kubernetes components exit with `Error: ...` or a klog line of level F or E. Other klog lines are ignored.
+    """
     for beginnings in (("Error:", "F"), ("E",)):
         for line in reversed(lines):
             level = line[:1] if line[1:5].isdigit() else line.split(" ", 1)[0]

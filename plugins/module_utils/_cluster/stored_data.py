@@ -5,7 +5,10 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What a control plane must match to use an etcd database. The file is searched, because etcd may be down."""
+"""Find the Kubernetes version and encryption key that an etcd database requires.
+
+The file is searched directly, because etcd may be down.
+"""
 
 from __future__ import annotations
 
@@ -24,19 +27,19 @@ _VERSION = re.compile(
     rb"/registry/configmaps/kube-system/kubeadm-config[^!-~].{0,65536}?kubernetesVersion: v(\d+)\.(\d+)\.(\d+)",
     re.DOTALL,
 )
-# The nonce, secretbox's tag, and as much ciphertext as shows the format of the object.
+# Bytes to sample by provider: the nonce, secretbox's tag, and enough ciphertext to recognize the object's format.
 _START_BYTES = {"secretbox": 44, "aescbc": 32, "aesgcm": 16}
 
 
 def collect(database: Path) -> dict[str, Any]:
-    """The file also has old revisions, so the newest counts. Raises OSError."""
+    """Return the newest Kubernetes version and encrypted value (the file also has old revisions). Raises OSError."""
     with database.open("rb") as file, mmap.mmap(file.fileno(), 0, prot=mmap.PROT_READ) as content:
         versions = {tuple(map(int, each)) for each in _VERSION.findall(content)}
         samples = map(
             _sample, _ENCRYPTED.finditer(content) if content.find(b"k8s:enc:") >= 0 else ()
         )
         newest = max(samples, key=lambda each: each[0], default=(0, None))[1]
-        del samples  # It holds the buffer, which could not be closed.
+        del samples  # The iterator references the mmap, which would prevent closing it.
     return {
         "data_version": ".".join(map(str, max(versions, default=()))),
         "encrypted_sample": newest,

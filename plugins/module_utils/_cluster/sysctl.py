@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Kernel settings that a file holds, against those in force: a failed task has written its line all the same."""
+"""Compare a sysctl file with the running kernel. A failed sysctl task still writes its line to the file."""
 
 from __future__ import annotations
 
@@ -19,9 +19,9 @@ _MAX_VALUE = 100
 
 
 def collect(path: str, proc: str = "/proc/sys") -> dict[str, Any] | None:
-    """The settings in the file that are not in force; None where it cannot be read.
+    """Return the settings in the file that differ from the kernel's, or None if the file cannot be read.
 
-    running is None where the kernel has no such setting.
+    "running" is None if the kernel has no such setting.
     """
     content = text(path)
     if content is None:
@@ -32,7 +32,7 @@ def collect(path: str, proc: str = "/proc/sys") -> dict[str, Any] | None:
         place = os.path.join(proc, key)
         found = text(place, _MAX_VALUE)
         running = None if found is None else " ".join(found.split())
-        # One that can only be written, such as net.ipv4.route.flush, is there and has no value.
+        # Skip write-only settings, such as net.ipv4.route.flush, which exist but cannot be read.
         if running is None and os.path.exists(place):
             continue
         if running is None or parts(running) != parts(value):

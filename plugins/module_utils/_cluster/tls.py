@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Whom Kubernetes' own programs trust, so that nothing is refused here that they accept."""
+"""Build TLS contexts that accept the same certificates as the Kubernetes components do."""
 
 from __future__ import annotations
 
@@ -17,15 +17,15 @@ _PARTIAL_CHAIN = 0x80000
 
 
 def trusting(bundle: str | None, file: str | None = None) -> ssl.SSLContext:
-    """Trust the certificates in the bundle (PEM in base64), else those in the file, else those that the host trusts.
+    """Return a context that trusts `bundle` (PEM in base64), or else `file`, or else the system trust store.
 
-    Each of them is trusted for itself, also one that another authority has signed. Raises OSError, ValueError.
+    Each certificate is a trust anchor, even an intermediate CA. Raises OSError, ValueError.
     """
     context = ssl.create_default_context(
         cafile=None if bundle else file,
         cadata=base64.b64decode(bundle).decode("ascii", "replace") if bundle else None,
     )
-    # Newer Pythons are stricter than Go.
+    # Newer Python versions verify certificates more strictly than Go does.
     context.verify_flags &= ~getattr(ssl, "VERIFY_X509_STRICT", 0)
     context.verify_flags |= _PARTIAL_CHAIN
     return context

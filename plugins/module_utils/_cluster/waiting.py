@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Wait for what was started again on this host."""
+"""Wait for restarted components on this host."""
 
 from __future__ import annotations
 
@@ -20,11 +20,11 @@ _PAUSE_SECONDS = 1.0
 
 
 class _SilentError(Exception):
-    """The API server has not answered."""
+    """The API server did not respond."""
 
 
 def until_well(wrong: Callable[[], str | None], timeout: float, error: type[Exception]) -> None:
-    """Return once nothing is wrong; after so many seconds raise the error, with what still is."""
+    """Poll `wrong` until it returns no error message. After `timeout` seconds, raise `error` with the last one."""
     until = time.monotonic() + timeout
     while why := wrong():
         if time.monotonic() > until:
@@ -33,7 +33,7 @@ def until_well(wrong: Callable[[], str | None], timeout: float, error: type[Exce
 
 
 def api_server_ill(bin_dir: str, kube_config_dir: str, manifest: str) -> str | None:
-    """What is wrong with the API server of this host, of which this is the manifest; None where it answers."""
+    """Return an error message if the API server in this pod manifest is not ready, otherwise None."""
     server = api_server(manifest)
     argv = [
         f"{bin_dir}/kubectl", f"--kubeconfig={kube_config_dir}/admin.conf", f"--server={server}",

@@ -5,9 +5,9 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Webhooks that must agree before anything is written (failurePolicy Fail), and whether each of them answers.
+"""Check that the admission webhooks with failurePolicy Fail are reachable, since they can block writes.
 
-The API server asks them, so they are asked from its host.
+The check runs on a control plane host, because that is where the API server calls them from.
 """
 
 from __future__ import annotations
@@ -27,7 +27,7 @@ _HTTPS = 443
 
 
 def keep(configuration: Any) -> dict[str, Any]:
-    """What is needed of a webhook configuration, in its own form."""
+    """Return a copy of a webhook configuration with only the needed fields."""
     wanted = ("name", "failurePolicy", "clientConfig", "rules")
     return {
         "metadata": {"name": configuration["metadata"]["name"]},
@@ -41,10 +41,10 @@ def keep(configuration: Any) -> dict[str, Any]:
 def silent(
     answers: dict[str, Any], service: Callable[[str, str], Any], timeout: float
 ) -> dict[str, Any]:
-    """Of all webhooks that must agree, those that do not answer.
+    """Return the webhooks with failurePolicy Fail that do not respond.
 
-    answers are the lists of configurations by kind, service returns a Service by its namespace and name, or None;
-    timeout is in seconds, for each webhook.
+    `answers` has the list of configurations for each kind. `service` returns a Service by namespace and name, or None.
+    `timeout` is in seconds per webhook.
     """
     asked = [
         (kind, str(configuration["metadata"]["name"]), webhook)
@@ -83,7 +83,7 @@ def _rule(rule: Any) -> str:
 
 
 def _ask(config: Any, service: Callable[[str, str], Any], timeout: float) -> tuple[str, str | None]:
-    """What is asked, and why it does not answer."""
+    """Connect to a webhook. Return a description of its target, and an error message or None."""
     if config.get("url"):
         place = urlsplit(str(config["url"]))
         name = place.hostname or ""
@@ -98,7 +98,7 @@ def _ask(config: Any, service: Callable[[str, str], Any], timeout: float) -> tup
         return target, "the Service does not exist"
     address = found["spec"].get("clusterIP")
     if not address or address == "None":
-        # Whoever has no address of its own is asked elsewhere, which is not looked into.
+        # A Service without a cluster IP resolves to other addresses, which are not checked.
         return target, None
     port = int(wanted.get("port") or _HTTPS)
     return target, connect(
@@ -107,7 +107,7 @@ def _ask(config: Any, service: Callable[[str, str], Any], timeout: float) -> tup
 
 
 def connect(address: str, port: int, name: str, bundle: str | None, timeout: float) -> str | None:
-    """Why there is no TLS with this place as the API server wants it; None where there is."""
+    """Try a TLS handshake as the API server would. Return an error message, or None on success."""
     try:
         context = trusting(bundle)
         with socket.create_connection((address, port), timeout) as plain:
