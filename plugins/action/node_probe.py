@@ -63,20 +63,20 @@ _VALUES = ("python", "latency", "sudo", "hostname")
 _ADDRESSES = ("ansible_host", "ip", "access_ip", "ip6", "access_ip6")
 
 
-# What a host is asked beside what is judged: between hosts, and against the forks.
+# The data to collect: that of the host checks, plus what the cross-host checks and the forks check need.
 _SUBJECTS = ("identity", "installed", "sshd", *judge.JUDGES)
-# What a host may take beside the waits that are options.
+# Time allowed for the probe, in addition to the configurable timeouts.
 _REST_SECONDS = 60.0
 
 
 def _is_old(found: Mapping[str, Any]) -> bool:
-    """Whether this is a Python with which no module of this ansible-core runs."""
+    """Return whether the host's Python is too old for the modules of this ansible-core."""
     version = (measured.python(found.get("python")) or {}).get("version", "")
     return bool(tuple(map(int, re.findall(r"[0-9]{1,9}", version)[:2])) < _PY_MIN)
 
 
 def _summary(answer: Answer | None) -> dict[str, Any]:
-    """root, host and sshd of the result."""
+    """Return the "root", "host" and "sshd" keys of the task's result."""
     if answer is None:
         return {"root": None, "host": {}, "sshd": None}
     host = dict(answer.found)
@@ -88,7 +88,7 @@ def _summary(answer: Answer | None) -> dict[str, Any]:
 
 
 class ActionModule(CheckAction):
-    """Every check of one host in one task, which an unreachable or broken host does not end."""
+    """Run all checks of one host in a single task, which does not fail on an unreachable or broken host."""
 
     options = PROBE
 
@@ -105,7 +105,7 @@ class ActionModule(CheckAction):
         for name, (check, option) in THRESHOLDS.items():
             if options[check][option] is None:
                 options[check][option] = wishes.thresholds[name]
-        # What the inventory says of it, whatever the host says of itself.
+        # Use only inventory variables, so that the host's facts cannot override them.
         own = self.host_variables(without_facts.of_task(variables))
         hostname = options["hostname"]
         hostname["expected"] = hostname["expected"] or self.host_name(variables)
@@ -145,14 +145,14 @@ class ActionModule(CheckAction):
     def _look(
         self, options: dict[str, Any], variables: dict[str, Any], wants: dict[str, Any]
     ) -> tuple[dict[str, Any], list[Problem]]:
-        """Measure the connection and run the module, as far as that is possible."""
+        """Measure the connection latency and run the probe. Errors are returned as problems."""
         piped: list[dict[str, Any]] = []
 
         def through(connection: Any, samples: int) -> list[float]:
             try:
                 done = self._pipe(options, variables, wants, samples)
             except (ChannelError, AnsibleError) as exc:
-                # What is wrong with this host Ansible's own way to run a module tells best.
+                # Fall back to Ansible's normal module execution, which gives the best error message.
                 display.vvv(f"node_probe runs as a module: {exc}", host=self.host_name(variables))
                 return through_channel(connection, samples)
             piped.append(done.found)
@@ -187,7 +187,7 @@ class ActionModule(CheckAction):
         return {"latency": latency, **found}, problems + more
 
     def _escalate(self, method: str, variables: dict[str, Any]) -> str:
-        """Turn become on for the rest of this check; returns the error if that does not give root."""
+        """Enable become for the rest of this check. Return an error message if it does not give root."""
         template = self._templar.copy_with_new_env(available_variables=variables).template
         password = None
         try:
@@ -205,7 +205,7 @@ class ActionModule(CheckAction):
     def _judged(
         self, found: Mapping[str, Any], options: dict[str, Any]
     ) -> tuple[dict[str, Any], list[Problem]]:
-        """What a host has measured of itself, and what of that is judged before the rest."""
+        """Evaluate the sudo and hostname measurements. Return the values and the problems."""
         said = found["measured"] if isinstance(found["measured"], Mapping) else {}
         try:
             sudo, problems = self.judged_sudo(said.get("sudo"), options["sudo"])
@@ -225,12 +225,12 @@ class ActionModule(CheckAction):
         return {**values, **kept(found)}, problems + more
 
     def _addresses(self, variables: dict[str, Any]) -> dict[str, Any]:
-        """The host's own address variables, those that it has."""
+        """Return the address variables that are set for this host."""
         values = {name: self.value(variables, name) for name in _ADDRESSES}
         return {name: value for name, value in values.items() if value is not None}
 
     def _own_settings(self, variables: dict[str, Any], own: dict[str, Any]) -> dict[str, Any]:
-        """The settings that can differ by host, as strings; None for one that needs facts."""
+        """Return the per-host settings as strings. A setting that depends on facts is None."""
         values = {
             name: "" if own[name] is None else self.value(variables, name)
             for name in prerequisites.PER_HOST
@@ -243,7 +243,7 @@ class ActionModule(CheckAction):
     def _request(
         self, options: dict[str, Any], variables: dict[str, Any], wants: dict[str, Any]
     ) -> dict[str, Any]:
-        """What the host is told."""
+        """Build the request that is sent to the host."""
         told = json.dumps({**wants, "proxies": options["proxies"]})
         control = {**self.control(variables), "wants": Secret(hide(told))}
         return {"sudo": options["sudo"], "hostname": options["hostname"], "control": control}
@@ -255,7 +255,7 @@ class ActionModule(CheckAction):
         wants: dict[str, Any],
         samples: int,
     ) -> program.Piped:
-        """Measure and probe in one go, over a channel of the connection. Raises ChannelError and AnsibleError."""
+        """Measure latency and run the probe over a single SSH channel. Raises ChannelError and AnsibleError."""
         if not self._is_pipelining_enabled("new"):
             raise ChannelError("a module upload was requested")
         own = self.host_variables(variables)
@@ -280,7 +280,7 @@ class ActionModule(CheckAction):
     def _probe(
         self, options: dict[str, Any], variables: dict[str, Any], wants: dict[str, Any]
     ) -> tuple[dict[str, Any], list[Problem]]:
-        """Run the module, whatever comes of that."""
+        """Run the node_probe module, and turn any failure into a problem."""
         try:
             arguments = self._request(options, variables, wants)
             arguments["control"]["program"] = base64.b64encode(program.PROGRAM).decode()
@@ -289,7 +289,7 @@ class ActionModule(CheckAction):
         except ModuleError as exc:
             return kept(exc.result), [module_failure(exc.result, self.host_name(variables))]
         except AnsibleConnectionFailure as exc:
-            # Nothing can be tidied up there, and trying to would end the task after all.
+            # Skip the cleanup of the remote temporary directory: it cannot succeed, and would fail the task.
             self._connection._shell.tmpdir = None
             return {}, [no_tmpdir(str(exc)) or self._unreachable(exc, variables)]
         except AnsibleError as exc:

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Say what the inventory's etcd members survive, and which placement would survive more."""
+"""Report which failures the inventory's etcd members tolerate, and suggest a more resilient placement."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory.options imp
 
 
 class ActionModule(ControllerAction):
-    """Glue: the inventory to plugin_utils/_inventory/quorum."""
+    """Action plugin that delegates to plugin_utils/_inventory/quorum."""
 
     spec: ClassVar = {
         "members": {"type": "list", "elements": "str"},
@@ -54,7 +54,7 @@ class ActionModule(ControllerAction):
         quorum = _quorum.Quorum(tuple(members), zones)
         best = None
         if quorum.doubtful:
-            # One that is localhost is no place for a member, which is a finding of its own.
+            # Do not propose localhost as a member. A separate check reports it.
             candidates = {
                 host: zone for host, zone in zones.items() if host in members or host != "localhost"
             }
@@ -66,7 +66,7 @@ class ActionModule(ControllerAction):
         cure = (
             _quorum_check.placed(option, best.members, None if by_list else group) if best else None
         )
-        # Of others than the inventory's members there is nothing to keep.
+        # The pin applies only to the inventory's members, not to those given as an argument.
         pin = None if arguments["members"] else hostvars[members[0]].get("k8n_etcd_pin")
         judged = Judged().add(
             OF_QUORUM,
@@ -89,7 +89,7 @@ class ActionModule(ControllerAction):
     def _explained(
         self, members: list[str], task_vars: Mapping[str, Any]
     ) -> tuple[_waivers.Waiver | None, list[str]]:
-        """Whose word an even number is, if anybody's; and what is wrong with the waivers."""
+        """Return the waiver for an even number of members (or None), and the errors in the waivers."""
         waivers, wrong = waiver_variable.read(self._loader, self._templar, task_vars)
         waivers += waiver_variable.by_inventory(members, task_vars["hostvars"])
         first = task_vars["inventory_hostname"]

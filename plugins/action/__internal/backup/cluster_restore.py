@@ -44,7 +44,7 @@ _DATA = "k8n_restore_data"
 
 
 class ActionModule(ControllerAction):
-    """Glue: the inventory and registered results to plugin_utils/_lifecycle/recovery/restore."""
+    """Action plugin that delegates to plugin_utils/_lifecycle/recovery/restore."""
 
     spec: ClassVar = {
         "snapshot": {"type": "raw", "required": True},
@@ -79,7 +79,7 @@ class ActionModule(ControllerAction):
         streams.say(f"\n{reset.identity(directory, [*request.probes])}")
         if not self._task.check_mode:
             parent = Parent(self._loader, self._task)
-            # Only an extra variable: in group_vars it would confirm every run.
+            # Accept the confirmation only as an extra variable: in group_vars it would confirm every run.
             run.confirm(
                 str(request.settings["cluster_name"]), parent.extra_vars.get(run.VARIABLE), display
             )

@@ -10,4 +10,4 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._host_module import Ho
 
 
 class ActionModule(HostModule):
-    """Glue: the module of the same name."""
+    """Run the module of the same name on the host."""

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Keep what the hosts of a batch have answered."""
+"""Save the check results of one batch of hosts."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._text.lines import cou
 
 
 class ActionModule(ControllerAction):
-    """Glue: registered results to plugin_utils/_report/answers, and its text to the disk."""
+    """Action plugin that delegates to plugin_utils/_report/answers."""
 
     spec: ClassVar = {
         "results": {"type": "dict", "required": True},
@@ -42,7 +42,7 @@ class ActionModule(ControllerAction):
         hosts = {}
         for host in task_vars["ansible_play_hosts"]:
             results = {name: each.get(host) for name, each in found.items()}
-            # One that has failed before it was asked is missing in the merge.
+            # Skip a host that failed before it was probed. The merge reports it as missing.
             if all(isinstance(each, Mapping) for each in results.values()):
                 its = task_vars["hostvars"][host]
                 address = quorum.address_of(Settled(its))

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Read what each batch has left of its hosts."""
+"""Read the saved results of all batches."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._text.words import Mis
 
 
 class ActionModule(ControllerAction):
-    """Glue: a folder and the inventory to plugin_utils/_report/batches."""
+    """Action plugin that delegates to plugin_utils/_report/batches."""
 
     spec: ClassVar = {"src": {"type": "path", "required": True}}
 
@@ -40,7 +40,7 @@ class ActionModule(ControllerAction):
             for host in _groups.hosts(task_vars["groups"])
         }
         folder = Path(arguments["src"]).absolute()
-        # Of a cache in memory there is more to say, below.
+        # The in-memory fact cache gets its own error message below.
         memory = C.CACHE_PLUGIN == "memory"
         gathered = None if memory else lambda host: answers.gathered(hostvars[host])
         try:

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Run the batches that have no report yet on other machines."""
+"""Dispatch the batches that have no report yet to runner machines."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ _OWN = "k8n.cluster"
 
 
 class ActionModule(ControllerAction):
-    """Glue: a folder of batches, and what this run was given, to plugin_utils/_report/runners."""
+    """Action plugin that delegates to plugin_utils/_report/runners."""
 
     _supports_check_mode = False
     spec: ClassVar = {
@@ -79,7 +79,7 @@ class ActionModule(ControllerAction):
         return {"changed": True, "without_report": len(said)}
 
     def _given(self, with_cache: bool) -> payload.Given:
-        # What ansible.cfg says of the cache goes with that file.
+        # Forward only environment variables: cache settings in ansible.cfg are sent with that file.
         prefixes = ("ANSIBLE_CACHE_",) if with_cache else ()
         play = self._play_context
         return inherited.given(self._loader, play.password, play.become_pass, prefixes)

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Divide the hosts of the inventory into batches, each for a run of its own."""
+"""Split the inventory's hosts into batches that run separately."""
 
 from __future__ import annotations
 
@@ -25,12 +25,12 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import spli
 from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.playbooks import before_batches
 from ansible_collections.k8n.cluster.plugins.plugin_utils._text.lines import counted
 
-# --limit is taken apart at blanks, commas, colons and brackets, and values of -e at braces and dollars.
+# Ansible splits --limit at spaces, commas, colons and brackets, and -e values at braces and dollar signs.
 _PATH = re.compile(r"[\w./@%+~-]+")
 
 
 class ActionModule(ControllerAction):
-    """Glue: the inventory and this machine to plugin_utils/_inventory/batches, and what comes of it to files."""
+    """Action plugin that delegates to plugin_utils/_inventory/batches."""
 
     spec: ClassVar = {
         "size": {"type": "int"},
@@ -67,14 +67,14 @@ class ActionModule(ControllerAction):
         return {"batches": found}
 
     def _write(self, folder: Path | None, found: list[list[str]], playbook: str) -> str:
-        """The files, where they are wanted; returns what to do next."""
+        """Write the batch files if a directory is given, and return the next step for the user."""
         if folder is None:
             return (
                 "To save the batches as JSON and as a shell script, add: -e k8n_batches_dir=batches"
             )
         if self._play_context.check_mode:
             return "Nothing is written in check mode."
-        # Else the runs share what the user has set.
+        # If the user has configured a persistent fact cache, the batches share that one.
         memory = C.CACHE_PLUGIN == "memory"
         environment = _files.shared_facts(playbook, folder) if memory else {}
         inventories = context.CLIARGS["inventory"]

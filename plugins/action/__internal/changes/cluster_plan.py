@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Plan what brings a live cluster and its inventory together, and let a plan be carried out only where it fits."""
+"""Plan the changes that bring a live cluster in line with its inventory, and decide whether to apply them."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ display = Display()
 
 
 class ActionModule(ControllerAction):
-    """Glue: the inventory and registered results to plugin_utils/_lifecycle, and its plan to the disk."""
+    """Action plugin that delegates to plugin_utils/_lifecycle."""
 
     spec: ClassVar = {
         "probes": {"type": "dict", "required": True},

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Predict what the running cluster should show for each setting."""
+"""Compute the expected live state of each setting."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.run_view im
 
 
 class ActionModule(ControllerAction):
-    """Glue: the inventory and settings.json to plugin_utils/_lifecycle/effects/expectations."""
+    """Action plugin that delegates to plugin_utils/_lifecycle/effects/expectations."""
 
     spec: ClassVar = {
         "settings": {"type": "raw", "required": True},
@@ -43,7 +43,7 @@ class ActionModule(ControllerAction):
         try:
             found = self._expected(arguments, task_vars)
         except (collection.KubesprayError, OSError, StateError):
-            # The next task reads the same files, and its error is not hidden by no_log.
+            # Ignore the error: the next task reads the same files, and reports it without no_log hiding it.
             found = {}
         except RefusedError as exc:
             say(exc.msg)

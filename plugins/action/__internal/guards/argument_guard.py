@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Stop a run of Kubespray before it configures a component with something that the component rejects."""
+"""Stop before Kubespray configures a component with a flag, feature gate or plugin that it rejects."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._text.outside import p
 
 
 class ActionModule(ControllerAction):
-    """Glue: plugin_utils/_kubespray/settings/arguments to the module of the same name."""
+    """Run the module of the same name with the arguments from plugin_utils/_kubespray/settings/arguments."""
 
     _requires_connection = True
     spec: ClassVar = PROGRAMS

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Stop a run of Kubespray that would take stored data or access away."""
+"""Stop a Kubespray run that would make stored data unreadable or revoke access to the cluster."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.run_view im
 
 
 class ActionModule(ControllerAction):
-    """Glue: registered results and settings.json to plugin_utils/_lifecycle/guard."""
+    """Action plugin that delegates to plugin_utils/_lifecycle/guard."""
 
     spec: ClassVar = {"states": {"type": "raw", "required": True}}
     results_of_hosts = ("states",)

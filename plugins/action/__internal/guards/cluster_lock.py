@@ -31,7 +31,7 @@ _COMMAND_SECONDS = 60
 
 
 class ActionModule(ControllerAction):
-    """Glue: the task's connection to plugin_utils/_execution/lock."""
+    """Action plugin that delegates to plugin_utils/_execution/lock."""
 
     _requires_connection = True
     spec: ClassVar = {
@@ -89,7 +89,7 @@ class ActionModule(ControllerAction):
         task_timeout = signal.alarm(_COMMAND_SECONDS)
         try:
             result = self._low_level_execute_command(command, sudoable=False)
-            # The keeper is a fork, and cannot share a connection that lives in this process.
+            # Close the connection: the lock keeper is a forked process, and cannot share it with this one.
             self._connection.close()
         except (AnsibleError, OSError) as exc:
             raise lease.HostError(printable(" ".join(str(exc).split()))) from exc
@@ -104,7 +104,7 @@ class ActionModule(ControllerAction):
 
 
 def _interrupted(task_vars: dict[str, Any]) -> int:
-    """When the oldest unfinished run began, or 0."""
+    """Return the start time of the oldest unfinished run, or 0."""
     for host in groups.hosts(task_vars["groups"])[:1]:
         # The operation itself reports a damaged record.
         with suppress(StateError):
@@ -118,6 +118,6 @@ def _interrupted(task_vars: dict[str, Any]) -> int:
 
 
 def _timed_out(_number: int, _frame: object) -> None:
-    # ssh's retry loop catches the first one.
+    # Rearm the alarm, because the ssh plugin's retry loop catches the first exception.
     signal.alarm(1)
     raise lease.HostError(f"no response within {_COMMAND_SECONDS} s")

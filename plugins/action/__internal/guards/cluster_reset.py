@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Say what a reset takes, and have somebody name the cluster."""
+"""Show what a reset deletes, and require the cluster's name as confirmation."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ display = Display()
 
 
 class ActionModule(ControllerAction):
-    """Glue: the inventory, the record and the command line to plugin_utils/_lifecycle/reset."""
+    """Action plugin that delegates to plugin_utils/_lifecycle/reset."""
 
     spec: ClassVar = {"settings": {"type": "raw", "required": True}}
     results = ("settings",)
@@ -44,7 +44,7 @@ class ActionModule(ControllerAction):
         hosts = groups.hosts(task_vars["groups"])
         folder = Path(str(task_vars["hostvars"][hosts[0]]["inventory_dir"]))
         record = deployed.STATE.read(folder)
-        # A reset deletes these too, which it must not do to a file that it cannot read.
+        # Read each state file first: a reset must not delete one that it cannot parse.
         for file in (drift.STATE, recorded.STATE, operation.STATE, progress.STATE, model.STATE):
             file.read(folder)
         name = reset.name_of(record, arguments["settings"])
@@ -55,7 +55,7 @@ class ActionModule(ControllerAction):
         )
         if self._task.check_mode:
             return {"confirmed": False, "snapshot": False, "directory": str(folder)}
-        # Only of the command line: in group_vars it would mean every run.
+        # Accept the confirmation only as an extra variable: in group_vars it would confirm every run.
         given = load_extra_vars(self._loader).get(reset.VARIABLE)
         snapshot = reset.confirmed(name, given, display)
         return {"confirmed": True, "snapshot": snapshot, "directory": str(folder)}

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Fail a task, and print the commands of its fix on lines of their own."""
+"""Fail a task, and print the commands that fix the problem, one per line."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._text.fixes import pri
 
 
 class ActionModule(ControllerAction):
-    """Glue: the task's arguments to a Fix."""
+    """Build a Fix from the task's arguments, and fail with it."""
 
     spec: ClassVar[dict[str, Any]] = {
         "msg": {"type": "str", "required": True},

@@ -17,7 +17,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._live.installed import
 
 
 class ActionModule(ControllerAction):
-    """Glue: registered results to plugin_utils/_lifecycle/recovery/identity."""
+    """Action plugin that delegates to plugin_utils/_lifecycle/recovery/identity."""
 
     spec: ClassVar = {
         "probes": {"type": "raw", "required": True},

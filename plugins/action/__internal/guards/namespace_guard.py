@@ -19,7 +19,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.run_view im
 
 
 class ActionModule(ControllerAction):
-    """Glue: the variables and the live API to plugin_utils/_lifecycle/cert_manager."""
+    """Action plugin that delegates to plugin_utils/_lifecycle/cert_manager."""
 
     _requires_connection = True
     spec: ClassVar = LOGIN
@@ -36,7 +36,10 @@ class ActionModule(ControllerAction):
         return {"namespace": name}
 
     def _may_exist(self, name: str, arguments: dict[str, Any]) -> bool:
-        """An API that does not answer now may answer by the time Kubespray deletes the namespace."""
+        """Return whether the namespace may exist.
+
+        An unreachable API counts as yes, since it may be back when Kubespray deletes the namespace.
+        """
         kubeconfig = f"{arguments['kube_config_dir']}/admin.conf"
         query = [
             *BARE, f"{arguments['bin_dir']}/kubectl", f"--kubeconfig={kubeconfig}", "--request-timeout=20s",

@@ -17,7 +17,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._text.outside import s
 
 
 class ActionModule(ControllerAction):
-    """Glue: a shell on this host to plugin_utils/_lifecycle/runtimes."""
+    """Action plugin that delegates to plugin_utils/_lifecycle/runtimes."""
 
     _requires_connection = True
     spec: ClassVar = {

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Fetch what a cluster's Kubespray downloads into one folder, for a place without internet."""
+"""Download Kubespray's files and images into one directory, for an air-gapped environment."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.run_view im
 
 
 class ActionModule(ControllerAction):
-    """Glue: Ansible's inventory and variables to plugin_utils/_kubespray/bundle."""
+    """Action plugin that delegates to plugin_utils/_kubespray/bundle."""
 
     _supports_check_mode = False
     spec: ClassVar = {

@@ -30,7 +30,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._patches import (
 
 
 class ActionModule(ControllerAction):
-    """Glue: Ansible's inventory and variables to plugin_utils/_kubespray/assertions."""
+    """Action plugin that delegates to plugin_utils/_kubespray/assertions."""
 
     spec: ClassVar = {
         "playbook": {"type": "str"},
@@ -46,21 +46,21 @@ class ActionModule(ControllerAction):
         if isinstance(before, dict) and "gates" in before and before.get("requests") == {}:
             return {key: before[key] for key in ("kubespray_version", "gates", "requests")}
         variables = self._task.get_variable_manager()
-        # The same few hundred templates for each host.
+        # Enable caching: every host renders the same few hundred templates.
         if _is_on("compiled_templates"):
             compiled_templates.enable()
         if _is_on("loaded_filters"):
             found_plugins.enable()
         if _is_on("cleaned_facts"):
             cleaned_facts.enable(variables)
-        # This process is a copy of the control node's, so that what the evaluation sets in them ends with the task.
+        # This task runs in a forked worker, so variables that the evaluation sets do not outlive the task.
         reader = Reader(variables, self._loader, variables._inventory)
         try:
             root = collection.find()
             if root is None:
                 raise collection.KubesprayError(collection.not_installed())
             kubespray = collection.read(root)
-            # As Ansible chooses the playbook that runs: before it knows any other variable.
+            # Use extra variables only, because Ansible selects the imported playbook before it loads any others.
             extra_vars = load_extra_vars(self._loader)
             playbook = arguments["playbook"] or str(extra_vars.get("k8n_playbook") or "cluster")
             flow = reader.read(root, playbook, self._task.get_play().vars)
@@ -77,14 +77,14 @@ class ActionModule(ControllerAction):
 
 
 def _is_on(speed_up: str) -> bool:
-    """Whether the switch of that callback is on; the audit takes its speed-up also where it is not enabled."""
+    """Return the `enabled` option of a speed-up callback. The audit honors it even if the callback is not loaded."""
     callback = callback_loader.get(f"{OWN_COLLECTION}.{speed_up}")
     callback.set_options()
     return bool(callback.get_option("enabled"))
 
 
 def _results(measured: dict[str, Any]) -> dict[str, list[dict[str, Any]]]:
-    """What kubespray_commands returned, by host; nothing of a host on which it did not run."""
+    """Return the results of kubespray_commands by host, omitting hosts on which it did not run."""
     return {
         host: given["results"]
         for host, given in measured.items()

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Refuse to start what Kubespray would refuse, or silently misread, an hour later."""
+"""Reject up front any input that Kubespray would reject, or silently misread, much later in its run."""
 
 from __future__ import annotations
 
@@ -37,13 +37,13 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._text.lines import cou
 
 
 class ActionModule(ControllerAction):
-    """Glue: command line and variables to plugin_utils/_kubespray/collection."""
+    """Action plugin that delegates to plugin_utils/_kubespray/collection."""
 
     spec: ClassVar = {"read_only": {"type": "bool", "default": False}}
 
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         say_operation(task_vars)
-        # Every mistake at once: one sentence each.
+        # Collect all errors, so that one run reports them together.
         mistakes: list[str] = []
         found: dict[str, Any] = {}
         try:
@@ -93,7 +93,7 @@ class ActionModule(ControllerAction):
         return found
 
     def _without_become(self, hosts: list[str], task_vars: dict[str, Any]) -> list[str]:
-        """Hosts of the cluster on which Kubespray's tasks would run as a login that is not root."""
+        """Return the cluster hosts on which Kubespray's tasks would not run as root."""
         on_command_line = context.CLIARGS.get("become") or C.config.get_config_value(
             "DEFAULT_BECOME"
         )
@@ -109,12 +109,12 @@ class ActionModule(ControllerAction):
 
 
 def _some(hosts: list[str]) -> str:
-    """The first names of a list that may have thousands."""
+    """Join the first three host names, and count the rest."""
     return ", ".join(hosts[:3]) + (f" and {len(hosts) - 3} more hosts" if len(hosts) > 3 else "")
 
 
 def _announce(result: dict[str, Any]) -> None:
-    """Say what will run; the same facts are in the result for who registers it."""
+    """Print the Kubespray and ansible-core versions. The task's result has the same information."""
     say(
         f"Kubespray {result['kubespray_version']} in {result['kubespray_path']}\n"
         f"ansible-core {core_version} (Kubespray requires {result['ansible_core_window']})"

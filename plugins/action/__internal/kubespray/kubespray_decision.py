@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Decide ignore_assert_errors from an audit and the waivers, and show both."""
+"""Derive ignore_assert_errors from the audit of Kubespray's checks and the waivers, and print both."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._text.lines import cou
 
 
 class ActionModule(ControllerAction):
-    """Glue: arguments to plugin_utils/_kubespray/assertions and its text to the terminal."""
+    """Action plugin that delegates to plugin_utils/_kubespray/assertions."""
 
     spec: ClassVar = {
         "audit": {"type": "dict", "required": True},
@@ -76,7 +76,7 @@ class ActionModule(ControllerAction):
             refused=bool(mistakes),
             told=told or frozenset(),
         )
-        # The steps of an operation would repeat it for each run.
+        # Do not print a clean audit again for each step of an operation.
         is_routine = STEP in os.environ and not (
             mistakes or any(gate["state"] == "fails" for gate in audit["gates"])
         )
@@ -108,7 +108,7 @@ class ActionModule(ControllerAction):
 
 
 def _told(problems: list[dict[str, Any]] | None) -> frozenset[tuple[str, str]] | None:
-    """The problems of a preflight by host and check."""
+    """Return preflight's problems as (host, check ID) pairs."""
     if problems is None:
         return None
     return frozenset((str(each.get("host")), str(each.get("id"))) for each in problems)

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Say what this cluster's Kubespray configuration asks of its hosts."""
+"""Report the requirements that this cluster's Kubespray configuration places on its hosts."""
 
 from __future__ import annotations
 
@@ -45,7 +45,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.run_view im
 
 
 class ActionModule(ControllerAction):
-    """Glue: Ansible's inventory and variables to plugin_utils/_kubespray/settings."""
+    """Action plugin that delegates to plugin_utils/_kubespray/settings."""
 
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         view = RunView(self, task_vars)
@@ -84,14 +84,14 @@ class ActionModule(ControllerAction):
             judged.join(evaluate.judge(values, misshapen))
             return {**settings, **judged.as_result()}
         except collection.KubesprayError:
-            # Which controller_check says, with its cure.
+            # controller_check reports this error and its fix.
             return _nothing()
 
     def _given(
         self, root: Path, found: dict[str, Any], values: Values, directory: Path | None
     ) -> tuple[list[unread.Unread] | Unknown, list[booleans.AsText] | Unknown]:
-        """Of what the user has set, what Kubespray does not read and what it misreads."""
-        # Before ansible-core 2.19 there is no such setting, and all are allowed.
+        """Return the user's variables that Kubespray ignores, and the booleans that it would misread."""
+        # Before ansible-core 2.19 this setting does not exist, and non-boolean conditionals are always allowed.
         strict = not getattr(C, "ALLOW_BROKEN_CONDITIONALS", True)
         try:
             return (
@@ -107,7 +107,7 @@ class ActionModule(ControllerAction):
 
 
 def _first(task_vars: dict[str, Any], *groups: str) -> str:
-    """The first host of the first of these groups that has one, else the task's host."""
+    """Return the first host of the first non-empty group, or else the task's host."""
     hosts = _groups.hosts(task_vars["groups"], groups)
     return hosts[0] if hosts else str(task_vars["inventory_hostname"])
 

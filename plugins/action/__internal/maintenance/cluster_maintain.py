@@ -42,7 +42,7 @@ display = Display()
 
 
 class ActionModule(ControllerAction):
-    """Glue: the inventory and child runs to plugin_utils/_lifecycle/maintenance."""
+    """Action plugin that delegates to plugin_utils/_lifecycle/maintenance."""
 
     spec: ClassVar = {
         "report_to": {"type": "path"},

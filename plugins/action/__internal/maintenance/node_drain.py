@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Run the module, and with the option progress, say what it is waiting for."""
+"""Run the node_drain module. With the `progress` option, print what the drain is waiting for."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ _OVERRIDE = " Fix them, or raise k8n_workload_timeout. To skip one, add: -e k8n_
 
 
 class ActionModule(HostModule):
-    """A module cannot print, so a short attempt comes first."""
+    """A module cannot print while it runs, so a short first attempt finds out what to print."""
 
     def run(
         self, tmp: str | None = None, task_vars: dict[str, Any] | None = None

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Compare what is known of all hosts with each other."""
+"""Run the checks that compare hosts with each other."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ _ADDRESSES = ("ip", "ip6", "ansible_host")
 
 
 class ActionModule(ControllerAction):
-    """Glue: the results of node_probe and of kubespray_settings to plugin_utils/_checks/between_hosts."""
+    """Action plugin that delegates to plugin_utils/_checks/between_hosts."""
 
     spec: ClassVar = {
         "probes": {"type": "raw", "required": True},

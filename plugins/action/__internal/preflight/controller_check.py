@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Check the machine that Ansible runs on, and the settings that it runs with."""
+"""Check the control node and its Ansible configuration."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action imp
 
 
 class ActionModule(ControllerAction):
-    """Glue: the connection and the variables of one host to plugin_utils/_checks/control_node."""
+    """Action plugin that delegates to plugin_utils/_checks/control_node."""
 
     spec: ClassVar = {"probes": {"type": "raw", "default": {}}}
     results_of_hosts = ("probes",)

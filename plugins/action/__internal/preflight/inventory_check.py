@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Refuse an inventory that a run would read otherwise than it is meant."""
+"""Reject an inventory or variables that a run would misinterpret."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle import vali
 
 
 class ActionModule(ControllerAction):
-    """Glue: groups and variables to plugin_utils/_checks/control_node/inventory and _variables."""
+    """Action plugin that delegates to plugin_utils/_checks/control_node/inventory and _variables."""
 
     spec: ClassVar = {
         "control_plane": {"type": "bool", "default": True},
@@ -39,7 +39,7 @@ class ActionModule(ControllerAction):
         )
         mistakes += validation.mistakes(self, task_vars, checks=arguments["all_hosts"])
         if mistakes:
-            # All of it in the message too, which is what is left of a run that ends at its first task.
+            # Repeat all errors in the task's message, which is all that remains of a run that fails at its first task.
             said = mistakes[0] if len(mistakes) == 1 else bulleted(mistakes)
             raise RefusedError("" if len(mistakes) == 1 else said, " ".join(mistakes))
         first = groups.hosts(task_vars["groups"])[0]

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Let one host compare what a closed place has with what Kubespray is going to download."""
+"""Check from one host that an air-gapped mirror has everything that Kubespray will download."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._ssh.module_failure im
 
 
 class ActionModule(ControllerAction):
-    """Glue: the module of the same name, on the task's host, to plugin_utils/_checks/between_hosts/mirror.py."""
+    """Run the module of the same name, and evaluate the result with plugin_utils/_checks/between_hosts/mirror."""
 
     _requires_connection = True
     spec: ClassVar = {

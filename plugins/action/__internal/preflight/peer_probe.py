@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Measure between all hosts at a time, over the connections that Ansible has open, without its workers."""
+"""Test the network between all hosts at once, over Ansible's open SSH connections but without its workers."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ _VERBOSE = re.compile(rb"-v+")
 
 
 class ActionModule(ControllerAction):
-    """Glue: the connections of the hosts to plugin_utils/_checks/between_hosts."""
+    """Action plugin that delegates to plugin_utils/_checks/between_hosts."""
 
     spec: ClassVar = {
         "probes": {"type": "raw", "required": True},
@@ -81,7 +81,7 @@ class ActionModule(ControllerAction):
         return found
 
     def _command(self, name: str, remote: str) -> Sequence[bytes]:
-        """The command that runs another on a host, as Ansible's own connection would; raises NoWayError."""
+        """Return the ssh command that runs `remote` on a host with Ansible's options. Raises NoWayError."""
         variables = self._variables[name]
         kind = str(variables.get("ansible_connection", self._task.connection))
         if kind.rpartition(".")[2] not in ("ssh", "smart"):
@@ -101,14 +101,14 @@ class ActionModule(ControllerAction):
             raise targets.NoWayError(
                 "the host needs an SSH password and has no open SSH connection"
             )
-        # What ssh would tell of itself is no answer of an agent.
+        # Drop -v, so that ssh's debug output is not mistaken for the agent's.
         return [word for word in command if not _VERBOSE.fullmatch(word)]
 
 
 def _checked(
     arguments: Mapping[str, Any], hosts: Sequence[str]
 ) -> tuple[list[plan.Port], dict[str, float]]:
-    """The ports, and the thresholds with those of the task in place; raises RefusedError with all that is wrong."""
+    """Validate the arguments, and return the ports and effective thresholds. Raises RefusedError with all errors."""
     mistakes = [
         f"probes contains {name}, which is not in the inventory"
         for name in arguments["probes"]

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Show what the checks found on all hosts as one table, and write it as HTML, JSON and JUnit."""
+"""Print the check results of all hosts as one table, and write them as HTML, JSON and JUnit."""
 
 from __future__ import annotations
 
@@ -36,13 +36,13 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._report import (
 )
 from ansible_collections.k8n.cluster.plugins.plugin_utils._report.matrices import matrices
 
-# In a cluster directory, which has the other: where reports lie if nothing else is said.
+# _MARK identifies a cluster directory. There, reports go to _REPORTS by default.
 _MARK = ".k8n"
 _REPORTS = "reports"
 
 
 class ActionModule(ControllerAction):
-    """Glue: arguments to plugin_utils/_report, its text to the terminal and its files to the disk."""
+    """Action plugin that delegates to plugin_utils/_report."""
 
     spec: ClassVar = {
         "probes": {"type": "raw", "required": True},
@@ -103,7 +103,7 @@ class ActionModule(ControllerAction):
         if diagnosis.get("text"):
             say(f"\n{diagnosis['text']}")
         written, last = self._write(report, arguments["dest"])
-        # Printed, since a task's result shows a line break as \n.
+        # The table is printed, because Ansible would escape its line breaks in a task result.
         told = arguments["before"]
         before = None if told is None else [(each.get("host"), each.get("id")) for each in told]
         blocks = bool(report.count(model.BLOCK))
@@ -157,7 +157,7 @@ class ActionModule(ControllerAction):
         )
 
     def _write(self, report: model.Report, dest: str | None) -> tuple[dict[str, str], str]:
-        """The files by kind, and what the last line says of them."""
+        """Write the report. Return its files by format, and the closing line to print."""
         if dest is None and not Path(_MARK).is_dir():
             return (
                 {},
@@ -177,7 +177,7 @@ class ActionModule(ControllerAction):
         return written, f"Full report: {written['html']}"
 
 
-# What of the results of quorum and kubespray_settings is theirs, not Ansible's.
+# The keys to keep from quorum's result, and the generic result keys to drop from kubespray_settings'.
 _QUORUM = {"members", "majority", "losses", "zones", "pairs", "even", "best"}
 _ANSIBLES = {
     "problems",
@@ -195,7 +195,7 @@ _ANSIBLES = {
 
 
 def _lost(task_vars: Mapping[str, Any]) -> dict[str, Any]:
-    """A result for each host that failed earlier, such as in prepare, and is in the play no more."""
+    """Return a placeholder result for each host that failed earlier, such as in prepare, and left the play."""
     present = set(task_vars["ansible_play_hosts"])
     return {
         host: {"msg": "this host failed earlier in this run."}

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Read the variables of the checks, and refuse wrong ones before any host is touched."""
+"""Read the check variables, and reject invalid ones before any host is contacted."""
 
 from __future__ import annotations
 
@@ -32,15 +32,15 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._text.outside import p
 from ansible_collections.k8n.cluster.plugins.plugin_utils._text.words import some
 
 display = Display()
-# Values that are longer as text are read for each host.
+# Values whose text is longer than this are not cached, but parsed again for each host.
 _MOST_COMPARED = 10000
-# The names by which a host would decide what this machine does.
+# Facts with these names would let a host control what the control node does.
 _CONTROLLERS = re.compile(r"_*(k8n|prepare)_|inventory_(dir|file)$")
 _LONGEST_NAME = 60
 
 
 class ActionModule(ControllerAction):
-    """Glue: the variables of the inventory to plugin_utils/_checks/levels and run_settings."""
+    """Action plugin that delegates to plugin_utils/_checks/levels and run_settings."""
 
     spec: ClassVar = {
         "hosts": {"type": "list", "elements": "str", "required": True},
@@ -55,11 +55,11 @@ class ActionModule(ControllerAction):
             raise RefusedError("", elsewhere[0])
         hosts = arguments["hosts"] or [task_vars["inventory_hostname"]]
         waivers, ended = waiver_variable.read(self._loader, self._templar, task_vars)
-        # Here nothing hangs on them but levels; the audit refuses them.
+        # Only warn about invalid waivers: here they affect just the check levels, and the audit rejects them.
         for text in ended:
             display.warning(text)
         waived = [waiver.check for waiver in waivers]
-        # As a rule all hosts have the same: each value is read once, and a mistake names its hosts.
+        # Hosts usually share these values, so parse each distinct value once, and group errors by host.
         wrong: dict[str, list[str]] = {}
         seen: dict[str, tuple[levels.Wishes, list[str]]] = {}
         wanted_of = {}
@@ -75,7 +75,7 @@ class ActionModule(ControllerAction):
                 wrong.setdefault(mistake, []).append(host)
         settings, mistakes = run_settings.read(reader(hosts[0]))
         wrong.update(dict.fromkeys(mistakes, hosts))
-        # Here for verify, whose first task this is.
+        # Validate the other variables here too, because this is the first task of verify.
         strange = validation.mistakes(self, task_vars, checks=False)
         wrong.update(dict.fromkeys(strange, hosts))
         if wrong:
@@ -85,7 +85,8 @@ class ActionModule(ControllerAction):
             raise RefusedError("\n".join(lines), f"{number} in {where}, listed above.")
         self._warn_of_facts(hosts, task_vars["hostvars"])
         whole = wanted_of[hosts[0]]
-        # As a rule there are none: ansible-core up to 2.18 goes through all of this once more for each host.
+        # Return only the hosts that differ (usually none): ansible-core up to 2.18 processes this result again for each
+        # host.
         others = {host: each for host, each in wanted_of.items() if each != whole}
         return {
             "started": started,
@@ -112,7 +113,7 @@ class ActionModule(ControllerAction):
 def _read(
     checks: object, thresholds: object, waived: Sequence[str]
 ) -> tuple[levels.Wishes, list[str]]:
-    """The two, with what is waived, and what is wrong with them."""
+    """Parse the check levels and thresholds, and apply the waivers. Return them with a list of errors."""
     if isinstance(checks, Mapping):
         for text in renamed("k8n_checks", map(str, checks)):
             display.warning(text)

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Make the lines for the hosts file by which the hosts of a cluster find each other."""
+"""Build the /etc/hosts lines through which the cluster's hosts resolve each other."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._inventory import grou
 
 
 class ActionModule(ControllerAction):
-    """Glue: the inventory to plugin_utils/_inventory/hosts_file."""
+    """Action plugin that delegates to plugin_utils/_inventory/hosts_file."""
 
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         hosts = groups.hosts(task_vars["groups"])

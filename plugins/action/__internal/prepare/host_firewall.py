@@ -13,7 +13,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._text.outside import p
 
 
 class ActionModule(HostModule):
-    """Glue: the module of the same name."""
+    """Run the module of the same name on the host."""
 
     def run(
         self, tmp: str | None = None, task_vars: dict[str, Any] | None = None

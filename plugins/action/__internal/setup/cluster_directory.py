@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Make a cluster directory, or bring up to date what in it is not the user's."""
+"""Create a cluster directory, or update the files in it that the user does not own."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._text.lines import cou
 
 
 class ActionModule(ControllerAction):
-    """Glue: arguments to plugin_utils/_cluster_dir/make and its tables to the terminal."""
+    """Action plugin that delegates to plugin_utils/_cluster_dir/make."""
 
     spec: ClassVar = {
         "path": {"type": "str", "required": True},
@@ -82,7 +82,7 @@ class ActionModule(ControllerAction):
             )
         diffs = []
         if self._task.diff:
-            # Of what is written, Ansible itself shows it.
+            # Print diffs only for kept files. Ansible shows the diffs of written files itself.
             texts[1:1] = [report.difference(step) for step in made.steps if step.kind == plan.KEEP]
             diffs = [
                 {

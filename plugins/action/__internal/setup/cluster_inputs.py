@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Check what a cluster directory is to be made from, and say what follows from it."""
+"""Validate the inputs for a cluster directory, and derive its hosts and settings."""
 
 from __future__ import annotations
 
@@ -64,7 +64,7 @@ _T = TypeVar("_T")
 
 
 class ActionModule(ControllerAction):
-    """Glue: arguments to plugin_utils/_cluster_dir, every mistake at once."""
+    """Action plugin that delegates to plugin_utils/_cluster_dir, and reports all errors together."""
 
     spec: ClassVar = {
         "path": {"type": "str", "required": True},
@@ -86,8 +86,8 @@ class ActionModule(ControllerAction):
     }
 
     def _asked(self, given: dict[str, Any]) -> dict[str, Any]:
-        """The wishes, with what the person at the terminal has answered."""
-        # Whoever names a login for this run need not be asked for one.
+        """Prompt for missing options, and return the options including the answers."""
+        # Do not prompt for the SSH user if -u was given.
         known = {**({"user": ""} if context.CLIARGS.get("remote_user") else {}), **given}
         try:
             found = questions.answers(
@@ -113,7 +113,7 @@ class ActionModule(ControllerAction):
             return None
 
         path = tried(lambda: directory.resolve(arguments["path"]))
-        # Without the directory, the rest is looked at all the same.
+        # If the path is invalid, still validate the other inputs.
         place = path or Path("/nonexistent")
         last = tried(lambda: record.read(place)) or record.Record()
         entries = tried(
@@ -143,7 +143,7 @@ class ActionModule(ControllerAction):
                 "" if resample else last.kubespray,
             )
         )
-        # The options for Kubespray are validated in either case.
+        # Without a sample no Kubespray source is needed, but its options were still validated above.
         if kubespray and not arguments["sample"]:
             kubespray = source.Source(None)
         offered = None
@@ -203,9 +203,9 @@ class ActionModule(ControllerAction):
 def _hosts(
     inventory: Path, entries: list[Any], options: dict[str, Any], users: bool
 ) -> tuple[list[nodes.Target], str]:
-    """The hosts of the inventory that will be there, and a sentence on the given ones that will not be among them.
+    """Return the hosts of the resulting inventory, and a note about any given hosts that it omits.
 
-    users says that the one on disk is the user's, and stays.
+    `users` is true if the inventory on disk belongs to the user and is kept.
     """
     given = _given(entries, options, inventory) if entries else None
     if given is not None and not users:
@@ -217,12 +217,12 @@ def _hosts(
 
 
 def _way(host: nodes.Target) -> dict[str, Any]:
-    """The way to a host, as k8n.cluster.host_keys takes it."""
+    """Return a host's connection details in the format of k8n.cluster.host_keys."""
     return {name: value for name, value in asdict(host).items() if name not in ("own", "groups")}
 
 
 def _known(path: Path) -> list[nodes.Target]:
-    """The hosts of the inventory that is there; none where it is not readable, which the user is about to correct."""
+    """Return the hosts of the existing inventory. Empty if it is unreadable, since the user is about to fix it."""
     inventory = path / nodes.FILE
     try:
         return _on_disk(inventory) if inventory.is_file() else []
@@ -231,10 +231,10 @@ def _known(path: Path) -> list[nodes.Target]:
 
 
 def _renamed(path: Path, hosts: list[nodes.Target]) -> list[str]:
-    """What the other inventories of a directory say against the names of a new one."""
+    """Return a warning for each other inventory in the directory that names the same hosts differently."""
     found = []
     for file in filter(Path.is_file, map(path.joinpath, nodes.OTHER_FILES)):
-        # One that cannot be read has no names to keep.
+        # Skip an inventory that cannot be parsed: it has no names to preserve.
         with contextlib.suppress(AnsibleError, InitError):
             there = InventoryManager(DataLoader(), [str(file)])._inventory
             found.append(nodes.renamed(hosts, _targets(there, file), file.name))
@@ -242,7 +242,7 @@ def _renamed(path: Path, hosts: list[nodes.Target]) -> list[str]:
 
 
 def _offered(given: str) -> Path:
-    """The file with keys, which is looked into."""
+    """Validate the known_hosts file that the user gave, and return its absolute path."""
     path = expand(given, host_keys.VARIABLE).absolute()
     host_keys.given(path)
     return path
@@ -257,7 +257,7 @@ def _defaults() -> dict[str, Any]:
 
 
 def _given(entries: list[Any], options: dict[str, Any], path: Path) -> list[nodes.Target]:
-    """The hosts of the entries, with what the folder of their inventory-to-be has of variables."""
+    """Return the hosts for `entries`, with the variables from the directory of the future inventory `path`."""
     plugin = inventory_loader.get(nodes.PLUGIN)
     plugin.inventory, plugin.loader = InventoryData(), DataLoader()
     waived = functools.partial(plugin._even_waived, path.parent)
@@ -266,7 +266,7 @@ def _given(entries: list[Any], options: dict[str, Any], path: Path) -> list[node
 
 
 def _on_disk(path: Path) -> list[nodes.Target]:
-    """The hosts of an inventory, as Ansible would read it."""
+    """Return the hosts of an inventory file, as Ansible would parse it."""
     inventory = InventoryData()
     try:
         inventory_loader.get(nodes.PLUGIN).parse(inventory, DataLoader(), str(path), cache=False)
@@ -276,10 +276,10 @@ def _on_disk(path: Path) -> list[nodes.Target]:
 
 
 def _targets(inventory: InventoryData, path: Path) -> list[nodes.Target]:
-    """The hosts of an inventory at that path, each with the variables that a run would have for it."""
+    """Return the hosts of an inventory located at `path`, each with the variables that a run would see."""
     loader = DataLoader()
     manager = InventoryManager(loader, parse=False)
-    # What a manager has after it has parsed the file, which need not be there yet.
+    # Put the manager in the state it has after parsing, because the file may not exist yet.
     manager._inventory, manager._sources = inventory, [str(path)]
     inventory.reconcile_inventory()
     variables = VariableManager(loader, manager)
@@ -290,7 +290,7 @@ def _targets(inventory: InventoryData, path: Path) -> list[nodes.Target]:
         }
     except AnsibleError as exc:
         raise InitError(f"{path.parent}: {exc}") from exc
-    # Its own key is the user's matter: ssh goes there with his own configuration.
+    # The bastion's host key is not managed here: ssh connects to it with the user's own configuration.
     bastion = values.pop(BASTION, {})
     return [nodes.target(name, each, nodes.jump(bastion)) for name, each in values.items()]
 
@@ -299,7 +299,7 @@ def _values(variables: dict[str, Any], loader: DataLoader) -> dict[str, Any]:
     templar = Templar(loader=loader, variables=variables)
     values = {}
     for each in nodes.VARIABLES:
-        # One that is made of facts has no value before there are any.
+        # Skip a variable that depends on facts, since none have been gathered yet.
         with contextlib.suppress(AnsibleError):
             if each in variables:
                 values[each] = templar.template(variables[each])

@@ -21,7 +21,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._progress import endin
 
 
 class ActionModule(ControllerAction):
-    """Glue: this task to plugin_utils/_execution/runs."""
+    """Action plugin that delegates to plugin_utils/_execution/runs."""
 
     spec: ClassVar = {"path": {"type": "path", "required": True}}
 

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Say in which directory, and with which Kubespray, a list of addresses becomes a cluster."""
+"""Determine the cluster directory and the Kubespray installation for k8n.cluster.up."""
 
 from __future__ import annotations
 
@@ -41,7 +41,7 @@ display = Display()
 
 
 class ActionModule(ControllerAction):
-    """Glue: the command line to plugin_utils/_cluster_dir/up, and what it cannot know to the person at the terminal."""
+    """Action plugin that delegates to plugin_utils/_cluster_dir/up, and prompts for missing inputs."""
 
     spec: ClassVar = {
         "path": {"type": "str", "default": ""},
@@ -112,7 +112,7 @@ class ActionModule(ControllerAction):
 
 
 def _version(root: Path | None) -> str | None:
-    """The version of the installed Kubespray; one that cannot be read is none, and said by the checks to come."""
+    """Return the installed Kubespray's version, or None if it is unreadable, which later checks report."""
     try:
         return collection.read(root).version if root else None
     except collection.KubesprayError:

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Make the folders of an installation of Kubespray, or remove those that were made."""
+"""Create the directories of a Kubespray installation, or remove the ones that were created."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.installatio
 
 
 class ActionModule(ControllerAction):
-    """Glue: arguments to plugin_utils/_kubespray/installation/folders."""
+    """Action plugin that delegates to plugin_utils/_kubespray/installation/folders."""
 
     spec: ClassVar = {
         "directory": {"type": "path", "required": True},
@@ -34,7 +34,7 @@ class ActionModule(ControllerAction):
 
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         release = Path(arguments["release"])
-        # This process ends with the task; the one that has forked it is the run.
+        # Identify the run by the parent process, because this worker exits when the task ends.
         mark = folders.run(os.getppid())
         home = Path(arguments["directory"]) / release_folder.HOME
         if arguments["state"] == "absent":
@@ -45,7 +45,7 @@ class ActionModule(ControllerAction):
         try:
             made = folders.make(Path(arguments["directory"]), release, mark)
         except FileExistsError as exc:
-            # The plan has just found its name free.
+            # controller_plan has just seen this name unused, so a concurrent run created it.
             raise RefusedError(
                 "",
                 f"Another run has just created {exc.filename}. Wait for it to finish, then run the playbook again.",

@@ -33,7 +33,7 @@ _TEXT = {"type": "str", "default": ""}
 
 
 class ActionModule(ControllerAction):
-    """Glue: arguments to plugin_utils/_kubespray/installation/plan."""
+    """Action plugin that delegates to plugin_utils/_kubespray/installation/plan."""
 
     spec: ClassVar = {
         "directory": {"type": "str", "required": True},

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Choose a Python for a Kubespray."""
+"""Choose a Python interpreter that is compatible with a Kubespray release."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.installatio
 
 
 class ActionModule(ControllerAction):
-    """Glue: a folder to plugin_utils/_kubespray/collection and its installation/pythons."""
+    """Action plugin that delegates to plugin_utils/_kubespray/collection and installation/pythons."""
 
     spec: ClassVar = {
         "path": {"type": "path", "required": True},
@@ -29,7 +29,7 @@ class ActionModule(ControllerAction):
             kubespray = collection.read(Path(arguments["path"]))
             python = pythons.wanted(kubespray, arguments["python"], os.environ.get("PATH", ""))
         except collection.KubesprayError as exc:
-            # Of a copy that this run removes again.
+            # Use exc.why, without advice to reinstall: this run deletes that copy of Kubespray.
             raise RefusedError(
                 f"{exc.why} Choose another kubespray_version, such as {collection.TESTED_VERSION}.",
                 "This Kubespray version cannot be installed; see the error above.",

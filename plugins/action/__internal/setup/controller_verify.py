@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Check a release against what its Kubespray asks for, and say how to use it."""
+"""Verify an installation against Kubespray's requirements, and print how to activate it."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.installatio
 
 
 class ActionModule(ControllerAction):
-    """Glue: a folder to plugin_utils/_kubespray/installation/release."""
+    """Action plugin that delegates to plugin_utils/_kubespray/installation/release."""
 
     spec: ClassVar = {
         "path": {"type": "path", "required": True},
@@ -42,7 +42,7 @@ class ActionModule(ControllerAction):
             ) from exc
         if arguments["activate"]:
             say(release.usage(sound, arguments["activate"]))
-            # It is the last task of a run, and other runs may come.
+            # This is the run's last task, so release the lock for other runs.
             with contextlib.suppress(OSError):
                 lock.free(Path(arguments["path"]).parent, folders.run(os.getppid()))
         return asdict(sound)

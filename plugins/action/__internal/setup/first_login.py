@@ -30,7 +30,7 @@ _SILENT = ("sh", "-c", 'exec "$@" > /dev/null 2>&1', "sh")
 
 
 class ActionModule(ControllerAction):
-    """Glue: a child run to plugin_utils/_cluster_dir/login."""
+    """Action plugin that delegates to plugin_utils/_cluster_dir/login."""
 
     spec: ClassVar = {"path": {"type": "path", "required": True}}
 

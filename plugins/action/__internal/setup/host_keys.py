@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Say what the known_hosts of a cluster is to hold."""
+"""Compute the content of a cluster's known_hosts file."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ display = Display()
 
 
 class ActionModule(ControllerAction):
-    """Glue: arguments to plugin_utils/_cluster_dir/host_keys and its tables to the terminal."""
+    """Action plugin that delegates to plugin_utils/_cluster_dir/host_keys."""
 
     spec: ClassVar = {
         "path": {"type": "path", "required": True},
@@ -72,7 +72,7 @@ class ActionModule(ControllerAction):
     def _found(
         self, path: Path, targets: list[Target], trust: bool, offered: Path | None
     ) -> tuple[host_keys.Found, str]:
-        """The keys, and what is to be said of them; the person at the terminal may trust what is not known."""
+        """Return the host keys and the report to print. Prompt the user to trust unknown keys."""
         check = bool(self._task.check_mode)
         found = host_keys.find(path, targets, trust, offered)
         if trust or check or not found.unknown:

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Run a module that fetches something through a proxy."""
+"""Run a downloading module on the control node through an HTTP proxy."""
 
 from __future__ import annotations
 
@@ -14,9 +14,10 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._kubespray.installatio
 
 
 class ActionModule(ActionBase):
-    """The keyword environment would put the proxy, with its password, into a command line that every login sees.
+    """Set the proxy in the worker's environment, which the local connection passes on to the module.
 
-    A task has a process of its own, and the local connection starts the module with that process's environment.
+    The `environment` keyword would put the proxy and its password on a command line that every user can see. Each task
+    has its own worker process.
     """
 
     TRANSFERS_FILES = False

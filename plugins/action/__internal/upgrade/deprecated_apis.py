@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Run the module. If it fails, the metrics count as unread."""
+"""List the deprecated APIs that clients requested. If the module fails, report the metrics as unreadable."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action imp
 
 
 class ActionModule(ControllerAction):
-    """Glue: the module of the same name."""
+    """Run the module of the same name on the host."""
 
     _requires_connection = True
     spec: ClassVar = LOGIN

@@ -25,7 +25,7 @@ _HOOK = Path(__file__).resolve().parents[4] / "playbooks/tasks/after_node_upgrad
 
 
 class ActionModule(ControllerAction):
-    """Glue: the inventory to plugin_utils/_lifecycle/maintenance/options."""
+    """Action plugin that delegates to plugin_utils/_lifecycle/maintenance/options."""
 
     spec: ClassVar = {"upgraded": {"type": "list", "elements": "str", "default": []}}
 
@@ -56,7 +56,7 @@ class ActionModule(ControllerAction):
         ) as record:
             if not (upgrade := record.upgrade):
                 return
-            # Without the hook, nothing shows how far Kubespray has come.
+            # Without the hook there is no per-node progress, so treat all hosts as one wave.
             if "post_upgrade_hooks" in load_extra_vars(self._loader):
                 upgrade.waves = [[host for wave in upgrade.waves for host in wave]]
             workers = {

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Say through which releases of Kubespray a cluster is upgraded, and what each of them changes for its inventory."""
+"""Show the Kubespray releases that an upgrade passes through, and how each affects the inventory."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ _TEXT = {"type": "str", "default": ""}
 
 
 class ActionModule(ControllerAction):
-    """Glue: Ansible's inventory and variables to plugin_utils/_lifecycle, with the files of each release."""
+    """Action plugin that delegates to plugin_utils/_lifecycle."""
 
     spec: ClassVar = {
         **dict.fromkeys(("made_by", "version", "source"), _TEXT),
@@ -70,7 +70,7 @@ class ActionModule(ControllerAction):
                     for tag in way.tags
                 ]
             except (collection.KubesprayError, origin.OriginError, OSError) as exc:
-                # Of a copy that has gone by now, which nobody need install again.
+                # Use exc.why, without advice to reinstall: the copy of Kubespray is temporary.
                 said = exc.why if isinstance(exc, collection.KubesprayError) else str(exc)
                 raise RefusedError(
                     said, "A Kubespray release cannot be read; see the error above."

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Write the administrator's kubeconfig beside the inventory, built from what a host has."""
+"""Build the admin kubeconfig from a host's admin.conf, and write it next to the inventory."""
 
 from __future__ import annotations
 
@@ -15,12 +15,12 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._ansible.refused impor
 from ansible_collections.k8n.cluster.plugins.plugin_utils._cluster_dir import kubeconfig
 from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action import ControllerAction
 
-# Where Kubespray itself has it, beside the inventory.
+# The same location that Kubespray uses, relative to the inventory.
 _FOLDER, _FILE = "artifacts", "admin.conf"
 
 
 class ActionModule(ControllerAction):
-    """Glue: the registered result of slurp to plugin_utils/_cluster_dir/kubeconfig, and its text to the disk."""
+    """Action plugin that delegates to plugin_utils/_cluster_dir/kubeconfig."""
 
     spec: ClassVar = {
         "slurped": {"type": "raw", "required": True},

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Judge what the hosts of a deployed cluster said against the inventory."""
+"""Evaluate the probe results of a deployed cluster against the inventory."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._progress.command impo
 
 
 class ActionModule(ControllerAction):
-    """Glue: the inventory and the registered results to plugin_utils/_checks/deployed."""
+    """Action plugin that delegates to plugin_utils/_checks/deployed."""
 
     spec: ClassVar = {
         "backups": {"type": "bool", "default": False},

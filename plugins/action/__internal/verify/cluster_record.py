@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Remember what is deployed, beside the inventory."""
+"""Record the deployed hosts and settings in state files next to the inventory."""
 
 from __future__ import annotations
 
@@ -47,12 +47,12 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.run_view im
 from ansible_collections.k8n.cluster.plugins.plugin_utils._text.outside import is_word
 
 display = Display()
-# The first that a host has is the one that the list of addresses has it by.
+# The first of these variables that a host has gives its address in the node list.
 _ADDRESSES = ("ip", "ip6", "ansible_host")
 
 
 class ActionModule(ControllerAction):
-    """Glue: the inventory's groups to plugin_utils/_inventory/deployed, and its text to the disk."""
+    """Action plugin that delegates to plugin_utils/_inventory/deployed."""
 
     spec: ClassVar = {
         "settings": {"type": "raw", "default": {}},
@@ -76,7 +76,7 @@ class ActionModule(ControllerAction):
         )
         if not (heads and folder):
             return {"path": None}
-        # Elsewhere nothing is ours to write.
+        # Write state only in a cluster directory, or when adopting a cluster.
         marks = (record.FILE, deployed.FILE)
         if not (arguments["adopt"] or any((folder / mark).is_file() for mark in marks)):
             return {"path": None}
@@ -86,7 +86,8 @@ class ActionModule(ControllerAction):
         addresses = {name: _address(variables[name], name) for name in variables}
         wanted = wanted_by(inventory, {}, arguments["settings"])
         before_this = deployed.STATE.read(folder, arguments["adopt"])
-        # Once the control plane is upgraded, verify passes. With the new versions recorded, no plan would finish it.
+        # Do not record during an unfinished upgrade. verify passes once the control plane is upgraded, and with the new
+        # versions recorded, no plan would finish the upgrade.
         is_checked = not (arguments["installed"] or arguments["adopt"])
         if is_checked and is_upgrade(before_this, wanted) and operation.read(folder).upgrade:
             return {"path": None}
@@ -122,7 +123,7 @@ class ActionModule(ControllerAction):
                 f"\nThe deployed hosts and settings are recorded in {path}. It keeps host roles stable when nodes "
                 "are added or removed. Commit that file.\n"
             )
-        # Whoever verifies a cluster for the first time has just made it, or takes it as it is.
+        # On the first verify, the cluster was either just deployed or is accepted as it is.
         first = before_this is None
         self._remember(
             folder,
@@ -149,7 +150,7 @@ class ActionModule(ControllerAction):
 
     def _settle(self, folder: Path, *names: str) -> None:
         if not self._task.check_mode:
-            # The playbooks that need the record report a damaged one.
+            # Ignore a damaged operation record: the playbooks that need it report the error.
             with suppress(StateError):
                 operation.settle(folder, *names)
 
@@ -173,15 +174,15 @@ class ActionModule(ControllerAction):
         first: bool,
         before: recorded.Recorded | None,
     ) -> None:
-        """What else is set for Kubespray, with which plan compares the inventory."""
-        # With tags Kubespray has done a part, of which only a plan knows that it is enough.
+        """Record the remaining Kubespray variables, against which plan compares the inventory."""
+        # A run with tags is partial, and only a plan can know that the part was sufficient.
         tags = {*context.CLIARGS.get("tags", ("all",)), *context.CLIARGS.get("skip_tags", ())}
         installed = first or arguments["adopt"] or (arguments["installed"] and tags == {"all"})
-        # Where Kubespray has not run, only hosts that came or went are written. What else is set now may never have
-        # been deployed, and plan would not find it any more.
+        # If Kubespray has not run, record only added and removed hosts. The current variables may never have been
+        # deployed, and recording them would hide them from plan.
         if not installed and before is None:
             return
-        # A record of version 1 gains the values of the settings that have not changed.
+        # Continue for a version 1 record, to add the values of its unchanged settings.
         if (
             not installed
             and before
@@ -199,7 +200,7 @@ class ActionModule(ControllerAction):
                     history,
                     before.hosts if before else None,
                     installed,
-                    # adopt records them: plan observes them again, and needs their values to find leftovers.
+                    # adopt records these too: plan rechecks them, and needs their values to find leftovers.
                     [name for name, each in verdicts.items() if each.needs_run and before],
                     [name for name, each in verdicts.items() if each.status is Status.IN_EFFECT],
                 )
@@ -207,14 +208,19 @@ class ActionModule(ControllerAction):
                 recorded.STATE.write(folder, text, self._task.check_mode, arguments["adopt"])
                 if arguments["adopt"]:
                     _show_edits(history, folder, arguments["observed"])
-        except Exception as exc:  # whatever it is: the cluster is well, and only plan wants to know
+        except (
+            Exception
+        ) as exc:  # never fail: the cluster is healthy, and only plan needs this file
             display.warning(
                 f"{changes.FILE} was not written, so k8n.cluster.plan may wrongly report changed settings: {exc}"
             )
 
 
 def _is_changing(folder: Path) -> bool:
-    """A failed up does not count: it may have failed only in the check that has now passed."""
+    """Return whether an apply or up is unfinished.
+
+    A failed up does not count: it may have failed only in the check that has now passed.
+    """
     try:
         operations = operation.read(folder)
     except StateError:
@@ -238,6 +244,6 @@ def _address(variables: Any, name: str) -> str:
 
 
 def _plain(variables: Any, variable: str) -> str:
-    """Its value, empty where that is no address or name: an inventory may take it from what the host says of itself."""
+    """Return a variable's value, or "" unless it is an address or name. It may come from an untrusted fact."""
     value = str(variables.get(variable) or "")
     return value if is_word(value) else ""

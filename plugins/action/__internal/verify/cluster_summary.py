@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Say what there is when a cluster was verified."""
+"""Print the cluster summary at the end of verify."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._text.outside import p
 
 
 class ActionModule(ControllerAction):
-    """Glue: registered results to plugin_utils/_checks/deployed/summary, and its text to the terminal."""
+    """Action plugin that delegates to plugin_utils/_checks/deployed/summary."""
 
     spec: ClassVar = {
         "nodes": {

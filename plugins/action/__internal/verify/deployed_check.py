@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Compare the inventory with the cluster that is there already."""
+"""Compare the inventory with the existing cluster."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.run_view im
 
 
 class ActionModule(ControllerAction):
-    """Glue: the inventory and registered results to plugin_utils/_checks/settings/kept."""
+    """Action plugin that delegates to plugin_utils/_checks/settings/kept."""
 
     spec: ClassVar = {
         "probes": {"type": "raw", "required": True},
@@ -33,7 +33,7 @@ class ActionModule(ControllerAction):
     def act(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         view = RunView(self, task_vars)
         groups, hostvars = view.groups, view.hostvars
-        # node_probe returns it among all else.
+        # A node_probe result has the state nested under host.kubeadm.
         states = {
             host: state
             for host, probe in arguments["probes"].items()

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Compare each host with what was deployed on it, and remember that."""
+"""Detect drift of each host from its recorded settings, and update the record."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._lifecycle.run_view im
 
 
 class ActionModule(ControllerAction):
-    """Glue: what the hosts said and the file beside the inventory to plugin_utils/_checks/deployed/drift."""
+    """Action plugin that delegates to plugin_utils/_checks/deployed/drift."""
 
     spec: ClassVar = {
         "probes": {"type": "raw", "required": True},
@@ -40,13 +40,13 @@ class ActionModule(ControllerAction):
         except StateError as exc:
             if new:
                 raise
-            # deployed_check blocks on it, and verify can still print its report.
+            # Do not fail here: deployed_check blocks on this error, and verify can still print its report.
             return _result({host: [Unknown(drift.HOST_CHECKS[0].id, exc.message)] for host in now})
         before = drift.finished(recorded or {}, record)
-        # What Kubespray has just made is what there is to be.
+        # After a Kubespray run or an adopt, the current settings become the new baseline.
         known = {**before, **now} if new else {**now, **before}
         changed = False
-        # Elsewhere nothing is ours to write.
+        # Write state only in a cluster directory, or when adopting a cluster.
         if folder and (arguments["adopt"] or (folder / drift.FILE).parent.is_dir()):
             text = drift.STATE.dumps(
                 {"hosts": {host: known[host] for host in hosts if host in known}}

@@ -24,7 +24,7 @@ from ansible_collections.k8n.cluster.plugins.plugin_utils._controller_action imp
 
 
 class ActionModule(ControllerAction):
-    """Glue: registered results and the module workload_agent to plugin_utils/_checks/workload."""
+    """Action plugin that delegates to plugin_utils/_checks/workload."""
 
     _requires_connection = True
     spec: ClassVar = {
