@@ -16,7 +16,7 @@ from .zones import Zone, Zones
 
 
 def find_duplicates(nodes: Sequence[Node], mistakes: Mistakes) -> set[int]:
-    """The numbers of the nodes with an address that an earlier node has; these are mistakes."""
+    """Report each node that repeats an earlier node's address, and return the indexes of those nodes."""
     owners: dict[tuple[int, int], Node] = {}
     found = AddressMistakes(mistakes)
     doubled = set()
@@ -39,7 +39,7 @@ def _use(address: Address, owner: Node) -> str:
 
 
 def check_families(nodes: Sequence[Node], mistakes: Mistakes) -> None:
-    """Hosts reach each other only if all have IPv4 addresses, or all have IPv6 ones."""
+    """Report an error unless all hosts have an IPv4 address or all have an IPv6 address."""
     only4 = next((node for node in nodes if node.ip6 is None), None)
     only6 = next((node for node in nodes if node.ip is None), None)
     if only4 is not None and only6 is not None:
@@ -52,7 +52,7 @@ def check_families(nodes: Sequence[Node], mistakes: Mistakes) -> None:
 
 
 def locate(nodes: Sequence[Node], zones: Zones, mistakes: Mistakes) -> list[str]:
-    """The zone name of each node; a node in no zone, or at a network's edge, is a mistake."""
+    """Return each node's zone name. Report nodes outside all zones, and network or broadcast addresses."""
     outside, edges = AddressMistakes(mistakes), AddressMistakes(mistakes)
     names = []
     for number, node in enumerate(nodes):
@@ -68,7 +68,8 @@ def locate(nodes: Sequence[Node], zones: Zones, mistakes: Mistakes) -> list[str]
             for address, around in located:
                 if around is None or int(address) not in around.edges:
                     continue
-                # The default zones are a guess, which a range that goes on beyond one proves wrong.
+                # The default /24 or /64 zones are only a guess. A range that crosses their boundary shows that the
+                # subnet is larger.
                 if zones.given or not _goes_on(nodes, number, address == around.network[0]):
                     edges.add(node.place, _edge(address, around, zones.given))
     if zones.valid:
@@ -78,7 +79,7 @@ def locate(nodes: Sequence[Node], zones: Zones, mistakes: Mistakes) -> list[str]
 
 
 def _goes_on(nodes: Sequence[Node], number: int, before: bool) -> bool:
-    """Whether the entry of a node has another one before or after it."""
+    """Return whether the previous node (if `before`) or the next node comes from the same list entry."""
     other = number - 1 if before else number + 1
     return 0 <= other < len(nodes) and nodes[other].place == nodes[number].place
 

@@ -41,12 +41,10 @@ def build_cluster(
     is_local: Callable[[str], bool] = is_this_machine,
     even_waived: Callable[[], bool] = lambda: False,
 ) -> Cluster:
-    """Make the inventory from what the source file holds.
+    """Build the inventory from the source file's options in `written`. Raises IpListError with all errors.
 
-    defaults holds every option with its value where the file says nothing; folder is where the
-    source file lies, and what was deployed from it. even_waived tells whether an even number of etcd
-    members is accepted elsewhere; it is asked only where that matters. Raises IpListError with every
-    mistake there is.
+    `defaults` maps every option to its default. `folder` contains the source file and the deployment state.
+    `even_waived` returns whether a waiver allows an even number of etcd members, and is called only if needed.
     """
     mistakes = Mistakes()
     options = read_options(written, defaults, mistakes)
@@ -83,7 +81,7 @@ def build_cluster(
         _read_wishes(options, directory, kept, excluded, even_waived, mistakes) if kept else None
     )
     roles = None
-    # With a node missing from the list, a count that does not fit would be a false alarm.
+    # If an invalid entry was dropped from the list, a "too few hosts" error would be misleading.
     if complete and kept and _counts_fit(options, len(kept), mistakes) and wishes is not None:
         roles = choose_roles(wishes, zone_names, mistakes)
     names = _name_hosts(hosts, zone_names, roles, naming, doubled, mistakes)
@@ -108,7 +106,7 @@ def build_cluster(
     )
     if deployed:
         sticky.keep_names(deployed, cluster)
-    # With kubeadm's etcd, which a variable of Kubespray decides, the members are the control plane.
+    # Check the control plane too: with etcd_deployment_type: kubeadm, its hosts are the etcd members.
     if options.allow_even_etcd and not all(
         len(numbers) % 2 for numbers in (roles.etcd, roles.control_plane)
     ):
@@ -125,7 +123,7 @@ def _items(options: Options, in_file: bool, folder: Path, mistakes: Mistakes) ->
 
 
 def _possible_names(node: Node, naming: Naming | None, zones: Zones) -> Iterable[str]:
-    """The names a node has or could get: which role it gets is not known yet."""
+    """Return every name that the node could get, because its role is not known yet."""
     if node.name is not None:
         return (node.name,)
     zone = zones.find(node.primary)
@@ -143,7 +141,7 @@ def _read_wishes(
     even_waived: Callable[[], bool],
     mistakes: Mistakes,
 ) -> Wishes | None:
-    """None after a mistake in what is asked for."""
+    """Resolve the role options to counts or host indexes. Return None if they have an error."""
     before = len(mistakes)
     numbers = {position: number for number, position in enumerate(kept)}
 
@@ -195,7 +193,7 @@ def _name_hosts(
     doubled: Container[int],
     mistakes: Mistakes,
 ) -> list[str]:
-    """The name of each host; without roles only what does not depend on them is checked."""
+    """Return each host's name. If `roles` is None, only the names that do not depend on roles are validated."""
     if naming is None or (roles is None and naming.uses_role):
         naming = None
     control_plane = set(roles.control_plane) if roles is not None else set()
@@ -225,7 +223,7 @@ def _name_hosts(
 def _find_local(
     hosts: Sequence[Node], is_local: Callable[[str], bool], mistakes: Mistakes
 ) -> int | None:
-    """The number of the host that is this machine."""
+    """Return the index of the host that is the control node itself, or None."""
     found: int | None = None
     for number, node in enumerate(hosts):
         if not any(is_local(str(address)) for address in node.own):

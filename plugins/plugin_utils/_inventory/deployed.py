@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What a cluster was made with, in .k8n/deployed.json beside its inventory: hosts, networks, versions."""
+"""The record of a deployed cluster in .k8n/deployed.json: hosts, networks and versions."""
 
 from __future__ import annotations
 
@@ -27,22 +27,22 @@ FILE = Path(".k8n") / "deployed.json"
 
 
 class Member(NamedTuple):
-    """A host with a part of the cluster's data: its name in the inventory, and the address it is in the list by."""
+    """A deployed host: its inventory name, and the address under which it appears in the node list."""
 
     name: str
     address: str
 
 
-# By the name of Kubespray's variable, or of a program.
+# Maps the name of a Kubespray variable or a program to its value.
 Settings = Mapping[str, Union[str, bool]]
 
 
 class Deployed(NamedTuple):
-    """Each group in its order, and all hosts. workers is one of WORKERS, None where it is none of them.
+    """The content of deployed.json: the control plane and etcd hosts in order, and all hosts.
 
-    names has the name in etcd of each member, by that of its host; settings is what settings() makes; versions are
-    those of kubernetes and kubespray. What is not known is in neither. reached has the ansible_host of hosts that
-    Ansible reaches by another address than that of the list.
+    `workers` is one of WORKERS, or None if none of them describes the workers. `names` maps a host to its etcd member
+    name. `settings` comes from settings(), and `versions` has the keys kubernetes and kubespray; both omit unknown
+    values. `reached` has the ansible_host of each host whose SSH address differs from its listed address.
     """
 
     control_plane: tuple[Member, ...]
@@ -55,7 +55,7 @@ class Deployed(NamedTuple):
     reached: Mapping[str, str] = MappingProxyType({})
 
     def text(self) -> str:
-        """What is kept of it on disk."""
+        """Serialize the record for deployed.json."""
         data = {
             "control_plane": [member._asdict() for member in self.control_plane],
             "etcd": [member._asdict() for member in self.etcd],
@@ -76,9 +76,9 @@ def settings(
     services: Sequence[str],
     pods: Sequence[str],
 ) -> Settings:
-    """What no playbook of Kubespray changes on a live cluster, by its variables; without what is not known.
+    """Return the settings that Kubespray cannot change on a live cluster, by variable. Unknown ones are omitted.
 
-    services and pods are their networks, of each address family one. Raises ValueError where one is none.
+    `services` and `pods` have one network per address family. Raises ValueError for an invalid network.
     """
     given = {
         "cluster_name": cluster_name,
@@ -98,10 +98,10 @@ def settings(
 def versions(
     kubernetes: str, kubespray: str, before: Deployed | None, installed: bool
 ) -> dict[str, str]:
-    """Those of a cluster that was verified; before is what was known of it.
+    """Return the versions to record for a verified cluster. `before` is the previous record.
 
-    No host tells which Kubespray was there. It is the present one if that has just run (installed), or if another
-    Kubernetes runs than before.
+    The hosts do not reveal which Kubespray deployed them. The current one is recorded if it has just run (`installed`)
+    or the Kubernetes version has changed.
     """
     known = before.versions if before else {}
     if not installed and known.get("kubernetes") == kubernetes:
@@ -111,7 +111,7 @@ def versions(
 
 
 def of_groups(groups: Mapping[str, Sequence[str]], addresses: Mapping[str, str]) -> Deployed:
-    """What is deployed, by the inventory's groups and the address of each host of the cluster."""
+    """Build the record from the inventory's groups and each host's address."""
 
     def members(group: str) -> tuple[Member, ...]:
         return tuple(Member(name, addresses[name]) for name in groups.get(group, ()))
@@ -127,7 +127,7 @@ def of_groups(groups: Mapping[str, Sequence[str]], addresses: Mapping[str, str])
         "exclude_both": every - heads - data,
     }
     choice = next((name for name in WORKERS if choices[name] == workers), None)
-    # Without the first, which has the hosts of the others.
+    # Skip k8s_cluster, which only repeats the hosts of the other groups.
     hosts = tuple(Member(name, addresses[name]) for name in hosts_of(groups, CLUSTER_GROUPS[1:]))
     return Deployed(control_plane, etcd, choice, hosts)
 
@@ -135,17 +135,20 @@ def of_groups(groups: Mapping[str, Sequence[str]], addresses: Mapping[str, str])
 def leaving(
     before: Deployed | None, inventory: Collection[str], nodes: Collection[str]
 ) -> tuple[Member, ...]:
-    """Hosts that the inventory no longer has and the cluster does: nobody else knows their addresses any longer."""
+    """Return the recorded hosts that are still nodes but no longer in the inventory.
+
+    The record is the only remaining source of their addresses.
+    """
     known = before.hosts if before else ()
     return tuple(host for host in known if host.name in nodes and host.name not in inventory)
 
 
 def read(folder: Path, mistakes: Mistakes) -> Deployed | None:
-    """For the inventory plugin, which collects its errors. Everything else uses STATE.read()."""
+    """Read the record for the inventory plugin, which collects its errors. Other callers use STATE.read()."""
     try:
         return STATE.read(folder)
     except StateError as exc:
-        # adopt is no fix here: it needs the inventory.
+        # Do not suggest the adopt playbook here, because it needs a working inventory.
         restore = (
             "Restore it from version control, or set control_plane and etcd to the deployed hosts "
             "and move the file away"
@@ -191,7 +194,7 @@ def _deployed(data: Mapping[str, object]) -> Deployed:
 
 
 def _plain(value: object, key: str) -> str:
-    """A host may have said it, and it becomes a variable, in which Ansible would run a template."""
+    """Accept only a plain name or address: the value may come from a host, and Ansible would render templates."""
     text = _word(value)
     if not is_word(text):
         raise ValueError(f"{key} has {show(text)}, which is not a name or an address")

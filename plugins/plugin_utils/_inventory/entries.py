@@ -36,11 +36,11 @@ _PORT = re.compile(r"([0-9.]+):[0-9]+")
 
 
 class EntryError(ValueError):
-    """An entry that cannot be read; the text says what was found and what is wanted."""
+    """An invalid entry. The message states what was found and what is expected."""
 
 
 class Entry(NamedTuple):
-    """One entry of the grammar: a name, the addresses from first to last, or both."""
+    """One parsed entry: a name, an address range from `first` to `last`, or both."""
 
     name: str | None
     first: Address | None
@@ -50,9 +50,9 @@ class Entry(NamedTuple):
 
 
 def parse_entry(word: str) -> Entry:
-    """Read one word. A word that is no address comes back as a name, valid or not.
+    """Parse one word. A word that does not look like an address is returned as an unvalidated name.
 
-    Raises EntryError if the word is built like addresses but is wrong.
+    Raises EntryError for a malformed address, range or network.
     """
     if "," in word:
         return _parse_comma(word)
@@ -68,7 +68,7 @@ def parse_entry(word: str) -> Entry:
 
 
 def parse_address(text: str) -> Address:
-    """Raises EntryError."""
+    """Parse an IP address. Raises EntryError."""
     try:
         address = ip_address(text)
     except ValueError:
@@ -78,7 +78,7 @@ def parse_address(text: str) -> Address:
 
 
 def parse_network(text: str) -> Network:
-    """Raises EntryError, also for host bits beyond the prefix."""
+    """Parse a CIDR. Raises EntryError if it is invalid or has host bits set."""
     try:
         return ip_network(text)
     except ValueError:
@@ -97,12 +97,12 @@ def parse_network(text: str) -> Network:
 
 
 def is_address_like(text: str) -> bool:
-    """Whether the text was meant as an address, right or wrong."""
+    """Return whether the text looks like an IP address, even an invalid one."""
     return _ADDRESS_LIKE.fullmatch(text) is not None
 
 
 def explain_bare_name(word: str) -> str:
-    """Why a word without an address is no node, and what to write."""
+    """Return the error message, with a fix, for an entry that has no address."""
     if word == "-":
         return (
             "'-' is not a valid host entry; write a range without spaces (10.10.1.2-10.10.1.9), and do not"
@@ -141,7 +141,7 @@ def _check_notation(address: Address, text: str) -> None:
 
 
 def _reason(text: str) -> str:
-    """Python's own reason in brackets, where the text looks like an address."""
+    """Return the ipaddress module's error in parentheses, or "" if the text does not look like an address."""
     if not is_address_like(text):
         return ""
     try:

@@ -11,9 +11,9 @@ from .quorum import losses, majority
 
 
 def explain_even(members: int, total: int, listed: bool) -> str:
-    """Why an even number of etcd members is refused, in numbers, and what to write.
+    """Return the error message for an even number of etcd members, with the quorum figures and the fix.
 
-    total is the number of hosts there are, listed whether the members are given by name.
+    `total` is the number of hosts. `listed` is true if the members are given as a list instead of a count.
     """
     fewer, more = members - 1, members + 1
     counts = [fewer, more] if more <= total else [fewer]

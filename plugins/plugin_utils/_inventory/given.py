@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Variables that are given for many hosts at a time: all, those of a zone, a network, a range or a list."""
+"""Parse the ip_list options `bastion` and `vars` (variables for all hosts, a zone, a network, a range or a list)."""
 
 from __future__ import annotations
 
@@ -23,23 +23,23 @@ from .node import Node
 from .references import Directory, find_all
 
 EVERYBODY = "all"
-# Kubespray's name for the host that all others are reached through.
+# Kubespray's inventory name for the SSH jump host.
 BASTION = "bastion"
 _BASTION_FORMS = "expected user@address or user@address:port"
 HIGHEST_PORT = 65535
 
 
 class Given(NamedTuple):
-    """Variables for the group all, and those of each host, in the order of the hosts."""
+    """The variables for the group `all`, and each host's variables in host order."""
 
     of_all: Mapping[str, object]
     of_hosts: Sequence[Mapping[str, object]]
 
 
 class Hosts(NamedTuple):
-    """The hosts that are kept, as what is written can mean them.
+    """The hosts that a key of `vars` can refer to.
 
-    kept are the positions of these hosts in the directory, excluded the others with the place that says so.
+    `kept` are their positions in `directory`. `excluded` maps the other positions to the entry that excludes them.
     """
 
     nodes: Sequence[Node]
@@ -52,7 +52,7 @@ class Hosts(NamedTuple):
 def read_given(
     value: object, hosts: Hosts, known_zones: Collection[str], mistakes: Mistakes
 ) -> Given:
-    """The option vars. What comes later in it wins, and a host's own entry wins over all of it."""
+    """Parse the `vars` option. Later keys override earlier ones, and a host's own entry overrides all of them."""
     found: list[dict[str, object]] = [{} for _node in hosts.nodes]
     of_all: Mapping[str, object] = {}
     if not isinstance(value, Mapping):
@@ -76,7 +76,7 @@ def read_given(
 def _numbers(
     key: object, place: str, hosts: Hosts, known_zones: Collection[str], mistakes: Mistakes
 ) -> Sequence[int]:
-    """The hosts that a key means, as their places among the hosts."""
+    """Return the indexes of the hosts that a key of `vars` selects."""
     if not isinstance(key, str):
         mistakes.add(
             place,
@@ -107,7 +107,7 @@ def _known(word: str, directory: Directory) -> bool:
 
 
 def read_bastion(value: object, mistakes: Mistakes) -> Mapping[str, object]:
-    """The variables of the host that all others are reached through; empty where there is none."""
+    """Parse the `bastion` option into host variables. Return {} if it is not set."""
     if value is None:
         return {}
     user, at, rest = value.rpartition("@") if isinstance(value, str) else ("", "", "")
@@ -115,7 +115,7 @@ def read_bastion(value: object, mistakes: Mistakes) -> Mapping[str, object]:
         mistakes.add("bastion", f"this is {describe(value)}; {_BASTION_FORMS}")
         return {}
     address, port = _address_and_port(rest)
-    # The port of all hosts, where that is a variable of theirs, is not this one's.
+    # Always set the port, so that the bastion does not inherit an ansible_port from the group `all`.
     variables: dict[str, object] = {
         "ansible_host": address,
         "ansible_user": user,
@@ -138,7 +138,7 @@ def read_bastion(value: object, mistakes: Mistakes) -> Mapping[str, object]:
 
 
 def _address_and_port(text: str) -> tuple[str, str | None]:
-    """An IPv6 address with a port is in brackets, as everywhere."""
+    """Split ADDRESS[:PORT]. An IPv6 address with a port must be in brackets."""
     if text.startswith("["):
         address, _bracket, rest = text[1:].partition("]")
         return address, rest[1:] if rest.startswith(":") else (rest or None)

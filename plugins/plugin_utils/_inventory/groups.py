@@ -11,10 +11,10 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
 
-# Of the other two Kubespray makes the first, where an inventory has none.
+# If the inventory has no k8s_cluster, Kubespray builds it from the other two groups.
 NODE_GROUPS = ("k8s_cluster", "kube_control_plane", "kube_node")
 
-# All whose hosts it works on.
+# All groups whose hosts Kubespray manages.
 CLUSTER_GROUPS = (*NODE_GROUPS, "etcd", "calico_rr")
 
 # Kubespray's role dynamic_groups fills each of these groups with the hosts of the listed ones.
@@ -28,20 +28,21 @@ DYNAMIC = {
 
 
 def hosts(groups: Mapping[str, Iterable[str]], names: Iterable[str] = CLUSTER_GROUPS) -> list[str]:
-    """The hosts of groups of an inventory, each once, in the order of the groups."""
+    """Return the hosts of the named groups, without duplicates, in group order."""
     return list(dict.fromkeys(host for name in names for host in groups.get(name, ())))
 
 
 def with_made(groups: Iterable[str]) -> frozenset[str]:
-    """A host's groups, with the one that Kubespray makes of the other two where an inventory has none."""
+    """Return a host's groups, adding k8s_cluster for a control plane host or worker, as Kubespray does."""
     known = frozenset(groups)
     return known | {NODE_GROUPS[0]} if known & set(NODE_GROUPS) else known
 
 
 def missing(groups: Mapping[str, Iterable[str]]) -> dict[str, list[str]]:
-    """The groups that Kubespray will add each host to, in inventory order.
+    """Return the groups that Kubespray's dynamic_groups role will add each host to, in inventory order.
 
-    It makes one pass, so an old name alone does not lead into k8s_cluster. Such a host is left for the inventory check.
+    The role makes one pass, so a host that is only in a legacy group such as kube-node does not end up in k8s_cluster.
+    Such a host is skipped here, for the inventory check to report.
     """
     nodes = set(hosts(groups, ("k8s_cluster", *DYNAMIC["k8s_cluster"])))
     found: dict[str, list[str]] = {}

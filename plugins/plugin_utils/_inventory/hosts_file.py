@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The lines for the hosts file of each host by which the hosts of a cluster find each other."""
+"""Build the /etc/hosts lines through which the cluster's hosts resolve each other."""
 
 from __future__ import annotations
 
@@ -15,18 +15,18 @@ from typing import Any
 
 from .._text.outside import address, show
 
-# By which others reach a host, the first that it has.
+# The variables that hold the address at which other hosts reach a host, in order of preference.
 _ADDRESSES = ("access_ip", "ip", "access_ip6", "ip6", "ansible_host")
-# One word of a line; what a host can be called is somebody else's to say.
+# Only ensures that the name is a single safe word. Host naming rules are checked elsewhere.
 _NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]{0,252}")
 
 
 def lines(
     hosts: Iterable[str], hostvars: Mapping[str, Mapping[str, Any]]
 ) -> tuple[list[str], list[str]]:
-    """A line for each of the hosts, and what is wrong with those that get none; hostvars are the inventory's.
+    """Return one /etc/hosts line per host, and the errors for the hosts that get none.
 
-    Each value is matched as a whole: these lines are root's on every host of the cluster.
+    `hostvars` are the inventory's. Every value is validated in full, because root writes these lines on every host.
     """
     found, mistakes = [], []
     for host in hosts:

@@ -54,7 +54,7 @@ def is_address(text: str) -> bool:
 
 
 def mentions_address(text: str) -> bool:
-    """Whether ignoring this text could drop a host."""
+    """Return whether the text contains an address, so that ignoring it could drop a host."""
     return any(map(is_address, _TOKEN.findall(text)))
 
 

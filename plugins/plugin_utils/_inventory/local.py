@@ -10,7 +10,7 @@ from __future__ import annotations
 import socket
 from pathlib import Path
 
-# With these switches on, a socket can be bound to an address that is not this machine's.
+# If these sysctls are on, a socket can bind to an address that does not belong to this machine.
 _NONLOCAL_BIND = {
     socket.AF_INET: Path("/proc/sys/net/ipv4/ip_nonlocal_bind"),
     socket.AF_INET6: Path("/proc/sys/net/ipv6/ip_nonlocal_bind"),
@@ -19,7 +19,7 @@ _ANY_PORT = 9
 
 
 def is_this_machine(address: str) -> bool:
-    """Whether the address is one of this machine's own. Nothing is sent."""
+    """Return whether the address belongs to this machine. No packets are sent."""
     family = socket.AF_INET6 if ":" in address else socket.AF_INET
     try:
         with socket.socket(family, socket.SOCK_DGRAM) as probe:
@@ -35,9 +35,9 @@ def _binds_anywhere(family: socket.AddressFamily) -> bool:
 
 
 def _is_own_source(address: str, family: socket.AddressFamily) -> bool:
-    """Whether the kernel would talk to the address from the very same address.
+    """Return whether the kernel would use this address as the source when connecting to it.
 
-    True for own addresses only, but not for a second one in the same subnet.
+    That is true only for local addresses, but it misses a secondary address in the same subnet.
     """
     with socket.socket(family, socket.SOCK_DGRAM) as probe:
         probe.connect((address, _ANY_PORT))

@@ -26,7 +26,7 @@ _DNS_NAME = re.compile(r"[A-Za-z0-9]([A-Za-z0-9._-]*[A-Za-z0-9])?")
 def read_mapping(
     data: Mapping[object, object], place: str, number: int, mistakes: Mistakes
 ) -> Node | None:
-    """The node that a mapping describes; None after a mistake."""
+    """Parse a node given as a mapping. Return None after an error."""
     before = len(mistakes)
     for key in data:
         if key not in _KEYS:
@@ -120,14 +120,17 @@ def _mapping_target(value: object, place: str, mistakes: Mistakes) -> str | None
 
 
 def is_dns_name(text: str) -> bool:
-    """Whether the name resolver would be asked for it."""
+    """Return whether the text is syntactically a DNS name."""
     return _DNS_NAME.fullmatch(text) is not None
 
 
 def read_variables(
     value: object, place: str, mistakes: Mistakes, of_many: bool = False
 ) -> Mapping[str, object]:
-    """Variables that are given for a host, or for many: in the way of what is written beside them they are none."""
+    """Validate the `vars` of one host, or of several if `of_many` is true.
+
+    Keys of the node entry itself, such as ip or ansible_host, are rejected.
+    """
     if value is None:
         return {}
     if not isinstance(value, Mapping):

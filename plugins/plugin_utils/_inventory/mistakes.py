@@ -11,13 +11,13 @@ from collections.abc import Sequence
 
 from .._text.outside import printable
 
-# Nothing is worth reading that is longer.
+# Longer messages are truncated.
 _LONGEST = 2000
 _MAX_SHOWN = 20
 
 
 class IpListError(Exception):
-    """What is wrong in the input: every mistake with its place and how to fix it."""
+    """The inventory source is invalid. Lists every error with its location and fix."""
 
     def __init__(self, mistakes: Sequence[str]) -> None:
         super().__init__(*mistakes)
@@ -31,10 +31,10 @@ class IpListError(Exception):
 
 
 class Mistakes:
-    """Collects mistakes, so that the user sees many of them at once."""
+    """Collects errors and warnings, so that one run reports many of them."""
 
     def __init__(self, is_new_cluster: bool = False) -> None:
-        # The list of an existing cluster must keep its meaning, so doubt about it is only a warning.
+        # An existing cluster's list must keep its meaning, so ambiguous input is then only a warning.
         self.is_new_cluster = is_new_cluster
         self._found: list[str] = []
         self._count = 0
@@ -44,7 +44,7 @@ class Mistakes:
         return self._count
 
     def add(self, place: str, message: str) -> None:
-        # What was written comes with it, such as a name with a terminal's escapes.
+        # The message quotes user input, which may contain terminal escape sequences.
         if self._count < _MAX_SHOWN:
             self._found.append(printable(f"{place}: {message}", _LONGEST))
         self._count += 1
@@ -62,9 +62,9 @@ class Mistakes:
 
 
 class AddressMistakes:
-    """Collects one kind of mistake about addresses, reported once for each entry.
+    """Collects one kind of address error, and reports it once per list entry.
 
-    A range of ten thousand addresses is one entry with one mistake, not ten thousand.
+    A range of ten thousand bad addresses produces one error, not ten thousand.
     """
 
     def __init__(self, mistakes: Mistakes) -> None:

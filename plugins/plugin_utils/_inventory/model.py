@@ -16,7 +16,7 @@ from .selection import Roles
 
 
 class Host(NamedTuple):
-    """A host of the inventory and its variables: our own, and those given with its entry."""
+    """An inventory host, with the generated `variables` and the user's variables in `given`."""
 
     name: str
     variables: dict[str, object]
@@ -24,15 +24,15 @@ class Host(NamedTuple):
 
 
 class Cluster(NamedTuple):
-    """A whole inventory. Groups stand in the order in which Kubespray's users write them."""
+    """A complete inventory. The groups are in the order that is customary for Kubespray."""
 
     hosts: list[Host]
     # Group name -> names of its members: hosts, or groups in the case of k8s_cluster.
     groups: dict[str, list[str]]
-    # For the group all: our own, and those given for it.
+    # For the group `all`: the generated variables, and the user's in `given`.
     variables: dict[str, object]
     given: Mapping[str, object] = MappingProxyType({})
-    # The host that all others are reached through, which is none of the cluster: its variables, or none.
+    # The variables of the SSH jump host, which is not part of the cluster. Empty if there is none.
     bastion: Mapping[str, object] = MappingProxyType({})
     warnings: tuple[str, ...] = ()
 
@@ -66,7 +66,7 @@ def assemble(
 
 
 def _pin(hosts: Sequence[Node], roles: Roles, loose: Sequence[str]) -> str:
-    """The lines of a source file, one for each of these options, that keep the present roles."""
+    """Return inventory lines, one per option in `loose`, that pin the current role assignment."""
 
     def listed(numbers: Sequence[int]) -> str:
         return f"[{', '.join(str(hosts[number].primary) for number in numbers)}]"
@@ -74,7 +74,7 @@ def _pin(hosts: Sequence[Node], roles: Roles, loose: Sequence[str]) -> str:
     lines = {
         "control_plane": listed(roles.control_plane),
         "etcd": listed(roles.etcd),
-        # Before etcd gets hosts of its own only the control plane can have been left out.
+        # Until etcd gets dedicated hosts, only the control plane can be excluded from the workers.
         "workers": "all" if len(roles.workers) == len(hosts) else "exclude_control_plane",
     }
     return "\n".join(f"{option}: {lines[option]}" for option in loose)
@@ -98,7 +98,7 @@ def _host_variables(node: Node, zone: str, local: bool) -> dict[str, object]:
 
 
 def _stacks(nodes: Sequence[Node]) -> Mapping[str, object]:
-    """Kubespray's variables for the address families, where its default (IPv4) does not fit."""
+    """Return Kubespray's ipv4_stack and ipv6_stack variables if its default, IPv4 only, does not apply."""
     if all(node.ip is None for node in nodes):
         return {"ipv4_stack": False, "ipv6_stack": True}
     if all(node.ip6 is not None and node.ip is not None for node in nodes):

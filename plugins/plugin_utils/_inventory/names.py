@@ -13,23 +13,23 @@ from ansible_collections.k8n.cluster.plugins.module_utils._hostname import MAX_N
 
 from .._text.outside import show
 
-# Each label as RFC 1123 has it, in the lower case that Kubernetes node names need.
+# An RFC 1123 label, in lower case, as Kubernetes node names require.
 _LABEL = r"[a-z0-9](?:[a-z0-9-]*[a-z0-9])?"
 _NAME = re.compile(rf"(?=.{{1,{MAX_NAME}}}\Z){_LABEL}(?:\.{_LABEL})*")
 _NUMBERS = re.compile(r"[0-9.]+")
-# What useradd takes; no word of a command line that could be an option.
+# A user name that useradd accepts. It cannot start with "-", so it is never parsed as an option.
 _LOGIN = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.-]*\$?")
-# A host of such a name would be taken for the group, or for the control node itself.
+# A host with one of these names would be confused with a group or with the control node.
 _RESERVED = frozenset({"all", "ungrouped", "etcd", "localhost"})
 
 
 def is_login(text: str) -> bool:
-    """Whether a host may have a user of this name."""
+    """Return whether the text is a valid user name."""
     return _LOGIN.fullmatch(text) is not None
 
 
 def name_mistake(name: str) -> str:
-    """Why this cannot be a host's name and what to write; an empty text if it can."""
+    """Return an error message with a fix if the host name is invalid, otherwise ""."""
     if name in _RESERVED:
         return f"'{name}' is a reserved name in the inventory; choose another"
     if _NUMBERS.fullmatch(name):
@@ -51,7 +51,7 @@ def name_mistake(name: str) -> str:
 
 
 def nearest_name(text: str) -> str:
-    """The nearest valid name, or an empty text if nothing of it can stay."""
+    """Return the closest valid host name, or "" if there is none."""
     labels = (re.sub(r"[^a-z0-9]+", "-", label).strip("-") for label in text.lower().split("."))
     better = ".".join(label for label in labels if label)
     return better if _NAME.fullmatch(better) else ""

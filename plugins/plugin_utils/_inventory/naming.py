@@ -27,7 +27,7 @@ _UNSAFE = re.compile(r"[^a-z0-9]+")
 
 
 class Naming:
-    """Makes host names from a pattern; the pattern is taken apart once."""
+    """Generates host names from a parsed naming pattern."""
 
     def __init__(self, parts: Sequence[tuple[str, str | None]], roles: Mapping[str, str]) -> None:
         self._parts = parts
@@ -41,11 +41,11 @@ class Naming:
         return "role" in self._fields
 
     def fits(self, node: Node) -> bool:
-        """Whether the pattern has a value for this node: IPv6 has no octets."""
+        """Return whether the pattern can name this node. An IPv6-only node has no {octetN} values."""
         return node.name is not None or node.ip is not None or not self._octets
 
     def name(self, node: Node, role: str, zone: str) -> str:
-        """The given name, or one from the pattern. role is one of ROLES."""
+        """Return the node's explicit name, or generate one from the pattern. `role` is one of ROLES."""
         if node.name is not None:
             return node.name
         return "".join(
@@ -71,7 +71,7 @@ class Naming:
 
 
 def read_naming(pattern: object, role_names: object, mistakes: Mistakes) -> Naming | None:
-    """The options naming and role_names; None if there is a mistake in them."""
+    """Parse the options `naming` and `role_names`. Return None if they have an error."""
     before = len(mistakes)
     roles = _read_role_names(role_names, mistakes)
     if not isinstance(pattern, str):
@@ -138,7 +138,7 @@ def _read_role_names(value: object, mistakes: Mistakes) -> dict[str, str]:
 
 
 class Names:
-    """Checks the final names: each valid, no two alike."""
+    """Checks that the final host names are valid and unique."""
 
     def __init__(self, mistakes: Mistakes) -> None:
         self._mistakes = mistakes
@@ -157,7 +157,7 @@ class Names:
             self._invalid.append(mistake)
 
     def finish(self) -> None:
-        """Report the pattern's invalid names once, however many hosts they hit."""
+        """Report the invalid generated names as one error, however many hosts are affected."""
         if self._invalid:
             count = len(self._invalid) - 1
             more = f" ({count} more like this)" if count else ""

@@ -18,7 +18,7 @@ def _block(first: str, last: str, label: str) -> tuple[int, int, str]:
     return int(parse_address(first)), int(parse_address(last)), label
 
 
-# Addresses that no host of a cluster can have, as numbers because that is fast.
+# Address ranges that a cluster host cannot use, stored as integers for speed.
 _UNUSABLE = {
     4: (
         _block("0.0.0.0", "0.255.255.255", "an unspecified address"),
@@ -37,9 +37,9 @@ _UNUSABLE = {
 
 
 class Node(NamedTuple):
-    """One machine as it was written, before it has a role. It has ip, ip6 or both."""
+    """One host from the node list, before roles are assigned. It has `ip`, `ip6` or both."""
 
-    # The place in the list, from 1, before anything is excluded.
+    # The 1-based position in the list, before exclusions.
     number: int
     place: str
     name: str | None
@@ -49,7 +49,7 @@ class Node(NamedTuple):
     access_ip6: Address | None = None
     ansible_host: str | None = None
     variables: Mapping[str, object] = MappingProxyType({})
-    # Whether the entry's own CIDR already said that the address is no edge of its network.
+    # True if the node comes from a CIDR entry, which already excludes the network and broadcast addresses.
     inside: bool = False
 
     @property
@@ -63,7 +63,7 @@ class Node(NamedTuple):
 
     @property
     def addresses(self) -> list[Address]:
-        """Every address once, own ones first."""
+        """All addresses without duplicates: the host's own first, then its access addresses."""
         found = self.own
         for address in (self.access_ip, self.access_ip6):
             if address is not None and address not in found:
@@ -72,7 +72,7 @@ class Node(NamedTuple):
 
 
 def check_usable(first: Address, last: Address) -> None:
-    """Raises EntryError if one of the addresses from first to last cannot be a host's."""
+    """Raise EntryError if the range from `first` to `last` contains an address that a host cannot use."""
     low, high = int(first), int(last)
     for begin, end, label in _UNUSABLE[first.version]:
         if low <= end and high >= begin:

@@ -23,7 +23,7 @@ MAX_TOTAL = 2**20
 
 
 def read_nodes(items: Iterable[Item], mistakes: Mistakes) -> list[Node]:
-    """The nodes of all entries, in order; entries with mistakes are left out."""
+    """Expand all entries into nodes, in order. Invalid entries are reported and skipped."""
     items = [*items]
     if (total := sum(map(_size, items))) > MAX_TOTAL:
         mistakes.add(
@@ -46,7 +46,7 @@ def read_nodes(items: Iterable[Item], mistakes: Mistakes) -> list[Node]:
 
 
 def _size(item: Item) -> int:
-    """An entry that is invalid or too large has its own error."""
+    """Return the number of addresses in an entry. An invalid or oversized entry counts as 1, and is reported later."""
     word = item.value
     entry = (
         valid_entry(word)
@@ -98,4 +98,4 @@ def _usable_span(first: Address, last: Address, network: Network | None) -> tupl
         return first, last
     if isinstance(network, IPv4Network):
         return first + 1, last - 1
-    return first + 1, last  # IPv6 has no broadcast, its first address is every router's
+    return first + 1, last  # IPv6 has no broadcast; the first address is the router anycast

@@ -15,7 +15,7 @@ from .._text.outside import OutsideError, bounded, show
 from .._text.words import describe, did_you_mean
 from .mistakes import Mistakes
 
-# How the name of a source file of ip_list ends.
+# The file name endings that the ip_list inventory plugin accepts.
 SUFFIXES = ("k8n.yml", "k8n.yaml")
 _MOST_HOSTS = 10**9
 _COUNT = re.compile(r"[0-9]{1,9}")
@@ -25,7 +25,7 @@ WORKERS = ("all", "exclude_control_plane", "exclude_etcd", "exclude_both")
 LAYOUTS = ("stacked", "auto")
 LOCAL = ("never", "auto")
 
-# The constructed options are checked by type here and understood by Ansible.
+# The options of Ansible's `constructed` interface. Only their types are checked here.
 _CONSTRUCTED: dict[str, tuple[type, str]] = {
     "strict": (bool, "true or false"),
     "use_extra_vars": (bool, "true or false"),
@@ -34,7 +34,8 @@ _CONSTRUCTED: dict[str, tuple[type, str]] = {
     "groups": (Mapping, "a mapping of group names to conditions"),
     "keyed_groups": (list, "a list of mappings"),
 }
-# Kubespray's groups, and what fills them. A condition would add hosts that nothing has checked.
+# Kubespray's groups, and the options that fill them. They are reserved, because a `groups` condition would add
+# unvalidated hosts.
 _OWN_GROUPS = {
     "kube_control_plane": "control_plane",
     "kube_node": "workers",
@@ -45,18 +46,18 @@ _OWN_GROUPS = {
 
 
 class Entries(NamedTuple):
-    """Entries that stand for hosts of the list, not read yet."""
+    """An unparsed list of entries that refer to hosts in the node list."""
 
     value: object
 
 
 class Options(NamedTuple):
-    """The options in their types; what lists of entries hold is not read yet."""
+    """The type-checked ip_list options. Lists of entries are not parsed yet."""
 
     nodes: object
     nodes_file: str | None
     exclude: object
-    # None after a mistake.
+    # None if the option is invalid.
     control_plane: int | Entries | None
     etcd: int | Entries | None
     etcd_placement: str
@@ -76,9 +77,9 @@ class Options(NamedTuple):
 def read_options(
     written: Mapping[str, object], defaults: Mapping[str, object], mistakes: Mistakes
 ) -> Options:
-    """Check names and types of what the source file holds.
+    """Validate the names and types of the options in the source file.
 
-    defaults holds every option there is with its value where the file says nothing.
+    `defaults` maps every option to its default value.
     """
     _check_names(written, defaults, mistakes)
     given = {key: value for key, value in written.items() if value is not None}
@@ -98,7 +99,7 @@ def read_options(
     if "nodes" in given and "nodes_file" in given:
         mistakes.add("nodes_file", "nodes is also set; keep one of the two")
     return Options(
-        # The environment only speaks where the file does not.
+        # K8N_NODES applies only if the file sets neither nodes nor nodes_file.
         nodes=given.get("nodes") if "nodes_file" in given else values["nodes"],
         nodes_file=_text("nodes_file", given.get("nodes_file"), mistakes),
         exclude=values["exclude"],
@@ -168,7 +169,7 @@ def _count_or_list(option: str, value: object, mistakes: Mistakes) -> int | Entr
 
 
 def _workers(value: object, mistakes: Mistakes) -> str | Entries | None:
-    """None if nothing is said, a choice, or the entries."""
+    """Parse the `workers` option: None if it is unset or invalid, one of WORKERS, or a list of entries."""
     if value is None:
         return None
     if isinstance(value, (list, tuple)):

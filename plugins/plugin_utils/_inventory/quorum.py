@@ -5,10 +5,10 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What a set of etcd members survives, and where its members would stand better.
+"""Compute which failures an etcd cluster survives, and propose a better placement of its members.
 
-Raft, which etcd uses, writes nothing unless more than half of all members agree. So two sides of a split network can
-never both write, and a side without a majority stops.
+Raft, which etcd uses, commits a write only if more than half of all members agree. So in a network partition at most
+one side can write, and a side without a majority stops.
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ import yaml
 
 from .._text.outside import address
 
-# The zone of a host of which nothing tells the zone. That it can be lost as a whole is not known either.
+# The zone name for a host whose zone cannot be determined. It is not treated as a failure domain.
 UNKNOWN = "unknown"
 
 KEEPS, LOSES = "keeps quorum", "loses quorum"
@@ -36,27 +36,27 @@ REST, CUT_OFF, NO_SIDE = (
     "no side has a majority",
 )
 
-# etcd's own advice: more members make each write slower.
+# The maximum that etcd recommends: more members make each write slower.
 _MOST = 7
 
 
 def majority(members: int) -> int:
-    """How many of the etcd members must agree before anything is written."""
+    """Return the quorum: the number of members that must agree on a write."""
     return members // 2 + 1
 
 
 def losses(members: int) -> int:
-    """How many etcd members may fail while the others still are a majority."""
+    """Return how many members can fail without losing quorum."""
     return members - majority(members)
 
 
 def even_splits(members: int) -> int:
-    """In how many ways a network can split the members into two halves, neither of which is a majority."""
+    """Return the number of ways a partition can split the members into two halves, neither with quorum."""
     return 0 if members % 2 else math.comb(members, members // 2) // 2
 
 
 def explain_even(members: int) -> str:
-    """What the last of an even number of members costs and gains, in sentences."""
+    """Return an explanation of why an even number of members adds cost but no fault tolerance."""
     fewer, half, splits = members - 1, members // 2, even_splits(members)
     survive = "survives" if fewer == 1 else "survive"
     ways = "way" if splits == 1 else "ways"
@@ -70,16 +70,16 @@ def explain_even(members: int) -> str:
 
 
 def address_of(variables: Mapping[str, Any]) -> str:
-    """The host's own address, else the one it is reached at; empty where neither is an address yet."""
+    """Return the host's `ip`, `ip6` or `ansible_host`, whichever is the first valid IP address, or ""."""
     for name in ("ip", "ip6", "ansible_host"):
-        # Else made of facts that nobody has gathered, or a name.
+        # Skip DNS names, and templates that need facts that are not gathered yet.
         if known := address(variables.get(name)):
             return known
     return ""
 
 
 def zone_of(variables: Mapping[str, Any]) -> str:
-    """A host's zone: what the inventory says, else the subnet of its address."""
+    """Return a host's k8n_zone, or else the /24 or /64 subnet of its address."""
     if variables.get("k8n_zone"):
         return str(variables["k8n_zone"])
     own = address_of(variables)
@@ -91,7 +91,7 @@ def zone_of(variables: Mapping[str, Any]) -> str:
 
 @dataclass(frozen=True)
 class Outcome:
-    """What becomes of etcd when these members are lost, or cut off from the others by the network."""
+    """The effect on etcd if these members fail, or are partitioned from the others."""
 
     members: tuple[str, ...]
     if_lost: str
@@ -99,7 +99,7 @@ class Outcome:
 
 
 def outcome(away: Sequence[str], members: int) -> Outcome:
-    """away are those of the members (their number) that are lost or cut off."""
+    """Return the effect of losing or partitioning the members in `away`, out of `members` in total."""
     rest = members - len(away)
     if rest >= majority(members):
         return Outcome(tuple(away), KEEPS, REST)
@@ -127,7 +127,7 @@ class Quorum:
 
     @cached_property
     def zones(self) -> dict[str, Outcome]:
-        """Each zone that holds a member. The loss of any other zone leaves all members as they are."""
+        """The outcome of losing each zone that has a member. Losing any other zone does not affect etcd."""
         held: dict[str, list[str]] = {}
         for member in self.members:
             held.setdefault(self.zone_of[member], []).append(member)
@@ -135,7 +135,7 @@ class Quorum:
 
     @property
     def pairs(self) -> list[Outcome]:
-        """Each pair of members."""
+        """The outcome of losing each pair of members."""
         return [outcome(pair, len(self.members)) for pair in combinations(self.members, 2)]
 
     @property
@@ -149,24 +149,25 @@ class Quorum:
 
     @property
     def doubtful(self) -> bool:
-        """Whether other members, or another number of them, could survive more."""
+        """Whether a different placement or member count might tolerate more failures."""
         return self.even or bool(self.fatal_zones)
 
 
 def propose(
     quorum: Quorum, zones: Mapping[str, str], control_plane: Collection[str]
 ) -> Quorum | None:
-    """The best placement on the same hosts, or None if the present one is as good.
+    """Return the best placement on the same hosts, or None if the current one is as good.
 
-    zones tells the zone of each host, in the order of the inventory.
+    `zones` maps each host to its zone, in inventory order.
 
-    An odd number stays. Of an even number both odd neighbours are looked at: one less survives as much, one more
-    survives one loss more (if there is a host for it, and up to 7, etcd's own limit). The one that survives the loss of
-    any zone is taken, and one more rather than one less, because who wrote an even number wanted to survive more.
+    An odd member count is kept. For an even count, both odd neighbors are considered: one fewer tolerates as many
+    failures, and one more tolerates an additional failure (if a host is available, up to etcd's recommended 7). A count
+    that survives the loss of any zone is preferred, then the larger one, because a user who chose an even count wanted
+    more fault tolerance.
 
-    No zone gets more members than may be lost, if the zones allow that. If not, no odd number does better than the
-    present one: one zone holds the majority in any case. Then present members stay, then control plane hosts come
-    first, then the zone with the fewest members, then the order of the inventory.
+    If the zones allow it, no zone gets more members than etcd can lose. Otherwise an odd count is left as it is,
+    because one zone holds the majority in any case. Hosts are chosen in this order: current members, control plane
+    hosts, the zone with the fewest members, inventory order.
     """
     present = len(quorum.members)
     counts = [present]
@@ -186,7 +187,7 @@ def propose(
 
 
 def _fits(count: int, sizes: Mapping[str, int]) -> bool:
-    """Whether so many members have room where no zone holds more than may be lost."""
+    """Return whether `count` members can be placed so that losing any one zone keeps quorum."""
     return sum(min(size, losses(count)) for size in sizes.values()) >= count
 
 
@@ -197,7 +198,7 @@ def _place(
     zones: Mapping[str, str],
     control_plane: Collection[str],
 ) -> list[str]:
-    """So many hosts, with at most so many in one zone; the present members among them first, in their order."""
+    """Choose `count` hosts, with at most `most` per zone. Current members come first and keep their order."""
     present, heads = set(members), set(control_plane)
     others = [host for host in zones if host not in present]
     classes = (
@@ -226,13 +227,13 @@ def _place(
 
 
 def line(option: str, members: Iterable[str]) -> str:
-    """The line of an ip_list inventory that names these hosts."""
+    """Format the ip_list line that sets `option` to these hosts."""
     listed = yaml.safe_dump([*map(str, members)], default_flow_style=True, width=math.inf)
     return f"{option}: {listed.strip()}"
 
 
 def by_kubeadm(members: Sequence[str], group: Sequence[str]) -> str:
-    """Where the members come from that are no group's, and what the group of that name is good for."""
+    """Return a note that kubeadm runs etcd on the control plane, and that a differing etcd group is ignored."""
     text = "kubeadm runs an etcd member on each host of kube_control_plane (etcd_deployment_type: kubeadm)."
     if set(group) in (set(), set(members)):
         return text

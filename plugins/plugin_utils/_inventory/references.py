@@ -19,9 +19,9 @@ from .mistakes import Mistakes
 from .node import Node
 from .sources import read_items
 
-# Each compares a word with every address and name: a second or so with 100,000 hosts.
+# Limit the suggestions: each compares a word with every address and name, about a second for 100,000 hosts.
 _SUGGESTIONS = 10
-# What a mapping may say of its host beside the key it is found by.
+# The address keys that a mapping may have in addition to the key that identifies the host.
 _OTHER_ADDRESSES = ("ip6", "access_ip", "access_ip6")
 
 
@@ -36,10 +36,7 @@ class Directory:
         self._suggestions = _SUGGESTIONS
 
     def find(self, item: Item) -> list[int]:
-        """The positions of the nodes an entry stands for, in list order; empty if there are none.
-
-        Raises EntryError.
-        """
+        """Return the positions of the nodes that an entry refers to, in list order. Raises EntryError."""
         if isinstance(item.value, Mapping):
             return self._find_mapping(item.value)
         entry = parse_entry(item.value)
@@ -56,7 +53,7 @@ class Directory:
         return self._by_name(item.value)
 
     def suggest(self, item: Item) -> str:
-        """A question with the nearest known address or name, for the first few that ask."""
+        """Return a "did you mean" hint with the closest address or name. Only the first few calls return one."""
         if self._suggestions == 0:
             return ""
         self._suggestions -= 1
@@ -89,7 +86,7 @@ class Directory:
         addresses: Iterable[Address],
         message: str,
     ) -> None:
-        """Raises EntryError if hosts are found, but none that has all these names and addresses."""
+        """Raise EntryError if hosts were found, but none of them has all of these names and addresses."""
         names, addresses = set(names), set(addresses)
         if not positions or not (names or addresses):
             return
@@ -134,9 +131,9 @@ def find_all(
     mistakes: Mistakes,
     excluded: Mapping[int, str] = MappingProxyType({}),
 ) -> dict[int, str]:
-    """The positions of the nodes that an option's entries stand for, with their places.
+    """Map the position of each node that an option refers to, to the location of the referring entry.
 
-    excluded holds the positions that are left out, with the place that says so.
+    `excluded` maps the excluded positions to the location of their exclude entry.
     """
     before = len(mistakes)
     found: dict[int, str] = {}

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Which hosts have a role: a group's hosts, unless a variable of Kubespray gives the role to others."""
+"""Determine each host's effective roles: its groups, unless a Kubespray variable overrides them."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ DEPLOYMENT = "etcd_deployment_type"
 
 
 def etcd_by_kubeadm(variables: Mapping[str, Any]) -> bool:
-    """Whether kubeadm makes the etcd members, by the variables of any host of the cluster."""
+    """Return whether kubeadm manages etcd, given the variables of any host of the cluster."""
     return _is_kubeadm(variables.get(DEPLOYMENT))
 
 
@@ -30,10 +30,10 @@ def _is_kubeadm(value: object) -> bool:
 def groups(
     inventory: Mapping[str, Sequence[str]], hostvars: Mapping[str, Mapping[str, Any]]
 ) -> dict[str, Sequence[str]]:
-    """The groups of an inventory with the hosts that will have their role."""
+    """Return the inventory's groups, with `etcd` set to the hosts that will actually run etcd."""
     found = dict(inventory)
     heads = found.get(CONTROL_PLANE) or ()
-    # kubeadm makes a member of each host of the control plane, and nobody reads the group.
+    # kubeadm runs a member on each control plane host, and the etcd group is ignored.
     if heads and etcd_by_kubeadm(hostvars[heads[0]]):
         found[ETCD] = heads
     return found
@@ -42,13 +42,13 @@ def groups(
 def etcd_members(
     inventory: Mapping[str, Sequence[str]], hostvars: Mapping[str, Mapping[str, Any]]
 ) -> list[str]:
-    """The hosts that will be members of etcd; where no host is said to be one, those of the control plane."""
+    """Return the hosts that will be etcd members. If the etcd group is empty, these are the control plane hosts."""
     found = groups(inventory, hostvars)
     return list(found.get(ETCD) or found.get(CONTROL_PLANE) or ())
 
 
 def of_host(group_names: Iterable[str], deployment: object) -> frozenset[str]:
-    """The groups of a host likewise, by its etcd_deployment_type, and with the group that Kubespray makes."""
+    """Return a host's effective groups, given its etcd_deployment_type, including the implicit k8s_cluster."""
     names = set(group_names)
     if _is_kubeadm(deployment):
         names -= {ETCD}

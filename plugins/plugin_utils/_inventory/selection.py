@@ -16,40 +16,39 @@ from .mistakes import Mistakes
 
 DEFAULT_ETCD = 3
 
-# Where a host stands in the race for etcd membership: lowest first, ties by place in the list.
+# A host's priority for etcd membership. The lowest rank wins, and list order breaks ties.
 _Rank = tuple[int, int]
 
 
 class Wishes(NamedTuple):
-    """What is asked for. Lists hold the numbers of hosts, counting from 0 in list order."""
+    """The requested role assignment. Lists hold 0-based host indexes, in list order."""
 
     control_plane: int | list[int]
     etcd: int | list[int] | None
     etcd_placement: str
     workers: str | list[int] | None
-    # From how many hosts on the layout leaves etcd, or the control plane, to hosts of their
-    # own; None if it never does.
+    # The host count from which etcd, or the control plane, gets dedicated hosts. None means never.
     dedicated_etcd_from: int | None
     dedicated_control_plane_from: int | None
 
 
 class Roles(NamedTuple):
-    """Which host does what, as numbers of hosts, each list in the order of its group."""
+    """The assigned roles, as lists of host indexes in group order."""
 
     control_plane: list[int]
     etcd: list[int]
     workers: list[int]
     calico_rr: list[int]
-    # Whether hosts added later at the end of the list leave the etcd members as they are.
+    # True if appending hosts to the list cannot change the etcd members.
     etcd_settled: bool
-    # The options to write out so that growing to dedicated_etcd_from moves no host.
+    # The options that must be set explicitly so that no host changes role when the list grows to dedicated_etcd_from.
     loose: tuple[str, ...] = ()
 
 
 def check_counts(
     control_plane: int | None, etcd: int | None, total: int, mistakes: Mistakes
 ) -> None:
-    """No count may be above the number of hosts. None stands for no count."""
+    """Report a count that exceeds the number of hosts. None means that no count was given."""
     if control_plane is not None and control_plane > total:
         mistakes.add(
             "control_plane",
@@ -63,14 +62,14 @@ def check_counts(
 def check_even(
     etcd: int | list[int], total: int, waived: Callable[[], bool], mistakes: Mistakes
 ) -> None:
-    """An even number of etcd members is a mistake unless it is waived."""
+    """Report an even number of etcd members as an error, unless it is waived."""
     members = len(etcd) if isinstance(etcd, list) else etcd
     if members % 2 == 0 and not waived():
         mistakes.add("etcd", explain_even(members, total, isinstance(etcd, list)))
 
 
 def choose_roles(wishes: Wishes, zones: Sequence[str], mistakes: Mistakes) -> Roles | None:
-    """Give roles to the hosts whose zones are given in list order; None after a mistake.
+    """Assign roles to the hosts. `zones` has each host's zone in list order. Return None after an error.
 
     The counts must have passed check_counts.
     """
@@ -114,8 +113,8 @@ def _find_loose(wishes: Wishes, dedicated: bool) -> tuple[str, ...]:
         "workers": wishes.workers is None,
     }
     loose = tuple(option for option, is_loose in counted.items() if is_loose)
-    # Where only etcd is counted, it need not change: that is etcd_settled. Where both are listed,
-    # the members stay, and workers follow the layout as asked for.
+    # If only etcd is a count, etcd_settled tells whether it can change. If only workers is unset, the members stay and
+    # the workers follow the requested layout.
     return () if loose in (("etcd",), ("workers",)) else loose
 
 
@@ -136,7 +135,7 @@ def _too_many(wanted: int, what: str, option: str, total: int, fits: int) -> str
 
 
 def _check_room(wishes: Wishes, total: int, mistakes: Mistakes) -> None:
-    """Whether a dedicated etcd leaves room for the control plane."""
+    """Report an error if there are too few hosts for both a dedicated etcd and the control plane."""
     control_plane = wishes.control_plane
     if isinstance(control_plane, list) and isinstance(wishes.etcd, list):
         return
@@ -152,7 +151,7 @@ def _check_room(wishes: Wishes, total: int, mistakes: Mistakes) -> None:
 
 
 def _choose_etcd(wishes: Wishes, zones: Sequence[str], dedicated: bool) -> tuple[list[int], bool]:
-    """The members in group order, and whether later hosts leave them as they are."""
+    """Return the etcd members in group order, and whether they stay the same if hosts are appended."""
     if isinstance(wishes.etcd, list):
         return wishes.etcd, True
     count = _etcd_count(wishes, len(zones))
@@ -201,7 +200,7 @@ def _rank_spread(hosts: Sequence[int], zones: Sequence[str]) -> tuple[list[_Rank
             held.append(0)
         ranks.append((held[zone], zone))
         held[zone] += 1
-    # A later host queues behind those of its zone, or opens a zone of its own.
+    # An appended host ranks after the other hosts of its zone, or is the first host of a new zone.
     return ranks, [*zip(held, range(len(held)), strict=True), (0, len(held))]
 
 

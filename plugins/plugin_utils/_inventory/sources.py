@@ -26,7 +26,7 @@ _LINE_END = re.compile(r"\r\n|\r|\n")
 _INVISIBLE = re.compile("[\ufeff\u200b\x1a]")
 # Markdown code fences, and comment lines of JSONC and HCL.
 _MARKUP = re.compile(r"\s*(```\w*\s*|//.*)")
-# A longer file is read only if its beginning has few errors.
+# A file longer than the sample is parsed only if the sample has few errors.
 _SAMPLE_LENGTH, _MAX_SAMPLE_ERRORS = 2**16, 200
 _NO_TEMPLATES = (
     "templates are not evaluated here; write the addresses themselves, or give them in nodes_file"
@@ -35,7 +35,7 @@ _NO_TEMPLATES = (
 
 
 def read_list(value: object, place: str, mistakes: Mistakes) -> Iterable[Item]:
-    """The entries of the option nodes. A string of several lines is read like a file."""
+    """Return the entries of the `nodes` option. A multi-line string is parsed like a file."""
     if isinstance(value, str) and "{{" not in value:
         if _LINE_END.search(value.strip()):
             return _read_text(value, place, mistakes, strict=False)
@@ -45,7 +45,7 @@ def read_list(value: object, place: str, mistakes: Mistakes) -> Iterable[Item]:
 
 
 def read_items(value: object, place: str, mistakes: Mistakes) -> Iterator[Item]:
-    """The entries of an option: a list of texts and mappings, or one text of many words."""
+    """Yield the entries of an option: a list of strings and mappings, or one space-separated string."""
     if isinstance(value, str) and "{{" in value:
         mistakes.add(place, _NO_TEMPLATES)
     elif isinstance(value, str):
@@ -82,7 +82,7 @@ def _read_item(item: object, place: str, mistakes: Mistakes) -> Iterator[Item]:
 def read_nodes_file(
     name: str, folder: Path, mistakes: Mistakes, option: str = "nodes_file", strict: bool = False
 ) -> list[Item]:
-    """The entries of a file in any supported format. With strict, an ambiguous plain list is an error.
+    """Return the entries of a file in any supported format. If `strict`, an ambiguous plain list is an error.
 
     FILE#A,B reads only the columns or outputs A and B.
     """
@@ -93,7 +93,7 @@ def read_nodes_file(
     try:
         path = folder / Path(name).expanduser()
         raw = read_bytes(path)
-    # unreadable; a NUL in the name; no such ~user; no end to it
+    # In this order: unreadable file, NUL in the name, unknown ~user, oversized or endless file.
     except (OSError, ValueError, RuntimeError, OutsideError) as e:
         reason = e.strerror if isinstance(e, OSError) else e
         mistakes.add(
@@ -125,7 +125,10 @@ def read_nodes_file(
 
 
 def _errors_in(sample: str, only: Sequence[str]) -> int:
-    """A single word on a line may be a DNS name, and an array that is cut off leaves its quotes."""
+    """Count the errors in the beginning of a file.
+
+    A single word on a line does not count, because it may be a DNS name. Quotes left by a truncated array are ignored.
+    """
     found = Mistakes()
     words = (
         str(item.value)

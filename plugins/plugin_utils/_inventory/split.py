@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Many hosts in parts of about the same size."""
+"""Split hosts into batches of about the same size."""
 
 from __future__ import annotations
 
@@ -15,23 +15,23 @@ from collections.abc import Collection, Mapping, Sequence
 from .._text.lines import table
 from .._text.words import some
 
-# Seconds of CPU of one batch, measured with a preflight: docs/automation.md, "Sizing".
-_START_SECONDS = 2.7  # the 3.6 s there hold an inventory of 300 hosts
+# CPU seconds per batch, measured with preflight: see docs/automation.md, "Sizing".
+_START_SECONDS = 2.7  # the documented 3.6 s include reading an inventory of 300 hosts
 _SECONDS_PER_HOST_OF_THE_INVENTORY = 0.003
 _SECONDS_PER_HOST_OF_THE_BATCH = 0.10
 
 
 def size_by_cpu(hosts: int) -> int:
-    """The size of a batch that spends three quarters of its CPU on its own hosts, to the nearest 50.
+    """Return the batch size, rounded to 50, at which three quarters of the CPU time goes to the batch's hosts.
 
-    Each batch starts Ansible and reads all hosts of the inventory, so small ones waste more as it grows.
+    Each batch starts Ansible and reads the whole inventory, so the overhead of small batches grows with the inventory.
     """
     start = _START_SECONDS + hosts * _SECONDS_PER_HOST_OF_THE_INVENTORY
     return 50 * round(3 * start / _SECONDS_PER_HOST_OF_THE_BATCH / 50)
 
 
 def split(hosts: Sequence[str], size: int) -> list[list[str]]:
-    """The hosts in parts of about the same size, none larger; one empty part where there are none."""
+    """Split the hosts into equal parts of at most `size`. Without hosts, return one empty part."""
     count = max(1, -(-len(hosts) // size))
     return [list(hosts[part::count]) for part in range(count)]
 
@@ -43,13 +43,13 @@ def plan(
     size: int,
     interrupts: bool,
 ) -> list[list[str]]:
-    """The hosts in batches: heads, which are those of etcd and the control plane, and then the workers.
+    """Return the batches: first the control plane and etcd hosts, then the workers.
 
-    Each batch of workers has its share of each zone. Where the work interrupts a host, each of the heads is alone:
-    etcd stops if it loses two of three members.
+    Each zone's workers are spread evenly over the batches. If `interrupts` is true, each control plane or etcd host
+    gets its own batch, because etcd loses quorum if two of three members are down.
     """
     first = [host for host in hosts if host in heads]
-    # As split() deals them out in turn, neighbours come into different batches.
+    # split() assigns hosts round-robin, so sorting by zone spreads each zone over the batches.
     workers = sorted((host for host in hosts if host not in heads), key=zone_of.__getitem__)
     return [*filter(None, [*split(first, 1 if interrupts else size), *split(workers, size)])]
 

@@ -5,10 +5,10 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""An inventory keeps to what was deployed: members, control planes and names.
+"""Keep the inventory consistent with the deployed cluster: etcd members, control plane hosts and names.
 
-Where a list of addresses grows or is sorted, what is counted out of it would move. A cluster holds its data there, so
-that the inventory keeps to what was deployed until somebody names other hosts.
+Roles given as counts would move to other hosts if the node list grows or is reordered. The deployed hosts hold the
+cluster's data, so they keep their roles until the user lists other hosts explicitly.
 """
 
 from __future__ import annotations
@@ -37,9 +37,9 @@ def settle(
     nodes: Sequence[Node],
     mistakes: Mistakes,
 ) -> Options:
-    """The options with the deployed hosts in place of what is counted; written are those that the source file gives.
+    """Return the options with role counts replaced by the deployed hosts.
 
-    Hosts that the file names count: somebody has said so.
+    `written` are the option names set in the source file. An explicit host list is left unchanged.
     """
     known = {str(address) for node in nodes for address in node.addresses}
     kept: dict[str, Entries] = {}
@@ -75,7 +75,7 @@ def settle(
 def check_names(
     deployed: Deployed, nodes: Sequence[Node], names: Sequence[str], mistakes: Mistakes
 ) -> None:
-    """A deployed host keeps its name: Kubernetes and etcd know it by that."""
+    """Report a deployed host that would be renamed. Kubernetes and etcd identify it by its name."""
     members = (*deployed.control_plane, *deployed.etcd, *deployed.hosts)
     known = {member.address: member.name for member in members}
     for node, name in zip(nodes, names, strict=True):
@@ -89,7 +89,7 @@ def check_names(
 
 
 def keep_names(deployed: Deployed, cluster: Cluster) -> None:
-    """Tell Kubespray what a member is called in etcd, where it would count another number, or one that is taken."""
+    """Set etcd_member_name for each member whose name must differ from Kubespray's default, etcd<position>."""
     members = cluster.groups[ETCD]
     taken = {deployed.names[member] for member in members if member in deployed.names}
     found = {}
@@ -97,7 +97,7 @@ def keep_names(deployed: Deployed, cluster: Cluster) -> None:
         counted = f"etcd{number}"
         name = deployed.names.get(member)
         if name is None:
-            # Whoever joins, Kubespray tells it of the others by their numbers here, whatever their names are.
+            # Prefer etcd<position>: Kubespray tells a joining member about its peers by position, ignoring their names.
             numbers = itertools.chain([number], itertools.count(len(members) + 1))
             free = (f"etcd{each}" for each in numbers)
             name = next(each for each in free if each not in taken)

@@ -26,8 +26,7 @@ class Zone(NamedTuple):
 
     name: str
     network: Network
-    # The numbers of the addresses that no host can have (IPv4: network and broadcast,
-    # IPv6: the subnet-router anycast address).
+    # The addresses that no host can have, as integers: network and broadcast for IPv4, subnet-router anycast for IPv6.
     edges: frozenset[int]
 
 
@@ -40,11 +39,11 @@ def _zone(name: str, network: Network) -> Zone:
 
 
 class Zones:
-    """Finds the zone of an address: the longest matching network, else one zone per subnet."""
+    """Finds an address's zone by longest prefix match. If no zones are given, each /24 or /64 is a zone."""
 
     def __init__(self, networks: Mapping[Network, str], valid: bool = True) -> None:
         self.given = bool(networks)
-        # Whether the option was without mistakes: else an address in no zone proves nothing.
+        # False if the `zones` option has errors. Addresses outside all zones are then not reported.
         self.valid = valid
         self.names = frozenset(networks.values())
         self._zones: dict[tuple[int, int, int], Zone] = {}
@@ -59,7 +58,7 @@ class Zones:
         }
 
     def find(self, address: Address) -> Zone | None:
-        """None if zones are given and none of them holds the address."""
+        """Return the address's zone, or None if zones are given and none contains it."""
         if not self.given:
             return self._subnet(address)
         number, version, width = int(address), address.version, address.max_prefixlen
@@ -85,7 +84,7 @@ def _key(network: Network, prefix: int) -> tuple[int, int, int]:
 
 
 def read_zones(value: object, mistakes: Mistakes) -> Zones:
-    """The option zones: zone name -> one network or a list of them."""
+    """Parse the `zones` option, which maps a zone name to one network or a list of networks."""
     if not isinstance(value, Mapping):
         mistakes.add(
             "zones",

@@ -39,14 +39,14 @@ _SCOPES = ("private", "public", "internal", "external")
 _OTHER_ADDRESSES = frozenset(
     ("gateway", "gw", "mask", "netmask", "subnet", "dns", "ntp", "vip", "bmc", "ipmi", "ilo", "idrac")
 )  # fmt: skip
-# Columns that a user could expect to take effect, and the options that do.
+# Columns that a user may expect to take effect but that are ignored, and the options to use instead.
 _OPTIONS = {
     "role": "control_plane, etcd and workers",
     "zone": "zones",
     "port": "vars",
     "user": "vars",
 }
-# Beside a column of virtual machines, the first three may be their hypervisors.
+# If a table also has a _GUESTS column, a _PLACEMENTS column may name the hypervisors instead of the nodes.
 _PLACEMENTS, _GUESTS = ("host", "node", "server"), ("vm", "vmname", "instancename", "machinename")
 _NOT_NODES = _OTHER_ADDRESSES | {"bastion", "jump", "cidr", "network", "lb", "balancer"}
 _EMPTY = ("", "-", "<none>")
@@ -71,7 +71,7 @@ def _key(heading: str) -> str:
 
 
 def _choice(heading: str) -> str:
-    """Unlike _key(), it keeps letters of any script."""
+    """Normalize a heading for selection by name. Unlike _key(), this keeps non-ASCII letters."""
     return re.sub(r"[\W_]+", "", heading.casefold())
 
 
@@ -86,7 +86,7 @@ def is_heading(text: str) -> bool:
 
 
 def names_nodes(key: str) -> bool | None:
-    """Whether the name of an output says that it holds the nodes' addresses. None if it says neither."""
+    """Return whether an output's name suggests that it holds node addresses, or None if the name gives no hint."""
     words = {word.removesuffix("s") if word != "dns" else word for word in _words(key)}
     return (
         False if words & _NOT_NODES else is_heading(key) or bool(words & {*_NAME_HEADINGS}) or None
@@ -94,21 +94,24 @@ def names_nodes(key: str) -> bool | None:
 
 
 def names_other_machines(key: str) -> bool:
-    """A network or a load balancer in the name may only say where the nodes are."""
+    """Return whether the name refers to a bastion or jump host.
+
+    Words such as "network" or "lb" do not count, because they may only describe where the nodes are.
+    """
     return bool({word.removesuffix("s") for word in _words(key)} & {"bastion", "jump"})
 
 
 def choosing(*names: str) -> str:
-    """How to select columns or outputs. Without names, no choice is suggested."""
+    """Return the hint on how to select columns or outputs, with `names` as the example if given."""
     example = ",".join(map(_choice, names)) or "NAME,NAME"
     return f"to choose, append their names to the file name, as in FILE#{example}"
 
 
 def selected(names: Row, only: Sequence[str], mistakes: Mistakes) -> list[int]:
-    """The positions of the chosen names; none if one is missing or ambiguous."""
+    """Return the column positions of the names in `only`, or [] if one is missing or ambiguous."""
     positions = []
     for name in only:
-        # 0.3.0 suggests names without their non-ASCII letters.
+        # Also accept names without their non-ASCII letters, which release 0.3.0 suggests.
         forms: list[Callable[[str], str]] = [
             str.strip,
             _choice,
@@ -154,7 +157,7 @@ def read_rows(
             *(header.cells[rivals[1] if each == rivals[0] else each] for each in columns.values())
         )
         first, second = (show(header.cells[each]) for each in rivals)
-        # A hypervisor's export starts with the guest, and a node cannot be renamed later.
+        # A hypervisor's export lists the guest first. Fail instead of guessing, because a node cannot be renamed later.
         if _is_hypervisor(header, rows, columns, *rivals) or (
             mistakes.is_new_cluster and rivals[1] == 0
         ):
@@ -197,7 +200,7 @@ def read_rows(
 
 
 def _without_prefix(cell: str, is_named: bool) -> str:
-    """IPAM tools write a host as 10.0.0.4/24. 10.0.0.0/24 stays a network."""
+    """Strip the prefix length from a host address such as 10.0.0.4/24 (IPAM style). 10.0.0.0/24 stays a network."""
     try:
         found = ipaddress.ip_interface(cell) if "/" in cell else None
     except ValueError:
@@ -210,7 +213,7 @@ def _without_prefix(cell: str, is_named: bool) -> str:
 
 
 def _likely(header: Row, first: int, second: int) -> list[str]:
-    """The headings of the names, if any, and of the address that nodes usually use among themselves."""
+    """Return the headings to suggest: the name column, if any, and the likely internal address column."""
     is_private = {"private", "internal"} & {*_words(header.cells[first])}
     others = {
         _key(each) for column, each in enumerate(header.cells) if column not in (first, second)
@@ -222,7 +225,7 @@ def _likely(header: Row, first: int, second: int) -> list[str]:
 
 
 def _rivals(header: Row, rows: Sequence[Row], columns: Mapping[str, int]) -> tuple[int, int] | None:
-    """A chosen column that may describe the hypervisor, and the one that would describe the guest."""
+    """Return a chosen column that may describe the hypervisor, and the alternative column for the guest."""
     for field, chosen in columns.items():
         for column, heading in (
             enumerate(header.cells) if _key(header.cells[chosen]) in _PLACEMENTS else ()
@@ -240,7 +243,10 @@ def _rivals(header: Row, rows: Sequence[Row], columns: Mapping[str, int]) -> tup
 def _is_hypervisor(
     header: Row, rows: Sequence[Row], columns: Mapping[str, int], chosen: int, rival: int
 ) -> bool:
-    """Whether the chosen column cannot be the node's: its values repeat, or a named row has an IP column too."""
+    """Return whether the chosen column must be the hypervisor's.
+
+    That is so if its values repeat, or if the table has a name column and the rival is a plain IP address column.
+    """
     values = [row.cell(chosen) for row in rows if row.cell(chosen)]
     is_address_column = all(
         word == "primary" or _ADDRESS_WORD.fullmatch(word) for word in _words(header.cells[rival])
@@ -249,7 +255,7 @@ def _is_hypervisor(
 
 
 def _address_columns(header: Row, rows: Sequence[Row], mistakes: Mistakes) -> dict[str, int]:
-    """The column of each address field; empty after an error."""
+    """Map each address field to its column. Return {} after an error."""
     columns: dict[str, int] = {}
     for column, heading in enumerate(header.cells):
         field = _FIELDS.get(_key(heading), "ip")

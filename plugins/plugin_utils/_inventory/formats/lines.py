@@ -21,7 +21,7 @@ _BULLET = re.compile(r"^[-*]\s+")
 _NAME = re.compile(r"\w[\w.-]*")
 # A mistyped address must not become the name of the host before it.
 _MISTYPED_ADDRESS = re.compile(r"^\d+\.\d|\.\d+$|\.\d+\.\d")
-# The lines that every /etc/hosts has.
+# Matches the default lines of /etc/hosts, such as localhost.
 _STANDARD_HOSTS = re.compile(
     r"(127\.[0-9.]+|::1|f[ef]0[02]::[0-3]?|fe80::1%lo0|255\.255\.255\.255)\s+[A-Za-z]"
 )
@@ -44,7 +44,7 @@ def is_plain(line: str) -> bool:
 def read_lines(
     lines: Sequence[str], source: str, mistakes: Mistakes, strict: bool
 ) -> Iterator[Item]:
-    """The entries of all lines. If plain entries look like address columns, warn, or with strict fail."""
+    """Yield the entries of all lines. If they look like address columns, warn, or fail if `strict` is true."""
     rows = {
         f"{source}, line {number}": line
         for number, line in enumerate(map(_content, lines), 1)
@@ -88,7 +88,7 @@ def _read_line(line: str, place: str, only_line: bool, mistakes: Mistakes) -> li
     addresses = [field for field in fields if is_address(field)]
     names = [field for field in fields if not is_address(field)]
     if not addresses or not all(map(_is_name, names)):
-        # The entry parser explains each word.
+        # Pass the words on unchanged, so that the entry parser reports an error for each invalid one.
         return numbered(place, split_words(line))
     if not names and (len(addresses) == 1 or (only_line and "," not in line)):
         return numbered(place, addresses)

@@ -118,14 +118,17 @@ def _read_chosen(value: Any, place: str, mistakes: Mistakes, only: Sequence[str]
 
 
 def _is_doubtful(key: str, value: dict[str, Any]) -> bool:
-    """The only member with addresses need not be the nodes: theirs may be names, or not assigned yet."""
+    """Return whether `key`, the only output with addresses, may not be the node list.
+
+    The nodes' own output may hold only names, or still be empty.
+    """
     if (named := names_nodes(key)) is not None:
         return not named and len(value) > 1
     return any((each["value"] if _is_output(each) else each) == [] for each in value.values())
 
 
 def _is_infrastructure(key: str, member: Any) -> bool:
-    """A bastion, a subnet or a gateway. Any other list of addresses may be the nodes, whatever its name."""
+    """Return whether an output is a bastion, subnet or gateway. Any other address list may be the nodes."""
     found = member["value"] if _is_output(member) else member
     is_host_list = "/" not in str(found) and (
         not isinstance(found, str) or len(split_words(found)) > 1
@@ -189,7 +192,7 @@ def _read_object(value: dict[str, Any], place: str, mistakes: Mistakes) -> Itera
 
 
 def _is_output(value: object) -> bool:
-    """Whether it is one output of `terraform output -json`."""
+    """Return whether the value is one output of `terraform output -json`."""
     return (
         isinstance(value, dict)
         and "value" in value

@@ -67,7 +67,7 @@ def read_table(
                 row.place,
                 "this may be a second address of the host above; remove the line, or fill its first cell",
             )
-    # Spaces do not show which cell is empty.
+    # In a space-aligned table an empty cell is invisible, so later cells could shift into the wrong column.
     most = max(map(len, map(_addresses, table.rows)), default=0) if table.is_aligned else 0
     for row in table.rows if most > 1 else ():
         if (
@@ -82,7 +82,7 @@ def read_table(
 
 
 def _is_shifted(row: Row, table: _Table, lines: Sequence[str]) -> bool:
-    """Whether its first address stands below a later heading."""
+    """Return whether the row's first address is printed under a later heading than the one it was assigned to."""
     column, (header, line) = (
         _addresses(row)[0],
         (lines[int(each.place.rpartition(" ")[2]) - 1] for each in (table.header, row)),
@@ -103,7 +103,10 @@ def _detect(lines: Sequence[str], source: str) -> _Table | None:
 
 
 def _by_position(lines: Sequence[str]) -> list[str]:
-    """The lines with tabs between their cells, the empty ones too. None unless each cell starts below a heading."""
+    """Convert a space-aligned table to tab-separated lines, preserving empty cells.
+
+    Return [] unless every cell starts directly under a heading.
+    """
     first = next((number for number, line in enumerate(lines) if mentions_address(line)), 0)
     header = next(
         (number for number in reversed(range(first)) if not _RULE.fullmatch(lines[number])), None
@@ -119,7 +122,7 @@ def _by_position(lines: Sequence[str]) -> list[str]:
             if _RULE.fullmatch(line)
             else {cell.start(): cell[0] for cell in _CELL.finditer(line)}
         )
-        # A concatenated table has its own widths.
+        # A repeated header starts a concatenated table, which has its own column widths.
         if [*cells.values()] == headings:
             starts = dict.fromkeys(cells, "")
         if (
@@ -133,7 +136,10 @@ def _by_position(lines: Sequence[str]) -> list[str]:
 
 
 def _parse(lines: Sequence[str], delimiter: str, source: str) -> _Table | None:
-    """The header is the row with the most known headings, one of them above the first address."""
+    """Parse the lines as a table with this delimiter, or return None.
+
+    The header is the row with the most known headings, one of which must be above the first address.
+    """
     try:
         rows = list(_rows(lines, delimiter, source))
     except csv.Error:
