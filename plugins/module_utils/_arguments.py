@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Options that several modules and action plugins have, in one place."""
+"""Argument specs that several modules and action plugins share."""
 
 from __future__ import annotations
 
@@ -32,7 +32,8 @@ LATENCY: dict[str, Any] = {
     "reconnect": {"type": "bool", "default": True},
 }
 
-# Where Kubespray has put things: its programs, what a login at the API needs, and all of it.
+# Kubespray's directory options. PROGRAMS locates binaries, LOGIN adds the kubeconfig directory, and CONFIGURED and
+# PLACES add the containerd and certificate directories.
 PROGRAMS: dict[str, Any] = {"bin_dir": {"type": "path", "default": "/usr/local/bin"}}
 LOGIN: dict[str, Any] = {
     **PROGRAMS,
@@ -60,26 +61,26 @@ def _control(options: dict[str, Any]) -> dict[str, Any]:
     return {"control": {"type": "dict", "apply_defaults": True, "options": options}}
 
 
-# What the action plugin of a module that runs sudo adds to the task's own options.
+# The options that the action plugin adds for a module that runs sudo.
 CONTROL: dict[str, Any] = _control(_SUDO_CONTROL)
 
-# And what that of node_probe adds.
+# The options that the node_probe action plugin adds.
 PROBE_CONTROL: dict[str, Any] = _control(
     {
         **_SUDO_CONTROL,
         "wants": {"type": "str", "no_log": True},
-        # No secret, but long: it would be in the host's log each time.
+        # Not a secret, but too long to appear in the host's log on every run.
         "program": {"type": "str", "no_log": True},
     }
 )
 
 
 def nested(options: dict[str, Any]) -> dict[str, Any]:
-    """The options of one check as the suboptions of a check of many things."""
+    """Wrap the options of a single check as suboptions for node_probe."""
     return {"type": "dict", "apply_defaults": True, "options": options}
 
 
-# Options of one check that are thresholds of the check of many things: by threshold the check and its option.
+# Maps each node_probe threshold to the check and option whose default it supplies.
 THRESHOLDS = {
     "ssh_connect_seconds": ("latency", "max_connect_seconds"),
     "ssh_rtt_ms": ("latency", "max_rtt_ms"),
@@ -89,7 +90,7 @@ THRESHOLDS = {
 
 
 def _by_threshold(check: str, options: dict[str, Any]) -> dict[str, Any]:
-    """The options without the defaults of those that are thresholds."""
+    """Return the options, without the defaults that a threshold supplies."""
     own = {option for of, option in THRESHOLDS.values() if of == check}
     return {
         name: {"type": option["type"]} if name in own else option

@@ -5,10 +5,9 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""A function call that cannot hang its caller.
+"""Run a function in a forked process, so that it can be killed after a timeout.
 
-The system's resolver and the user database have no timeout of their own, and a thread in them
-cannot be ended. A forked process can.
+The system resolver and the user database have no timeout, and a thread that blocks in them cannot be stopped.
 """
 
 from __future__ import annotations
@@ -23,18 +22,18 @@ from typing import Any, NoReturn
 
 
 class ChildError(Exception):
-    """The call gave no result."""
+    """The child process returned no result."""
 
 
 class ChildTimeoutError(ChildError):
-    """The call was still running when the time was up, and has been ended."""
+    """The child process timed out and was killed."""
 
 
 class Child:
-    """A call running in a process of its own. Call result() once: it also ends the process."""
+    """A function call that runs in a child process. Call result() exactly once: it also kills the process."""
 
     def __init__(self, call: Callable[[], Any]) -> None:
-        """Start call, which must return what JSON can carry."""
+        """Start `call`, which must return a JSON-serializable value."""
         self._started = time.monotonic()
         self._reader, writer = os.pipe()
         self._pid = os.fork()
@@ -43,10 +42,9 @@ class Child:
         os.close(writer)
 
     def result(self, timeout: float) -> Any:
-        """Wait for the result until timeout seconds after the start of the call.
+        """Wait for the result until `timeout` seconds after the call started.
 
-        Raises ChildTimeoutError when it is not there by then,
-        ChildError when the call ended without one.
+        Raises ChildTimeoutError on timeout, and ChildError if the child exited without a result.
         """
         try:
             text = self._read(self._started + timeout)

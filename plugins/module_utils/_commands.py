@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Read-only commands of Kubespray's own tasks, with results such as Ansible's modules return."""
+"""Run commands and stat calls with a timeout, returning results in the format of Ansible's modules."""
 
 from __future__ import annotations
 
@@ -15,13 +15,13 @@ import subprocess
 from typing import Any, Mapping
 
 _MAX_OUTPUT = 65536
-# A retry gets this many times the first time limit.
+# The timeout of a retry, as a multiple of the first timeout.
 RETRY_FACTOR = 4
 _TIMEOUT_RC, _STILL_RUNNING = 124, "the command was still running after"
 
 
 class CommandTimeoutError(Exception):
-    """A read-only command timed out twice. command is shown to the user; timeout is the first limit, in seconds."""
+    """A read-only command timed out twice. `command` is shown to the user; `timeout` is the first limit."""
 
     def __init__(self, command: str, timeout: float) -> None:
         super().__init__(
@@ -30,9 +30,9 @@ class CommandTimeoutError(Exception):
 
 
 def run(request: Mapping[str, Any], timeout: float, most: int = _MAX_OUTPUT) -> dict[str, Any]:
-    """The result of one request, of kind "stat" (a path) or "command" (an argv).
+    """Run one request, of kind "stat" (with a path) or "command" (with an argv), and return its result.
 
-    timeout is in seconds; of each output at most so many bytes are kept.
+    `timeout` is in seconds. At most `most` bytes of stdout and of stderr are kept.
     """
     if request["kind"] == "stat":
         return {"changed": False, "stat": _stat(request["path"])}
@@ -76,7 +76,7 @@ def _stat(path: str) -> dict[str, Any]:
 
 def _command(argv: list[str], timeout: float, most: int) -> dict[str, Any]:
     try:
-        # AnsibleModule.run_command knows no timeout.
+        # AnsibleModule.run_command has no timeout.
         done = subprocess.run(  # pylint: disable=ansible-bad-function
             argv,
             stdin=subprocess.DEVNULL,
@@ -100,5 +100,5 @@ def _command(argv: list[str], timeout: float, most: int) -> dict[str, Any]:
 
 
 def _text(output: bytes) -> str:
-    """Output as Ansible's command module returns it: without the line break at its end."""
+    """Decode output and strip trailing newlines, as Ansible's command module does."""
     return output.decode("utf-8", "replace").rstrip("\r\n")

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The names of a host: what it is called, what it should be called, and who can resolve that."""
+"""Check a host's name: whether it is valid, matches the inventory, and resolves."""
 
 from __future__ import annotations
 
@@ -23,38 +23,38 @@ PREPARE = "Run the playbook k8n.cluster.prepare"
 
 # What Kubespray's "Stop if bad hostname" accepts, which is RFC 1123 in lower case.
 _LABEL = re.compile(r"[a-z0-9]([-a-z0-9]*[a-z0-9])?")
-# A node's name becomes the value of its label kubernetes.io/hostname, which has this limit
-# (and Linux allows no more than one character above it).
+# The length limit of a label value: a node's name becomes its kubernetes.io/hostname label. Linux allows only one more
+# character.
 MAX_NAME = 63
-# The longest name that DNS has.
+# The maximum length of a DNS name.
 MAX_FQDN = 253
 
 
 class Lookup(NamedTuple):
-    """What the system's resolver said of one name."""
+    """The result of resolving one name with the system resolver."""
 
     addresses: list[str]
     canonical: str | None
     seconds: float
-    # False where no name server said anything, not even that there is no such name.
+    # False if no DNS server responded, not even with NXDOMAIN.
     answered: bool
 
 
 class Names(NamedTuple):
-    """What a host is called. static is the name in /etc/hostname, None where there is none."""
+    """A host's names. `static` is the name in /etc/hostname, or None."""
 
     kernel: str
     static: str | None
 
 
 class PendingLookup:
-    """A lookup under way in a process of its own."""
+    """A DNS lookup that runs in a child process."""
 
     def __init__(self, name: str) -> None:
         self._child = Child(lambda: _resolve(name))
 
     def result(self, timeout: float) -> Lookup:
-        """The answer, or after timeout seconds the fact that none came. Call it once."""
+        """Return the result, or an unanswered Lookup after `timeout` seconds. Call this only once."""
         try:
             return Lookup(*self._child.result(timeout))
         except ChildError:
@@ -62,11 +62,11 @@ class PendingLookup:
 
 
 def _resolve(name: str) -> Lookup:
-    """Ask as sudo asks for the host's own name: both address families and the canonical name."""
+    """Resolve a name as sudo resolves the host's own: both address families and the canonical name."""
     started = time.monotonic()
     answered, found = True, []
     try:
-        # As bytes, for which Python need not load its tables for international names first.
+        # Pass bytes, so that Python does not have to load its IDNA codec.
         found = socket.getaddrinfo(
             name.encode("ascii"), None, type=socket.SOCK_STREAM, flags=socket.AI_CANONNAME
         )
@@ -81,12 +81,12 @@ def _resolve(name: str) -> Lookup:
 
 
 def read_names(hostname_file: Path = Path("/etc/hostname")) -> Names:
-    """The names this host goes by now."""
+    """Return the host's current kernel and static names."""
     return Names(kernel=os.uname().nodename, static=static_name(_read(hostname_file)))
 
 
 def _read(path: Path) -> str:
-    """The text of a system file; one that cannot be read says nothing."""
+    """Return the content of a file, or an empty string if it cannot be read."""
     try:
         return path.read_text(encoding="utf-8", errors="replace")
     except OSError:
@@ -94,13 +94,13 @@ def _read(path: Path) -> str:
 
 
 def static_name(text: str) -> str | None:
-    """The name in a text of /etc/hostname."""
+    """Parse the name from the content of /etc/hostname."""
     lines = (line.strip() for line in text.splitlines())
     return next((line for line in lines if line and not line.startswith("#")), None)
 
 
 def in_hosts(text: str, name: str) -> bool:
-    """Whether a text of /etc/hosts has a line for this name."""
+    """Return whether the content of /etc/hosts has an entry for this name."""
     for line in text.splitlines():
         _address, *names = line.split("#", 1)[0].split() or [""]
         if name.lower() in (entry.lower() for entry in names):
@@ -129,17 +129,17 @@ def valid_form(name: str) -> str:
 
 
 class HostnameCheck:
-    """Measure the names of this host. The lookup runs from the start on, beside other checks."""
+    """Collect this host's names. The lookup starts at construction, and runs concurrently with other checks."""
 
     def __init__(self, expected: str, timeout: float, renamed: bool | None = None) -> None:
-        """expected: the inventory's name; timeout: seconds for the lookup; renamed: whether it becomes the host's."""
+        """`expected` is the inventory name, and `timeout` the lookup's in seconds. For `renamed`, see own_name()."""
         self._timeout = timeout
         self._names = read_names()
         self._own = own_name(expected, self._names, renamed)
         self._lookup = PendingLookup(self._own)
 
     def measured(self) -> dict[str, Any]:
-        """What a module returns: the control node judges, so that no sentence of a host's is ours."""
+        """Return the raw measurements. The control node evaluates them, so that no message comes from a host."""
         return {
             "names": self._names._asdict(),
             "lookup": self._lookup.result(self._timeout)._asdict(),
@@ -148,16 +148,16 @@ class HostnameCheck:
 
 
 def own_name(expected: str, names: Names, renamed: bool | None) -> str:
-    """The name that the host will have, which sudo looks up; renamed: whether that is the inventory's."""
+    """Return the name that the host will have, which sudo resolves: `expected`, unless `renamed` is False."""
     return names.kernel if renamed is False else expected
 
 
 def judge(
     expected: str, names: Names, lookup: Lookup, hosts: bool, renamed: bool | None = None
 ) -> tuple[dict[str, Any], list[Problem]]:
-    """The values that hostname_check returns, and the problems.
+    """Return the result values of hostname_check, and the problems.
 
-    hosts: whether the name that the host will have is in the hosts file; renamed: as in own_name().
+    `hosts` is true if the host's future name is in /etc/hosts. For `renamed`, see own_name().
     """
     own = own_name(expected, names, renamed)
     matches = names.kernel == expected and names.static == expected

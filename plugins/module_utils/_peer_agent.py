@@ -5,11 +5,11 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What runs on every host while the network between them is measured.
+"""The agent that runs on every host during the network test.
 
-Its source comes through standard input, so it is one file and imports nothing but the standard library, and no more of
-that than it must: its start is most of what the phase costs. A JSON object a line in, one a line out. It leaves
-nothing: it ends when its input ends, and at the latest when a deadline has passed, which each command sets anew.
+Its source is sent through standard input, so it is a single file that imports only the standard library, and as little
+as possible, because startup dominates the test's duration. It reads and writes one JSON object per line. It leaves
+nothing behind: it exits at the end of its input, or after an idle timeout that each command resets.
 """
 
 from __future__ import annotations
@@ -24,53 +24,53 @@ import sys
 import threading
 import time
 
-# Known to mypy by its name; the module typing would take a third of the agent's start.
+# mypy recognizes this name. Importing typing would take a third of the agent's startup time.
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
     from typing import Any, BinaryIO
 
-# Each message begins with the nonce of the run, which no stranger knows, and has a number after it.
+# Each message is the run's secret nonce, followed by a number.
 NONCE_BYTES = 16
 MESSAGE_BYTES = NONCE_BYTES + 8
-# Connections that the listeners hold and that a probe opens, both at a time.
+# The maximum number of concurrent connections that the listeners hold, and that a probe opens.
 _MOST_SERVED = 256
 _MOST_PROBED = 256
-# Connections that wait for a listener, as far as the kernel lets them.
+# The listen backlog, which the kernel may cap.
 _MOST_WAITING = 4096
-# An agent speaks as soon as it is connected: where there is no room, whoever has been silent for so long goes.
+# Agents send as soon as they connect, so at the connection limit, a client that is idle this long is dropped.
 _SILENT_SECONDS = 1.0
-# Results that a busy host may have brought about as well.
+# Results that an overloaded host can also cause.
 _DOUBTFUL = ("timeout", "silent", "closed")
 _UDP_TRIES = 3
 _UDP_SECONDS = 0.4
-# From linux/in.h and linux/in6.h: with "probe" the kernel sets DF and forgets what it believes of the path.
+# From linux/in.h and linux/in6.h. In "probe" mode, the kernel sets DF and ignores its cached path MTU.
 _IP_MTU_DISCOVER, _IPV6_MTU_DISCOVER, _PROBE = 10, 23, 3
 _HEADERS = {socket.AF_INET: 28, socket.AF_INET6: 48}
 _SIZE_BITS = 16
-# What a path may carry where it does not carry the interface's size: common tunnels and links.
+# The MTUs of common tunnels and links, tried if a path does not carry the interface's MTU.
 _SIZES = (8950, 1500, 1492, 1480, 1460, 1450, 1440, 1420, 1400, 1370, 1340, 1280)
-# How often large packets must be lost while a smaller one of the same moment arrives, and how often that is tried.
+# A smaller MTU is confirmed once large packets are lost, while a smaller one arrives, in _LOSSES of _ROUNDS rounds.
 _LOSSES = 3
 _ROUNDS = 10
-# Where nothing goes: to learn from the kernel which address it would use, no packet is sent.
+# A documentation address, used to ask the kernel for its source address. No packet is sent.
 _ELSEWHERE = ("198.51.100.1", 9)
 
 
 class Echo(threading.Thread):
-    """The listeners: they send back what begins with the nonce, and close on everything else."""
+    """The TCP and UDP echo server. It echoes messages that start with the nonce, and rejects anything else."""
 
     def __init__(self, nonce: bytes) -> None:
         super().__init__(daemon=True)
         self._nonce = nonce
         self._poll = select.poll()
         self._listeners: dict[int, socket.socket] = {}
-        # Connections, and when each was heard last.
+        # The open connections, each with the time of its last message.
         self._served: dict[int, tuple[socket.socket, float]] = {}
         self._full = False
 
     def listen(self, protocol: str, address: str, port: int) -> tuple[str, int]:
-        """Open a port, before the start: what became of it, and its number."""
+        """Open a port before the thread starts. Return the status and the port number."""
         family = socket.AF_INET6 if ":" in address else socket.AF_INET
         kind = socket.SOCK_DGRAM if protocol == "udp" else socket.SOCK_STREAM
         listener = socket.socket(family, kind)
@@ -82,7 +82,7 @@ class Echo(threading.Thread):
                 listener.listen(_MOST_WAITING)
         except OSError as exc:
             listener.close()
-            # Who is not root learns of a port below 1024 only that it may not.
+            # Without root, binding a port below 1024 fails with EACCES even if the port is in use.
             if exc.errno == errno.EACCES and protocol == "tcp" and port in _listening():
                 return "in_use", port
             return {errno.EADDRINUSE: "in_use", errno.EACCES: "denied"}.get(
@@ -109,7 +109,7 @@ class Echo(threading.Thread):
         if listener.type == socket.SOCK_DGRAM:
             message, sender = listener.recvfrom(65535)
             if message.startswith(self._nonce):
-                # Never longer than what came.
+                # The reply is never longer than the request.
                 listener.sendto(message[:MESSAGE_BYTES], sender)
             return
         connection = listener.accept()[0]
@@ -119,7 +119,10 @@ class Echo(threading.Thread):
         self._poll.register(connection, select.POLLIN)
 
     def _make_room(self) -> None:
-        """Let nobody in while there is no room: who waits loses nothing, who were thrown out would."""
+        """At the connection limit, drop idle clients and stop accepting.
+
+        A client in the backlog only waits, whereas closing an active one would fail its probe.
+        """
         if len(self._served) >= _MOST_SERVED:
             latest = time.monotonic() - _SILENT_SECONDS
             for number in [each for each, (_who, heard) in self._served.items() if heard < latest]:
@@ -153,12 +156,12 @@ def _bind(listener: socket.socket, address: str, port: int) -> None:
     except OSError as exc:
         if exc.errno != errno.EADDRNOTAVAIL:
             raise
-        # Behind address translation the host does not have the address that the others use.
+        # Behind NAT, the address that other hosts use is not a local one.
         listener.bind(("", port))
 
 
 def _listening() -> set[int]:
-    """The TCP ports that anything on this host listens on."""
+    """Return all listening TCP ports of this host."""
     ports = set()
     for path in ("/proc/net/tcp", "/proc/net/tcp6"):
         try:
@@ -175,12 +178,12 @@ def _name(exc: OSError) -> str:
 
 
 class Attempt:
-    """One port of another host that is being tried. result is None until it is known."""
+    """A non-blocking probe of one port on another host. `result` is None until it finishes."""
 
     def __init__(
         self, protocol: str, address: str, port: int, message: bytes | None, timeout: float
     ) -> None:
-        """Without a message, which an agent sends back, a connection is all that is wanted."""
+        """`message` is for a remote agent to echo. If it is None, a successful connection is enough."""
         self.deadline = time.monotonic() + timeout
         self.result: str | None = None
         self.message = message
@@ -203,7 +206,7 @@ class Attempt:
         return select.POLLIN if self.is_udp or self.connected else select.POLLOUT
 
     def ready(self) -> None:
-        """Go on, now that the socket has something to say."""
+        """Advance the probe after poll() has reported an event on its socket."""
         if self.result is not None:
             return
         try:
@@ -228,7 +231,7 @@ class Attempt:
             self.result = outcome(exc)
 
     def late(self) -> bool:
-        """What to do when the time is up: whether it is given another."""
+        """Handle a timer expiry: resend a UDP packet, or record a timeout. Return whether to keep waiting."""
         if self.is_udp and time.monotonic() < self.deadline:
             try:
                 self.socket.send(self.message or b"")
@@ -240,7 +243,7 @@ class Attempt:
 
 
 def outcome(exc: OSError) -> str:
-    """What an error of a connection says of the port."""
+    """Map a socket error to a probe result."""
     return {
         errno.ECONNREFUSED: "refused",
         errno.ECONNRESET: "closed",
@@ -253,9 +256,9 @@ def outcome(exc: OSError) -> str:
 
 
 def attempt_all(wanted: Iterable[tuple[str, str, int, bytes | None]], timeout: float) -> list[str]:
-    """Try ports, many at a time, each for at most timeout seconds: what became of each, in their order.
+    """Probe ports concurrently, each for at most `timeout` seconds. Return the results in order.
 
-    wanted are protocol, address, port and the message that is to come back.
+    Each item of `wanted` is (protocol, address, port, message to echo).
     """
     results: list[str] = []
     poll = select.poll()
@@ -290,7 +293,7 @@ def attempt_all(wanted: Iterable[tuple[str, str, int, bytes | None]], timeout: f
 
 
 def _due(attempt: Attempt) -> float:
-    """When to do something if nothing has come: a UDP packet is sent again and again."""
+    """Return when the attempt's timer expires: at the next UDP resend, or at the deadline."""
     if attempt.is_udp:
         return min(attempt.deadline, time.monotonic() + _UDP_SECONDS)
     return attempt.deadline
@@ -299,7 +302,10 @@ def _due(attempt: Attempt) -> float:
 def round_trips(
     address: str, port: int, nonce: bytes | None, samples: int, timeout: float
 ) -> list[float]:
-    """Seconds of round trips to a TCP port: of messages to an agent, else (no nonce) of connections. Raises OSError."""
+    """Return TCP round-trip times in seconds. Raises OSError.
+
+    With a nonce, time messages that an agent echoes. Without one, time new connections.
+    """
     seconds = []
     if nonce is None:
         for _number in range(samples):
@@ -324,16 +330,16 @@ def _message(nonce: bytes, number: int) -> bytes:
 
 
 class Path:
-    """The way to one host: which sizes of packets arrive there unfragmented."""
+    """A path MTU probe to one host, which records the packet sizes that arrive unfragmented."""
 
     def __init__(self, address: str, port: int, nonce: bytes) -> None:
-        """Raises OSError."""
+        """Open the UDP socket. Raises OSError."""
         v6 = ":" in address
         family = socket.AF_INET6 if v6 else socket.AF_INET
         self._nonce = nonce
         self._headers = _HEADERS[family]
         self.arrived: set[int] = set()
-        # As arrived, of the round that runs.
+        # Like `arrived`, but only for the current round.
         self.heard: set[int] = set()
         self._round = 0
         self.socket = socket.socket(family, socket.SOCK_DGRAM | socket.SOCK_NONBLOCK)
@@ -345,12 +351,12 @@ class Path:
         self.socket.connect((address, port))
 
     def begin(self) -> None:
-        """A new round: what is sent before it is not heard in it."""
+        """Start a new round. Replies to earlier rounds do not count toward `heard`."""
         self._round += 1
         self.heard = set()
 
     def send(self, size: int) -> bool:
-        """Send a packet of that many bytes; False where the interface does not take it."""
+        """Send a packet of `size` bytes. Return False if it exceeds the interface's MTU."""
         message = _message(self._nonce, self._round << _SIZE_BITS | size)
         try:
             self.socket.send(message + bytes(size - self._headers - len(message)))
@@ -359,7 +365,7 @@ class Path:
         return True
 
     def receive(self) -> None:
-        """Take in what has come."""
+        """Read one reply, and record the size that it acknowledges."""
         try:
             answer = self.socket.recv(MESSAGE_BYTES)
         except OSError:
@@ -381,17 +387,17 @@ def interface_mtus() -> list[int]:
                 found.add(int(file.read()))
         except (OSError, ValueError):
             continue
-    # A UDP packet has no more; what is below is no Ethernet.
+    # 65535 is the largest UDP packet, and an MTU below 1280 is not Ethernet.
     return sorted((size for size in found if 1280 <= size <= 65535), reverse=True)
 
 
 def path_mtus(
     targets: Iterable[tuple[str, int]], nonce: bytes, sizes: list[int] | None = None
 ) -> list[dict[str, int | None]]:
-    """For each address and UDP port of an agent: the MTU of the interface, and the largest packet that arrives.
+    """Return the interface MTU and the largest packet that arrives, for each agent's (address, UDP port).
 
-    largest is None where none does, both where there is no way at all. sizes replaces the MTUs in /sys, which are
-    those of the host even inside a pod's network namespace.
+    "largest" is None if no packet arrives. Both values are None if there is no route. `sizes` replaces the MTUs in
+    /sys, which are the host's even inside a pod's network namespace.
     """
     paths: list[Path | None] = []
     interface: list[int | None] = []
@@ -422,7 +428,7 @@ def path_mtus(
 
 
 def _until_arrived(wanted: list[tuple[Path, list[int]]]) -> None:
-    """Send each size until it has arrived, a few times."""
+    """Send each size until it arrives, up to _UDP_TRIES times."""
     for _try in range(_UDP_TRIES):
         missing = [
             (path, [size for size in sizes if size not in path.arrived]) for path, sizes in wanted
@@ -431,9 +437,9 @@ def _until_arrived(wanted: list[tuple[Path, list[int]]]) -> None:
 
 
 def _confirm(doubtful: list[tuple[Path, int]]) -> None:
-    """Send what has not arrived beside the largest that has, until the difference is sure.
+    """Confirm a reduced path MTU by resending the lost sizes together with the largest size that arrived.
 
-    A host or a network that is too busy loses packets of all sizes, and is no reason to call a path narrow.
+    An overloaded host or network loses packets of all sizes, which must not be reported as a small MTU.
     """
     losses = [0] * len(doubtful)
     for _number in range(_ROUNDS):
@@ -452,7 +458,7 @@ def _confirm(doubtful: list[tuple[Path, int]]) -> None:
 
 
 def _round(wanted: list[tuple[Path, list[int]]]) -> None:
-    """Send these sizes once, and take in what comes back."""
+    """Send each size once, and collect the replies."""
     poll = select.poll()
     by_number = {path.socket.fileno(): path for path, _sizes in wanted}
     for path, sizes in wanted:
@@ -469,7 +475,7 @@ def _round(wanted: list[tuple[Path, list[int]]]) -> None:
 
 
 class Agent:
-    """The commands. Each method takes a command's JSON object and returns the answer's."""
+    """The command handlers. Each takes a command's JSON object and returns the response object."""
 
     def __init__(self, nonce: bytes) -> None:
         self._nonce = nonce
@@ -482,7 +488,7 @@ class Agent:
         return self._probe(command)
 
     def _listen(self, command: dict[str, Any]) -> dict[str, Any]:
-        """ports are [protocol, port]; two more, which the kernel chooses, are to measure with."""
+        """Listen on the command's [protocol, port] pairs, and on one ephemeral TCP and UDP port for measurements."""
         echo = Echo(self._nonce)
         address = command["address"]
         answer = {
@@ -497,9 +503,10 @@ class Agent:
         return answer
 
     def _probe(self, command: dict[str, Any]) -> dict[str, Any]:
-        """targets have address, ports [protocol, port, whether an agent has it], and what else to measure.
+        """Probe each target's ports, and optionally its round-trip time and path MTU.
 
-        samples is the number of round trips, over the first TCP port that is open; mtu the UDP port.
+        A target has "address" and "ports", each [protocol, port, whether an agent listens]. "samples" is the number of
+        round trips over the first open TCP port. "mtu" is the UDP port for the MTU test.
         """
         targets, timeout = command["targets"], command["timeout"]
         flat = [(each["address"], *port) for each in targets for port in each["ports"]]
@@ -508,7 +515,7 @@ class Agent:
             for address, protocol, port, agent in flat
         ]
         found = attempt_all(wanted, timeout)
-        # A busy host or a network that just learns its addresses is no firewall: what got no answer has another chance.
+        # Retry unanswered probes once: a busy host, or a network that is still learning addresses, is not a firewall.
         again = [number for number, result in enumerate(found) if result in _DOUBTFUL]
         for number, result in zip(again, attempt_all([wanted[each] for each in again], timeout)):
             found[number] = result
@@ -533,7 +540,8 @@ class Agent:
             for (protocol, port, agent), result in zip(target["ports"], results)
             if protocol == "tcp" and result == "open"
         ]
-        # An agent's answer says more than a connection, which is all that a service gives.
+        # Prefer an agent's port: an echo is a better measure than the connection time, which is all that a service
+        # offers.
         for port, agent in sorted(usable, key=lambda each: not each[1]):
             nonce = self._nonce if agent else None
             try:
@@ -544,7 +552,7 @@ class Agent:
 
 
 def firewall() -> str | None:
-    """What manages the firewall of this host: ufw, firewalld, or None where neither is seen."""
+    """Return the active firewall manager: "ufw", "firewalld" or None."""
     cgroups = ("/sys/fs/cgroup", "/sys/fs/cgroup/systemd")
     if any(os.path.isdir(f"{each}/system.slice/firewalld.service") for each in cgroups):
         return "firewalld"
@@ -556,7 +564,7 @@ def firewall() -> str | None:
 
 
 def own_address() -> str | None:
-    """The address of the default route, which Kubespray uses where the inventory has none."""
+    """Return the source address of the default route, which Kubespray uses if the inventory sets none."""
     with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as probe:
         try:
             probe.connect(_ELSEWHERE)
@@ -566,7 +574,7 @@ def own_address() -> str | None:
 
 
 def serve(commands: BinaryIO, answers: BinaryIO) -> None:
-    """Answer until the commands end. The first one says with which token to greet, and the nonce."""
+    """Answer commands until the end of input. The first line has the greeting token and the nonce."""
     signal.signal(signal.SIGALRM, signal.SIG_DFL)
     first = json.loads(commands.readline())
     signal.alarm(first["idle"])
@@ -594,5 +602,5 @@ if __name__ == "__main__":
     try:
         serve(sys.stdin.buffer, sys.stdout.buffer)
     except OSError:
-        # Nobody listens any more.
+        # The control node has closed the connection.
         os._exit(1)

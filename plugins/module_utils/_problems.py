@@ -41,7 +41,7 @@ import shlex
 from itertools import groupby
 from typing import Any, Iterable, Iterator, Mapping, Sequence, TypedDict
 
-# The host that has the finding.
+# The host on which the problem was found.
 THIS_HOST = "this host"
 CONTROL_NODE = "the control node"
 CONTROL_PLANE = "a control plane node"
@@ -50,10 +50,10 @@ DIAGNOSE = "To find the cause"
 
 
 class Command(TypedDict):
-    """One line for a POSIX shell.
+    """One command line for a POSIX shell.
 
-    where is THIS_HOST, CONTROL_NODE, CONTROL_PLANE or an inventory host name. user is empty for the user who runs
-    Ansible. purpose is empty, or opens the heading: "To read the log", "If the node is gone", "Then".
+    `where` is THIS_HOST, CONTROL_NODE, CONTROL_PLANE or an inventory host name. `user` is empty for the user who runs
+    Ansible. `purpose` is empty, or starts the heading: "To read the log", "If the node is gone", "Then".
     """
 
     line: str
@@ -65,7 +65,7 @@ class Command(TypedDict):
 def on_host(
     line: str | Sequence[str], host: str = THIS_HOST, *, user: str = "root", purpose: str = ""
 ) -> Command:
-    """A command for the host that has the finding, or for the named one."""
+    """Return a command to run on `host`, by default the host on which the problem was found."""
     return {
         "line": _printable(line if isinstance(line, str) else shlex.join(line)),
         "where": _printable(host),
@@ -89,7 +89,7 @@ def _printable(text: str) -> str:
 
 
 def sections(commands: Iterable[Command]) -> Iterator[tuple[str, list[str]]]:
-    """Each heading with the command lines below it."""
+    """Group consecutive commands by heading, and yield (heading, command lines)."""
     for heading, group in groupby(commands, _heading):
         yield heading, [each["line"] for each in group]
 
@@ -101,7 +101,7 @@ def _heading(command: Command) -> str:
 
 
 class Fix(str):
-    """The complete text of a fix, which still knows its sentences (text) and its commands.
+    """The full text of a fix, as a string that also keeps its `text` and `commands` separately.
 
     Formatting it into another string loses them: use Fix(f"{fix.text} More.", fix.commands).
     """
@@ -110,7 +110,7 @@ class Fix(str):
     commands: tuple[Command, ...]
 
     def __new__(cls, text: str, commands: Iterable[Command] = ()) -> Fix:
-        """If text is a Fix, the commands are added to its own."""
+        """If `text` is itself a Fix, `commands` are appended to its commands."""
         if isinstance(text, Fix):
             commands = (*text.commands, *commands)
             text = text.text
@@ -131,18 +131,18 @@ class _Required(TypedDict):
 
 
 class Problem(_Required, total=False):
-    """One finding.
+    """One problem that a check found.
 
-    id is snake_case and stable; severity is "block" where Kubespray would fail, else "warn";
-    message says what was found and what was wanted; fix is the complete fix, including its commands.
-    commands has them again as data, and is absent if there are none.
+    `id` is a stable snake_case name. `severity` is "block" if Kubespray would fail, otherwise "warn". `message` states
+    the value found and the value required. `fix` is the full text, including its commands. `commands` repeats those as
+    data, and is absent if there are none.
     """
 
     commands: list[Command]
 
 
 def fix_of(problem: Mapping[str, Any]) -> Fix:
-    """The fix of a problem. Commands count only if the text ends with them, so both always agree."""
+    """Return a problem's Fix. Its commands are kept only if the text ends with them, so the two always agree."""
     whole = problem["fix"]
     try:
         commands = [
@@ -169,5 +169,5 @@ def block(problem_id: str, message: str, fix: str, commands: Iterable[Command] =
 
 
 def warn(problem_id: str, message: str, fix: str, commands: Iterable[Command] = ()) -> Problem:
-    """A problem that Kubespray survives."""
+    """A problem that would not make Kubespray fail."""
     return problem_of(problem_id, "warn", message, Fix(fix, commands))

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""May the login use sudo, and how long does sudo take? Found out by a few runs of it."""
+"""Run sudo a few times to find out whether the SSH user may use it, and how long it takes."""
 
 from __future__ import annotations
 
@@ -25,14 +25,14 @@ if TYPE_CHECKING:
 
 # The groups that distributions' sudoers files let use sudo.
 SUDO_GROUPS = ("sudo", "wheel", "admin")
-# A sudo quicker than the first or slower than the second tells enough with one sample.
+# One sample is enough if sudo is faster than the first limit or slower than the second.
 _QUICK_SECONDS = 0.2
 _ENOUGH_SECONDS = 1.0
-# A lookup of the host's own name that takes longer than this is as good as none.
+# A lookup of the host's own name counts as failed after this time.
 _LOOKUP_SECONDS = 5.0
 
-# What sudo and sudo-rs say in the C locale: part of it -> status and what it means, first match
-# counts. After a wrong password sudo also complains that no second one came.
+# Maps substrings of sudo and sudo-rs errors (C locale) to a status and a reason. The first match wins, because after a
+# wrong password sudo also complains that no second one was given.
 _SAYINGS = {
     "must have a tty": ("requires_tty", "sudo requires a terminal"),
     "not in the sudoers file": ("not_permitted", "the user is not in the sudoers file"),
@@ -51,7 +51,7 @@ _SAYINGS = {
     "Interaction is required": ("password_required", "sudo requires a password"),
 }
 PROMPT_UNKNOWN = "prompt_unknown"
-# All that a run of sudo can show, and what it means in words of ours.
+# All possible statuses, and the reasons that this module words itself.
 STATUSES = frozenset(
     {"root", "passwordless", "password_ok", PROMPT_UNKNOWN, "timed_out", "sudo_missing"}
     | {status for status, _meaning in _SAYINGS.values()}
@@ -61,33 +61,33 @@ _RESOLVE_COMPLAINT = "unable to resolve host"
 
 
 class Login(NamedTuple):
-    """Who runs sudo."""
+    """The user who runs sudo."""
 
     user: str
     groups: list[str]
-    # The group of this system that its sudoers file lets use sudo.
+    # The group that grants sudo rights on this system.
     sudo_group: str = SUDO_GROUPS[0]
 
     @property
     def in_sudo_group(self) -> bool:
-        """Whether one of the groups is one that sudoers files commonly permit."""
+        """Whether the user is in a group that commonly grants sudo rights."""
         return any(group in SUDO_GROUPS for group in self.groups)
 
 
 class Finding(NamedTuple):
-    """What the runs of sudo showed."""
+    """The combined result of the sudo runs."""
 
     status: str
     seconds: list[float]
     reason: str
-    # Where sudo wants a terminal: what it says with one.
+    # If sudo requires a terminal, the status of a run with one.
     with_tty: str | None = None
-    # Where it took a password: the line with which it asked for it.
+    # If sudo accepted a password, the prompt that it showed.
     asked: str = PROMPT
 
 
 def current_login() -> Login:
-    """The present user and the groups of this session, which are those that sudo goes by."""
+    """Return the current user with this session's groups, which are the groups that sudo checks."""
     groups = []
     for gid in dict.fromkeys([os.getegid(), *os.getgroups()]):
         try:
@@ -102,7 +102,7 @@ def current_login() -> Login:
 
 
 def _sudo_group() -> str:
-    """The first of the groups that this system has."""
+    """Return the first of SUDO_GROUPS that exists on this system."""
     for name in SUDO_GROUPS:
         try:
             return grp.getgrnam(name).gr_name
@@ -112,7 +112,7 @@ def _sudo_group() -> str:
 
 
 def classify(attempt: Attempt) -> tuple[str, str]:
-    """The status that one run of sudo shows ("ok" where it worked), and the reason."""
+    """Return the status of one sudo run ("ok" on success) and the reason."""
     if attempt.returncode is None:
         return "timed_out", ""
     if attempt.returncode == 0:
@@ -120,15 +120,15 @@ def classify(attempt: Attempt) -> tuple[str, str]:
     for saying, meaning in _SAYINGS.items():
         if saying in attempt.text:
             return meaning
-    # A sudo that is broken or forbidden in a way of its own: its last word is the reason.
+    # An unrecognized error: use sudo's last line as the reason.
     lines = [line for line in attempt.text.splitlines() if _RESOLVE_COMPLAINT not in line]
     return "not_permitted", lines[-1] if lines else f"sudo exited with status {attempt.returncode}"
 
 
 def finds(asked: str, wrapped: bool) -> bool:
-    """Whether Ansible finds the prompt in the line with which sudo asks for a password.
+    """Return whether Ansible would recognize its prompt in sudo's prompt line `asked`.
 
-    wrapped: whether it also finds it within that of sudo-rs.
+    `wrapped` is true if Ansible also recognizes it inside the prompt of sudo-rs.
     """
     return asked.startswith(PROMPT) or (wrapped and f"[sudo: {PROMPT}" in asked)
 
@@ -136,13 +136,13 @@ def finds(asked: str, wrapped: bool) -> bool:
 def probe(
     sudo: Sudo, password: str | None, samples: int, timeout: float, wrapped: bool = False
 ) -> Finding:
-    """Run sudo until its status is known and, where it works, timed samples times; wrapped as in finds()."""
+    """Determine sudo's status and, if it works, time up to `samples` runs. For `wrapped`, see finds()."""
     try:
         finding = _probe(sudo, password, samples, timeout, tty=False)
         if finding.status == "password_ok" and not finds(finding.asked, wrapped):
             finding = finding._replace(status=PROMPT_UNKNOWN, reason=finding.asked)
         if finding.status == "requires_tty":
-            # Without pipelining Ansible has a terminal, and then the rest counts too.
+            # Without pipelining Ansible allocates a terminal, so the result with a terminal matters too.
             behind = _probe(sudo, password, samples, timeout, tty=True)
             finding = Finding("requires_tty", behind.seconds, behind.reason, behind.status)
     except FileNotFoundError:
@@ -161,7 +161,7 @@ def _probe(sudo: Sudo, password: str | None, samples: int, timeout: float, tty: 
         attempt = sudo(password=password, timeout=timeout, tty=tty)
         status, reason = classify(attempt)
         success, used = "password_ok", password
-        # After a wrong password PAM waits on purpose, which says nothing of this host.
+        # Do not time a failed attempt: PAM delays on purpose after a wrong password.
         seconds = [attempt.seconds] if status == "ok" else seconds
     while (
         status == "ok"
@@ -175,7 +175,7 @@ def _probe(sudo: Sudo, password: str | None, samples: int, timeout: float, tty: 
 
 
 class SudoRuns(NamedTuple):
-    """All that was measured for sudo on this host."""
+    """All sudo measurements of this host."""
 
     finding: Finding
     login: Login
@@ -190,9 +190,9 @@ def measure(
     program: Sequence[str] = ("sudo",),
     wrapped: bool = False,
 ) -> SudoRuns:
-    """Run sudo as the present user, and look up the host's own name at the same time.
+    """Run sudo as the current user, and resolve the host's own name concurrently.
 
-    program is sudo with its options; wrapped as in finds().
+    `program` is sudo with its options. For `wrapped`, see finds().
     """
     sudo = partial(run_sudo, program=program)
     started = time.monotonic()
@@ -208,6 +208,6 @@ def measure(
     try:
         login = Login(*login_pending.result(waited + _LOOKUP_SECONDS))
     except ChildError:
-        # The user database does not answer.
+        # The user database did not respond.
         login = Login(str(os.getuid()), [])
     return SudoRuns(finding, login, kernel_name, bool(lookup.addresses))

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The check of sudo: what was measured becomes values and problems."""
+"""Turn the sudo measurements into result values and problems."""
 
 from __future__ import annotations
 
@@ -20,11 +20,10 @@ from ._sudo_run import PROMPT
 
 
 class Control(NamedTuple):
-    """What only the control node knows of the connection.
+    """The connection settings that only the control node knows.
 
-    timeout is the connection's timeout in seconds, after which (and 2 s) Ansible gives up waiting
-    for sudo; None where the connection has none. program is sudo with its options; wrapped_prompt is whether Ansible
-    finds its prompt within that of sudo-rs.
+    `timeout` is the connection's timeout in seconds, or None; Ansible waits for sudo 2 s longer than that. `program` is
+    sudo with its options. `wrapped_prompt` is true if Ansible recognizes its prompt inside that of sudo-rs.
     """
 
     password: str | None
@@ -48,21 +47,21 @@ def control_from(params: dict[str, Any]) -> Control:
 
 
 def hide(password: str) -> str:
-    """The form in which a password is handed to the module.
+    """Encode a password for passing to the module as a no_log parameter.
 
-    It goes there as a no_log parameter, and Ansible blots such a value out of everything that the
-    module returns. A password like "password" must not blot out half of the result's words.
+    Ansible masks a no_log value everywhere in the module's result. Unencoded, a password such as "password" would mask
+    ordinary words.
     """
     return base64.b64encode(password.encode()).decode()
 
 
 def check_sudo(control: Control, samples: int, timeout: float) -> SudoRuns:
-    """Measure sudo for the present user. samples: how often a working one is timed; timeout: seconds for one run."""
+    """Measure sudo for the current user. `samples` is the most runs to time, and `timeout` is seconds per run."""
     return measure(control.password, samples, timeout, control.program, control.wrapped_prompt)
 
 
 def measured(runs: SudoRuns) -> dict[str, Any]:
-    """What a module returns of it: the control node judges, so that no sentence of a host's is ours."""
+    """Return the raw measurements. The control node evaluates them, so that no message comes from a host."""
     return {
         **runs._asdict(),
         "finding": runs.finding._asdict(),
@@ -73,9 +72,9 @@ def measured(runs: SudoRuns) -> dict[str, Any]:
 def judge(
     runs: SudoRuns, control: Control, timeout: float, slow_seconds: float
 ) -> tuple[dict[str, Any], list[Problem]]:
-    """The values that sudo_check returns, and the problems.
+    """Return the result values of sudo_check, and the problems.
 
-    timeout: seconds that one run had; slow_seconds: the median that is still good.
+    `timeout` is the time limit of one run, and `slow_seconds` the highest acceptable median.
     """
     finding, login = runs.finding, runs.login
     seconds = None
@@ -108,7 +107,7 @@ def judge(
 def _median(seconds: Sequence[float]) -> float:
     if len(seconds) == 1:
         return seconds[0]
-    # Only here: to load it takes a host as long as to start Python, and a quick sudo is run once.
+    # Imported here because it takes as long to load as Python does to start, and a fast sudo has only one sample.
     import statistics  # pylint: disable=import-outside-toplevel
 
     return statistics.median(seconds)
@@ -155,7 +154,7 @@ def _permit(login: Login) -> Fix:
 
 
 def _status_problem(status: str, reason: str, login: Login) -> Problem | None:
-    """The problem with a status that has nothing to do with time, if it is one."""
+    """Return the problem for a sudo status, or None. Timeouts and slowness are handled by the caller."""
     if status == "password_required" and login.in_sudo_group:
         return block(
             "sudo_password_required",

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Run sudo once, with bounds on its time and on what it may say."""
+"""Run sudo once, with limits on time and output."""
 
 from __future__ import annotations
 
@@ -22,14 +22,14 @@ from typing import NamedTuple, Protocol, Sequence
 PROMPT = "k8n-cluster-password:"
 _MAX_OUTPUT = 65536
 _MAX_ASKED = 100
-# How often to look whether a sudo has ended whose output somebody else holds open.
+# How often to check whether sudo has exited, in case another process keeps its output pipe open.
 _POLL_SECONDS = 0.2
 
 
 class Attempt(NamedTuple):
-    """One run of sudo. returncode is None where it did not end in time; text is what it said.
+    """One sudo run. `returncode` is None after a timeout, and `text` is the output.
 
-    asked is the line with which it asked for the password, which PROMPT is if sudo has taken that.
+    `asked` is the password prompt that sudo showed, which equals PROMPT if sudo honored the -p option.
     """
 
     returncode: int | None
@@ -39,35 +39,35 @@ class Attempt(NamedTuple):
 
 
 class Sudo(Protocol):
-    """What runs sudo: run_sudo, or a recording of it."""
+    """A function that runs sudo: run_sudo, or a replay of recorded runs."""
 
     def __call__(self, password: str | None, timeout: float, tty: bool) -> Attempt:
-        """Run the command true through sudo, for at most timeout seconds.
+        """Run `true` through sudo, for at most `timeout` seconds.
 
-        Without a password sudo may not ask for one. Cached credentials are neither used nor spent.
-        Raises OSError where there is no sudo, or where the login may not execute it.
+        Without a password, sudo must not prompt. Cached credentials are neither used nor invalidated. Raises OSError if
+        sudo is missing or the user cannot execute it.
         """
 
 
 def run_sudo(
     password: str | None, timeout: float, tty: bool, program: Sequence[str] = ("sudo",)
 ) -> Attempt:
-    """Run the command true through sudo on this host; see Sudo. program is sudo with the options in force.
+    """Run `true` through sudo on this host; see Sudo. `program` is sudo with its configured options.
 
-    The password reaches nothing but sudo's standard input.
+    The password is passed only on sudo's standard input.
     """
     ask = ["-n"] if password is None else ["-S", "-p", PROMPT]
     master, slave = pty.openpty() if tty else (-1, -1)
     started = time.monotonic()
     try:
-        # AnsibleModule.run_command knows neither a timeout nor a terminal.
+        # AnsibleModule.run_command supports neither a timeout nor a terminal.
         process = subprocess.Popen(  # pylint: disable=ansible-bad-function
             [*sudo_with(program, ask), "true"],
             stdin=subprocess.PIPE,
             stdout=subprocess.PIPE,
             stderr=subprocess.STDOUT,
-            # Away from the terminal that Ansible's connection may or may not have: the answer
-            # must not depend on it, and a sudo left behind must not keep the connection open.
+            # Detach from any terminal of Ansible's connection: the result must not depend on it, and a leftover sudo
+            # must not keep the connection open.
             start_new_session=True,
             preexec_fn=(lambda: fcntl.ioctl(slave, termios.TIOCSCTTY, 0)) if tty else None,
             pass_fds=(slave,) if tty else (),
@@ -83,14 +83,14 @@ def run_sudo(
 
 
 def sudo_with(program: Sequence[str], options: Sequence[str]) -> list[str]:
-    """sudo that uses no cached credentials, with more options than those in force."""
+    """Return the sudo command with -k (ignore cached credentials) and the additional `options`."""
     return [program[0], "-k", *program[1:], *options]
 
 
 def asked(output: bytes, password: str | None) -> str:
-    """The line with which sudo asked for the password; empty where it said nothing at all.
+    """Return the password prompt in sudo's output, or an empty string.
 
-    Without PROMPT in any line it is the first one that is no notice: PAM has asked in its own words.
+    If no line contains PROMPT, PAM used its own prompt, so take the first line that ends with a colon.
     """
     lines = [line.strip() for line in output.decode("utf-8", errors="replace").splitlines()]
     with_prompt = [line for line in lines if PROMPT in line]
@@ -102,12 +102,12 @@ def asked(output: bytes, password: str | None) -> str:
 def _converse(
     process: subprocess.Popen[bytes], password: str | None, deadline: float
 ) -> tuple[int | None, bytes]:
-    """Hand over the password and listen until sudo ends or the time is up."""
+    """Send the password, and read the output until sudo exits or the deadline passes."""
     if process.stdin is None or process.stdout is None:
         raise ValueError("the process must have been started with pipes")
     output = b""
     with process.stdout as stdout:
-        # A sudo that ends without reading its input is no error.
+        # It is not an error if sudo exits without reading its input.
         with contextlib.suppress(BrokenPipeError), process.stdin as stdin:
             if password is not None:
                 stdin.write(password.encode() + b"\n")
@@ -133,16 +133,16 @@ def _ready(descriptor: int, timeout: float) -> bool:
 
 
 def _give_up(process: subprocess.Popen[bytes]) -> None:
-    """End what can be ended: a sudo that has become root cannot be killed by its login.
+    """Kill sudo if possible. Once it has become root, the user cannot kill it.
 
-    Its pipes are closed and it has no terminal, so it disturbs nobody until it ends by itself.
+    That is harmless: its pipes are closed, it has no terminal, and it exits by itself.
     """
     with contextlib.suppress(PermissionError):
         process.kill()
 
 
 def clean(output: bytes, password: str | None) -> str:
-    """What sudo said, fit to be shown: no prompt, no password, no control characters."""
+    """Return sudo's output for display, without the prompt, the password and control characters."""
     text = output.decode("utf-8", errors="replace").replace(PROMPT, "")
     if password:
         text = text.replace(password, "********")

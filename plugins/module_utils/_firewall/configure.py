@@ -28,7 +28,7 @@ _TIMER = f"{_ROLLBACK}.timer"
 def configure(
     options: Mapping[str, Any], run: Run, check_mode: bool, root: Path = Path("/")
 ) -> dict[str, Any]:
-    """The result of host_firewall for its options. Raises FirewallError."""
+    """Apply the options of host_firewall, and return the module's result. Raises FirewallError."""
     rules, name = _rules(options), options["name"]
     other = "firewalld" if name == "ufw" else "ufw"
     if _backend(other, run, root).active():
@@ -76,7 +76,10 @@ def configure(
 def confirm(
     name: str, previous: str, run: Run, check_mode: bool, root: Path = Path("/")
 ) -> dict[str, Any]:
-    """Cancel the rollback. previous is the connection that enabled the firewall. Raises FirewallError."""
+    """Cancel the rollback timer. `previous` is the SSH connection that enabled the firewall.
+
+    Raises FirewallError.
+    """
     if previous and previous == ssh.connection(root):
         raise FirewallError(
             f"Ansible reused its SSH connection, so access through {name} is not confirmed and {name} will be "

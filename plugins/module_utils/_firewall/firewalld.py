@@ -43,7 +43,7 @@ _ZONE_FILE = """\
 
 
 class Firewalld:
-    """A Backend. A rule is the name of its policy or zone, and its XML."""
+    """The Backend for firewalld. Each rule is a line with the policy or zone name, followed by the XML."""
 
     disable: Sequence[str] = ("systemctl", "disable", "--now", "firewalld.service")
 
@@ -52,7 +52,7 @@ class Firewalld:
         self._library = root / "usr/lib/firewalld"
         self._directory = root / "etc/firewalld/policies"
         self._zone = root / f"etc/firewalld/zones/{_ZONE}.xml"
-        # Exists from the first write until the reload, so that the next run completes an interrupted one.
+        # A marker file that exists from the first write until the reload, so that a rerun completes an interrupted run.
         self._pending = root / "run/k8n-firewalld-pending"
 
     def installed(self) -> bool:
@@ -88,13 +88,13 @@ class Firewalld:
         ]
         lines += [_rule(name, pods) for name in ("k8n-input", "k8n-forward") for pods in rules.pods]
         lines += [_rule("k8n-forward", source, pods) for source, pods in routes_to_pods(rules)]
-        # A source can be in one zone only, and any zone serves the purpose.
+        # Skip subnets that are already in another zone: a source can be in only one, and any zone will do.
         others = set(self._zone.parent.glob("*.xml")) - {self._zone}
         bound = {each for path in others for each in _sources(path)}
         sources = (f'<source address="{pods}"/>' for pods in rules.pods)
         lines += [f"{_ZONE} {each}" for each in sources if each not in bound]
         if not active or set(lines) != set(current):
-            # A reload discards runtime-only rules, which may be what admits this client. Other clients gain nothing.
+            # Allow SSH from this client only: a reload discards runtime-only rules, which may be what admits it.
             client = ssh.connection.partition(" ")[0].partition("%")[0] if active else ""
             for match in (_port(Ports("tcp", port, port)) for port in ssh.ports):
                 if _rule("k8n-ssh", match=match) not in lines:

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What host_firewall allows, and what it needs from ufw and firewalld."""
+"""The data types of host_firewall, and the interface of its ufw and firewalld backends."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ import ipaddress
 import re
 from typing import Callable, Iterable, NamedTuple, Protocol, Sequence, Tuple
 
-# Returns the exit status, stdout and stderr; status 127 if the command is missing.
+# A function that runs a command and returns its exit status (127 if missing), stdout and stderr.
 Run = Callable[[Sequence[str]], Tuple[int, str, str]]
 _PORT = re.compile(r"([0-9]{1,5})(?:-([0-9]{1,5}))?/(tcp|udp)")
 
@@ -34,7 +34,11 @@ class Ports(NamedTuple):
 
 
 class Rules(NamedTuple):
-    """ports, IP-in-IP and the pods are open to sources, in which "" is any address; public_ports to all."""
+    """The traffic to allow.
+
+    `public_ports` are open to everyone. `ports`, IP-in-IP and `pods` are open to `sources`, in which "" means any
+    address.
+    """
 
     ports: Sequence[Ports]
     public_ports: Sequence[Ports]
@@ -51,32 +55,32 @@ class Ssh(NamedTuple):
 
 
 class Backend(Protocol):
-    """ufw or firewalld. Rules are lines of text, for comparison and for the diff."""
+    """The interface to ufw or firewalld. Rules are lines of text, so that they can be compared and diffed."""
 
     # The command that turns the firewall off, also for the next boot.
     disable: Sequence[str]
 
     def installed(self) -> bool:
-        """Whether its package is installed."""
+        """Return whether the firewall's package is installed."""
 
     def active(self) -> bool:
-        """Whether it filters traffic now."""
+        """Return whether the firewall is currently filtering traffic."""
 
     def current(self) -> list[str]:
         """The rules that an earlier run added."""
 
     def desired(self, rules: Rules, ssh: Ssh, current: list[str], active: bool) -> list[str]:
-        """What current() returns after write()."""
+        """Return the rules that current() should return after write()."""
 
     def write(self, current: list[str], desired: list[str], active: bool) -> None:
         """Store the rules, and load them if the firewall is active."""
 
     def start(self) -> None:
-        """Turn it on."""
+        """Start the firewall."""
 
 
 def checked(run: Run, *argv: str) -> str:
-    """The output of a command that must succeed."""
+    """Run a command and return its output. Raises FirewallError if it fails."""
     status, stdout, stderr = run(argv)
     if status:
         detail = " ".join((stderr or stdout).split())[-500:].rstrip(".")
@@ -88,7 +92,7 @@ def checked(run: Run, *argv: str) -> str:
 
 
 def parse_ports(values: Iterable[str], where: str, errors: list[str]) -> list[Ports]:
-    """The valid values, sorted; a message for each other one is added to errors."""
+    """Return the valid ports, sorted. Append a message to `errors` for each invalid value."""
     found = set()
     for value in values:
         match = _PORT.fullmatch(str(value))
@@ -108,7 +112,7 @@ def parse_subnets(values: Iterable[str], where: str, errors: list[str]) -> list[
     found = set()
     for value in values:
         try:
-            # ipaddress accepts any text as an IPv6 scope.
+            # Make "%" invalid, because ipaddress accepts any text after it as an IPv6 scope.
             found.add(str(ipaddress.ip_network(str(value).replace("%", "?"), strict=False)))
         except ValueError:
             errors.append(
@@ -118,7 +122,7 @@ def parse_subnets(values: Iterable[str], where: str, errors: list[str]) -> list[
 
 
 def routes_to_pods(rules: Rules) -> list[tuple[str, str]]:
-    """Each source with the pod subnet of its IP version."""
+    """Pair each source with the pod subnets of the same IP version."""
     return [
         (source, pods)
         for source in rules.sources

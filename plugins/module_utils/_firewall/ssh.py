@@ -21,7 +21,7 @@ _LISTENING = re.compile(r"^(?:listenaddress |Listen=)\S*:(\d+)\b", re.MULTILINE)
 
 
 def find(run: Run, more: Iterable[int], root: Path) -> Ssh:
-    """The ports of this session, of sshd's configuration and of its socket unit, and those in more."""
+    """Find the SSH ports from this session, sshd's configuration and its socket unit, plus those in `more`."""
     listed = run(["sshd", "-T", "-C", "user=root,host=localhost,addr=127.0.0.1"])[1]
     for unit in ("ssh.socket", "sshd.socket"):
         shown = run(["systemctl", "show", "--property=ActiveState,Listen", unit])[1]

@@ -5,9 +5,9 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The cluster's rules in ufw.
+"""Manage the cluster's rules in ufw.
 
-ufw lists a rule in other words than it was given, so each rule's comment holds the original.
+ufw rewrites a rule when it lists it, so each rule's comment stores the original text.
 """
 
 from __future__ import annotations
@@ -23,7 +23,7 @@ _PER_RULE = 7
 
 
 class Ufw:
-    """A Backend. It has no rule for IP-in-IP, which ufw cannot express and Calico accepts by itself."""
+    """The Backend for ufw. It adds no IP-in-IP rule: ufw cannot express one, and Calico allows that traffic itself."""
 
     disable: Sequence[str] = ("ufw", "disable")
 
@@ -59,7 +59,7 @@ class Ufw:
         for line in desired:
             if line not in current:
                 checked(self._run, "ufw", *line.split(), "comment", f"k8n: {line}")
-        # Listed again, because a new rule replaces an equivalent old one.
+        # List the rules again, because a new rule replaces an equivalent old one.
         for line in self.current() if set(current) - set(desired) else ():
             if line not in desired:
                 checked(self._run, "ufw", *line.replace("allow", "delete allow", 1).split())

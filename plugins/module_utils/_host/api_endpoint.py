@@ -18,18 +18,21 @@ from typing import Any, Mapping, Sequence
 from .files import text
 from .processes import commands
 
-# Longer than the 3 s after which the kernel gives up on ARP, which tells a missing host from dropped packets.
+# Longer than the kernel's 3 s ARP timeout, so that a missing host can be told from dropped packets.
 _CONNECT_SECONDS = 5.0
-# For answers that a correct setup may never send.
+# Timeout for responses that a correct setup may never send.
 _BRIEF_SECONDS = 0.5
 _MAX_ADDRESSES = 3
 
 
 def collect(wants: Mapping[str, Any]) -> dict[str, Any]:
-    """state: unresolved, open, http, refused, timeout, absent or unreachable; None if no connection was tried.
+    """Try to connect to the API endpoint.
 
-    error: the reason; virtual: whether the endpoint is kube-vip's address. absent means that there is a route, but
-    no machine has the address; keepalived then says whether this host may bring it up.
+    "state" is unresolved, open, http, refused, timeout, absent or unreachable, or None if no connection was tried.
+    "error" is the reason. "virtual" is true if the endpoint is kube-vip's address.
+
+    The state absent means that a route exists but no machine has the address. In that case "keepalived" is true if this
+    host may bring the address up.
     """
     wanted = wants.get("api_endpoint")
     found: dict[str, Any] = {"state": None, "error": None, "virtual": False}
@@ -83,7 +86,7 @@ def _connect(address: str, port: int, seconds: float) -> dict[str, Any]:
 
 
 def _is_plain_http(connection: socket.socket) -> bool:
-    """Only a server without TLS answers an invalid TLS record in HTTP."""
+    """Detect a server without TLS: only such a server answers an invalid TLS record with HTTP."""
     try:
         connection.settimeout(_BRIEF_SECONDS)
         connection.sendall(b"\x16\x03\x01\x00\x04\r\n\r\n")

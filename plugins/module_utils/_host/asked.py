@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What a web server is asked, and what it answers."""
+"""Types and constants for HTTP probes."""
 
 from __future__ import annotations
 
@@ -13,14 +13,14 @@ from typing import Callable, NamedTuple
 
 
 class Answer(NamedTuple):
-    """status is what the server said, None where none was reached; error is why not."""
+    """The result of an HTTP request. `status` is None if no server was reached, and `error` gives the reason."""
 
     status: int | None
     error: str | None
 
 
 RATE_LIMITED = 429
-# In OpenSSL's message for an unknown CA, a wrong name and an expired certificate.
+# Part of OpenSSL's error for an unknown CA, a wrong host name or an expired certificate.
 UNTRUSTED = "CERTIFICATE_VERIFY_FAILED"
 
 Ask = Callable[[str, str], Answer]

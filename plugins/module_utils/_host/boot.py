@@ -5,10 +5,10 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""This collection's code in a Python of a host, by way of its standard input: nothing of it lies on the host's disk.
+"""Load this collection's code into a host's Python through standard input, without writing to disk.
 
-A program is the sources of modules, packed. One of them has a function main(request, program), which may start it
-again, as root.
+A "program" is a compressed set of module sources. One module has a function main(request, program), which may start the
+same program again as root.
 """
 
 from __future__ import annotations
@@ -25,29 +25,29 @@ if TYPE_CHECKING:
     from types import ModuleType
     from typing import Sequence
 
-# What such a Python is started with, a constant: it reads code, whose length comes first, and leaves the rest of
-# standard input to it.
+# The fixed bootstrap code for `python -c`. It reads a length, executes that many bytes of standard input, and leaves
+# the rest of the input to that code.
 START = 'import sys;i=sys.stdin.buffer;exec(compile(i.read(int(i.readline())),"k8n","exec"))'
-# Isolated and without site: neither a file of the login nor a package can get in, and it starts twice as fast.
+# Isolated mode without site: the user's files and site packages cannot be imported, and startup is twice as fast.
 OPTIONS = ("-I", "-S", "-c", START)
-# Where a program's modules are, and this one's own name, also where it is the first code.
+# The package of a program's modules, and this module's name. Spelled out, since __name__ is "__main__" on the host.
 PACKAGE = "ansible_collections.k8n.cluster.plugins.module_utils._host"
 NAME = f"{PACKAGE}.boot"
 
 
 def pack(sources: Mapping[str, str]) -> bytes:
-    """The program of these modules, by name; this one must be among them."""
+    """Pack module sources, keyed by module name, into a program. This module must be among them."""
     return zlib.compress(json.dumps(sources).encode(), 9)
 
 
 def opening(program: bytes, echo: int = 0) -> bytes:
-    """What to send first. Echo: how many bytes shall then come back as they are sent, to measure with."""
+    """Return the first message to send. The host then echoes `echo` bytes, for measuring latency."""
     boot = _unpack(program)[NAME].encode()
     return b"%d\n%s%d %d\n" % (len(boot), boot, echo, len(program))
 
 
 def rest(program: bytes, module: str, request: Mapping[str, Any]) -> bytes:
-    """What to send last: main() of this module is called, and what it prints is the answer."""
+    """Return the last message to send, which makes the host call main() of `module` and print the response."""
     return program + json.dumps([module, request]).encode() + b"\n"
 
 
@@ -57,7 +57,7 @@ def _unpack(program: bytes) -> dict[str, str]:
 
 
 class _Modules:
-    """Finds and loads modules that are in memory. It is no importlib.abc.Loader only for the time that one takes."""
+    """Finder and loader for in-memory modules. Not an importlib.abc.Loader, because importing that is slow."""
 
     def __init__(self, sources: Mapping[str, str]) -> None:
         self._sources = sources
@@ -72,7 +72,7 @@ class _Modules:
         return ModuleSpec(name, self, is_package=name in self._packages)  # type: ignore[arg-type] # no Loader: the class says why
 
     def create_module(self, _spec: ModuleSpec) -> None:
-        """Let the import system make it."""
+        """Use the default module creation."""
 
     def exec_module(self, module: ModuleType) -> None:
         name = module.__name__
@@ -81,7 +81,7 @@ class _Modules:
 
 
 def run(stream: BinaryIO) -> None:
-    """The other end of opening() and rest(). Ends the process where it is not told all within a minute."""
+    """Receive opening() and rest() on the host, and call main(). Exits if the input takes more than a minute."""
     signal.alarm(60)
     echo, length = map(int, stream.readline().split())
     while echo > 0:

@@ -5,9 +5,9 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""One request for each client of a Kubespray run other than the runtime: get_url, Helm, the package manager.
+"""Probe downloads as get_url, Helm and the package manager would make them, with one request each.
 
-Each function returns status and error, or an empty result if the download will work.
+Each function returns "status" and "error", or an empty result if the download will work.
 """
 
 from __future__ import annotations
@@ -23,7 +23,7 @@ if TYPE_CHECKING:
 
 _FOUND = (200, 206)
 _DENIED = (401, 403)
-# The real clients use GET, and some servers route nothing else.
+# Statuses after which a HEAD is repeated as a GET: the real clients use GET, and some servers accept nothing else.
 _HEAD_REFUSED = (400, 403, 404, 405, 501)
 _NO_SERVER = (None, 407, 502, 503, 504)
 
@@ -61,7 +61,7 @@ def packages(repository: Repository, seconds: float) -> dict[str, Any]:
 
 
 def _patient(proxies: Mapping[str, str]) -> web.Behavior:
-    """apt and dnf wait 30 s for a response, and Helm 120 s. This is the longest wait of a check."""
+    """Return get_url's behavior with the longest response timeout. apt and dnf wait 30 s, and Helm 120 s."""
     return web.get_url(proxies)._replace(response_seconds=web.RUNTIME_SECONDS)
 
 

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Whether anybody keeps this host's clock."""
+"""Check whether this host's clock is synchronized."""
 
 from __future__ import annotations
 
@@ -16,19 +16,19 @@ from typing import Any, Mapping
 from .container import container
 from .files import names
 
-# Where systemd puts the processes of a service, by the version of cgroups.
+# The cgroups of system services, for cgroup v2 and v1.
 _SLICES = ("sys/fs/cgroup/system.slice", "sys/fs/cgroup/systemd/system.slice")
 _SERVICES = ("chrony", "chronyd", "ntp", "ntpd", "ntpsec", "openntpd", "systemd-timesyncd")
-# Written by systemd-timesyncd when it has set the clock since the host's start.
+# systemd-timesyncd creates this file once it has synchronized the clock after boot.
 _TIMESYNCD = "run/systemd/timesync/synchronized"
-# Of the kernel: the clock is not synchronised.
+# The kernel's status flag for an unsynchronized clock.
 _STA_UNSYNC = 0x40
 # Enough for struct timex, in which status comes after a 32-bit number and four longs.
 _TIMEX_BYTES = 512
 
 
 def collect(_wants: Mapping[str, Any], root: Path = Path("/")) -> dict[str, Any]:
-    """synchronised: whether it is, None where that is not known; services: those that run and keep the time."""
+    """Return "synchronised" (None if unknown) and "services", the time services that are running."""
     running = {name for folder in _SLICES for name in names(root / folder)}
     return {
         "synchronised": _synchronised(root),
@@ -39,14 +39,14 @@ def collect(_wants: Mapping[str, Any], root: Path = Path("/")) -> dict[str, Any]
 def _synchronised(root: Path) -> bool | None:
     if (root / _TIMESYNCD).exists():
         return True
-    # A container's clock is nothing that it could keep.
+    # A container does not control the kernel's clock.
     status = None if container(root) else _status()
     return None if status is None else not status & _STA_UNSYNC
 
 
 def _status() -> int | None:
-    """The status of the kernel's clock, as adjtimex gives it to everybody."""
-    # Only here, since it takes a while to load.
+    """Return the kernel's clock status from adjtimex, which needs no privileges."""
+    # Imported here because it is slow to load.
     import ctypes
 
     try:

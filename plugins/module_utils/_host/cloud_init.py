@@ -32,10 +32,10 @@ _HOSTS_MODULE = re.compile(r"update[-_]etc[-_]hosts(?!\W+once)")
 
 
 def collect(_wants: Mapping[str, Any], root: Path = Path("/")) -> dict[str, Any]:
-    """enabled: whether cloud-init runs at boot. If it does, there are more keys.
+    """Return "enabled" (whether cloud-init runs at boot) and, if it does, its settings.
 
-    settings: the effective value and file of each setting; hosts_module: whether update_etc_hosts runs at every boot;
-    unreadable: the configuration files that could not be read.
+    "settings" has the effective value and file of each setting. "hosts_module" is true if update_etc_hosts runs at
+    every boot. "unreadable" lists the configuration files that could not be read.
     """
     if (
         not any(there(root / path) for path in _BINARIES)

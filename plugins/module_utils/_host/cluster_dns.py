@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The resolv.conf files that the kubelet may get, and whether the inventory's DNS servers answer."""
+"""Read the resolv.conf files that the kubelet may use, and query the inventory's DNS servers."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ _MAX_SERVERS = 16
 
 
 def collect(wants: Mapping[str, Any], root: Path = Path("/")) -> dict[str, Any]:
-    """files: the servers in each file that exists, None if it is unreadable; servers: as in names.py."""
+    """Return "files" (the servers in each existing file, None if unreadable) and "servers" (see names.py)."""
     files: dict[str, list[str] | None] = {}
     for name in wants.get("resolv_confs", ()):
         path = root / name.lstrip("/")

@@ -5,10 +5,10 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""All that is to be known of this host, found out by one process within a bound of time.
+"""Run all host collectors in one process, within a time limit.
 
-A collector is a function of what the control node wants that returns plain values, None for what it could not read. It
-may fail or hang: the others do not notice.
+A collector is a function that takes the control node's request and returns plain values, with None for anything it
+could not read. A collector that fails or hangs does not affect the others.
 """
 
 from __future__ import annotations
@@ -50,13 +50,13 @@ from . import (
 from .container import container
 from .failures import TIMEOUT, describe
 
-# Where the commands of a host are, whatever the login's profile or sudo says.
+# A fixed PATH, independent of the user's profile and of sudo.
 _PATH = "/usr/sbin:/usr/bin:/sbin:/bin:/usr/local/sbin:/usr/local/bin"
 _MOST_REASON = 200
 
 
 class Part(NamedTuple):
-    """A collector, and how long it may take in seconds. last: it starts when the others are done, so as to measure."""
+    """A collector and its timeout. If `last` is true, it runs after the others, so that they do not skew it."""
 
     collect: Callable[[Mapping[str, Any]], dict[str, Any]]
     # Enough for a command and its retry.
@@ -65,10 +65,10 @@ class Part(NamedTuple):
 
 
 class Answer(TypedDict):
-    """What collect() returns.
+    """The result of collect().
 
-    root: whether root found it out; container: what kind of container this host is, None if it is none;
-    found: what each part returned, None where it did not; failed: the reason then.
+    `root` is true if the collectors ran as root. `container` is the host's container type, or None. `found` has each
+    collector's result, or None if it failed, in which case `failed` has the reason.
     """
 
     root: bool
@@ -77,7 +77,7 @@ class Answer(TypedDict):
     failed: dict[str, str]
 
 
-# By the name of their judge in plugin_utils/_checks/host.
+# Keyed by the name of the matching evaluator in plugin_utils/_checks/host.
 PARTS: dict[str, Part] = {
     "api_endpoint": Part(api_endpoint.collect),
     "clock": Part(clock.collect),
@@ -106,7 +106,7 @@ PARTS: dict[str, Part] = {
 
 
 def longest(parts: Mapping[str, Part]) -> float:
-    """The seconds after which collect() has returned, whatever the parts do."""
+    """Return the maximum duration of collect(), in seconds."""
     return sum(
         max((part.seconds for part in parts.values() if part.last is last), default=0.0)
         for last in (False, True)
@@ -114,7 +114,7 @@ def longest(parts: Mapping[str, Part]) -> float:
 
 
 def collect(wants: Mapping[str, Any], parts: Mapping[str, Part]) -> Answer:
-    """Run the parts, each in a thread of its own, but for those that wants["left_out"] names."""
+    """Run each collector in its own thread, except those named in wants["left_out"]."""
     left_out = wants.get("left_out", ())
     parts = {name: part for name, part in parts.items() if name not in left_out}
     found: dict[str, Any] = {}
@@ -140,7 +140,7 @@ def collect(wants: Mapping[str, Any], parts: Mapping[str, Part]) -> Answer:
 
 
 class _Thread(threading.Thread):
-    """One part at work. outcome is its result and the reason why there is none, once it has ended."""
+    """A thread that runs one collector. When it has finished, `outcome` is (result, error message)."""
 
     def __init__(self, part: Part, wants: Mapping[str, Any]) -> None:
         super().__init__(daemon=True)
@@ -151,7 +151,7 @@ class _Thread(threading.Thread):
     def run(self) -> None:
         try:
             self.outcome = self._part.collect(self._wants), ""
-        except Exception as exc:  # one failure must not cost what the other parts found
+        except Exception as exc:  # one failure must not discard the other collectors' results
             self.outcome = None, _reason(exc)[:_MOST_REASON]
 
 
@@ -162,11 +162,11 @@ def _reason(exc: Exception) -> str:
 
 
 def main(wants: Mapping[str, Any], _program: bytes) -> None:
-    """The whole of the process that launch.py starts: prints one line of JSON, and leaves nothing behind."""
-    # A group of processes of its own, unless it has one already.
+    """Entry point of the process that launch.py starts: print one line of JSON, and kill all child processes."""
+    # Start a new process group, unless this process already leads one.
     with contextlib.suppress(OSError):
         os.setsid()
-    # Should even the main thread hang.
+    # A last resort, in case the main thread hangs too.
     signal.alarm(int(longest(PARTS)) + 2)
     os.environ.clear()
     os.environ.update(PATH=_PATH, LC_ALL="C")
@@ -175,6 +175,6 @@ def main(wants: Mapping[str, Any], _program: bytes) -> None:
         sys.stdout.write(f"{text}\n")
         sys.stdout.flush()
     if os.getpgrp() == os.getpid():
-        # With this process all that a part has left behind: a command that hangs, or what it had started.
+        # Kill the whole group, including any hung command that a collector left behind.
         os.killpg(0, signal.SIGKILL)
     os._exit(0)

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Whether this host is a container, which has its kernel and its clock from the machine around it."""
+"""Detect whether this host is a container, which shares the kernel and clock of another machine."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ _MARKS = {"run/.containerenv": "podman", ".dockerenv": "docker"}
 
 
 def container(root: Path = Path("/")) -> str | None:
-    """What kind of container, None if it is none; root is where the host's files lie."""
-    # systemd writes it down when it starts, for those who are not root.
+    """Return the container type, or None if this host is not a container. `root` is the file system root."""
+    # systemd writes this file at startup, and any user can read it.
     kind = line(root / "run/systemd/container")
     return kind or next((name for path, name in _MARKS.items() if (root / path).exists()), None)

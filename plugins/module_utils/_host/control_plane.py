@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""With what the control plane on this host was made: what kubelet reads is what runs."""
+"""Read this host's control plane settings from the static pod manifests, which define what actually runs."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from typing import Any
 from .files import text
 
 API_SERVER = "manifests/kube-apiserver.yaml"
-# Only where Kubespray runs etcd as a service.
+# Exists only if Kubespray runs etcd as a systemd service.
 ETCD_ENV = "/etc/etcd.env"
 _IMAGE = re.compile(r"^\s*(?:- )?image: \S*:v?([0-9]+\.[0-9]+\.[0-9]+)\b", re.MULTILINE)
 # kubeadm quotes a flag that ends with a colon.
@@ -25,10 +25,10 @@ _ENDPOINT = re.compile(r"^containerRuntimeEndpoint *: *[\"']?(\S+?)[\"']?\s*$", 
 
 
 def collect(config: Path) -> dict[str, Any] | None:
-    """None where no API server is to run; config is Kubespray's kube_config_dir.
+    """Return the control plane settings, or None without an API server manifest. `config` is kube_config_dir.
 
-    version is that of the API server, cluster_name None where it is Kubernetes' own default; services and pods are
-    their networks, etcd the URLs of its members in the order of the inventory, runtime kubelet's socket.
+    "version" is the API server's. "cluster_name" is None for the Kubernetes default. "services" and "pods" are the
+    CIDRs. "etcd" has the member URLs in inventory order. "runtime" is the kubelet's CRI socket.
     """
     server = text(config / API_SERVER)
     if server is None:
@@ -57,7 +57,7 @@ def collect(config: Path) -> dict[str, Any] | None:
 
 
 def api_server(manifest: str) -> str:
-    """Where the API server of this host answers, by its manifest: a kubeconfig may lead to another one."""
+    """Return the URL of this host's API server from its manifest. A kubeconfig may point to another server."""
     options = flags(manifest)
     address = options.get("advertise-address", "127.0.0.1")
     host = f"[{address}]" if ":" in address else address
@@ -65,5 +65,5 @@ def api_server(manifest: str) -> str:
 
 
 def flags(manifest: str) -> dict[str, str]:
-    """The flags of a program, by the file that tells kubelet to run it."""
+    """Return the command-line flags in a static pod manifest."""
     return {name: value for _quote, name, value in _OPTION.findall(manifest)}

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Which of the places that Kubespray downloads from the host can reach."""
+"""Check which of Kubespray's download sources this host can reach."""
 
 from __future__ import annotations
 
@@ -19,18 +19,19 @@ _SECONDS_EACH = 6.0
 _SECONDS_ALL = 9.0
 # A download resolves up to three names. The real clients' timeouts start afterwards.
 _LOOKUPS = 3
-# For slow lookups and slow responses together.
+# The maximum extra time for slow lookups and slow responses combined.
 _SECONDS_EXTRA = 18.0
 _MAX_ASKED = 64
 _MAX_ERROR = 200
 
 
 def collect(wants: Mapping[str, Any]) -> dict[str, Any]:
-    """failed: {url, status, error} of URLs of wants, failed_registries: {host, status, error} of its registries.
+    """Probe the download sources in `wants`, and return the failures.
 
-    Of the URLs, {url, machines}, those for this host's machine are asked for, which is returned too. proxies are those
-    that were to be used, without their logins. failed_charts, failed_packages and failed_pulls are present if there
-    are any, and ca_missing if the host lacks the file in https_proxy_cert_file.
+    "failed" has {url, status, error} for each failed URL, and "failed_registries" has {host, status, error}. Only URLs
+    for this host's CPU architecture, returned as "machine", are probed. "proxies" lists the configured proxies without
+    credentials. "failed_charts", "failed_packages" and "failed_pulls" are present only if not empty, and "ca_missing"
+    only if the host lacks the file in https_proxy_cert_file.
     """
     machine = os.uname().machine
     found: dict[str, Any] = {
@@ -63,8 +64,8 @@ def collect(wants: Mapping[str, Any]) -> dict[str, Any]:
 def _requests(
     wants: Mapping[str, Any], machine: str, proxies: Mapping[str, str]
 ) -> Iterator[tuple[str, dict[str, str], Callable[[], dict[str, Any]]]]:
-    """Each request with the key and the subject under which its failure is reported."""
-    # Loaded only where something is asked for: that takes longer than all else here.
+    """Yield (result key, subject, probe function) for each request. A failure is reported under that key."""
+    # Imported here because loading these takes longer than everything else in this module.
     from . import clients, pulls, registry, repositories
 
     verify = wants.get("verify_certificates") is not False
@@ -91,7 +92,7 @@ def _requests(
 
 
 def _at_once(tasks: Sequence[Callable[[], dict[str, Any]]]) -> list[dict[str, Any]]:
-    """What the tasks return, each in a thread of its own; the system's resolver alone may take longer than all."""
+    """Run each task in a thread, and return the results. Enforces a deadline, since the resolver has none."""
     answers: dict[int, dict[str, Any]] = {}
     errors: list[Exception] = []
 
@@ -125,14 +126,14 @@ def _extended(deadline: float) -> float:
 
 
 def without_login(url: str) -> str:
-    """A URL in which nobody finds a password."""
+    """Return the URL without its credentials."""
     scheme, separator, rest = url.rpartition("://")
     # A password may contain an unescaped slash.
     return f"{scheme}{separator}{rest.rpartition('@')[2]}"
 
 
 def without_passwords(error: str, proxies: Mapping[str, str]) -> str:
-    """What went wrong without the proxies' passwords, whoever repeats them."""
+    """Mask the proxy passwords in an error message."""
     for proxy in proxies.values():
         login, at, _host = proxy.rpartition("://")[2].rpartition("@")
         password = login.partition(":")[2] if at else ""

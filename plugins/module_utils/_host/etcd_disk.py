@@ -5,10 +5,10 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""How fast the disk under etcd's data makes a write lasting, measured as etcd writes.
+"""Measure the fsync latency of the disk that holds etcd's data.
 
-etcd's advice (https://etcd.io/docs/latest/op-guide/hardware/#disks) measures with fio: blocks of 2300 bytes, fdatasync
-after each of them. So does this, on a small scale.
+This is a small version of the fio test that etcd recommends (https://etcd.io/docs/latest/op-guide/hardware/#disks):
+write blocks of 2300 bytes, with fdatasync after each.
 """
 
 from __future__ import annotations
@@ -21,11 +21,11 @@ from typing import Any, Callable, Mapping
 
 BLOCK_BYTES = 2300
 _WARM_UP = 20
-# The slowest of a hundred writes is never the 99th percentile, and so decides nothing.
+# With 100 writes per round, a single slow write does not determine the 99th percentile.
 _MAX_WRITES, _MAX_ROUNDS = 100, 20
-# Together, whatever the disk does, about three seconds; a write that hangs is the caller's to give up on.
+# The measurement takes about three seconds at most. The caller must time out a write that hangs.
 _WARM_UP_SECONDS, _ROUND_SECONDS, _ALL_SECONDS = 0.3, 0.4, 2.8
-# Fewer writes say nothing of the slowest hundredth.
+# Fewer writes are too few to estimate the 99th percentile.
 _LEAST_WRITES = 10
 _LEAST_FREE_BYTES = 64 << 20
 _ETCD = "/var/lib/etcd"
@@ -35,11 +35,11 @@ Clock = Callable[[], float]
 
 
 def collect(wants: Mapping[str, Any]) -> dict[str, Any]:
-    """p50_ms and p99_ms of the best round, rounds and writes; folder: where it was measured.
+    """Return "p50_ms" and "p99_ms" of the best round, the "rounds" and "writes" counts, and the "folder" tested.
 
-    All of them None where this is not an etcd member, or where reason says why it could not be measured.
-    wants["fsync_enough_ms"] is the 99th percentile that is good enough to stop at.
-    Nothing remains: the file has no name.
+    All are None if this host is not an etcd member, or if the test failed, in which case "reason" is set. The test
+    stops early once the 99th percentile is at most wants["fsync_enough_ms"]. It writes to an unnamed file, so nothing
+    is left behind.
     """
     nothing: dict[str, Any] = dict.fromkeys(
         ("p50_ms", "p99_ms", "rounds", "writes", "folder", "reason")
@@ -65,7 +65,7 @@ def collect(wants: Mapping[str, Any]) -> dict[str, Any]:
 
 
 def existing(folder: Path) -> Path:
-    """The folder, or the nearest one above it that is there already."""
+    """Return the directory, or its nearest existing ancestor."""
     while not folder.is_dir() and folder != folder.parent:
         folder = folder.parent
     return folder
@@ -74,9 +74,9 @@ def existing(folder: Path) -> Path:
 def measure(
     write: Callable[[bytes], None], enough: float, clock: Clock = time.monotonic
 ) -> list[list[float]]:
-    """The seconds that each write took, by rounds, until one has a 99th percentile of enough seconds at most.
+    """Return the write durations of each round, stopping once a 99th percentile is at most `enough` seconds.
 
-    A slow round may be somebody else's doing: only a disk that is slow in all of them is slow.
+    Other I/O can slow down one round, so a disk counts as slow only if all rounds are slow.
     """
     block = os.urandom(BLOCK_BYTES)
     started = clock()
@@ -87,7 +87,7 @@ def measure(
         if len(rounds[-1]) >= _LEAST_WRITES and _percentile(rounds[-1], 99) <= enough:
             break
     telling = [times for times in rounds if len(times) >= _LEAST_WRITES]
-    # Of a disk so slow that no round has enough writes, all of them are one.
+    # If the disk is so slow that no round has enough writes, merge all rounds into one.
     return telling or ([[seconds for times in rounds for seconds in times]] if rounds else [])
 
 
@@ -115,7 +115,7 @@ def summary(rounds: list[list[float]]) -> dict[str, Any]:
 
 
 def _percentile(times: list[float], percent: int) -> float:
-    """Of less than a hundred writes the slowest is left out: it would be the 99th percentile all alone."""
+    """Return a percentile, never the slowest write, which would otherwise decide the p99 of a small sample."""
     ordered = sorted(times)
     last = len(ordered) - 1
     return ordered[min(last * percent // 100, last - 1) if last else 0]
@@ -128,12 +128,11 @@ def _write(file: int, block: bytes) -> None:
 
 @contextlib.contextmanager
 def _nameless(folder: Path) -> Any:
-    """A file to write to that is gone when it is closed, or when this process is killed."""
+    """Open an unnamed temporary file, which disappears when it is closed or this process is killed."""
     try:
         file = os.open(str(folder), os.O_TMPFILE | os.O_WRONLY, 0o600)
     except OSError:
-        # Not every file system has files without a name.
-        # Only here, since it takes a while to load.
+        # Not every file system supports O_TMPFILE. tempfile is imported here because it is slow to load.
         import tempfile
 
         file, name = tempfile.mkstemp(dir=str(folder), prefix=".k8n-")

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Why a collector failed. By the prefix, the control node tells a crash from a timeout."""
+"""Describe why a collector failed. The prefix lets the control node tell a crash from a timeout."""
 
 from __future__ import annotations
 

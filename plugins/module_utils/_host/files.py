@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Read files of which nothing is sure: neither that they are there, nor that they are short, nor that they are text."""
+"""Read files that may be missing, very large or binary."""
 
 from __future__ import annotations
 
@@ -13,14 +13,14 @@ import os
 from pathlib import Path
 
 _MOST = 2**18
-# A later one hides a file of the same name.
+# systemd's search path. A file in a later directory overrides one of the same name.
 _SYSTEMD_PATH = ("lib", "usr/lib", "usr/local/lib", "run", "etc")
 
 
 def text(path: Path | str, most: int = _MOST) -> str | None:
-    """The text of a file, of which at most so many bytes are read; None where it cannot be read."""
+    """Return up to `most` bytes of a file as text, or None if it cannot be read."""
     try:
-        # A pipe in a file's place would hang the reader.
+        # O_NONBLOCK, because the path could be a FIFO, which would block the open.
         descriptor = os.open(str(path), os.O_RDONLY | os.O_NONBLOCK | os.O_CLOEXEC)
         try:
             data = os.read(descriptor, most)
@@ -34,13 +34,13 @@ def text(path: Path | str, most: int = _MOST) -> str | None:
 
 
 def line(path: Path) -> str | None:
-    """The first line of a file that is not blank, out of 1000 characters; None where there is none."""
+    """Return the first non-blank line within a file's first 1000 bytes, or None."""
     lines = (each.strip() for each in (text(path, 1000) or "").splitlines())
     return next(filter(None, lines), None)
 
 
 def there(path: Path) -> bool:
-    """Whether there is such a file or folder; not where that cannot be seen, as below a folder of root's."""
+    """Return whether the path exists. False if that cannot be checked, as under a root-only directory."""
     try:
         return path.exists()
     except OSError:
@@ -48,7 +48,7 @@ def there(path: Path) -> bool:
 
 
 def assignments(content: str) -> dict[str, str]:
-    """The values in a text of lines such as a shell, or systemd, would read."""
+    """Parse NAME=VALUE lines, as in a shell or systemd environment file."""
     pairs = (
         line.partition("=") for line in content.splitlines() if not line.lstrip().startswith("#")
     )
@@ -56,7 +56,7 @@ def assignments(content: str) -> dict[str, str]:
 
 
 def names(folder: Path) -> list[str]:
-    """The names in a folder, sorted; none where it cannot be read."""
+    """Return the sorted entries of a directory, or an empty list if it cannot be read."""
     try:
         return sorted(os.listdir(str(folder)))
     except OSError:

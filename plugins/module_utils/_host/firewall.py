@@ -25,17 +25,17 @@ _MAX_PORTS = 64
 _TABLES_OF_IPTABLES = (("ip", "filter"), ("ip6", "filter"))
 _IPTABLES = {4: "iptables", 6: "ip6tables"}
 _ZONE = re.compile(r"(?:inet firewalld filter_)?IN_(?!policy_)(.+)_allow")
-# What Kubernetes' own rules drop is not meant for other nodes.
+# Kubernetes' own chains and tables. Their drop rules do not target traffic from other nodes.
 _OWN = tuple(f"chain {name}" for name in ("KUBE-", "cali-", "CILIUM_", "FLANNEL-"))
 _OWN_TABLES = ("kube-proxy", "calico", "flannel-ipv4", "flannel-ipv6")
-# To containers of this host, and through tunnels.
+# Interfaces that lead to local containers or into tunnels, rather than to other hosts.
 _INSIDE = re.compile(
     r"(lo$|docker|br-|cni|cali|flannel|vxlan|tunl|kube-|virbr|veth|lxc|cilium|podman|ovn|tun-|.*\.cali$)"
 )
 
 
 def collect(wants: Mapping[str, Any], root: Path = Path("/")) -> dict[str, Any]:
-    """See closed(). Rules are read only where the kernel has some, since to ask loads its modules."""
+    """Return the result of closed(). nft runs only if nf_tables is loaded, because it would load the module."""
     if os.geteuid() != 0:
         return _unknown("reading the firewall rules requires root")
     modules = text(root / "proc/modules") or ""
@@ -56,7 +56,7 @@ def _versions(flows: Sequence[Mapping[str, Any]]) -> list[int]:
 
 
 def _printed(argv: list[str]) -> str | None:
-    """ "" where there is no such program, None if it fails."""
+    """Return a command's output: an empty string if it is not installed, None if it fails."""
     folders = os.environ.get("PATH", "").split(":")
     if not any(os.access(f"{folder}/{argv[0]}", os.X_OK) for folder in folders):
         return ""
@@ -69,13 +69,15 @@ def closed(
     interfaces: Sequence[str],
     subnets: Sequence[str] = (),
 ) -> dict[str, Any]:
-    """closed and pods: the host and pod flows that are certainly dropped; perhaps: host flows that may be.
+    """Return the flows that the firewall drops.
 
-    rulesets: the output for iptables, ip6tables and nftables; "" if the command is missing, None if it failed.
-    flows: see Flow in plugin_utils/_checks/firewall_flows.py; only protocol and port are required.
-    interfaces: those that lead to other hosts. subnets: the pod and Service subnets, which contain no host.
-    An entry is the flow, the Place where its rules begin, and by and by_policy of the Drop.
-    The lists are None if the rules are not known; reason says why.
+    "closed" and "pods" are the host and pod flows that are certainly dropped. "perhaps" are the host flows that may be.
+    Each entry has the fields of the flow and of its Place, and `by` and `by_policy` of its Drop. If the rules are
+    unknown, the lists are None and "reason" is set.
+
+    `rulesets` has the output for iptables, ip6tables and nftables: "" if the command is missing, None if it failed. For
+    `flows`, see Flow in plugin_utils/_checks/firewall_flows.py; only protocol and port are required. `interfaces` are
+    those that lead to other hosts. `subnets` are the pod and Service subnets, which contain no host.
     """
     if all(printed == "" for printed in rulesets.values()):
         return _unknown(
@@ -99,7 +101,7 @@ def closed(
                         True,
                         drop.sure,
                     ):
-                        # Of iptables-nft: the same rules once more.
+                        # Skip a duplicate: with iptables-nft, the iptables rules also appear in nftables.
                         continue
                     entry = {**flow, **_entry(drop, chains)}
                     if not flow.get("source") and not flow.get("destination"):
@@ -110,7 +112,7 @@ def closed(
 
 
 def _entry(drop: Drop, chains: Mapping[str, Chain]) -> dict[str, Any]:
-    # firewalld tries the zones of sources first, so the last one is that of the interface.
+    # firewalld checks source-based zones first, so the last zone visited is the interface's.
     zones = [match[1] for match in map(_ZONE.fullmatch, drop.visited) if match]
     tool = _tool(drop.place, chains)
     place = drop.place._replace(tool=tool, zone=zones[-1] if zones and tool == "firewalld" else "")
@@ -140,7 +142,7 @@ def _packets(
 
 
 def _drops(packets: Iterator[Packet], chains: Mapping[str, Chain]) -> list[Drop]:
-    """What drops the packets; it is only sure if all of them are dropped."""
+    """Return the drops that apply to the packets. A drop is `sure` only if every packet is dropped."""
     by_interface = [
         [
             drop
@@ -166,7 +168,7 @@ def _chains(tool: str, printed: str | None, version: int) -> dict[str, Chain] | 
         return None
     if printed == "":
         return {}
-    # Read only where there are rules, since it takes a while.
+    # The parsers are imported only if there are rules, because they are slow to load.
     if tool == "nftables":
         from . import nftables
 
@@ -177,7 +179,7 @@ def _chains(tool: str, printed: str | None, version: int) -> dict[str, Chain] | 
 
 
 def _tool(place: Place, chains: Mapping[str, Chain]) -> str:
-    """Who writes these rules: to change them below such a tool does not last."""
+    """Return the tool that manages these rules. Direct changes would be overwritten by ufw or firewalld."""
     if place.table == "firewalld":
         return "firewalld"
     if place[1:3] in _TABLES_OF_IPTABLES:
@@ -189,7 +191,7 @@ def _tool(place: Place, chains: Mapping[str, Chain]) -> str:
 
 
 def _interfaces(root: Path, versions: Sequence[int]) -> list[str]:
-    """The interfaces with routes that lead to other hosts; one without a name if there are none."""
+    """Return the interfaces that have routes to other hosts, or [""] if there are none."""
     routes = (text(root / "proc/net/route") or "").splitlines()[1:]
     names = [words[0] for words in map(str.split, routes) if words]
     if 6 in versions:

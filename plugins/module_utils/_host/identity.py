@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What no two machines may have in common, unless one is a copy of the other."""
+"""Collect the identifiers that must be unique per machine, to detect cloned hosts."""
 
 from __future__ import annotations
 
@@ -20,15 +20,16 @@ from typing import Any, Mapping
 from .files import line, names
 
 _MOST = 32
-# How network plugins and container engines call the links to what runs on the host.
+# The name prefixes of virtual interfaces that CNI plugins and container runtimes create.
 _OF_PODS = re.compile(r"cali|veth|lxc|cilium|kube|nodelocaldns|tap|vxlan|flannel|tunl|wg|dummy")
 _ZERO = re.compile(r"[0:]*")
 
 
 def collect(_wants: Mapping[str, Any], root: Path = Path("/")) -> dict[str, Any]:
-    """machine_id, product_uuid (only root may read it), boot_id: texts or None. macs, host_keys: lists of texts.
+    """Return the host's name, machine ID, product UUID (root only), boot ID, MAC addresses and SSH host keys.
 
-    host_keys are fingerprints as `ssh-keygen -l` shows them. root is where the host's files lie.
+    An unreadable ID is None. Host keys are fingerprints in the format of `ssh-keygen -l`. `root` is the file system
+    root.
     """
     return {
         "hostname": os.uname().nodename,
@@ -41,9 +42,9 @@ def collect(_wants: Mapping[str, Any], root: Path = Path("/")) -> dict[str, Any]
 
 
 def _macs(folder: Path) -> list[str]:
-    """Those of network cards; in a container, which has none, of what it has for them.
+    """Return the MAC addresses of the physical interfaces or, in a container, of its veth uplinks.
 
-    Bridges, tunnels and the links to pods are of the host's own making, and many hosts have the same ones.
+    Bridges, tunnels and pod interfaces are skipped, because many hosts share their addresses.
     """
     links = [name for name in names(folder) if name != "lo"]
     cards = [name for name in links if (folder / name / "device").exists()]
@@ -54,7 +55,7 @@ def _macs(folder: Path) -> list[str]:
 
 
 def _has_peer(link: Path) -> bool:
-    """Whether it is one end of a pair, of which the other one is outside."""
+    """Return whether the interface is one end of a pair, such as a veth."""
     return line(link / "iflink") != line(link / "ifindex")
 
 

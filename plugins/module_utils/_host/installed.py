@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What this host holds of a cluster, by its files alone. No key leaves the host."""
+"""Determine from files alone which parts of a cluster are installed on this host. No key leaves the host."""
 
 from __future__ import annotations
 
@@ -20,9 +20,9 @@ from .files import assignments, names, text, there
 from .x509 import ca_keys
 
 ENCRYPTION = "secrets_encryption.yaml"
-# What cannot be generated again, relative to kube_cert_dir.
+# The keys and certificates that cannot be regenerated, relative to kube_cert_dir.
 KEYS = ("ca.crt", "ca.key", "front-proxy-ca.crt", "front-proxy-ca.key", "sa.key", "sa.pub")
-# In kube_config_dir while a recovery installs the host. A reset or a new operating system removes it.
+# A marker file in kube_config_dir while a recovery installs the host. A reset or an OS reinstall removes it.
 RECOVERING = "k8n-recovering"
 STOPPED_API_SERVER = "kube-apiserver.yaml.stopped"
 # kubeadm init writes this near its end. Without it, no node can have joined.
@@ -37,7 +37,7 @@ _KEY_FIELD = re.compile(
 
 
 def collect(wants: Mapping[str, Any], root: Path = Path("/")) -> dict[str, Any]:
-    """The return values of restore_probe that need no command. wants may have Kubespray's directory variables."""
+    """Return the restore_probe values that need no command. `wants` may set Kubespray's directory variables."""
 
     def at(path: str) -> Path:
         return root / path.lstrip("/")
@@ -82,7 +82,7 @@ def collect(wants: Mapping[str, Any], root: Path = Path("/")) -> dict[str, Any]:
 def etcd_member(
     wants: Mapping[str, Any], root: Path = Path("/")
 ) -> tuple[Mapping[str, str], Mapping[str, str], Path]:
-    """The settings of the service, the flags of the static pod, and the database."""
+    """Return etcd's service environment, its static pod flags, and the path of its database."""
     config = root / (wants.get("kube_config_dir") or "/etc/kubernetes").lstrip("/")
     service = assignments(text(root / ETCD_ENV.lstrip("/")) or "")
     pod = flags(text(config / "manifests/etcd.yaml") or text(config / "etcd.yaml.stopped") or "")
@@ -96,7 +96,7 @@ def etcd_member(
 
 
 def contains(database: Path, key: bytes) -> bool:
-    """Whether an etcd database has this key prefix. One that cannot be read may have it."""
+    """Return whether an etcd database contains this key prefix. True if the file exists but is unreadable."""
     try:
         if not database.stat().st_size:
             return False
@@ -114,7 +114,7 @@ def encryption_keys(configuration: str) -> list[str]:
 
 
 def encryption_secrets(configuration: str) -> Iterator[tuple[str, str, str]]:
-    """The provider, name and base64 of each key. Hosts may have no YAML parser."""
+    """Yield the provider, name and base64 secret of each key. Uses a regex: hosts may have no YAML parser."""
     fields: dict[str, str] = {}
     provider = ""
     for kind, name, value in _KEY_FIELD.findall(re.sub(r"#.*", "", configuration)):
@@ -136,13 +136,13 @@ def _digest(content: str) -> str:
 
 
 def _references(config: Path, service: Mapping[str, str], root: Path) -> Iterator[tuple[str, str]]:
-    """Each component, with a file that it reads when it starts."""
+    """Yield (component, path) for each file that a component reads at startup."""
     options = [("etcd", name, value) for name, value in service.items() if name.startswith("ETCD_")]
     for component in _COMPONENTS:
         manifest = text(config / f"manifests/{component}.yaml") or ""
         paths = _YAML_PATH.findall(manifest)
         mounts = {path for name, path in paths if name == "mountPath"}
-        # The container sees these under another name than the host does.
+        # Mounts whose path in the container differs from the path on the host.
         renamed = tuple(mounts - {path for name, path in paths if name == "path"})
         options += [
             (component, *each)

@@ -17,7 +17,7 @@ from .packet import FORWARD, INPUT, Packet, protocol_name
 from .ruleset import ACCEPT, DROP, GOTO, JUMP, NOTHING, RETURN, Action, Chain, Place, Rule
 
 _VERDICTS = {"ACCEPT": ACCEPT, "DROP": DROP, "REJECT": DROP, "RETURN": RETURN}
-# Targets after which the next rule has its turn.
+# Non-terminating targets: evaluation continues with the next rule.
 _ASIDE = frozenset(
     {"LOG", "NFLOG", "ULOG", "MARK", "CONNMARK", "TRACE", "AUDIT", "CHECKSUM", "SET", "TCPMSS"}
 )
@@ -29,7 +29,7 @@ _MASQUERADE_MARK = "0x4000/0x4000"
 
 
 def parse(text: str, version: int = 4) -> dict[str, Chain]:
-    """The chains of the table filter; the kernel itself comes to INPUT and FORWARD."""
+    """Parse the chains of the filter table. INPUT and FORWARD are the base chains."""
     command, family = ("ip6tables", "ip6") if version == 6 else ("iptables", "ip")
     policies: dict[str, str] = {}
     rules: dict[str, list[Rule]] = {}
@@ -77,7 +77,7 @@ def _action(fits: bool | None, target: Sequence[str]) -> Action:
     how, name = target
     if name in _VERDICTS:
         return Action(fits, _VERDICTS[name])
-    # Another extension is no chain, which is found out where the rules are walked.
+    # The target may be an unknown extension instead of a chain. ruleset.py detects that.
     return Action(fits, GOTO if how == "-g" else JUMP, name)
 
 
@@ -93,7 +93,7 @@ def _fits(options: Sequence[tuple[str, str, bool]], packet: Packet) -> bool | No
 
 
 def _options(words: Sequence[str]) -> list[tuple[str, str, bool]]:
-    """Options with their value ("" without one) and whether they are negated."""
+    """Parse a rule's matches into (option, value, negated). The value is "" if there is none."""
     found = []
     negated = False
     for at, word in enumerate(words):
@@ -107,7 +107,7 @@ def _options(words: Sequence[str]) -> list[tuple[str, str, bool]]:
 
 
 def _option(option: str, value: str, packet: Packet) -> bool | None:
-    """Whether the packet is as an option says; None where unknown."""
+    """Return whether the packet matches an option, or None if that is unknown."""
     if option in ("-m", "--comment"):
         return True
     if option == "-p":

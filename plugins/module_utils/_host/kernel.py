@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Which modules the running kernel has, or could load, and with which options it was built."""
+"""Collect the running kernel's available modules and build options."""
 
 from __future__ import annotations
 
@@ -23,11 +23,13 @@ _OPTION = re.compile(r"^CONFIG_(\w+)=(.*)$", re.MULTILINE)
 def collect(
     wants: Mapping[str, Any], root: Path = Path("/"), release: str | None = None
 ) -> dict[str, Any]:
-    """modules: of each that wants names "loaded", "builtin", "loadable" or None.
+    """Return the state of the kernel modules and build options that `wants` names.
 
-    loads: whether this kernel loads modules at all; tree: whether there are any for it. config: the file that says
-    with which options it was built, None where there is none; options: of each that wants names "y", "m", another
-    value, or None where it was left out. root is where the host's files lie, release the kernel's version.
+    "modules" maps each to "loaded", "builtin", "loadable" or None. "loads" is true if the kernel supports modules, and
+    "tree" if any are installed for it. "config" is the path of the kernel config, or None. "options" maps each option
+    to its value, such as "y" or "m", or None if unset.
+
+    `root` is the file system root, and `release` the kernel version.
     """
     release = release or os.uname().release
     folder = root / "lib/modules" / release
@@ -40,7 +42,7 @@ def collect(
         plain = _plain(name)
         if plain in names:
             found[name] = "loaded"
-        # A module of a kernel has a folder there as soon as it works, wherever it came from.
+        # Every active module has a directory in /sys/module, whether built in or loaded.
         elif (root / "sys/module" / plain).is_dir() or _lists(builtin, plain):
             found[name] = "builtin"
         else:
@@ -56,8 +58,8 @@ def collect(
 
 
 def _options(root: Path, release: str) -> tuple[str | None, dict[str, str]]:
-    """The file with the kernel's options, and all of them without CONFIG_."""
-    # Where kubeadm looks for them, in its order.
+    """Return the path of the kernel config, and its options without the CONFIG_ prefix."""
+    # The same paths, in the same order, that kubeadm searches.
     for path in (
         "proc/config.gz",
         f"boot/config-{release}",
@@ -77,7 +79,7 @@ def _options(root: Path, release: str) -> tuple[str | None, dict[str, str]]:
 
 
 def _unzipped(path: Path, most: int) -> str | None:
-    # Only here, since it takes a while to load.
+    # Imported here because they are slow to load.
     import gzip
     import zlib
 
@@ -89,10 +91,10 @@ def _unzipped(path: Path, most: int) -> str | None:
 
 
 def _plain(name: str) -> str:
-    """The kernel knows no difference between - and _ in a name, files do."""
+    """Normalize a module name. The kernel treats "-" and "_" alike, but file names use either."""
     return name.replace("-", "_")
 
 
 def _lists(index: str, name: str) -> bool:
-    """Whether a list of files such as kernel/net/bridge/br_netfilter.ko.xz has a module."""
+    """Return whether a module index, with lines such as kernel/net/bridge/br_netfilter.ko.xz, lists a module."""
     return f"/{name}.ko" in index or f"/{name.replace('_', '-')}.ko" in index

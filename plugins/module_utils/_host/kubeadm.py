@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""How far kubeadm has come on this host, and what its own preflight would look at beside files and ports."""
+"""Collect kubeadm's progress on this host, and the inputs of its preflight checks other than files and ports."""
 
 from __future__ import annotations
 
@@ -21,19 +21,20 @@ from .files import line, names, text, there
 from .processes import commands
 from .versions import said_by
 
-# Kubespray's own sign that kubeadm has run on a host of the control plane.
+# The file by which Kubespray decides that kubeadm has already run on a control plane host.
 _RAN = "var/lib/kubelet/config.yaml"
 _CONFIG = "/etc/kubernetes"
 _BIN = "/usr/local/bin"
-# kubeadm init makes this near its end; nobody can join without it.
+# kubeadm init creates this ConfigMap near its end. No node can join without it.
 _MADE_LAST = "/api/v1/namespaces/kube-public/configmaps/cluster-info"
 _COMMAND_SECONDS = 4.0
 _VERSION = re.compile(r"[0-9]+\.[0-9]+\.[0-9]+")
-# What a run has started on the host goes on without it. Whoever goes on at once would take it for broken off.
+# How long to wait for a running kubeadm. It outlives an interrupted run, and an immediate rerun would otherwise mistake
+# its partial state for a failure.
 _AT_WORK_SECONDS = 14.0
 _PAUSE_SECONDS = 1.0
 _NETWORKS = "etc/cni/net.d"
-# What a container runtime reads there; without one of these kubelet's node is not Ready.
+# The CNI configuration files that a container runtime reads. Without one, the node is not Ready.
 _OF_NETWORKS = (".conf", ".conflist", ".json")
 _MOST_NETWORKS = 5
 _PROGRAMS = ("losetup", "mount", "cp")
@@ -46,10 +47,12 @@ _UNIFIED = "sys/fs/cgroup/cgroup.controllers"
 
 
 def collect(wants: Mapping[str, Any], root: Path = Path("/")) -> dict[str, Any]:
-    """state() and: forwarding of ipv4 and ipv6, each with its value (None without one), and whether nobody can set it.
+    """Return state() plus the inputs of kubeadm's preflight checks.
 
-    missing: the programs that are nowhere; controllers: those of cgroups, None where they cannot be read.
-    wants may have Kubespray's kube_config_dir, kube_cert_dir and bin_dir; root is where the host's files lie.
+    "forwarding" has the value (None if missing) and read-only state of the IPv4 and IPv6 sysctls. "missing" lists the
+    required binaries that are not installed. "controllers" lists the cgroup controllers, or is None if unreadable.
+
+    `wants` may set Kubespray's kube_config_dir, kube_cert_dir and bin_dir. `root` is the file system root.
     """
     return {
         **state(wants, root),
@@ -68,25 +71,26 @@ def collect(wants: Mapping[str, Any], root: Path = Path("/")) -> dict[str, Any]:
 
 
 def state(wants: Mapping[str, Any], root: Path = Path("/")) -> dict[str, Any]:
-    """How far kubeadm has come, once it is no longer at work or a quarter of a minute is over.
+    """Return kubeadm's progress, after waiting about 15 s at most for a running kubeadm. Arguments as for collect().
 
-    wants and root are as for collect().
+    "ran" is true if Kubespray considers kubeadm to have run. "joined" and "joining" are true if the kubelet has its
+    kubeconfig or its bootstrap kubeconfig, and "ca" if the CA certificate exists. "networks" lists the CNI
+    configuration files. "without_network" is true if kubeadm has run and there is none. In that case "initialized" is
+    whether kubeadm init completed, or None if unknown.
 
-    ran: whether Kubespray takes it for having run; joined and joining: whether kubelet has its own kubeconfig, or the
-    one to get it with; ca: whether the cluster's certificate is there; networks: the names of the network plugins'
-    files, of which one is enough; without_network: whether kubeadm has run and there is none; initialized: then,
-    whether kubeadm init came to its end, None where that is not known; control_plane: as control_plane.py collects it;
-    versions: those of the kubelet of a control plane and of a member's etcd, None where one does not say;
-    timeouts, only if there was one: the command that timed out, under initialized or versions.
+    For "control_plane", see control_plane.py. "versions" has the versions of a control plane host's kubelet and a
+    member's etcd, None if unknown. "timeouts", present only after a timeout, names the command under "initialized" or
+    "versions".
     """
     deadline = time.monotonic() + _AT_WORK_SECONDS
     timeouts: dict[str, str] = {}
     versions = _versions(wants, root, timeouts)
     while True:
-        # Asked first: what it had done by then is seen.
+        # Check for the process before reading the state, so that the state includes all work of a kubeadm that has
+        # exited.
         at_work = _runs("kubeadm", root)
         found = _state(wants, root, timeouts)
-        # A kubelet that has what it needs for it joins by itself.
+        # A running kubelet with a bootstrap kubeconfig completes the join by itself.
         joins = found["joining"] and not found["joined"] and _runs("kubelet", root)
         if not (at_work or joins) or time.monotonic() > deadline:
             optional = {
@@ -134,7 +138,7 @@ def _programs(wants: Mapping[str, Any], root: Path) -> Path:
 def _versions(
     wants: Mapping[str, Any], root: Path, timeouts: dict[str, str]
 ) -> dict[str, str | None]:
-    """An upgrade replaces these before the first API server."""
+    """Return the versions of etcd and the kubelet, which an upgrade replaces before the first API server."""
     config = wants.get("kube_config_dir") or _CONFIG
     used_with = {"etcd": control_plane.ETCD_ENV, "kubelet": f"{config}/{control_plane.API_SERVER}"}
     found = {}
@@ -151,7 +155,7 @@ def _versions(
 
 def _initialized(programs: Path, admin: Path, timeouts: dict[str, str]) -> bool | None:
     kubectl = str(programs / "kubectl")
-    # Proxies would lead elsewhere; --raw leaves no cache behind.
+    # Clear the environment to bypass proxies. With --raw, kubectl writes no cache.
     argv = ["/usr/bin/env", "-i", "PATH=/usr/sbin:/usr/bin:/sbin:/bin"]
     argv += [kubectl, f"--kubeconfig={admin}", "get", "--raw", _MADE_LAST]
     done = run_read_only({"kind": "command", "argv": argv}, _COMMAND_SECONDS)
@@ -159,7 +163,7 @@ def _initialized(programs: Path, admin: Path, timeouts: dict[str, str]) -> bool 
         timeouts["initialized"] = str(CommandTimeoutError("kubectl get", _COMMAND_SECONDS))
     if done["rc"] == 0:
         return True
-    # The server itself says so; one that does not answer, or refuses, tells nothing.
+    # Only NotFound from the server is conclusive. No response, or a denied request, proves nothing.
     return False if "(NotFound)" in done["stderr"] else None
 
 
@@ -173,7 +177,7 @@ def _read_only(path: Path) -> bool:
 def _controllers(root: Path) -> list[str] | None:
     unified = text(root / _UNIFIED)
     if unified is not None:
-        # These two are always there with version 2, and not listed.
+        # cgroup v2 always provides these two, and does not list them.
         return sorted({*unified.split(), "devices", "freezer"})
     listed = text(root / "proc/cgroups")
     if listed is None:

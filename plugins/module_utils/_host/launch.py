@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Start the one process that collects what is to be known of this host, as root where that is possible."""
+"""Start the collector process on this host, as root if possible."""
 
 from __future__ import annotations
 
@@ -23,21 +23,21 @@ from .failures import CRASH, TIMEOUT
 if TYPE_CHECKING:
     from typing import Sequence
 
-    # Only the other process may spend the time to read it.
+    # For type checking only: collect is slow to load, and only the child process needs it.
     from .collect import Answer
 
-# Where one sudo takes longer than this, another one costs more than what it brings.
+# If a sudo call takes longer than this, running the collectors as root is not worth another one.
 _QUICK_SUDO_SECONDS = 5.0
-# What the collectors may take together, with the start of sudo and Python.
+# Timeout for all collectors, including the startup of sudo and Python.
 _SECONDS = 55.0
 _MOST_ANSWER = 2**18
 _COLLECT = f"{boot.PACKAGE}.collect"
-# What a host is asked comes through standard input, where nobody else can read it.
+# The request goes through standard input, where other users cannot read it.
 _PYTHON = (sys.executable or "python3", *boot.OPTIONS)
 
 
 class LaunchError(Exception):
-    """The process gave no answer; the text says why."""
+    """The collector process returned no result."""
 
 
 def launch(
@@ -47,10 +47,10 @@ def launch(
     program: bytes,
     command: Sequence[str] = ("sudo",),
 ) -> Answer:
-    """What collect() returned: as root if sudo (what the check of sudo found) is quick and works, else as the login.
+    """Run collect() in a new process: as root if sudo works and is fast, otherwise as the SSH user.
 
-    password: what the check of sudo was given; command: sudo with its options. Where no process gives an answer, failed
-    has the reason under "".
+    `sudo` is the result of the sudo check, `password` the password that it used, and `command` sudo with its options.
+    If no process returns a result, "failed" has the reason under the key "".
     """
     request = boot.opening(program) + boot.rest(program, _COLLECT, wants)
     reason = ""
@@ -59,7 +59,7 @@ def launch(
             return _run([*argv, *_PYTHON], first + request, password)
         except LaunchError as exc:
             reason = str(exc)
-            # A second run without root would hide this behind "only root may read it".
+            # Do not retry without root: permission errors would then hide the crash or timeout.
             if reason.startswith((CRASH, TIMEOUT)):
                 break
     return {"root": False, "container": None, "found": {}, "failed": {"": reason}}
@@ -68,12 +68,12 @@ def launch(
 def _ways(
     sudo: Mapping[str, Any], password: str | None, command: Sequence[str]
 ) -> Sequence[tuple[Sequence[str], bytes]]:
-    """What to put in front of the command, and of its input: the ways to run it, best first."""
+    """Return the ways to start the process, best first, each as (command prefix, stdin prefix)."""
     as_login: tuple[Sequence[str], bytes] = ((), b"")
     status = sudo["status"]
     if status == "passwordless" and sudo["seconds"]["median"] <= _QUICK_SUDO_SECONDS:
         return (sudo_with(command, ["-n"]), b""), as_login
-    # The prompt that is unknown to Ansible is not waited for here.
+    # prompt_unknown works too, because the password is sent without waiting for a prompt.
     if (
         status in ("password_ok", "prompt_unknown")
         and sudo["seconds"]["median"] <= _QUICK_SUDO_SECONDS
@@ -85,7 +85,7 @@ def _ways(
 
 def _run(argv: Sequence[str], text: bytes, password: str | None) -> Answer:
     try:
-        # AnsibleModule.run_command knows no timeout.
+        # AnsibleModule.run_command has no timeout.
         process = subprocess.Popen(  # pylint: disable=ansible-bad-function
             argv,
             stdin=subprocess.PIPE,
@@ -98,7 +98,7 @@ def _run(argv: Sequence[str], text: bytes, password: str | None) -> Answer:
     try:
         answer, complaint = process.communicate(text, _SECONDS)
     except subprocess.TimeoutExpired as exc:
-        # A sudo that has become root ends by itself, since its child does.
+        # A sudo that has become root cannot be killed, but exits when its child times out.
         with contextlib.suppress(PermissionError):
             process.kill()
         raise LaunchError(f"{TIMEOUT}the collectors did not finish in {_SECONDS:g} s") from exc

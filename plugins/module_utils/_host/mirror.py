@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Whether what Kubespray downloads is whole where this host gets it from: files by checksum, images by digest."""
+"""Verify Kubespray's downloads on this host's mirror: files by checksum, images by digest."""
 
 from __future__ import annotations
 
@@ -22,16 +22,16 @@ from .pulls import ACCEPT, MAX_MANIFEST, sources
 _SECONDS_EACH_STEP = 30.0
 _AT_ONCE = 4
 _BLOCK = 1 << 20
-# Such as the page of a login, which some servers give whoever asks.
+# For example, a login page that some servers return for every request.
 _NO_IMAGE = "the registry's response is not an image manifest"
 
 
 class _WrongError(Exception):
-    """Something is there, and not what it should be."""
+    """A file or image exists, but has the wrong content."""
 
 
 def collect(wants: Mapping[str, Any]) -> dict[str, Any]:
-    """What is wrong with the files and images of wants, as the module mirror_check has them: {name, status, error}."""
+    """Check the files and images in `wants`. Return {name, status, error} for each one that fails."""
     proxies = wants["proxies"]
     opened = web.opener(
         proxies, _SECONDS_EACH_STEP, wants["verify_certificates"], web.get_url(proxies)
@@ -44,7 +44,7 @@ def collect(wants: Mapping[str, Any]) -> dict[str, Any]:
         except _WrongError as exc:
             answer = Answer(200, str(exc))
         except (AttributeError, KeyError, TypeError):
-            # JSON of another form.
+            # The JSON has an unexpected structure.
             answer = Answer(200, _NO_IMAGE)
         except web.ERRORS as exc:
             answer = web.said(exc)
@@ -61,7 +61,7 @@ def collect(wants: Mapping[str, Any]) -> dict[str, Any]:
 
 
 def _file(opened: Any, file: Mapping[str, Any]) -> None:
-    """Fetch it and keep nothing of it."""
+    """Download a file and verify its checksum, without storing it."""
     algorithm = file["checksum"].partition(":")[0]
     digest, size = hashlib.new(algorithm), 0
     with opened("GET", file["name"], {}) as answer:
@@ -74,7 +74,7 @@ def _file(opened: Any, file: Mapping[str, Any]) -> None:
 
 
 def _image(proxies: Mapping[str, str], image: Mapping[str, Any]) -> None:
-    """Its manifest, and for each architecture all that belongs to it."""
+    """Verify an image's manifest, and its config and layers for each architecture."""
     name = reference.parse(image["name"])
     if name is None:
         raise _WrongError("its name is not a valid image reference")
@@ -90,7 +90,7 @@ def _image(proxies: Mapping[str, str], image: Mapping[str, Any]) -> None:
         for architecture in image["architectures"]:
             _whole(opened, base, manifest, architecture)
         return
-    # An endpoint that withheld its answer may have the image. Otherwise, a 404 tells more than no connection.
+    # Report a 401 or a rate limit first, since that endpoint may have the image. Then a 404, then connection errors.
     errors.sort(key=lambda exc: {401: 0, RATE_LIMITED: 0, 404: 1}.get(web.said(exc).status or 0, 2))
     raise errors[0] if errors else _WrongError("no registry endpoint is configured for the image")
 

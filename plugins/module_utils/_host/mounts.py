@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What is mounted where, from the kernel's own list."""
+"""Parse the kernel's mount table."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ _ESCAPE = re.compile(r"\\([0-7]{3})")
 
 
 class Mount(NamedTuple):
-    """A mount: its point, the type of its file system, its options and those of the file system below."""
+    """A mount. `kind` is the file system type. `options` has both the mount and the superblock options."""
 
     point: str
     kind: str
@@ -24,7 +24,7 @@ class Mount(NamedTuple):
 
 
 def parse(text: str) -> list[Mount]:
-    """The mounts in a text of /proc/self/mountinfo, in the order in which they cover each other."""
+    """Parse /proc/self/mountinfo. The order is kept, since later mounts cover earlier ones."""
     found = []
     for line in text.splitlines():
         left, separator, right = line.partition(" - ")
@@ -36,7 +36,7 @@ def parse(text: str) -> list[Mount]:
 
 
 def of_path(mounts: list[Mount], path: str) -> Mount | None:
-    """The mount in which a path without symbolic links lies; None where nothing is mounted."""
+    """Return the mount that contains a path, or None. The path must contain no symlinks."""
     best = None
     for mount in mounts:
         point = mount.point.rstrip("/")
@@ -48,5 +48,5 @@ def of_path(mounts: list[Mount], path: str) -> Mount | None:
 
 
 def _plain(text: str) -> str:
-    """A path without the kernel's escapes for blanks and the like."""
+    """Decode the kernel's octal escapes in a path, such as the one for a space."""
     return _ESCAPE.sub(lambda match: chr(int(match[1], 8)), text)

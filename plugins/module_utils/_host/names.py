@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The name servers of the host, each asked directly: does it answer, and how fast."""
+"""Query each of the host's DNS servers directly, and measure its response time."""
 
 from __future__ import annotations
 
@@ -22,33 +22,33 @@ from typing import Any, Mapping, NamedTuple
 from .files import text
 
 _MAX_SERVERS = 8
-# Of IPv6 with its interface, and somewhat more.
+# Long enough for an IPv6 address with an interface suffix.
 _MAX_ADDRESS = 80
-# A question is asked again as a resolver would: packets of UDP get lost.
+# When to resend a query, as a resolver would, because UDP packets can be lost.
 _ASK_AGAIN_SECONDS = (0.7, 1.4)
 # The read timeout of CoreDNS's forward plugin.
 _TIMEOUT_SECONDS = 2.0
 # Below the collector's own time limit.
 _MAX_SECONDS = 25
 _MAX_ATTEMPTS = 5
-# The root's name servers, which every resolver has at hand, and then localhost, since the first question is one that
-# some drop for fear of being misused. Refusing is an answer, too.
+# First query the root NS records, which every resolver has cached. Then query localhost, because some servers drop the
+# first query to prevent abuse. A refusal also counts as a response.
 _QUESTIONS = (b"\x00" + struct.pack("!HH", 2, 1), b"\x09localhost\x00" + struct.pack("!HH", 1, 1))
 _RESOLVED_STUBS = ("127.0.0.53", "127.0.0.54")
 _PORT = 53
 
 
 class Resolver(NamedTuple):
-    """How a DNS client waits. It makes another attempt only if no server has answered."""
+    """The timeout and attempts of a DNS client. It retries only if no server has responded."""
 
     timeout: float
     attempts: int = 1
 
     @classmethod
     def of(cls, configured: str) -> Resolver:
-        """glibc with this resolv.conf."""
+        """Return the settings that glibc uses with this resolv.conf."""
         lines = " ".join(re.findall(r"(?m)^options([ \t].*)", configured))
-        # glibc reads a value with atoi, so one that is no number is 0.
+        # glibc parses values with atoi, so a non-numeric value is 0.
         found = re.findall(r"(?<=\s)(timeout|attempts):\s*([-+]?[0-9]{1,9})?", lines)
         options = {name: int(value or 0) for name, value in found}
         return cls(
@@ -58,15 +58,14 @@ class Resolver(NamedTuple):
 
 
 def collect(_wants: Mapping[str, Any], root: Path = Path("/")) -> dict[str, Any]:
-    """servers: {address, ms, error} for each; ms is None without an answer.
+    """Return "servers", with {address, ms, error} for each DNS server. "ms" is None without a response.
 
-    None where /etc/resolv.conf cannot be read. Those that systemd-resolved asks are among them.
-    no_attempts is present if glibc would not ask them at all.
-    root is where the host's files lie.
+    The upstream servers of systemd-resolved are included. "servers" is None if /etc/resolv.conf is unreadable.
+    "no_attempts" is present if glibc would not query them at all. `root` is the file system root.
     """
     configured = text(root / "etc/resolv.conf")
     if configured is None:
-        # Without the file the resolver asks this host itself.
+        # Without the file, the resolver queries localhost.
         missing = not (root / "etc/resolv.conf").exists() and (root / "etc").is_dir()
         return {"servers": [] if missing else None}
     addresses = name_servers(configured)
@@ -90,7 +89,7 @@ def name_servers(configured: str) -> list[str]:
 def ask(
     addresses: list[str], port: int = _PORT, resolver: Resolver | None = None
 ) -> list[dict[str, Any]]:
-    """What each name server said to one small question, all of them asked at the same time."""
+    """Send one small query to all servers concurrently. Return each server's response time or error."""
     asked = [_Server(address, port) for address in addresses]
     try:
         _wait(asked, resolver or Resolver(_TIMEOUT_SECONDS))
@@ -101,7 +100,7 @@ def ask(
 
 
 class _Server:
-    """One name server. ms: how long its answer took; error: why there is none."""
+    """The query state of one DNS server. `ms` is the response time; `error` is the reason if there is none."""
 
     def __init__(self, address: str, port: int) -> None:
         self.address = address
@@ -110,7 +109,7 @@ class _Server:
         self.socket: socket.socket | None = None
         self._sent: dict[bytes, float] = {}
         try:
-            # Never looks a name up.
+            # AI_NUMERICHOST prevents a DNS lookup.
             family, kind, protocol, _name, where = socket.getaddrinfo(
                 address, port, type=socket.SOCK_DGRAM, flags=socket.AI_NUMERICHOST
             )[0]
@@ -125,7 +124,7 @@ class _Server:
         return self.socket is not None and self.ms is None and self.error is None
 
     def send(self) -> None:
-        """Ask, with a number that only an answer to this very question has."""
+        """Send a query with a random ID, so that a response can be matched to it."""
         number = os.urandom(2)
         self._sent[number] = time.monotonic()
         header = number + struct.pack("!HHHHH", 0x0100, 1, 0, 0, 0)
@@ -138,7 +137,7 @@ class _Server:
             self._fail(exc)
 
     def receive(self) -> None:
-        """Take what has come in."""
+        """Read a pending response, and record the response time."""
         if self.socket is None:
             return
         try:
@@ -149,7 +148,7 @@ class _Server:
             self._fail(exc)
             return
         sent = self._sent.get(answer[:2])
-        # The first bit of the third byte says that it is an answer.
+        # The top bit of the third byte (QR) marks a response.
         if sent is not None and len(answer) >= 12 and answer[2] & 0x80:
             self.ms = round((time.monotonic() - sent) * 1000, 1)
 

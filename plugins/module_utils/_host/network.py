@@ -18,7 +18,7 @@ from .output import output
 
 _TIMEOUT_SECONDS = 2.0
 _MAX_INTERFACES, _MAX_ADDRESSES, _MAX_ROUTES = 40, 16, 80
-# On a live cluster: a pair for each pod, and all service addresses on one interface.
+# Interfaces to ignore on a live cluster: one veth per pod, and the dummy interfaces with Service addresses.
 _OF_PODS = re.compile(r"(cali|lxc|veth|tap)[0-9a-f]{6,}$|kube-ipvs0$|nodelocaldns$")
 # Ansible's setup module looks these up in the routing table. No packet is sent.
 _DESTINATIONS = {"ipv4": "8.8.8.8", "ipv6": "2404:6800:400a:800::1012"}
@@ -34,9 +34,9 @@ class _Default(NamedTuple):
 
 
 def collect(_wants: Mapping[str, Any]) -> dict[str, Any]:
-    """interfaces, routes and the default route (of IPv4, else of IPv6); see parse().
+    """Return the interfaces, routes and default route (IPv4 if there is one, else IPv6); see parse().
 
-    sources has the addresses of the facts ansible_default_ipv4 and ansible_default_ipv6.
+    "sources" has the addresses of the facts ansible_default_ipv4 and ansible_default_ipv6.
     """
     found = parse(
         output(["ip", "-j", "address", "show"], _TIMEOUT_SECONDS),
@@ -55,10 +55,10 @@ def _source(destination: str) -> str | None:
 
 
 def parse(addresses: str | None, routes: list[str | None]) -> dict[str, Any]:
-    """What the JSON of `ip address` and of `ip route` says; None for what is not known.
+    """Parse the JSON output of `ip address` and `ip route`. Unknown values are None.
 
-    default is None without a default route, and routes is None if that is not known.
-    complete is False where there was more than is returned.
+    "default" is None if there is no default route. If that cannot be determined, "routes" is None too. "complete" is
+    False if the result is truncated.
     """
     interfaces, cut = _interfaces(_items(addresses))
     read = [_items(text) for text in routes]
@@ -79,7 +79,7 @@ def _items(text: str | None) -> list[Mapping[str, Any]] | None:
     if text is None:
         return None
     try:
-        # Without any route some versions print nothing at all.
+        # Some versions of ip print nothing if there are no routes.
         items = json.loads(text or "[]")
     except ValueError:
         return None
@@ -89,7 +89,7 @@ def _items(text: str | None) -> list[Mapping[str, Any]] | None:
 
 
 def _interfaces(items: list[Mapping[str, Any]] | None) -> tuple[list[dict[str, Any]] | None, bool]:
-    """Interfaces that have an address of their own, and whether some were left out."""
+    """Return the interfaces that have an address, and whether the result is truncated."""
     if items is None:
         return None, False
     found, cut = [], False
@@ -111,7 +111,7 @@ def _interfaces(items: list[Mapping[str, Any]] | None) -> tuple[list[dict[str, A
 
 
 def _addresses(items: Any) -> list[str]:
-    """Addresses with their prefix, without those that mean something on one link or host only."""
+    """Return the addresses in CIDR notation, except loopback and link-local ones."""
     found = []
     for item in items if isinstance(items, list) else ():
         try:
@@ -131,7 +131,7 @@ def _routes(items: list[Mapping[str, Any]]) -> tuple[list[dict[str, Any]], list[
         hops = item.get("nexthops")
         if isinstance(hops, list) and hops and isinstance(hops[0], dict):
             dev, via = hops[0].get("dev"), hops[0].get("gateway")
-        # Such a route answers "no", it leads nowhere.
+        # These route types do not forward traffic.
         if item.get("type") in ("unreachable", "prohibit", "blackhole", "throw"):
             continue
         if to == "default":

@@ -28,7 +28,7 @@ from .ruleset import (
 )
 
 _VERDICTS = {"accept": ACCEPT, "drop": DROP, "reject": DROP, "return": RETURN, "continue": NOTHING}
-# Statements that neither choose a packet nor decide on it.
+# Statements that neither match packets nor give a verdict.
 _ASIDE = frozenset({"counter", "log", "mangle", "comment", "notrack"})
 _FAMILY = {4: "ip", 6: "ip6"}
 # Larger address sets are blocklists, which would take seconds to compare.
@@ -36,21 +36,21 @@ _MAX_ADDRESSES = 1000
 
 
 class _Never:
-    """The value of what the packet does not have: no comparison with it fits."""
+    """Marker for a field that the packet does not have, and that therefore never matches."""
 
 
 _NEVER = _Never()
 
 
 class _Table(NamedTuple):
-    """sets by name: their elements, None where these come and go by themselves."""
+    """An nftables table. `sets` maps each set name to its elements, or to None if the set is dynamic."""
 
     key: str
     sets: Mapping[str, Sequence[Any] | None]
 
 
 def parse(text: str, version: int = 4) -> dict[str, Chain] | None:
-    """The chains for this IP version, None if text is no ruleset."""
+    """Parse the chains for this IP version. Return None if `text` is not a ruleset."""
     try:
         items = json.loads(text)["nftables"]
     except (ValueError, KeyError, TypeError):
@@ -116,7 +116,7 @@ def _rule(statements: list[Any], table: _Table) -> Rule:
             elif kind == "limit":
                 fits = None
             else:
-                # Such as a queue or an extension of iptables, which nft does not spell out.
+                # An unknown statement, such as a queue, or an iptables extension that nft does not print in detail.
                 fits, verdict = None, ANYTHING
         return Action(fits, verdict)
 
@@ -157,7 +157,7 @@ def _match(value: Mapping[str, Any], packet: Packet, table: _Table) -> bool | No
 
 
 def _left(left: Any, packet: Packet) -> Any:
-    """The packet's value of what a rule looks at: None where unknown, _NEVER where it has no such thing."""
+    """Return the packet's value for the left side of a match: None if unknown, _NEVER if it has no such field."""
     kind, value = next(iter(left.items())) if isinstance(left, dict) and left else ("", {})
     if kind == "meta":
         return {
@@ -193,12 +193,12 @@ def _payload(value: Mapping[str, Any], packet: Packet) -> Any:
         return None
     if protocol in (packet.protocol, "th"):
         return packet.port if field == "dport" else None
-    # Of another protocol or IP version. "raw" has neither name.
+    # A field of another protocol or IP version never matches. A raw payload match names no protocol, so it is unknown.
     return None if protocol is None else _NEVER
 
 
 def _equal(left: Any, right: Any, table: _Table) -> bool | None:
-    """Whether a value is the right side of a comparison, or one of those there."""
+    """Return whether `left` equals `right` or is in that set or range. None if unknown."""
     if isinstance(right, str) and right.startswith("@"):
         right = table.sets.get(right[1:])
         if right is None:

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What a program prints, with bounds on its time and on how much of it is taken."""
+"""Capture a command's output, with limits on time and size."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ def output(argv: Sequence[str], timeout: float, limit: int = 1 << 20) -> str | N
 
 def _attempt(argv: Sequence[str], timeout: float, limit: int) -> str | None:
     try:
-        # AnsibleModule.run_command knows neither a timeout nor a limit.
+        # AnsibleModule.run_command has neither a timeout nor an output limit.
         process = subprocess.Popen(  # pylint: disable=ansible-bad-function
             list(argv),
             stdin=subprocess.DEVNULL,

@@ -20,23 +20,24 @@ from .output import output
 
 _SECONDS = 5.0
 _MAX_ERROR = 300
-# Without the package lists it takes milliseconds, and without the cache files it writes nothing.
+# An apt check that skips the package lists, so it takes milliseconds, and the cache files, so it writes nothing.
 _CHECK = (
     *("apt-get", "--simulate", "check", "-o", "Dir::State::lists=/nonexistent"),
     *("-o", "Dir::Cache::pkgcache=", "-o", "Dir::Cache::srcpkgcache="),
 )
 _IMPORT = "import sys, apt_pkg; print('%d.%d' % sys.version_info[:2])"
 _BINDINGS = "/usr/lib/python3/dist-packages/apt"
-# The module restarts itself under the first of these that has the bindings.
+# Ansible's apt module respawns under the first of these interpreters that has python3-apt.
 _SYSTEM_PYTHONS = ("/usr/bin/python3", "/usr/bin/python")
 # A repository's URL can have a password, or a token in its path.
 _URL = re.compile(r"(\w+://)(?:\S*@)?([^/\s]*)\S*")
 
 
 def collect(_wants: Mapping[str, Any]) -> dict[str, Any]:
-    """apt: whether the host has it. error: apt's first error, empty if there is none.
+    """Return "apt" (whether it is installed), "error" (apt's first error, or "") and "python".
 
-    python: the version that imports python3-apt. Empty if none does; None if the module has yet to install it.
+    "python" is the Python version that can import python3-apt: "" if none can, None if the package is not installed
+    yet.
     """
     if not (shutil.which("apt-get") and shutil.which("dpkg")):
         return {"apt": False, "error": "", "python": None}

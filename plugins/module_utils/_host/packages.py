@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The state of dpkg: who has its locks, and which packages are not whole."""
+"""Collect the state of dpkg: lock holders and broken packages."""
 
 from __future__ import annotations
 
@@ -30,21 +30,21 @@ _FLOCK = "hhqqi"
 _MAX_STATUS = 16 << 20
 _MAX_NAMES, _MAX_NAME = 20, 100
 _PACKAGE = re.compile(r"^Package: (\S+)\nStatus: \S+ (\S+) (\S+)$", re.MULTILINE)
-# Waiting for triggers is fixed by the next run of dpkg.
+# Package states that are not broken. The next dpkg run processes pending triggers.
 _WHOLE = frozenset(
     {"not-installed", "config-files", "installed", "triggers-awaited", "triggers-pending"}
 )
 _UPGRADE = "unattended-upgr"
-# Waits for the shutdown as long as the host is up.
+# This process always runs, waiting for shutdown, so it does not indicate an upgrade.
 _WAITS = "unattended-upgrade-shutdown"
 
 
 def collect(_wants: Mapping[str, Any], root: Path = Path("/")) -> dict[str, Any]:
-    """dpkg: whether the host has it; nothing else is known without.
+    """Return the state of dpkg. If "dpkg" is false, the other values are None.
 
-    users: {pid, process, seconds, what} of those at work with packages, None where only root may see them.
-    broken: names of packages that are not whole, None if the list cannot be read. interrupted: whether dpkg was ended
-    in the middle of its work. root is where the host's files lie.
+    "users" has {pid, process, seconds, what} for each process that is using dpkg or apt, or is None if that requires
+    root. "broken" lists the broken packages, or is None if the status file is unreadable. "interrupted" is true if dpkg
+    was interrupted. `root` is the file system root.
     """
     status = root / "var/lib/dpkg/status"
     if not status.exists():
@@ -59,7 +59,7 @@ def collect(_wants: Mapping[str, Any], root: Path = Path("/")) -> dict[str, Any]
 
 
 def broken(status: str) -> list[str]:
-    """The packages of dpkg's list that are half installed, half configured or to be installed again."""
+    """Return the packages in dpkg's status file that are half-installed, half-configured or need reinstalling."""
     return [
         package[:_MAX_NAME]
         for package, flag, state in _PACKAGE.findall(status)
@@ -86,9 +86,9 @@ def _users(root: Path) -> list[dict[str, Any]] | None:
 
 
 def holder(lock: Path) -> int | None:
-    """The pid that holds a lock, 0 for one that is not to be seen from here, None where it is free.
+    """Return the PID that holds a lock, 0 if the holder is not visible, or None if the lock is free.
 
-    Only asks, and never holds it itself. Raises OSError where the file cannot be opened.
+    This never takes the lock. Raises OSError if the file cannot be opened.
     """
     descriptor = os.open(str(lock), os.O_RDONLY | os.O_CLOEXEC)
     try:

@@ -26,7 +26,7 @@ _OTHER_BRIDGES = ("docker", "virbr", "podman")
 
 
 class Address(NamedTuple):
-    """Any address in subnet; without a subnet, any unicast address that is not excluded."""
+    """An unknown address in `subnet` or, if that is empty, any unicast address outside `excluded`."""
 
     subnet: str = ""
     excluded: tuple[str, ...] = ()
@@ -45,7 +45,7 @@ class Address(NamedTuple):
 
 
 class Interface(NamedTuple):
-    """The named interface; without a name, one that the CNI plugin creates, so none of the host's uplinks."""
+    """A network interface. If `name` is None, an unknown interface of the CNI plugin, which is not in `uplinks`."""
 
     name: str | None
     uplinks: tuple[str, ...] = ()
@@ -59,7 +59,7 @@ class Interface(NamedTuple):
 
 
 class Packet(NamedTuple):
-    """A packet at the input or forward hook. dnat: kube-proxy has replaced its destination."""
+    """A packet at the input or forward hook. `dnat` is true if kube-proxy has rewritten its destination."""
 
     protocol: str
     port: int

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Which of the ports that Kubernetes needs are taken, and by whom."""
+"""Find which of the ports that Kubernetes needs are in use, and by which process."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ from typing import Any, Iterator, Mapping, NamedTuple
 from .files import text
 from .processes import pids, process
 
-# State of a socket that waits for connections; one of UDP that is bound to no peer has 07.
+# The state of a listening socket in /proc/net: 0A for TCP, 07 for unconnected UDP.
 _WAITING = {"tcp": "0A", "udp": "07"}
 _HEADING = "local_address"
 _MAX_TABLE = 4 << 20
@@ -37,17 +37,16 @@ class _Bound(NamedTuple):
 
 
 def collect(wants: Mapping[str, Any], root: Path = Path("/")) -> dict[str, Any]:
-    """taken: {port, protocol, address, process, pid, unit} for those of wants["ports"] that are bound.
+    """Return "taken", with {port, protocol, address, process, pid, unit} for each bound port in wants["ports"].
 
-    process, pid and unit are None where nobody was seen to hold the port: only root sees all, and
-    the kernel itself holds those of its tunnels.
-    taken is None where the kernel's tables cannot be read. root is where the host's files lie.
+    process, pid and unit are None if no owner is visible: only root sees all processes, and the kernel itself holds
+    tunnel ports. "taken" is None if the socket tables cannot be read. `root` is the file system root.
     """
     wanted = {(port["protocol"], port["port"]) for port in wants.get("ports", ())}
     tables = {
         name: text(root / "proc/net" / name, _MAX_TABLE) for name in ("tcp", "tcp6", "udp", "udp6")
     }
-    # Without IPv6 two of them are not there; what has no heading is no table.
+    # Require only the IPv4 tables, since IPv6 may be disabled. A file without the header is not a valid table.
     if not all(_HEADING in (tables[name] or "") for name in ("tcp", "udp")):
         return {"taken": None}
     bound = [
@@ -70,7 +69,7 @@ def _bound(protocol: str, table: str) -> Iterator[_Bound]:
 
 
 def _address(digits: str) -> str:
-    """An address as the kernel prints it: words of four bytes in the order of the machine."""
+    """Decode an address from /proc/net, which is printed as 32-bit words in host byte order."""
     words = struct.unpack(f"!{len(digits) // 8}I", bytes.fromhex(digits))
     packed = struct.pack(f"={len(words)}I", *words)
     family = socket.AF_INET if len(packed) == 4 else socket.AF_INET6
@@ -78,12 +77,12 @@ def _address(digits: str) -> str:
 
 
 def _owners(proc: Path, inodes: set[int]) -> dict[int, int]:
-    """The process that holds each of these sockets, as far as they may be seen."""
+    """Map each socket inode to the PID that holds it, for the processes that this user can inspect."""
     found: dict[int, int] = {}
     for pid in pids(proc) if inodes else ():
         if len(found) == len(inodes):
             break
-        # A process may end, and others' are not shown to every login.
+        # A process may exit meanwhile, or belong to another user.
         with contextlib.suppress(OSError):
             for entry in os.scandir(str(proc / str(pid) / "fd")):
                 with contextlib.suppress(OSError):

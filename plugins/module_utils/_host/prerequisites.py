@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Whether the interfaces and files that the inventory names exist, and what the platform offers."""
+"""Check that the interfaces and files named in the inventory exist, and collect glibc, CPU and dnf details."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ _HEAD_BYTES = 16384
 
 
 def collect(wants: Mapping[str, Any]) -> dict[str, Any]:
-    """interfaces and files map each wanted name to whether it exists, None if that cannot be seen."""
+    """In the result, "interfaces" and "files" map each name to whether it exists, or to None if unknown."""
     return {
         "interfaces": {name: _is_interface(name) for name in wants.get("required_interfaces", ())},
         "files": {name: _exists(name) for name in wants.get("required_files", ())},
@@ -34,13 +34,13 @@ def collect(wants: Mapping[str, Any]) -> dict[str, Any]:
 
 
 def cpu_lacks(cpuinfo: str) -> list[str]:
-    """The missing features of x86-64-v2. Other architectures have no such line."""
+    """Return the x86-64-v2 features that the CPU lacks. Empty on other architectures, which have no flags line."""
     flags = re.search(r"^flags\s*:(.*)\n", cpuinfo, re.MULTILINE)
     return sorted(_X86_64_V2.difference(flags[1].split())) if flags else []
 
 
 def dnf_python(dnf: str | None) -> str:
-    """The version under which Ansible's dnf module restarts itself; empty if dnf is no Python script."""
+    """Return the Python version under which Ansible's dnf module respawns, or "" if dnf is not a Python script."""
     interpreter = re.match(r"#! *(/\S+)", (dnf and text(dnf, _HEAD_BYTES)) or "")
     version = (
         re.search(r"python(\d\.\d+)", os.path.realpath(interpreter[1])) if interpreter else None

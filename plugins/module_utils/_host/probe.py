@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Everything that node_probe does on a host, in a process of the login."""
+"""The host side of node_probe, which runs as the SSH user."""
 
 from __future__ import annotations
 
@@ -22,16 +22,17 @@ from .launch import launch
 
 
 def probe(request: Mapping[str, Any], program: bytes) -> dict[str, Any]:
-    """What node_probe returns of the host.
+    """Run the sudo check, the hostname check and the collectors, and return their results.
 
-    request: the module's options sudo, hostname and control, and Ansible's remote_tmp. program: for a process of root.
+    `request` has the module's options sudo, hostname and control, and Ansible's remote_tmp. `program` is the code for
+    the root process.
     """
-    # Started first and finished last: a name server that is slow is asked while sudo runs.
+    # Start the lookup first and read its result last, so that a slow DNS query overlaps with the sudo check.
     names = HostnameCheck(**request["hostname"])
     control = control_from(request["control"])
     given = request["sudo"]
     runs = check_sudo(control, given["samples"], given["timeout"])
-    # The control node's judgement is another one, on what is returned.
+    # This result only decides how to launch the collectors. The control node evaluates the measurements again.
     sudo, _problems = judge(runs, control, given["timeout"], given["slow_seconds"])
     wants = wanted(request["control"]["wants"], sudo["user"], request["remote_tmp"])
     answer = launch(wants, sudo, control.password, program, control.program)
@@ -43,7 +44,7 @@ def probe(request: Mapping[str, Any], program: bytes) -> dict[str, Any]:
 
 
 def wanted(given: str | None, login: str, remote_tmp: str) -> dict[str, Any]:
-    """What the collectors are told: given, who logged in, and what the login sees of its own."""
+    """Build the collectors' request from the encoded `given`, the SSH user's name, and that user's remote_tmp."""
     return {
         **(json.loads(base64.b64decode(given)) if given else {}),
         "login": login,
@@ -52,12 +53,12 @@ def wanted(given: str | None, login: str, remote_tmp: str) -> dict[str, Any]:
 
 
 def main(request: Mapping[str, Any], program: bytes) -> None:
-    """The whole of the process that the control node starts over SSH; prints one line of JSON.
+    """Entry point of the process that the control node starts over SSH. Prints one line of JSON.
 
-    Raises OSError where the modules of later tasks will not run, though this one does.
+    Raises OSError if there is no temporary space for the modules of later tasks.
     """
     storage.room_for_modules()
     sys.stdout.write(json.dumps(probe(request, program)) + "\n")
     sys.stdout.flush()
-    # Without the time that it takes Python to tidy up.
+    # Skip Python's interpreter cleanup, to save time.
     os._exit(0)

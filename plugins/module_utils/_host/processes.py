@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The processes of the host, and the systemd units that they belong to and that run."""
+"""Inspect the host's processes and their systemd units."""
 
 from __future__ import annotations
 
@@ -16,19 +16,19 @@ from typing import Iterator, NamedTuple
 
 from .files import text
 
-# A unit that holds a container's processes is the engine's scope; the slices above say nothing.
+# A service or scope in a cgroup path. A container's processes are in a scope; the slices above it are irrelevant.
 _UNIT = re.compile(r"[^/]+\.(?:service|scope)(?=/|$)")
-# Where systemd itself is: in a container with a systemd of its own that is not the top.
+# The cgroup of systemd itself, which is not at the root in a container that runs its own systemd.
 _SYSTEMD = re.compile(r"^(?:0:|\d+:name=systemd):/(.*?)/?init\.scope$", re.MULTILINE)
-# Version 2, version 1 and both of them side by side.
+# The systemd hierarchy for cgroup v2, v1 and hybrid mode.
 _TREES = ("sys/fs/cgroup", "sys/fs/cgroup/systemd", "sys/fs/cgroup/unified")
 _MAX_PROCESSES = 20000
-# What systemd allows.
+# systemd's maximum length of a unit name.
 _MAX_UNIT = 255
 
 
 class Process(NamedTuple):
-    """name is what the kernel calls it (15 characters at most), unit the systemd unit, None without one."""
+    """A process. `name` is the kernel's comm (at most 15 characters). `unit` is its systemd unit, or None."""
 
     pid: int
     name: str
@@ -36,7 +36,7 @@ class Process(NamedTuple):
 
 
 def process(pid: int, proc: Path) -> Process | None:
-    """The process with this pid, None where it has ended."""
+    """Return the process with this PID, or None if it has exited."""
     name = text(proc / str(pid) / "comm", 64)
     return None if name is None else Process(pid, name.rstrip("\n"), _unit(proc / str(pid)))
 
@@ -49,9 +49,9 @@ def commands(name: str, proc: Path) -> Iterator[tuple[int, str]]:
 
 
 def seconds(pid: int, proc: Path) -> int | None:
-    """How long a process has been there; None where that is not known."""
+    """Return a process's age in seconds, or None if unknown."""
     try:
-        # Its name, in brackets, may have blanks and brackets itself.
+        # The process name is in parentheses, and may itself contain spaces and parentheses.
         fields = (text(proc / str(pid) / "stat", 4096) or "").rpartition(")")[2].split()
         up = float((text(proc / "uptime", 64) or "").split()[0])
         return max(0, round(up - int(fields[19]) / os.sysconf("SC_CLK_TCK")))
@@ -60,7 +60,7 @@ def seconds(pid: int, proc: Path) -> int | None:
 
 
 def pids(proc: Path) -> list[int]:
-    """The ids of the processes, as many as can be looked at in time."""
+    """Return the PIDs of all processes, capped at _MAX_PROCESSES to bound the time."""
     try:
         return [int(name) for name in os.listdir(str(proc)) if name.isdigit()][:_MAX_PROCESSES]
     except OSError:
@@ -68,17 +68,17 @@ def pids(proc: Path) -> list[int]:
 
 
 def running(units: frozenset[str], root: Path) -> list[str] | None:
-    """Those of the system's units that run; None where there is no systemd to tell."""
+    """Return which of `units` are running, or None if the host has no systemd."""
     tops = set(_SYSTEMD.findall(text(root / "proc/1/cgroup", 65536) or ""))
     slices = [root / tree / top / "system.slice" for tree in _TREES for top in tops]
     if not any(folder.is_dir() for folder in slices):
         return None
-    # systemd removes the folder of a unit that has ended.
+    # systemd removes the cgroup of a stopped unit.
     return sorted(unit for unit in units if any((folder / unit).is_dir() for folder in slices))
 
 
 def _unit(folder: Path) -> str | None:
-    """The first unit from the top: of a service with groups of its own below it, the service."""
+    """Return the outermost unit in a process's cgroup path, so that a service's child cgroups map to the service."""
     for line in (text(folder / "cgroup", 4096) or "").splitlines():
         found = _UNIT.search(line)
         if found:

@@ -30,7 +30,7 @@ MAX_MANIFEST = 4 << 20
 
 
 def probe(entry: Mapping[str, Any], proxies: Mapping[str, str], seconds: float) -> dict[str, Any]:
-    """Empty if an endpoint of this registry serves its image. Otherwise status, error and is_redirected."""
+    """Test a pull of the entry's image. Return {} on success, otherwise status, error and is_redirected."""
     image, failures = reference.parse(entry["image"]), []
     if image is None:
         return {"status": None, "error": "the image name is invalid"}
@@ -54,7 +54,7 @@ def _pull(opened: web.Open, base: str, name: str) -> dict[str, Any]:
         with opened("GET", f"{base}/manifests/{name}", {"Accept": ACCEPT}) as response:
             return json.loads(response.read(MAX_MANIFEST))
 
-    # A GET would count against the quota.
+    # Use HEAD for Docker Hub, where a GET counts against the pull rate limit.
     if f"//{reference.server(reference.DOCKER_HUB)}/" in base:
         with opened("HEAD", f"{base}/manifests/{name}", {"Accept": ACCEPT}) as response:
             is_used_up = response.headers.get("RateLimit-Remaining", "").startswith("0;")
@@ -71,7 +71,7 @@ def sources(
 ) -> Iterator[tuple[web.Open, str]]:
     """For each endpoint that serves the image, an opener and the URL of its repository."""
     listed = registry.endpoints(entry)
-    # Certificates and plain HTTP have their own checks; this one compares the content.
+    # Ignore TLS problems and allow plain HTTP: other checks cover those, and this one checks only the content.
     plain = f"http://{image.registry}/v2"
     if ":" in image.registry and plain not in [each["url"] for each in listed]:
         listed.append({"url": plain})
@@ -90,5 +90,5 @@ def sources(
 def _with_namespace(
     opened: web.Open, namespace: str, method: str, url: str, headers: Mapping[str, str]
 ) -> Any:
-    """containerd tells a mirror which registry it stands in for."""
+    """Send a request with the ns parameter, by which containerd tells a mirror the upstream registry."""
     return opened(method, f"{url}?ns={namespace}", headers)

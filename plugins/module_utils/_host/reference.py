@@ -41,7 +41,7 @@ class Reference(NamedTuple):
 
 
 def parse(text: str) -> Reference | None:
-    """None for an invalid reference."""
+    """Parse an image reference. Return None if it is invalid."""
     registry, slash, rest = text.partition("/")
     if not slash or not (registry == "localhost" or re.search(r"[.:A-Z]", registry)):
         registry, rest = DOCKER_HUB, text

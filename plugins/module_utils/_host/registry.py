@@ -46,7 +46,7 @@ def endpoints(registry: Mapping[str, Any]) -> list[dict[str, Any]]:
         ca = [*each.get("ca", ()), *_files(directory, netloc, "*.crt")]
         pairs = [[path, f"{path[:-4]}key"] for path in _files(directory, netloc, "*.cert")]
         found.append({"client": next(iter(pairs), ()), **each, "ca": ca})
-    # Files that Kubespray did not write are not parsed in full, so certificates get the benefit of the doubt.
+    # Files that Kubespray did not write are only partly parsed, so skip TLS verification for their endpoints.
     if not registry.get("configured") and (own := _own_configuration(directory, host)):
         mirrors = [
             f"{url}/v2" for url in re.findall(r"""host\.["'](https?://[^/"'@]+)[/"']""", own)
@@ -78,7 +78,7 @@ def _own_configuration(directory: str, host: str) -> str:
 
 
 def opener(endpoint: Mapping[str, Any], proxies: Mapping[str, str], seconds: float) -> web.Open:
-    """Like web.opener(), and answers a Bearer challenge with an anonymous token."""
+    """Like web.opener(), but the opener also answers a Bearer challenge with an anonymous token."""
     behavior = web.Behavior(
         go=True,
         ca=tuple(endpoint.get("ca", ())),
@@ -113,7 +113,7 @@ def opener(endpoint: Mapping[str, Any], proxies: Mapping[str, str], seconds: flo
 
 
 def _token(opened: web.Open, challenge: str, url: str) -> str:
-    """Empty if the registry requires credentials. Raises OSError if the token service is unreachable."""
+    """Fetch an anonymous token, or "" if credentials are required. Raises OSError if the service is unreachable."""
     fields = dict(re.findall(r'(\w+)="([^"]*)"', challenge))
     realm = fields.get("realm", "")
     if not challenge.lower().startswith("bearer ") or not re.match(r"https?://", realm):
@@ -136,9 +136,9 @@ def _token(opened: web.Open, challenge: str, url: str) -> str:
 def probe(
     registry: Mapping[str, Any], proxies: Mapping[str, str], seconds: float
 ) -> dict[str, Any]:
-    """Empty if the runtime can use an endpoint; otherwise status and error.
+    """Return {} if the runtime can use one of the registry's endpoints, otherwise "status" and "error".
 
-    works_with is added if the registry is usable over "http", or with the CA in "ssl_cert_file".
+    "works_with" is added if the registry works over "http", or with the CA in "ssl_cert_file".
     """
 
     def ping(endpoint: Mapping[str, Any]) -> Answer | None:
@@ -175,7 +175,7 @@ def probe(
 def _until_one_works(
     ping: Callable[[Mapping[str, Any]], Answer | None], listed: Sequence[Mapping[str, Any]]
 ) -> list[Answer]:
-    """All failures, or none if an endpoint works. A mirror that hangs must not use up the time of the others."""
+    """Return all failures, or [] if one endpoint works. Attempts overlap, so a hung mirror blocks no other."""
     failures = {}
     for number, result in staggered(ping, listed, _HEAD_START_SECONDS):
         if result is None:

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What an earlier or another cluster has left on the host, and what of it runs."""
+"""Find leftover files and running services from an earlier or a different cluster."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from typing import Any, Mapping
 from .files import merged, names, text, there
 from .processes import running
 
-# Files that only a cluster makes: Kubespray's first steps make the folders themselves.
+# Paths that prove a cluster was installed. Their parent directories do not: Kubespray's first tasks create those.
 _PATHS = (
     "/etc/kubernetes/kubelet.conf",
     "/etc/kubernetes/kubelet.env",
@@ -33,7 +33,7 @@ _PATHS = (
     "/etc/k0s",
 )
 _NETWORKS = "/etc/cni/net.d"
-# Podman and CRI-O bring theirs with them, and no cluster.
+# Ignore the CNI configuration that Podman and CRI-O install, which does not indicate a cluster.
 _OF_CLUSTERS = re.compile(r"(?!.*(?:podman|crio|loopback)).*\.(?:conf|conflist|json)$")
 _MAX_NETWORKS = 5
 _UNITS = frozenset(
@@ -50,10 +50,10 @@ _ETCD = "/var/lib/etcd"
 
 
 def collect(wants: Mapping[str, Any], root: Path = Path("/")) -> dict[str, Any]:
-    """paths: what there is of a cluster; units: what runs (of Kubernetes, its kin and container engines).
+    """Return the leftover cluster "paths", and the running "units" of Kubernetes distributions and runtimes.
 
-    units is None where there is no systemd to tell; node_name is what Kubespray's kubelet was told to
-    be called, None without it. root is where the host's files lie.
+    "units" is None if the host has no systemd. "node_name" is the kubelet's --hostname-override, or None. `root` is the
+    file system root.
     """
     etcd = wants.get("etcd_data_dir") or _ETCD
     paths = [path for path in (*_PATHS, f"{etcd}/member") if there(root / path[1:])]

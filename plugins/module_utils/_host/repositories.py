@@ -27,7 +27,10 @@ _NO = ("0", "no", "false", "off")
 
 
 class Repository(NamedTuple):
-    """One of paths must exist. Without paths, only the server can be checked. A path may contain a secret."""
+    """A package repository. One of `paths` must exist; if there are none, only the server can be checked.
+
+    A path may contain a secret.
+    """
 
     file: str
     origin: str
@@ -37,7 +40,7 @@ class Repository(NamedTuple):
 
 
 def find(proxies: Mapping[str, str] | None, etc: Path = Path("/etc")) -> list[Repository]:
-    """proxies is None with skip_http_proxy_on_os_packages."""
+    """Return the apt and dnf repositories. `proxies` is None if skip_http_proxy_on_os_packages is set."""
     return list(dict.fromkeys([*_apt(proxies or {}, etc), *_dnf(proxies, etc)]))
 
 

@@ -5,10 +5,10 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What a set of filter rules does with the first packet of a connection from another host or a pod.
+"""Evaluate firewall rules for the first packet of a connection from another host or a pod.
 
-Not everything in a rule can be known here, such as the sender's address. So a rule fits, does not fit, or
-may fit; and a packet is only said to be dropped where that is so either way.
+Some values, such as the sender's address, are unknown here. A rule therefore matches, does not match, or may match, and
+a drop is reported as certain only if it happens in every case.
 """
 
 from __future__ import annotations
@@ -18,14 +18,14 @@ from typing import Callable, Mapping, NamedTuple, Sequence
 from .packet import Packet
 
 ACCEPT, DROP, JUMP, GOTO, RETURN = "accept", "drop", "jump", "goto", "return"
-# A rule that only counts, and one of which nobody knows what it does.
+# The verdicts of a rule with no effect, such as a counter, and of a rule whose effect is unknown.
 NOTHING, ANYTHING = "nothing", "anything"
-# Real rulesets nest a handful deep; a loop is refused by the kernel.
+# Real rulesets nest only a few levels deep, and the kernel rejects loops.
 _MAX_DEPTH = 16
 
 
 class Action(NamedTuple):
-    """What a rule does with a packet. fits is None where that is not known; target is the chain of a jump or goto."""
+    """A rule's effect on a packet. `fits` is None if the match is unknown. `target` is the chain to jump to."""
 
     fits: bool | None
     verdict: str
@@ -36,7 +36,7 @@ Rule = Callable[[Packet], Action]
 
 
 class Place(NamedTuple):
-    """Where rules begin: a chain as nftables or iptables calls it. Of ufw and firewalld the tool alone says it."""
+    """The location of a base chain in nftables or iptables. For ufw and firewalld, `tool` alone identifies it."""
 
     tool: str
     family: str = ""
@@ -47,7 +47,7 @@ class Place(NamedTuple):
 
 
 class Chain(NamedTuple):
-    """policy is None where the kernel does not come to this chain by itself. name is for a person."""
+    """A chain of rules. `policy` is None unless it is a base chain. `name` is for display."""
 
     name: str
     place: Place
@@ -57,10 +57,11 @@ class Chain(NamedTuple):
 
 
 class Drop(NamedTuple):
-    """What drops (or rejects) a packet: by says it for a person, place is the chain that the kernel comes to.
+    """A possible drop or reject of a packet.
 
-    sure is False where some packets to that port may get through. by_policy: the packet can reach the end of
-    the chain, where an appended rule would accept it. visited has the keys of the chains that it may enter.
+    `by` describes the cause for display, and `place` is the base chain. `sure` is false if some packets to that port
+    may pass. `by_policy` is true if the packet can reach the end of the chain, where an appended rule would accept it.
+    `visited` has the keys of the chains that the packet may enter.
     """
 
     by: str
@@ -71,14 +72,14 @@ class Drop(NamedTuple):
 
 
 class _Outcome(NamedTuple):
-    """Everything that can happen, and the chain that dropped last."""
+    """The possible verdicts of a chain, and the name of the last chain that dropped the packet."""
 
     verdicts: frozenset[str]
     dropped_by: str
 
 
 def drops(packet: Packet, chains: Mapping[str, Chain]) -> list[Drop]:
-    """What may drop the packet: each of these chains has to let it through, whatever the others do."""
+    """Return a Drop for each base chain that may drop the packet. A packet must pass all base chains."""
     known: dict[str, _Outcome] = {}
     found = []
     for chain in chains.values():
@@ -103,7 +104,7 @@ def _walk(
     known: dict[str, _Outcome],
     depth: int,
 ) -> _Outcome:
-    """known: the outcomes of chains, which many rules may lead to."""
+    """Evaluate a chain for the packet. `known` caches the outcomes of chains that were already evaluated."""
     verdicts: set[str] = set()
     by = ""
     for rule in chain.rules:
@@ -126,7 +127,7 @@ def _walk(
             outcome = _Outcome(frozenset({NOTHING}), by)
         else:
             outcome = _Outcome(frozenset({action.verdict}), by)
-        # Back from a chain that was jumped to, the next rule has its turn.
+        # After a return from a jump, evaluation continues with the next rule.
         goes_on = action.verdict == JUMP and NOTHING in outcome.verdicts
         verdicts |= outcome.verdicts - {NOTHING} if goes_on else outcome.verdicts
         if action.fits and not goes_on:

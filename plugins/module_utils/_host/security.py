@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""SELinux and AppArmor, as far as they are in force."""
+"""Collect the current state of SELinux and AppArmor."""
 
 from __future__ import annotations
 
@@ -14,15 +14,16 @@ from typing import Any, Mapping
 
 from .files import assignments, text
 
-# Both spellings: /sbin is a link to /usr/sbin only where the two are merged.
+# Check both paths, since /sbin links to /usr/sbin only on merged-/usr systems.
 _PARSERS = ("usr/sbin/apparmor_parser", "sbin/apparmor_parser")
 
 
 def collect(_wants: Mapping[str, Any], root: Path = Path("/")) -> dict[str, Any]:
-    """selinux: enforcing, permissive or disabled (now, whatever its configuration says).
+    """Return the SELinux mode, the AppArmor state and the distribution family.
 
-    apparmor: whether the kernel has it on, None where it does not say; apparmor_parser: whether that program is there.
-    family: the distribution and those that it is like, as in os-release. root is where the host's files lie.
+    "selinux" is the current mode (enforcing, permissive or disabled), not the configured one. "apparmor" is whether the
+    kernel has it enabled, or None if unknown. "apparmor_parser" is whether that binary exists. "family" has ID and
+    ID_LIKE from os-release. `root` is the file system root.
     """
     enabled = text(root / "sys/module/apparmor/parameters/enabled", 16)
     sys_known = (root / "sys/module").is_dir()
@@ -37,7 +38,7 @@ def collect(_wants: Mapping[str, Any], root: Path = Path("/")) -> dict[str, Any]
 
 
 def _selinux(enforce: Path) -> str:
-    # The file system is there only where the kernel has SELinux on.
+    # selinuxfs is mounted only if the kernel has SELinux enabled.
     mode = text(enforce, 16)
     if mode is None:
         return "disabled"

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""How much the host's sshd takes on at a time, read from the configuration in force."""
+"""Read sshd's session and connection limits from its effective configuration."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from typing import Any, Mapping
 from .._commands import CommandTimeoutError
 from .output import output
 
-# sshd needs its host keys for this, and so root.
+# `sshd -T` reads the host keys, so it requires root.
 _SSHD = "/usr/sbin/sshd"
 _TIMEOUT_SECONDS = 4.0
 _SESSIONS = re.compile(r"^maxsessions (\d+)$", re.MULTILINE)
@@ -23,10 +23,10 @@ _STARTUPS = re.compile(r"^maxstartups (\d+):(\d+):(\d+)$", re.MULTILINE)
 
 
 def parse(text: str) -> dict[str, Any] | None:
-    """The limits in what `sshd -T` printed; None where they are not there.
+    """Parse MaxSessions and MaxStartups from the output of `sshd -T`. Return None if either is missing.
 
-    max_sessions is per connection. Of connections that have not logged in yet, start are let in;
-    from then on rate percent are dropped at random, and at full all of them.
+    "max_sessions" is per connection. sshd accepts "start" unauthenticated connections, then drops "rate" percent at
+    random, and drops all once there are "full".
     """
     sessions, startups = _SESSIONS.search(text), _STARTUPS.search(text)
     if sessions is None or startups is None:
@@ -39,12 +39,12 @@ def parse(text: str) -> dict[str, Any] | None:
 
 
 def collect(wants: Mapping[str, Any]) -> dict[str, Any]:
-    """The limits for the login that wants names; None where this is not root or sshd does not say."""
-    # The login's own, should the configuration have a Match for it.
+    """Return sshd's limits for the user in wants["login"]. They are None without root, or if sshd fails."""
+    # Pass the SSH user, in case the configuration has a Match block for that user.
     login = f"user={wants.get('login', 'root')},host=localhost,addr=127.0.0.1"
     argv = [_SSHD, "-T", "-C", login]
     try:
         return {"limits": parse(output(argv, _TIMEOUT_SECONDS) or "")}
     except CommandTimeoutError:
-        # Without the user's name, the report groups all hosts with this timeout.
+        # Omit the user name from the message, so that the report can group all hosts with this timeout.
         raise CommandTimeoutError("sshd -T", _TIMEOUT_SECONDS) from None

@@ -20,7 +20,7 @@ _Result = TypeVar("_Result")
 def staggered(
     attempt: Callable[[_Item], _Result], items: Sequence[_Item], head_start: float
 ) -> Iterator[tuple[int, _Result]]:
-    """Each index and result as it arrives. The next attempt starts after a result, or after head_start seconds."""
+    """Yield (index, result) as attempts finish. The next starts after a result, or after `head_start` seconds."""
     finished: queue.Queue[int] = queue.Queue()
     results: dict[int, _Result] = {}
     errors: dict[int, Exception] = {}

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Where the directories of a cluster would lie: how much room there is, and whether one can write and execute there."""
+"""Collect the free space and mount options of the directories that a cluster will use."""
 
 from __future__ import annotations
 
@@ -18,17 +18,17 @@ from . import mounts
 from .files import text
 
 _MEGABYTE = 2**20
-# More than any module of Ansible's own takes, unpacked.
+# More than the unpacked size of any built-in Ansible module.
 _MODULE_BYTES = _MEGABYTE
-# Flatcar, and those made of ostree.
+# Marker paths of immutable systems: Flatcar, and those based on ostree.
 _IMMUTABLE = ("usr/share/flatcar", "run/ostree-booted")
 _MOST_MOUNTS = 2**22
 
 
 def remote_tmp(path: str) -> dict[str, Any]:
-    """Where Ansible puts its files, for the process of the login: root may write anywhere.
+    """Check Ansible's remote_tmp. Call this as the SSH user, because root can write anywhere.
 
-    path; above, the nearest directory that is there; writable: whether the login may make files in it.
+    "above" is the nearest existing directory, and "writable" is whether the user can create files in it.
     """
     path = os.path.expanduser(path)
     above = _existing(path)
@@ -36,18 +36,18 @@ def remote_tmp(path: str) -> dict[str, Any]:
 
 
 def room_for_modules() -> None:
-    """Raise OSError where Ansible would find no place to unpack a module in; it searches as Python's tempfile."""
+    """Raise OSError if no temporary directory has space for an Ansible module. Searches as tempfile does."""
     named = (os.environ.get(name) for name in ("TMPDIR", "TEMP", "TMP"))
     for folder in [*filter(None, named), "/tmp", "/var/tmp", "/usr/tmp", os.getcwd()]:
         with contextlib.suppress(OSError):
-            # A file without a name: nothing is there afterwards, whatever happens.
+            # An unnamed file, so that nothing is left behind in any case.
             file = os.open(folder, os.O_TMPFILE | os.O_WRONLY, 0o600)
             try:
                 os.posix_fallocate(file, 0, _MODULE_BYTES)
                 return
             finally:
                 os.close(file)
-    # Where the file system has no such files. This takes a host longer to load than everything above.
+    # Fallback for file systems without O_TMPFILE. Importing tempfile takes longer than all of the above.
     import tempfile  # pylint: disable=import-outside-toplevel
 
     with tempfile.TemporaryFile() as scratch:
@@ -55,12 +55,14 @@ def room_for_modules() -> None:
 
 
 def collect(wants: Mapping[str, Any], root: Path = Path("/")) -> dict[str, Any]:
-    """places: of each directory of wants, by its name, its path and the mount in which it lies or would lie.
+    """Return the mount and free space for each directory in `wants`, which need not exist yet.
 
-    mounts: of each of these, by its point ("?" where there is no list of mounts), type, read_only, noexec, free_mb and
-    size_mb in MiB, inodes and inodes_free (None where the file system has no fixed number of them).
-    immutable: whether this is a system whose /usr is read-only on purpose. remote_tmp, which is also one of the places,
-    is what the function of this name found, None where nobody asked. root is where the kernel's own files lie.
+    "places" maps each directory's name to its path and mount point ("?" without a mount table). "mounts" maps each
+    mount point to type, read_only, noexec, free_mb and size_mb (in MiB), and inodes and inodes_free (None if the file
+    system has no fixed number). "immutable" is true if /usr is read-only by design. "remote_tmp" is the result of
+    remote_tmp(), or None if not requested; it is also in "places".
+
+    `root` is the root for /proc and the marker files.
     """
     directories = dict(wants.get("directories") or {})
     own = wants.get("remote_tmp")
@@ -94,14 +96,14 @@ def _options(mount: mounts.Mount | None) -> dict[str, Any]:
 
 
 def _existing(path: str) -> str:
-    """The path, or the nearest one above it that is there."""
+    """Return the path, or its nearest existing ancestor."""
     while not os.path.exists(path) and path != os.path.dirname(path):
         path = os.path.dirname(path)
     return path
 
 
 def _room(path: str) -> dict[str, Any]:
-    """What statvfs says of a directory, or of the nearest one above it that is there."""
+    """Return the space and inode counts for a directory, or for its nearest existing ancestor."""
     try:
         found = os.statvfs(_existing(path))
     except OSError:

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The Kubespray variables that say where a host keeps its data, read from the configuration of each component."""
+"""Infer Kubespray's storage variables from the configuration of each installed component."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ from .installed import contains, etcd_member
 _CONTAINERD = "etc/containerd/config.toml"
 _IN_FILES = {
     "containerd_storage_dir": (_CONTAINERD, r"""^root *= *["'](.+)["']"""),
-    # A runtime can have its own.
+    # Match only the global setting, since each runtime can have its own snapshotter.
     "containerd_snapshotter": (
         _CONTAINERD,
         r"""(?:images["']|\.containerd)\][^[]*?^ *snapshotter *= *["'](.+)["']""",
@@ -38,7 +38,7 @@ _MAX_BYTES = 2**26
 
 
 def collect(wants: Mapping[str, Any], root: Path = Path("/")) -> dict[str, str]:
-    """What the host does not show is left out."""
+    """Return the variables by name. Those that cannot be determined are omitted."""
     found = {
         name: match[1]
         for name, (file, pattern) in _IN_FILES.items()

@@ -21,9 +21,10 @@ _OPTIONAL = re.compile(r"^[ \t]*-.*", re.MULTILINE)
 
 
 def collect(wants: Mapping[str, Any], root: Path = Path("/")) -> dict[str, Any]:
-    """unknown: the keys of the file that the kernel lacks, None if the file cannot be read.
+    """Return the sysctl file's "unknown" keys, its "written" values, and "later" overrides.
 
-    written: the values that the file has for the wanted keys. later: their last values in the files that follow it.
+    "unknown" lists the file's keys that the kernel lacks, or is None if the file is unreadable. "written" has the
+    file's values for the requested keys. "later" has their last values in files that are applied after it.
     """
     path = root / str(wants.get("sysctl_file") or "etc/sysctl.d/99-sysctl.conf").lstrip("/")
     keys = wants.get("sysctl_keys") or ()
@@ -50,7 +51,10 @@ def collect(wants: Mapping[str, Any], root: Path = Path("/")) -> dict[str, Any]:
 
 
 def _after(path: Path, root: Path) -> list[str]:
-    """The file can be a link, such as 99-sysctl.conf to /etc/sysctl.conf, or the target of one."""
+    """Return the sysctl.d files that are applied after `path`.
+
+    `path` can be a symlink, such as 99-sysctl.conf to /etc/sysctl.conf, or the target of one.
+    """
     files, target = merged(root, "sysctl.d"), os.path.realpath(path)
     own = [name for name, file in files.items() if os.path.realpath(root / file) == target]
     position = max(own, default=path.name if path.parent.name == "sysctl.d" else "")
@@ -71,16 +75,16 @@ def settings(content: str) -> dict[str, str]:
 
 
 def _path(key: str) -> str:
-    """The separator that comes first is the separator; the other one is then part of a name (sysctl.d(5))."""
+    """Convert a key to a path. Per sysctl.d(5), the first "." or "/" is the separator, and the other is literal."""
     first = next((char for char in key if char in "./"), "/")
     return key.strip("/") if first == "/" else dotted(key)
 
 
 def dotted(key: str) -> str:
-    """A path below /proc/sys as sysctl shows it, and the reverse."""
+    """Convert between a path below /proc/sys and a dotted sysctl key, in either direction."""
     return key.translate(str.maketrans("./", "/."))
 
 
 def parts(value: str) -> list[str]:
-    """A list with commas, such as net.ipv4.ip_local_reserved_ports, is sorted by the kernel."""
+    """Split a value for comparison. Comma lists are sorted, as the kernel does for ip_local_reserved_ports."""
     return sorted(value.split(",")) if "," in value else value.split()

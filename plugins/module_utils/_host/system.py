@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What kind of machine this is, and what runs it."""
+"""Collect the host's operating system, hardware and init system."""
 
 from __future__ import annotations
 
@@ -20,20 +20,20 @@ from .files import assignments, line, text
 
 _MEGABYTE_IN_KB = 1024
 _MEMORY = re.compile(r"^(\w+):\s+(\d+) kB$", re.MULTILINE)
-# Those that Ansible looks for on a host, best first.
+# The UTF-8 locales that Ansible looks for on a host, in order of preference.
 _UTF8 = ("C.UTF-8", "en_US.UTF-8")
 _LOCALE_FILES = ("etc/default/locale", "etc/locale.conf")
-# The first one wins.
+# In order of precedence.
 _LOCALE_VARIABLES = ("LC_ALL", "LANG")
 _MOST_NAME = 100
 
 
 def collect(_wants: Mapping[str, Any], root: Path = Path("/")) -> dict[str, Any]:
-    """Values of the whole host; root is where its files lie. What cannot be read is None.
+    """Return the system facts. Unreadable values are None. `root` is the file system root.
 
-    memory_mb: total and available, in MiB; swap: of each active one name, size_mb and used_mb; cgroup: version 1 or 2;
-    init: the name of process 1; systemd: whether it has set up the host; nologin: what it says to those
-    who may not log in, while the host starts or is about to shut down.
+    "memory_mb" has total and available MiB. "swap" has name, size_mb and used_mb of each active device. "cgroup" is
+    version 1 or 2. "init" is the name of PID 1, and "systemd" is true if systemd booted the host. "nologin" is the
+    message that blocks logins during boot or shutdown.
     """
     machine = os.uname()
     memory = _memory(text(root / "proc/meminfo") or "")
@@ -56,7 +56,7 @@ def collect(_wants: Mapping[str, Any], root: Path = Path("/")) -> dict[str, Any]
 
 
 def os_release(content: str) -> dict[str, Any]:
-    """id, name and version of the operating system in a text of /etc/os-release."""
+    """Parse the ID, name and version of the operating system from the content of /etc/os-release."""
     values = assignments(content)
     keys = {"id": "ID", "name": "NAME", "version": "VERSION_ID"}
     return {name: values[key][:_MOST_NAME] if key in values else None for name, key in keys.items()}
@@ -67,7 +67,7 @@ def _memory(content: str) -> dict[str, int]:
 
 
 def _swap(content: str | None) -> list[dict[str, Any]] | None:
-    # Without the heading of its table it is none, and not one without swap.
+    # Without the header line, the swap state is unknown, which differs from having no swap.
     if content is None or not content.startswith("Filename"):
         return None
     found = []
@@ -87,7 +87,7 @@ def _cgroup(content: str) -> int | None:
 
 
 def _default_locale(root: Path) -> dict[str, Any]:
-    """default: its name; default_exists: whether it is installed; default_in: the file and the variable that say it."""
+    """Return the default locale's name, whether it is installed, and the file and variable that set it."""
     for path in _LOCALE_FILES:
         values = assignments(text(root / path) or "")
         for variable in _LOCALE_VARIABLES:

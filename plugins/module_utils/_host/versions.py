@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The version of a program that Kubespray has put on the host."""
+"""Get the version of a binary that Kubespray installed."""
 
 from __future__ import annotations
 
@@ -20,12 +20,12 @@ _SCRIPT_BYTES = 4096
 
 
 def said_by(program: Path | str, seconds: float, retry: bool = False) -> str:
-    """The first line of its --version, or the tag of the image that it would start; empty where it says none.
+    """Return the first line of `--version`, or the image tag of a wrapper script. Empty if there is none.
 
-    With retry, a timeout is retried with a longer limit and then raises CommandTimeoutError.
+    If `retry` is true, a timeout is retried with a longer limit, and then raises CommandTimeoutError.
     """
     script = text(program, _SCRIPT_BYTES) or ""
-    # With etcd_deployment_type docker, etcd is a script that starts the member's container, whatever it is asked.
+    # With etcd_deployment_type docker, etcd is a script that starts the member's container regardless of its arguments.
     if script.startswith("#!") and "docker run " in script:
         tag = _TAG.search(script)
         return tag.group(1) if tag else ""

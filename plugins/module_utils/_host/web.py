@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Ask a web server as Kubespray's downloads do, without downloading anything."""
+"""Probe web servers as Kubespray's download clients would, without downloading anything."""
 
 from __future__ import annotations
 
@@ -25,25 +25,25 @@ from . import no_proxy
 from .asked import RATE_LIMITED, Answer, Ask
 from .staggered import staggered
 
-# What opening an address or reading from it can raise; said() puts it into words.
+# The exceptions that opening or reading a URL can raise.
 ERRORS = (OSError, http.client.HTTPException, ValueError)
 Open = Callable[[str, str, Mapping[str, str]], Any]
 
 _TRANSIENT = (408, RATE_LIMITED, 500, 502, 503, 504)
 _WAIT_SECONDS, _MAX_WAIT_SECONDS = 0.25, 2.0
-# containerd has no limit, and a pull-through cache may fetch a manifest first.
+# Response timeouts. containerd has none, and a pull-through cache may have to fetch a manifest first.
 GET_URL_SECONDS, RUNTIME_SECONDS = 10.0, 20.0
-# As in Go. get_url also reaches the next address, but only after its timeout.
+# The delay before trying the next address, as in Go. get_url also tries it, but only after its timeout.
 _FALLBACK_SECONDS = 0.3
 _CONTEXT_LOCK = threading.Lock()
 
 
 class Behavior(NamedTuple):
-    """How the real client behaves.
+    """The behavior of the real client that a probe imitates.
 
-    go: it follows Go's rules for no_proxy and certificates. ca: files that it trusts besides the system's CAs.
-    client: its certificate and key files. retries: how often it repeats a request after a transient HTTP error.
-    response_seconds: how long it waits for a server that has accepted the connection.
+    `go` selects Go's rules for no_proxy and certificates. `ca` has files to trust besides the system's CAs. `client`
+    has the client certificate and key files. `retries` is the number of retries after a transient HTTP error.
+    `response_seconds` is the timeout once the server has accepted the connection.
     """
 
     go: bool = False
@@ -57,7 +57,7 @@ _PLAIN = Behavior()
 
 
 def get_url(proxies: Mapping[str, str]) -> Behavior:
-    """Ansible's get_url with Kubespray's proxy_env."""
+    """Return the behavior of Ansible's get_url with Kubespray's proxy_env."""
     return Behavior(
         ca=tuple(filter(None, [proxies.get("ssl_cert_file")])),
         retries=3,
@@ -69,9 +69,9 @@ class RedirectError(OSError):
     """The server to which a request was redirected cannot be reached."""
 
 
-# How long each name took that was resolved.
+# The duration of each DNS lookup so far.
 lookup_seconds = [0.0]
-# Until when the real client would wait on each connection.
+# For each connection, the time at which the real client would stop waiting.
 response_deadlines = [0.0]
 
 
@@ -103,7 +103,10 @@ def _connect(
 
 
 class _ResolvedOnce(urllib.request.HTTPSHandler, urllib.request.HTTPHandler):
-    """A runtime reuses its connections. With a dead first name server, each new lookup would take seconds."""
+    """A handler that caches DNS lookups, as a runtime does in effect by reusing connections.
+
+    If the first DNS server is down, each new lookup would take seconds.
+    """
 
     def __init__(self, context: ssl.SSLContext, response_seconds: float) -> None:
         super().__init__(context=context)
@@ -119,7 +122,7 @@ class _ResolvedOnce(urllib.request.HTTPSHandler, urllib.request.HTTPHandler):
 
 
 class _Redirected(urllib.request.HTTPRedirectHandler):
-    """Asks the other place with the same method: before Python 3.13 that becomes a GET, which fetches all of it."""
+    """Keep the method on a redirect. Before Python 3.13, a HEAD becomes a GET, which downloads the whole file."""
 
     def redirect_request(self, req: urllib.request.Request, *others: Any) -> Any:
         asked = super().redirect_request(req, *others)
@@ -144,7 +147,7 @@ class _Redirected(urllib.request.HTTPRedirectHandler):
     http_error_301 = http_error_303 = http_error_307 = http_error_302
 
     def http_error_308(self, req: Any, fp: Any, _code: int, *others: Any) -> Any:
-        """Python follows this status only from 3.11 on."""
+        """Handle 308 like 307, because Python follows it only from 3.11 on."""
         return self.http_error_307(req, fp, 307, *others)
 
 
@@ -160,13 +163,13 @@ class _Proxied(urllib.request.ProxyHandler):
         if self._go:
             direct = no_proxy.bypassed(req.full_url, self._no_proxy)
         else:
-            # typeshed does not know it.
+            # typeshed does not declare this function.
             bypass = urllib.request.proxy_bypass_environment  # type: ignore[attr-defined]
             direct = bypass(req.host, {"no": self._no_proxy})
         return None if direct else super().proxy_open(req, *others)
 
 
-# Loading the system's CAs costs more CPU time than a request.
+# Cached, because loading the system's CAs costs more CPU time than a request.
 @functools.lru_cache(maxsize=None)
 def _context(verify: bool, behavior: Behavior) -> ssl.SSLContext:
     context = ssl.create_default_context() if verify else ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
@@ -179,7 +182,7 @@ def _context(verify: bool, behavior: Behavior) -> ssl.SSLContext:
         context.verify_flags |= 0x80000
         if ssl.HAS_NEVER_CHECK_COMMON_NAME:
             context.hostname_checks_common_name = False
-    # An unusable file shows as a failed handshake.
+    # Ignore an unusable file here: it surfaces as a failed handshake.
     for path in behavior.ca:
         with contextlib.suppress(OSError):
             context.load_verify_locations(path)
@@ -192,9 +195,9 @@ def _context(verify: bool, behavior: Behavior) -> ssl.SSLContext:
 def opener(
     proxies: Mapping[str, str], seconds: float, verify: bool, behavior: Behavior = _PLAIN
 ) -> Open:
-    """What opens a URL, given a method, the URL and headers, within so many seconds for each step; raises ERRORS.
+    """Return a function that opens (method, URL, headers) and raises ERRORS. `seconds` is the timeout per step.
 
-    proxies: http_proxy, https_proxy, no_proxy, those that there are. verify: whether certificates must be valid.
+    `proxies` may have http_proxy, https_proxy and no_proxy. `verify` enables certificate verification.
     """
     with _CONTEXT_LOCK:
         context = _context(verify, behavior)
@@ -207,7 +210,7 @@ def opener(
     def once(method: str, url: str, headers: Mapping[str, str]) -> Any:
         request = urllib.request.Request(url, method=method, headers={"User-Agent": "k8n.cluster"})
         for name, value in headers.items():
-            # A registry redirects to object storage, which rejects its token.
+            # Do not forward Authorization: a registry redirects to object storage, which rejects the registry's token.
             add = request.add_unredirected_header if name == "Authorization" else request.add_header
             add(name, value)
         return director.open(request, timeout=seconds)
@@ -231,7 +234,7 @@ def opener(
 def client(
     proxies: Mapping[str, str], seconds: float, verify: bool, behavior: Behavior = _PLAIN
 ) -> Ask:
-    """What asks for a method and a URL; the arguments are those of opener()."""
+    """Return a function that requests (method, URL) and returns an Answer. Arguments as for opener()."""
     return asking(opener(proxies, seconds, verify, behavior))
 
 
@@ -249,7 +252,7 @@ def asking(opened: Open) -> Ask:
 
 
 def said(exc: Exception) -> Answer:
-    """One of ERRORS as the answer that it is."""
+    """Convert one of ERRORS into an Answer."""
     if isinstance(exc, urllib.error.HTTPError):
         return Answer(exc.code, None)
     reason = getattr(exc, "reason", None) or exc

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Read certificates without a library, and recognize a CA in any form of its file."""
+"""Parse X.509 certificates without a crypto library, and identify a CA by its public key."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ _PUBLIC_KEY = 5
 
 
 def ca_keys(content: str) -> list[str]:
-    """A digest of each certificate's public key, which a renewed CA keeps. Of the content if it is not PEM."""
+    """Return a digest of each certificate's public key, which survives renewal. Non-PEM content is hashed whole."""
     try:
         keys = [signed_parts(pem)[_PUBLIC_KEY][1] for pem in PEM.findall(content)]
     except (IndexError, ValueError):
@@ -30,18 +30,21 @@ def ca_keys(content: str) -> list[str]:
 
 
 def same_ca(one: Sequence[str], other: Sequence[str]) -> bool:
-    """The first certificate signs. The rest are its chain, which two clusters may share, or a CA in rotation."""
+    """Return whether two results of ca_keys() are the same CA: the first key of either is in the other.
+
+    Only the first certificate signs. The rest are its chain, which two clusters may share, or a CA in rotation.
+    """
     return any(key in other for key in one[:1]) or any(key in one for key in other[:1])
 
 
 def signed_parts(pem: str) -> list[tuple[int, bytes]]:
-    """What is signed, from the serial number on. Raises ValueError, IndexError."""
+    """Return the fields of the TBSCertificate, from the serial number on. Raises ValueError, IndexError."""
     parts = elements(elements(elements(base64.b64decode(pem.split("-----")[2]))[0][1])[0][1])
     return parts[1:] if parts[0][0] == _VERSION else parts
 
 
 def elements(data: bytes) -> list[tuple[int, bytes]]:
-    """Tag and content of each element in the data. Raises ValueError, IndexError."""
+    """Return the tag and content of each DER element in `data`. Raises ValueError, IndexError."""
     found = []
     while data:
         tag, content, data = _split(data)

@@ -30,7 +30,8 @@ _TIMEOUT = 35.0
 _PAGE = 500
 _MAX_TEXT = 500
 _POLICY_WORDS = ("is forbidden", "denied the request", "denied request")
-# The API server has connections to etcd for each resource. After a member's restart, the first write on each fails.
+# Errors to retry. The API server has separate etcd connections for each resource, and after a member restarts, the
+# first write on each fails.
 _TRANSIENT = (
     "rpc error: code = Unavailable",
     "etcdserver: leader changed",
@@ -42,7 +43,7 @@ _RETRIES = 3
 
 
 class ApiError(Exception):
-    """A request failed. status is the HTTP status, None if there was no response."""
+    """A request failed. `status` is the HTTP status, or None if there was no response."""
 
     def __init__(self, message: str, status: int | None = None) -> None:
         super().__init__(one_line(message))
@@ -68,7 +69,7 @@ def describe(exc: Exception, timeout: float) -> str:
 
 
 class Api:
-    """Thread-safe: every request has its own connection. All methods raise ApiError."""
+    """A thread-safe API client, with one connection per request. All methods raise ApiError."""
 
     def __init__(self, kube_config_dir: str) -> None:
         path = f"{kube_config_dir}/admin.conf"
@@ -86,7 +87,7 @@ class Api:
             try:
                 return self._send(method, path, body, timeout)
             except ApiError as exc:
-                # The failed attempt has reached etcd after all.
+                # A conflict on a retry means that the failed attempt did create the object.
                 if retries and (method, exc.status) == ("POST", 409):
                     return self.request("GET", f"{path}/{body['metadata']['name']}", None, timeout)
                 if retries == _RETRIES or not any(each in str(exc) for each in _TRANSIENT):

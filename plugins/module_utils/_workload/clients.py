@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""One attempt of each kind of traffic. Each returns None on success, else the error; or raises OSError."""
+"""One client for each kind of test traffic. Each returns None or an error message, or raises OSError."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ from contextlib import suppress
 from .._cluster import dns
 from .._peer_agent import MESSAGE_BYTES, NONCE_BYTES, path_mtus
 
-# Several full-size segments, with jumbo frames too.
+# Large enough for several full-size TCP segments, even with jumbo frames.
 STREAM_BYTES = 1000 * MESSAGE_BYTES
 _BURST = 40
 # From linux/in.h and linux/in6.h.
@@ -56,7 +56,7 @@ def echo(
 
 
 def burst(address: str, port: int, nonce: bytes, timeout: float) -> str | None:
-    """Small UDP packets, none of which is resent: TCP would hide packet loss. One may be lost."""
+    """Detect packet loss, which TCP would hide, with a burst of small UDP packets. One loss is tolerated."""
     missing = {_message(nonce) for _number in range(_BURST)}
     with _datagrams(address, port, timeout) as udp, suppress(socket.timeout):
         for message in missing:
@@ -67,7 +67,7 @@ def burst(address: str, port: int, nonce: bytes, timeout: float) -> str | None:
 
 
 def full_size(address: str, port: int, nonce: bytes, timeout: float) -> str | None:
-    """One unfragmented packet as large as the pod's route allows. Path MTU discovery may lower that for a retry."""
+    """Send one unfragmented packet of the pod's route MTU. Path MTU discovery may lower that for a retry."""
     with _datagrams(address, port, timeout) as udp:
         option = (
             (socket.IPPROTO_IPV6, _IPV6_MTU) if ":" in address else (socket.IPPROTO_IP, _IP_MTU)
@@ -82,7 +82,7 @@ def full_size(address: str, port: int, nonce: bytes, timeout: float) -> str | No
 
 
 def https(address: str, port: int, timeout: float) -> str | None:
-    """Any HTTP response proves the path. No credentials are sent, so the certificate need not be verified."""
+    """Check that an HTTPS server responds. No credentials are sent, so the certificate is not verified."""
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     context.check_hostname = False
     context.verify_mode = ssl.CERT_NONE
@@ -92,7 +92,7 @@ def https(address: str, port: int, timeout: float) -> str | None:
 
 
 def resolver(resolv_conf: str, namespace: str) -> tuple[list[str], str | None]:
-    """A pod's name servers, and the DNS suffix of its namespace; None if the pod has no cluster DNS."""
+    """Return a pod's DNS servers, and its namespace's DNS suffix (None if the pod has no cluster DNS)."""
     servers = re.findall(r"^nameserver\s+(\S+)", resolv_conf, re.MULTILINE)
     suffix = re.search(
         rf"^search\s+({re.escape(namespace)}\.svc\.[\w.-]*\w)", resolv_conf, re.MULTILINE

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Test that the other workload controllers create pods. A scheduling gate keeps those pods off the nodes."""
+"""Test that the Deployment, StatefulSet and Job controllers create pods, which a scheduling gate keeps pending."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ _KINDS = {
 
 
 def create(api: Api, namespace: str, image: str) -> tuple[list[str], dict[str, str]]:
-    """The kinds whose pod is expected, and the error of each kind that could not be created."""
+    """Create one workload of each kind. Return the kinds that should get a pod, and the errors by kind."""
     expected, errors = [], {}
     for kind, (group, _owner) in _KINDS.items():
         path = f"/apis/{group}/v1/namespaces/{namespace}/{kind.lower()}s"
@@ -41,7 +41,7 @@ def create(api: Api, namespace: str, image: str) -> tuple[list[str], dict[str, s
 
 
 def wait(api: Api, namespace: str, kinds: Iterable[str], patience: float) -> dict[str, str]:
-    """The kinds that have no pod after patience seconds, each with the reason. Raises ApiError."""
+    """Return the kinds that have no pod after `patience` seconds, each with the reason. Raises ApiError."""
     base = f"/api/v1/namespaces/{namespace}"
     deadline = time.monotonic() + patience
     while True:

@@ -30,7 +30,7 @@ _MAX_SERVERS = 2
 
 
 class Destination(NamedTuple):
-    """Both functions take a timeout, and raise OSError."""
+    """An egress target, with a probe for the host and one for the pod. Both take a timeout and raise OSError."""
 
     name: str
     from_host: Callable[[float], None]
@@ -38,12 +38,12 @@ class Destination(NamedTuple):
 
 
 def compare(pid: int, image: str, kube_config_dir: str) -> list[dict[str, str]]:
-    """The pod's error, or an empty one, for each destination that the host reaches. Raises PodError."""
+    """Return the pod's error ("" on success) for each destination that the host reaches. Raises PodError."""
 
     def attempt(destination: Destination) -> dict[str, str] | None:
         if _error(destination.from_host, _HOST_SECONDS):
             return None
-        # The thread that enters the pod's network stays there.
+        # Use a separate thread, because a thread that enters the pod's network namespace stays in it.
         with ThreadPoolExecutor(1) as in_pod:
             in_pod.submit(pod.enter, pid).result()
             once = partial(in_pod.submit, _error, destination.from_pod, _POD_SECONDS)
@@ -67,7 +67,8 @@ def _destinations(image: str, kube_config_dir: str) -> Iterator[Destination]:
     mirrors = registries.read(text(f"/etc/containerd/certs.d/{parsed.registry}/hosts.toml") or "")
     url = urlsplit(mirrors[0][0] if mirrors else f"https://{parsed.registry}")
     address = name = url.hostname or ""
-    # The host can use a local resolver, and pods cannot. getaddrinfo has no timeout, so one must have answered first.
+    # Include local resolvers, which the host can use but pods cannot. The system lookup has no timeout, so first find a
+    # resolver that responds.
     resolvers = [each for each in dict.fromkeys([*servers, *listed]) if each not in own][
         :_MAX_SERVERS
     ]
@@ -88,7 +89,7 @@ def _destinations(image: str, kube_config_dir: str) -> Iterator[Destination]:
 
 
 def _is_remote(address: str) -> bool:
-    """IPv4 only: pods often have no IPv6 address although their host has one."""
+    """Return whether this is a remote IPv4 address. IPv6 is excluded: pods often lack it even if the host has it."""
     try:
         found = ipaddress.IPv4Address(address)
     except ValueError:

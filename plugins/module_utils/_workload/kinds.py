@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The kinds of probe."""
+"""The kinds of network probe in the workload test."""
 
 from __future__ import annotations
 

@@ -70,7 +70,10 @@ def _nodes(api: Api, hosts: Mapping[str, Any]) -> dict[str, Any]:
 def _start(
     api: Api, request: Mapping[str, Any], images: Mapping[str, str], found: dict[str, Any]
 ) -> dict[str, dict[str, Any]]:
-    """The pods by node. Fills in found on the way, so that it survives a later error."""
+    """Create the test objects, and return the pods by node.
+
+    `found` is filled in step by step, so that partial results survive a later error.
+    """
     name = request["namespace"]
     own = api.request(
         "POST", _NAMESPACES, objects.namespace(name, request["owner"], request["lifetime"])
@@ -91,7 +94,7 @@ def _start(
         found["note"] = f"a NodePort Service could not be created: {exc}"
     found["service_ips"] = service["spec"]["clusterIPs"]
     found["node_port"] = service["spec"]["ports"][0].get("nodePort")
-    # Each node runs only the image that it reported itself. They differ during an upgrade.
+    # Each node runs the pause image that it reported, since nodes have different ones during an upgrade.
     by_image: dict[str, list[str]] = {}
     for node, image in images.items():
         by_image.setdefault(image, []).append(node)
@@ -101,7 +104,7 @@ def _start(
     found["api_ips"] = kubernetes["spec"]["clusterIPs"]
     expected, errors = controllers.create(api, name, next(iter(by_image)))
     pods = startup.wait(api, name, images, request["patience"])
-    # Otherwise the DaemonSet has already shown the cause.
+    # If no test pod runs, the DaemonSet has already shown the cause.
     if any(pod["state"] == states.RUNNING for pod in pods.values()):
         errors.update(controllers.wait(api, name, expected, request["patience"]))
         for kind, error in errors.items():
@@ -148,7 +151,8 @@ def delete(api: Api, namespaces: Iterable[str]) -> list[str]:
     """Delete these test namespaces without waiting; any other name is ignored. Returns the errors."""
     errors = []
     for name in filter(objects.NAMESPACE.fullmatch, namespaces):
-        # The namespace controller starts after five seconds, and cannot finish while an APIService is unavailable.
+        # Delete these directly: the namespace controller starts only after five seconds, and cannot finish while an
+        # APIService is unavailable.
         for path in (
             _daemonsets(name),
             f"{_NAMESPACES}/{name}/services",

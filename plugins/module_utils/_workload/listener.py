@@ -38,7 +38,7 @@ class StreamEcho(Echo):
             self._drop(number)
             return
         self._accepted.add(connection)
-        # Room for the whole stream, so that a client that receives nothing cannot stall the others.
+        # Buffer the whole stream, so that a client that does not read cannot stall the others.
         connection.setsockopt(socket.SOL_SOCKET, socket.SO_SNDBUF, 4 * STREAM_BYTES)
         connection.sendall(data)
 
@@ -52,7 +52,7 @@ def start(pid: int, addresses: Iterable[str], nonce: bytes, lifetime: float) -> 
         os.waitpid(child, 0)
         return
     try:
-        # Detached before the task returns: the end of the SSH session must neither wait for it nor kill it.
+        # Detach before the task returns, so that closing the SSH session neither waits for the listener nor kills it.
         os.setsid()
         null = os.open(os.devnull, os.O_RDWR)
         for number in (0, 1, 2):
@@ -75,7 +75,8 @@ def _bind(pid: int, addresses: Iterable[str], nonce: bytes) -> Echo:
 
 
 def _serve(echo: Echo, pid: int, lifetime: float) -> None:
-    # Opened as root, since /proc may hide other users' processes. Reading fails once this very process is gone.
+    # Open as root, since /proc may hide other users' processes. Reading fails once the process exits, even if its PID
+    # is reused.
     process = os.open(f"/proc/{pid}/stat", os.O_RDONLY)
     os.chdir("/")
     os.setgroups([])

@@ -25,7 +25,7 @@ _USER = 65535
 
 
 def namespace(name: str, owner: str, lifetime: int) -> dict[str, Any]:
-    """The annotations let a later run recognise the namespace as abandoned."""
+    """Return the test Namespace, with annotations that let a later run recognize it as abandoned."""
     labels = {
         **LABELS,
         "pod-security.kubernetes.io/enforce": "restricted",
@@ -37,7 +37,7 @@ def namespace(name: str, owner: str, lifetime: int) -> dict[str, Any]:
 
 
 def priority_class(name: str, namespace_uid: str) -> dict[str, Any]:
-    """A pod can only opt out of preemption through its class. The low value also triggers no autoscaler."""
+    """Return a PriorityClass that never preempts, which a pod cannot set itself, and triggers no autoscaler."""
     owner = {"apiVersion": "v1", "kind": "Namespace", "name": name, "uid": namespace_uid}
     return {
         "metadata": {"name": name, "labels": LABELS, "ownerReferences": [owner]},
@@ -47,7 +47,7 @@ def priority_class(name: str, namespace_uid: str) -> dict[str, Any]:
 
 
 def network_policy() -> dict[str, Any]:
-    """Allows the traffic of the test pods if new namespaces start with a default deny."""
+    """Return an allow-all NetworkPolicy, in case new namespaces start with a default deny."""
     spec = {
         "podSelector": {},
         "policyTypes": ["Ingress", "Egress"],
@@ -58,7 +58,7 @@ def network_policy() -> dict[str, Any]:
 
 
 def service(kind: str) -> dict[str, Any]:
-    """kind is NodePort or ClusterIP."""
+    """Return the test Service. `kind` is NodePort or ClusterIP."""
     spec = {
         "type": kind,
         "ipFamilyPolicy": "PreferDualStack",
@@ -69,7 +69,7 @@ def service(kind: str) -> dict[str, Any]:
 
 
 def daemonset(number: int, image: str, nodes: Iterable[str], priority: str) -> dict[str, Any]:
-    """One pod on each of these nodes."""
+    """Return a DaemonSet that runs one pod on each of `nodes`."""
     # A field selector takes exactly one value.
     terms = [
         {"matchFields": [{"key": "metadata.name", "operator": "In", "values": [node]}]}
@@ -91,7 +91,7 @@ def gated(kind: str, image: str, priority: str) -> dict[str, Any]:
 
 
 def _workload(name: str, image: str, priority: str, placement: dict[str, Any]) -> dict[str, Any]:
-    """Its pods are valid under the restricted Pod Security level."""
+    """Return a workload whose pods satisfy the restricted Pod Security level."""
     labels = {**LABELS, "app.kubernetes.io/instance": name}
     container = {
         "name": NAME,

@@ -47,7 +47,7 @@ def _network(pid: int) -> str:
 
 
 def is_running(pid: int) -> bool:
-    """False for a zombie, too: it has no namespaces."""
+    """Return whether the process is alive. A zombie counts as dead, since it has no namespaces."""
     return os.path.exists(_network(pid))
 
 

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Run a node's probes at the same time, and repeat those that fail until they pass or patience ends."""
+"""Run a node's probes concurrently, and retry failed ones until they pass or time runs out."""
 
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ Probe = Mapping[str, Any]
 
 @dataclass
 class Node:
-    """Where probes start. pid is that of the test pod, None if only the host's probes run."""
+    """The node from which probes are sent. `pid` is the test pod's, or None if only host probes run."""
 
     pid: int | None
     namespace: str
@@ -59,7 +59,10 @@ class Node:
         return Api(self.kube_config_dir)
 
     def attempt(self, probe: Probe, timeout: float) -> str | None:
-        """None on success, else the error. Leaves the thread in the pod's network. Raises PodError."""
+        """Run one probe, and return an error message or None. Raises PodError.
+
+        A pod probe leaves the calling thread in the pod's network namespace.
+        """
         if self.pid and probe["kind"] not in kinds.ON_HOST:
             pod.enter(self.pid)
         try:
@@ -87,7 +90,7 @@ class Node:
         return clients.echo(address, port, self.nonce, timeout)
 
     def _resolve(self, expected: str, over_tcp: bool, timeout: float) -> str | None:
-        """Like a pod's resolver, fall back to the next server."""
+        """Resolve the test Service's name, falling back to the next server as a pod's resolver does."""
         servers, suffix = self._resolver
         if suffix is None:
             return "the pod's /etc/resolv.conf has no cluster DNS (clusterDNS and clusterDomain of the kubelet)"
@@ -108,7 +111,7 @@ class Node:
 def run(
     probes: Sequence[Probe], attempt: Callable[[Probe, float], str | None], patience: float
 ) -> list[dict[str, Any]]:
-    """For each probe, in order, its last round: attempts, how many failed, and an error."""
+    """Return each probe's last round, in order: the number of attempts and of failures, and one error."""
     results: list[dict[str, Any]] = [{} for _probe in probes]
     pending = dict(enumerate(probes))
     deadline = time.monotonic() + patience

@@ -17,21 +17,21 @@ from .._cluster.pods import PULL_STATES, keep
 from . import objects, states
 from .api import Api, is_policy, one_line
 
-# Admission reads from caches, which learn of a new namespace's objects a moment later.
+# Transient errors: admission plugins read from caches, which see a new namespace's objects slightly later.
 _CACHE_LAG = re.compile(
     r'serviceaccount "default" not found|no PriorityClass with name|status unknown for quota'
 )
 # Decisions of admission control and of the scheduler do not change by waiting.
 _DECIDED = (states.REJECTED, states.SKIPPED)
 _DECIDED_SECONDS = 5.0
-# Added to the patience while nothing reports an error. Controllers send 20 requests a second.
+# Extra waiting time if no error is reported, and per pod, since controllers send 20 requests a second.
 _SILENT_SECONDS, _SECONDS_PER_POD = 40.0, 0.2
 
 
 def wait(
     api: Api, namespace: str, nodes: Collection[str], patience: float
 ) -> dict[str, dict[str, Any]]:
-    """The pod of each node, once all run or waiting is over. A reported error is final after patience seconds."""
+    """Wait for the test pods, and return each node's pod state. An error is final after `patience` seconds."""
     base = f"/api/v1/namespaces/{namespace}"
     started = time.monotonic()
     while True:
@@ -62,7 +62,7 @@ def _limit(pod: Mapping[str, Any], patience: float, count: int) -> float:
 def describe(
     nodes: Iterable[str], pods: Iterable[Any], events: Collection[Any]
 ) -> dict[str, dict[str, Any]]:
-    """The state of each node's pod. events are the warnings of the namespace, oldest first."""
+    """Return the state of each node's pod. `events` are the namespace's warnings, oldest first."""
     about: dict[str, str] = {}
     on_node: dict[str, Any] = {}
     refusal = creation_error(events, "DaemonSet")
@@ -96,7 +96,7 @@ def creation_error(events: Iterable[Any], kind: str) -> str:
 
 
 def stuck(state: str, reason: str) -> dict[str, Any]:
-    """The description of a pod that does not run."""
+    """Return the state record of a pod that is not running."""
     return {"state": state, "reason": one_line(reason), "name": "", "container": "", "ips": []}
 
 

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""How far the workload test got on a node."""
+"""The possible states of the workload test on a node."""
 
 from __future__ import annotations
 

@@ -23,7 +23,7 @@ Request = Mapping[str, Any]
 
 
 def _nonce(request: Request) -> bytes:
-    """Tells this run's pods from anything else that responds. It is not a secret."""
+    """Return a nonce that distinguishes this run's pods from any other responder. It is not a secret."""
     return hashlib.sha256(request["namespace"].encode()).digest()[:NONCE_BYTES]
 
 
@@ -33,7 +33,7 @@ def _crictl(request: Request) -> str:
 
 def _create(request: Request) -> dict[str, Any]:
     hosts = dict(request["hosts"])
-    # This host is outside --limit, so no earlier task has asked for its image.
+    # The reference host is outside --limit, so no earlier task has looked up its pause image.
     if reference := request["reference"]:
         hosts[reference] = {**hosts[reference], "image": pause_image(_crictl(request), 10.0)}
     return lifecycle.create(Api(request["kube_config_dir"]), {**request, "hosts": hosts})
@@ -50,7 +50,7 @@ def _probe(request: Request) -> dict[str, Any]:
     pid = pod.find(_crictl(request), container, request["namespace"]) if container else None
     node = probes.Node(pid, request["namespace"], _nonce(request), request["kube_config_dir"])
     results = probes.run(request["probes"], node.attempt, request["patience"])
-    # Otherwise a preempted pod or a killed listener would look like a network fault.
+    # Check that the listener still runs: a preempted pod or a killed listener would look like a network fault.
     if pid and not any(
         f":{objects.PORT:04X} " in (text(f"/proc/{pid}/net/{table}") or "")
         for table in ("udp", "udp6")
@@ -80,7 +80,7 @@ STEPS: dict[str, Callable[[Request], dict[str, Any]]] = {
 
 
 def run(step: str, request: Request) -> dict[str, Any]:
-    """The step's result in found, or why there is none in error."""
+    """Run a step. Return its result under "found", or the reason for its failure under "error"."""
     try:
         return {"found": STEPS[step](request), "error": None}
     except (ApiError, CommandTimeoutError, pod.PodError) as exc:
