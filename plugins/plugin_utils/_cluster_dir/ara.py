@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What ARA, which records runs of Ansible for a web page, needs in a cluster directory."""
+"""Paths for ARA, the web-based recorder of Ansible runs, in a cluster directory."""
 
 from __future__ import annotations
 
@@ -16,17 +16,17 @@ from ansible_collections.k8n.cluster.plugins.module_utils._problems import Fix, 
 
 from .mistakes import InitError
 
-# The interpreter that k8n.cluster.controller has made for a cluster directory.
+# The Python of the venv that k8n.cluster.controller creates in a cluster directory.
 INTERPRETER = Path(".k8n") / "controller" / "current" / "venv" / "bin" / "python"
-# Of its database in a cluster directory.
+# The directory of ARA's database, relative to the cluster directory.
 FOLDER = ".k8n/ara"
 _SECONDS = 60
 
 
 def callback_plugins(directory: Path, running: str) -> str:
-    """The folder of ARA's callback plugin in the Python that runs Ansible for this directory; raises InitError.
+    """Return the directory of ARA's callback plugin. Raises InitError if ARA is not installed.
 
-    running is the interpreter of this Ansible.
+    The cluster directory's own Python is used if it exists, otherwise `running`, the current interpreter.
     """
     python = directory / INTERPRETER
     interpreter = str(python) if python.exists() else running

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The path of a cluster directory."""
+"""Validate the path of a cluster directory, and detect commands that would act on another cluster."""
 
 from __future__ import annotations
 
@@ -20,18 +20,18 @@ from . import record
 from .mistakes import InitError, expand
 
 VARIABLE = "k8n_dir"
-# What ansible.cfg, ssh's options and Ansible's templates read as something else than a part of a path.
+# Characters that have a special meaning in ansible.cfg, ssh options or Ansible templates.
 _UNSAFE = re.compile(r"""[\x00-\x1f\ud800-\udfff"'\\;#%{}$]""")
 
 
 def resolve(given: str) -> Path:
-    """The absolute path; raises InitError where no cluster directory can be there."""
+    """Return the absolute path. Raises InitError if it cannot be used as a cluster directory."""
     if not given.strip():
         raise InitError(
             f"{VARIABLE}: not set; specify the cluster directory, such as -e {VARIABLE}=prod, or -e {VARIABLE}=. for "
             "the current directory."
         )
-    # Without dots, so that what is looked at is what is written.
+    # Normalize "." and "..", so that the path that is checked is the path that is written to.
     path = Path(os.path.abspath(expand(given, VARIABLE)))
     if safe_directory.is_root_directory(str(path)):
         raise InitError(safe_directory.root_mistake(VARIABLE, given))
@@ -71,9 +71,10 @@ def resolve(given: str) -> Path:
 
 
 def mixed_up(config: str | None, playbooks: Iterable[str], here: Path) -> list[str]:
-    """What to say where this cluster directory's playbook, or one run in it, would work on another's cluster.
+    """Return an error if a playbook in or run from this cluster directory would act on another cluster.
 
-    config is ANSIBLE_CONFIG, which the activate of a cluster directory sets, and which counts in every other one, too.
+    `config` is ANSIBLE_CONFIG. A cluster directory's activate script sets it, and it stays in effect in other
+    directories.
     """
     if not config:
         return []
@@ -88,11 +89,11 @@ def mixed_up(config: str | None, playbooks: Iterable[str], here: Path) -> list[s
 
 
 def switch_to(directory: Path) -> str:
-    """The shell command after which Ansible acts on the cluster in this directory."""
+    """Return the shell command that points Ansible at the cluster in this directory."""
     script = directory / "activate"
     return f". {shlex.quote(str(script))}" if os.path.isfile(script) else export_config(directory)
 
 
 def export_config(directory: Path) -> str:
-    """The command after which Ansible reads the directory's configuration."""
+    """Return the shell command that points ANSIBLE_CONFIG at this directory's ansible.cfg."""
     return f"export ANSIBLE_CONFIG={shlex.quote(str(directory / 'ansible.cfg'))}"

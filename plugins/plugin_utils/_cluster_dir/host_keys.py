@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The cluster's own known_hosts: keys that are given, or fetched and trusted once; none takes another's place."""
+"""Maintain the cluster's known_hosts. Keys are supplied or trusted on first use, and are never replaced."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ from .nodes import Target
 
 FILE = "known_hosts"
 VARIABLE = "k8n_known_hosts"
-# The first of these that a host has is the one that is kept: ssh asks a host for the kind it knows.
+# Key types in order of preference. One key per host is enough, because ssh requests the type that it knows.
 KINDS = (
     "ssh-ed25519",
     "ecdsa-sha2-nistp256",
@@ -36,21 +36,21 @@ KINDS = (
     "ssh-rsa",
 )
 _ASKED_KINDS = "ed25519,ecdsa,rsa"
-# How long one connection to a host may take, and all of them to one host.
+# The timeouts for one connection, and for all connections to one host.
 _CONNECT_SECONDS = 10
 _HOST_SECONDS = 45
 _AT_ONCE = 32
-# Each is a login on the jump host, whose sshd takes ten that are not done yet.
+# Each scan logs in to the jump host, whose sshd allows ten unauthenticated connections at a time.
 _THROUGH_JUMP_AT_ONCE = 4
 _NAMED = 5
-# Of what answered in place of a key, which may be anybody.
+# The length limit for a scan's error text, which comes from an untrusted peer.
 _LONGEST_SAID = 100
 _HEADER = (
     "# SSH host keys of the cluster. With this directory's ansible.cfg, ssh trusts no others. k8n.cluster.init only "
     "adds\n"
     "# to this file.\n"
 )
-# Runs a command and returns what it printed and what it complained of.
+# A function that runs a command with a timeout, and returns its stdout and stderr.
 Run = Callable[[Sequence[str], float], "tuple[str, str]"]
 
 
@@ -60,29 +60,29 @@ class Key:
 
     kind: str
     blob: str
-    # @cert-authority or @revoked, where known_hosts has that before it.
+    # The line's @cert-authority or @revoked marker, if it has one.
     marker: str = ""
 
     @property
     def fingerprint(self) -> str:
-        """As ssh-keygen -l shows it."""
+        """The SHA256 fingerprint, as `ssh-keygen -l` shows it."""
         digest = hashlib.sha256(base64.b64decode(self.blob)).digest()
         return "SHA256:" + base64.b64encode(digest).decode().rstrip("=")
 
 
 @dataclass(frozen=True)
 class Found:
-    """What is to be written, and which hosts have a key then."""
+    """The new content of known_hosts, the added keys, and the hosts that still have no key."""
 
     content: str
     added: tuple[tuple[Target, Key], ...]
-    # With what was answered in place of a key.
+    # The hosts whose scan returned no key, each with the error.
     silent: tuple[tuple[Target, str], ...]
     unknown: tuple[Target, ...]
 
 
 def run(argv: Sequence[str], seconds: float) -> tuple[str, str]:
-    """Run a command for at most that many seconds."""
+    """Run a command with a timeout, and return its stdout and stderr."""
     try:
         done = subprocess.run(
             argv,
@@ -99,7 +99,7 @@ def run(argv: Sequence[str], seconds: float) -> tuple[str, str]:
 
 
 def keys(text: str) -> list[Key]:
-    """The keys of the lines of a known_hosts, without comments and what is no key."""
+    """Parse the keys in known_hosts text, skipping comments and invalid lines."""
     found = [_key(line) for line in text.splitlines()]
     return [key for key in found if key is not None]
 
@@ -111,15 +111,15 @@ def _key(line: str) -> Key | None:
         return None
     try:
         blob = base64.b64decode(fields[2], validate=True)
-    except ValueError:  # binascii.Error is one, too
+    except ValueError:  # includes binascii.Error
         return None
-    # The kind is told again within the key.
+    # The key blob repeats the key type, which must match.
     kind = blob[4 : 4 + int.from_bytes(blob[:4], "big")].decode("ascii", "replace")
     return Key(fields[1], fields[2], marker) if kind == fields[1] else None
 
 
 def given(path: Path) -> str:
-    """The text of a known_hosts that the user gives; raises InitError with every line that is no key."""
+    """Read a user-supplied known_hosts file. Raises InitError that lists the invalid lines."""
     text = _text(path)
     wrong = [
         str(number)
@@ -145,9 +145,9 @@ def _text(path: Path) -> str:
 def find(
     known_hosts: Path, targets: Sequence[Target], trust: bool, offered: Path | None, command: Run = run
 ) -> Found:  # fmt: skip
-    """What known_hosts is to hold: what it has, what the file offered has, and with trust what unknown hosts answer.
+    """Compute the new known_hosts: its current keys, those in the file `offered` and, if `trust`, scanned keys.
 
-    Raises InitError naming each host that has another key than the one known.
+    Raises InitError that names each host whose key differs from the known one.
     """
     content = _text(known_hosts) if known_hosts.exists() else _HEADER
     with ThreadPoolExecutor(_AT_ONCE) as pool:
@@ -170,7 +170,7 @@ def find(
         added: list[tuple[Target, Key]] = []
         silent: list[tuple[Target, str]] = []
         if trust:
-            # Also those that are known: a host that has another key now is said here, not by every task to come.
+            # Scan known hosts too, so that a changed key is reported once here instead of by every later task.
             for target, (scanned, reason) in zip(targets, _scans(targets, command), strict=True):
                 wrong += _differing(target, known[target], scanned)
                 if not scanned:
@@ -193,7 +193,7 @@ def _joined(content: str, lines: Sequence[str]) -> str:
 
 
 def _look_up(known_hosts: Path, target: Target, command: Run) -> list[Key]:
-    """The keys that a known_hosts has for a host; ssh-keygen knows hashed names and patterns."""
+    """Return a host's keys from a known_hosts file. ssh-keygen handles hashed names and patterns."""
     if not known_hosts.exists():
         return []
     return keys(
@@ -208,12 +208,12 @@ def _scans(targets: Sequence[Target], command: Run) -> list[tuple[list[Key], str
 
 
 def _scan(target: Target, command: Run) -> tuple[list[Key], str]:
-    """The keys that a host shows, or why there are none. Where only a jump host reaches it, that one asks."""
+    """Scan a host's keys, through its jump host if any. Return the keys, and the error to show if none came."""
     argv = [
         "ssh-keyscan", "-T", str(_CONNECT_SECONDS), "-p", str(target.port), "-t", _ASKED_KINDS, "--", target.address,
     ]  # fmt: skip
     if target.jump:
-        # With the user's own configuration and known_hosts, as he would go there; a question would wait for ever.
+        # Use the user's own ssh configuration and known_hosts. BatchMode prevents a prompt, which would hang.
         options = ["-o", "BatchMode=yes", "-o", f"ConnectTimeout={_CONNECT_SECONDS}"]
         argv = ["ssh", *options, "--", target.jump, shlex.join(argv)]
     output, complaint = command(argv, _HOST_SECONDS)
@@ -227,13 +227,13 @@ def _scan(target: Target, command: Run) -> tuple[list[Key], str]:
 def _differing(
     target: Target, known: Sequence[Key], shown: Sequence[Key]
 ) -> list[tuple[Target, Key, Key]]:
-    """The known key that the host does not show, with what it shows; nothing where they go together."""
+    """Return [(target, known key, presented key)] if the host presents a changed or revoked key, else []."""
     plain = [key for key in known if not key.marker]
     revoked = {key.blob for key in known if key.marker == "@revoked"}
     for key in shown:
         if key.blob in revoked:
             return [(target, Key(key.kind, key.blob, "@revoked"), key)]
-    # A certificate authority speaks for keys that are not in the file.
+    # A @cert-authority line can vouch for keys that are not in the file.
     if not shown or not plain or any(key.marker == "@cert-authority" for key in known):
         return []
     by_kind = {key.kind: key for key in shown}

@@ -5,10 +5,10 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The administrator's kubeconfig, made anew from what a host's has.
+"""Rebuild the admin kubeconfig from the validated values of a host's kubeconfig.
 
-kubectl runs commands that a kubeconfig names, and reads files and asks proxies. So nothing of the host's text is kept:
-only values of which it is known what they are.
+A kubeconfig can make kubectl run commands, read files and use proxies. So the host's text is never copied: only known
+fields with validated values are kept.
 """
 
 from __future__ import annotations
@@ -23,10 +23,10 @@ import yaml
 
 from .._text.outside import OutsideError, bounded, printable, show
 
-# One of kubeadm has 6 KiB.
+# A kubeconfig written by kubeadm is about 6 KiB.
 _MOST_BYTES = 2**18
 _NAME = re.compile(r"[A-Za-z0-9][\w.@:-]{0,252}", re.ASCII)
-# For each place in it the keys that kubeadm writes, and whether there has to be something.
+# For each path in the kubeconfig: the keys that kubeadm writes, and whether each is required.
 _KEYS = {
     "": {"apiVersion": True, "kind": True, "clusters": True, "contexts": True, "users": True,
          "current-context": True, "preferences": False},
@@ -49,7 +49,7 @@ _SERVER = "clusters[0].cluster.server"
 
 
 class KubeconfigError(Exception):
-    """It is none of kubeadm; mistakes says all that is wrong, without any value that may be a secret."""
+    """The kubeconfig is not in kubeadm's format. `mistakes` lists all errors, without secret values."""
 
     def __init__(self, mistakes: list[str]) -> None:
         super().__init__("; ".join(mistakes))
@@ -57,9 +57,9 @@ class KubeconfigError(Exception):
 
 
 def remade(content: str, address: str, known: Collection[str] = ()) -> str:
-    """The kubeconfig with the values of this one; content is the host's in base64. Raises KubeconfigError.
+    """Rebuild a host's kubeconfig, given as base64 in `content`. Raises KubeconfigError.
 
-    address is where others reach the API server; known are further ones that the inventory has for it, which stay.
+    The server's host is replaced by `address`, unless it is one of the inventory's other API addresses in `known`.
     """
     data = _load(content)
     mistakes = [*_wrong_keys(data)] or [*_wrong_values(data)]
@@ -86,14 +86,14 @@ def _load(content: str) -> object:
         bounded(data)
     except OutsideError as exc:
         raise KubeconfigError([str(exc)]) from exc
-    # A ValueError also for a day that is none, such as 2026-13-01.
+    # The YAML parser raises ValueError for an invalid date such as 2026-13-01.
     except (ValueError, yaml.YAMLError, RecursionError) as exc:
         raise KubeconfigError(["it is not YAML"]) from exc
     return data
 
 
 def _at(data: object, place: str) -> Any:
-    """What is there; None where there is nothing, or more than one where there should be one."""
+    """Return the value at a dotted path, or None if it is missing or a list does not have exactly one item."""
     for step in filter(None, place.split(".")):
         key, is_list, _rest = step.partition("[0]")
         data = data.get(key) if isinstance(data, Mapping) else None
@@ -106,7 +106,7 @@ def _wrong_keys(data: object) -> Iterator[str]:
     for place, keys in _KEYS.items():
         found = _at(data, place)
         if not isinstance(found, Mapping):
-            # Each thing once, whatever would be in it.
+            # Report only the outermost error, not every path nested in it.
             if not place or isinstance(_at(data, place.rpartition(".")[0]), Mapping):
                 yield f"{place or 'it'} is not a single mapping"
             continue
@@ -146,7 +146,7 @@ def _is_server(url: object) -> bool:
         host, port = parts.hostname, parts.port
     except ValueError:
         return False
-    # Nothing beside them, such as a login, a path or a line break that urlsplit leaves out.
+    # Compare with the rebuilt URL, to reject credentials, a path, or a line break that urlsplit drops.
     return bool(host and port) and url == f"https://{_bracketed(str(host))}:{port}"
 
 

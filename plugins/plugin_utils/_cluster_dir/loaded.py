@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What Ansible loads for a cluster, for its snapshots."""
+"""Collect the files that Ansible loads for a cluster, to store them in its snapshots."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ _SECRET_SETTINGS = (
 
 
 def collect(options: Options, inventories: Sequence[str]) -> tuple[dict[str, bytes], list[str]]:
-    """The files by their names in the archive, and what is left out. Raises OSError."""
+    """Return the file contents by archive name, and the list of omitted items. Raises OSError."""
     directory = options.inventory_dir
     loaded = [
         str(path)
@@ -67,7 +67,10 @@ def collect(options: Options, inventories: Sequence[str]) -> tuple[dict[str, byt
 
 
 def _of_inventory(source: Path, directory: Path) -> Iterator[Path]:
-    """If the cluster directory itself is the source, its logs and keys are not inventories."""
+    """Yield the paths that an inventory source loads.
+
+    If the source is the cluster directory itself, other content such as logs and keys is skipped.
+    """
     if os.path.isdir(source) and directory.is_relative_to(source):
         yield from (
             path
@@ -85,7 +88,7 @@ def _of_inventory(source: Path, directory: Path) -> Iterator[Path]:
 
 
 def _extra_variables(directory: Path, known: set[str]) -> list[str]:
-    """Deployed settings that came from -e, which a scheduled snapshot does not get."""
+    """Return the deployed settings that came from -e, which a scheduled snapshot cannot include."""
     sources: Mapping[str, Mapping[str, str]] = {}
     with contextlib.suppress(StateError):
         sources = record.sources if (record := recorded.STATE.read(directory)) else {}

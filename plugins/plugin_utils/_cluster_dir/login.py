@@ -25,7 +25,7 @@ PLAYBOOK = "k8n.cluster.login"
 
 
 class Answer(NamedTuple):
-    """One host, as the playbook reports it."""
+    """The login result for one host, as the playbook reports it."""
 
     address: str
     user: str
@@ -38,12 +38,15 @@ class Answer(NamedTuple):
 
     @property
     def keeps_dns(self) -> bool:
-        """Whether the user or an installed cluster has decided on the upstream servers."""
+        """Whether to leave the upstream DNS servers alone: the user has set them, or a kubelet is installed."""
         return self.has_dns_settings or "k8n-has-kubelet" in self.output
 
 
 def is_due(directory: Path) -> bool:
-    """An edited site.yml may set up the access itself."""
+    """Return whether to test the login: the cluster is not deployed yet, and site.yml is unedited.
+
+    An edited site.yml may set up SSH access itself.
+    """
     site = directory / up.SITE
     return (
         site.is_file()
@@ -53,7 +56,7 @@ def is_due(directory: Path) -> bool:
 
 
 def read(path: Path) -> list[Answer]:
-    """Empty if the run failed. Preflight then explains why."""
+    """Read the playbook's results. Return [] if the run failed; preflight then explains why."""
     try:
         return [Answer(**each) for each in json.loads(path.read_bytes())]
     except (OSError, TypeError, ValueError):
@@ -61,7 +64,7 @@ def read(path: Path) -> list[Answer]:
 
 
 def refusal(answers: Sequence[Answer]) -> str:
-    """The cause and the fix for the first host that fails, so that they fit on one screen. Empty if none does."""
+    """Return the cause and fix for the first failed host only, to fit on one screen, or "" if none failed."""
     if not (failed := [each for each in answers if each.error]):
         return ""
     first, *others = failed

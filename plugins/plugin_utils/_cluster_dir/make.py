@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""A cluster directory as a whole: what it is to hold, what of it is written, and what the new Kubespray lost."""
+"""Plan a cluster directory: the files to write, and the variables that the new Kubespray has removed."""
 
 from __future__ import annotations
 
@@ -23,14 +23,14 @@ from .record import Record
 
 @dataclass(frozen=True)
 class Made:
-    """What is to happen to a cluster directory."""
+    """The planned changes to a cluster directory."""
 
     steps: list[Step]
     record: Record
-    # Files that no user changes by hand, or only by adding lines.
+    # Additional files that the user does not edit, or only appends to: known_hosts and init.json.
     more: dict[str, bytes]
     changed: bool
-    # Variables that are gone since the last run; all that are gone are in the record.
+    # The variables that Kubespray has removed since the last run. The record lists all removed variables.
     fresh: list[str]
     uses: list[variable_names.Use]
     encrypted: list[str]
@@ -43,9 +43,10 @@ def prepare(
     known_hosts: bytes,
     overwrite: Collection[str],
 ) -> Made:
-    """Compare what there is with what is wanted; writes nothing. Raises InitError with every mistake.
+    """Compare the directory with the desired content, without writing. Raises InitError with all errors.
 
-    kubespray is a checkout; without one, Kubespray's part of the directory stays as it is. files are the other files.
+    `kubespray` is a checkout; if it is None, the sample group_vars are left unchanged. `files` are the other files to
+    write.
     """
     try:
         return _prepare(directory, kubespray, files, known_hosts, overwrite)
@@ -75,7 +76,7 @@ def _prepare(
 
 
 def _other_kubespray(last: Record, kubespray: Path) -> tuple[Record, list[str], dict[str, bytes]]:
-    """The record with this Kubespray in it, the variables that are gone since the last one, and the sample."""
+    """Return the record updated for this Kubespray, the newly removed variables, and its sample files."""
     try:
         version = collection.read(kubespray).version
     except collection.KubesprayError as exc:
@@ -106,7 +107,7 @@ def _sample(folder: Path) -> dict[str, bytes]:
 
 
 def _texts_after(directory: Path, steps: Iterable[Step]) -> dict[str, str]:
-    """What sets variables in the directory once the steps are done, also in check mode."""
+    """Return the text of the variable files as it will be after the steps, without writing anything."""
     texts = variable_names.texts(directory)
     for step in steps:
         if not step.writes or not variable_names.sets_variables(step.path):

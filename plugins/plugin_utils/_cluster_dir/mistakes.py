@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The mistakes in what a cluster directory is to be made from."""
+"""Errors in the input for creating a cluster directory."""
 
 from __future__ import annotations
 
@@ -15,16 +15,16 @@ from .._text.words import MistakesError
 
 
 class InitError(MistakesError):
-    """No cluster directory can be made from what is given."""
+    """A cluster directory cannot be created from the given input."""
 
 
 def of_error(error: OSError) -> InitError:
-    """What the operating system refused, as the mistake that it is."""
+    """Convert an OSError to an InitError."""
     return InitError(f"{error.filename}: {error.strerror}.")
 
 
 def expand(path: str, variable: str) -> Path:
-    """A given path without its ~; raises InitError naming the variable where there is no such user."""
+    """Expand ~ in a path. Raises InitError that names the variable if the user does not exist."""
     try:
         return Path(path).expanduser()
     except RuntimeError as exc:

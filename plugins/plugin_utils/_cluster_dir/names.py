@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Hosts that are given by their names alone: their addresses are asked for once, and written down."""
+"""Resolve hosts that are given by name only. Their addresses are looked up once and stored in the inventory."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ LookUp = Callable[[str], "list[str]"]
 
 
 def is_name(word: str) -> bool:
-    """Whether a word is a host's name alone."""
+    """Return whether the word is a bare host name, without an address."""
     try:
         return parse_entry(word).first is None and is_dns_name(word)
     except EntryError:
@@ -32,16 +32,17 @@ def is_name(word: str) -> bool:
 
 
 def look_up(name: str) -> list[str]:
-    """The addresses that this machine knows for a name, IPv4 before IPv6. Raises OSError."""
+    """Resolve a name on the control node, and return IPv4 addresses before IPv6. Raises OSError."""
     found = socket.getaddrinfo(name, None, type=socket.SOCK_STREAM)
     addresses = dict.fromkeys(str(each[4][0]).partition("%")[0] for each in found)
     return sorted(addresses, key=lambda address: (":" in address, ipaddress.ip_address(address)))
 
 
 def resolved(entries: Sequence[Any], ask: LookUp = look_up) -> list[Any]:
-    """The entries, with those that are a name alone as mappings; raises InitError with every name that is not known.
+    """Return the entries with each bare name replaced by a mapping that includes its address.
 
-    A host that is reached by its name is still in a cluster by an address, which must not change when DNS does.
+    The cluster identifies a host by its address, which must not change when DNS does. Raises InitError with every name
+    that cannot be resolved.
     """
     found: list[Any] = []
     mistakes: list[str] = []

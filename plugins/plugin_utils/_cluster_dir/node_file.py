@@ -24,7 +24,7 @@ from .._inventory.sources import read_nodes_file
 from . import names
 from .mistakes import InitError
 
-# Neither an entry nor a DNS name looks like this, so it is a path even if the file is missing.
+# No entry or DNS name matches this pattern, so a match is a path even if the file is missing.
 _PATH = re.compile(
     r"^[@~./]|^[A-Za-z][\w.-]*/|\.(txt|csv|tsv|json|lst|list|ya?ml|ini|xlsx?)(#.+)?$", re.IGNORECASE
 )
@@ -54,14 +54,14 @@ def read(value: str, warn: Callable[[str], object]) -> list[Any] | None:
 
 
 def _is_dns_name(item: Item) -> bool:
-    """Several words on a line are more likely a title than hostnames."""
+    """Return whether the item is a DNS name alone on its line. Several words are more likely a title."""
     return isinstance(item.value, str) and names.is_name(item.value) and ", word " not in item.place
 
 
 def _is_path(value: str) -> bool:
     if _PATH.search(value):
         return True
-    # Path.is_file() raises an error for a list that is longer than a file name can be.
+    # Use os.path.isfile: Path.is_file() raises if the value is longer than a file name can be.
     if not any(map(os.path.isfile, (value, value.rpartition("#")[0]))) or all(
         map(valid_entry, split_words(value))
     ):

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The list of nodes as it is given on a command line, as entries of the inventory plugin ip_list."""
+"""Convert the node list from the command line to entries for the ip_list inventory plugin."""
 
 from __future__ import annotations
 
@@ -29,13 +29,13 @@ from .names import is_name
 
 VARIABLE = "k8n_nodes"
 PLUGIN = "k8n.cluster.ip_list"
-# The inventory of a cluster directory; the plugin reads only names that end so.
+# The inventory file of a cluster directory. The plugin recognizes it by the ending k8n.yml.
 FILE = "cluster.k8n.yml"
-# What Kubespray's sample, its guides and the former inventory_builder call theirs.
+# The inventory file names used by Kubespray's sample, its guides and its former inventory_builder.
 OTHER_FILES = ("inventory.ini", "hosts.yaml", "hosts.yml", "hosts.ini")
 SSH_PORT = 22
-# The variables of a host that say where it is reached, and which machine it is. Each older name counts where the newer
-# one is not set.
+# The host variables that identify a host and how to connect to it. The legacy ansible_ssh_* names apply if the newer
+# ones are not set.
 VARIABLES = (
     "ansible_host",
     "ansible_ssh_host",
@@ -59,29 +59,29 @@ NOTHING_GIVEN = (
 
 @dataclass(frozen=True)
 class Target:
-    """A host, and where its sshd answers unless it is this machine itself."""
+    """A host and its SSH address. `local` is true if it is the control node itself."""
 
     name: str
     address: str
     port: int = SSH_PORT
     local: bool = False
-    # The host that it is reached through, as ssh takes one, or "".
+    # The jump host as an ssh destination, or "".
     jump: str = ""
-    # Its own addresses: the same machine has them under another name, port or access address.
+    # The host's own addresses, which identify the machine even if its name, port or access address changes.
     own: Sequence[str] = field(default=(), compare=False)
     groups: Sequence[str] = field(default=(), compare=False)
 
     @property
     def known_as(self) -> str:
-        """The host's name in a known_hosts."""
+        """The host's name in known_hosts: ADDRESS, or [ADDRESS]:PORT."""
         return self.address if self.port == SSH_PORT else f"[{self.address}]:{self.port}"
 
 
 def entries(value: object, warn: Callable[[str], object] = lambda _message: None) -> list[Any]:
-    """The nodes as a list of entries, [] where none are given; raises InitError where a text has two readings.
+    """Return the nodes as a list of entries, or [] if none are given. Raises InitError for an ambiguous string.
 
-    In a text of the command line a comma separates, as a blank does there: it can hold no blank without quotes. A
-    list's items are as ip_list has them, where a comma binds the name and the addresses of one host.
+    In a command-line string, commas separate nodes, because spaces would need quotes. In a list item, as in ip_list, a
+    comma joins the name and addresses of one host.
     """
     if value is None or value == "":
         return []
@@ -112,7 +112,7 @@ def entries(value: object, warn: Callable[[str], object] = lambda _message: None
 
 
 def _names_apart(word: str) -> list[str]:
-    """The names that a word joins with commas; where it holds an address as well, they belong together."""
+    """Split a word at its commas if all parts are names. If one is an address, the parts describe one host."""
     parts = [part for part in word.split(",") if part]
     return parts if all(map(is_name, parts)) else [word]
 
@@ -123,10 +123,10 @@ def cluster(
     options: Mapping[str, object],
     even_waived: Callable[[], bool] = lambda: False,
 ) -> Cluster:
-    """The cluster that the entries make; raises InitError with every mistake that ip_list finds in them.
+    """Build the cluster from the entries. Raises InitError with all errors that ip_list finds.
 
-    defaults holds every option of ip_list with its default; options are those that are given beside the nodes.
-    even_waived is build_cluster's.
+    `defaults` maps every ip_list option to its default, and `options` are the options given besides the nodes.
+    `even_waived` is passed to build_cluster.
     """
     written = {"plugin": PLUGIN, "nodes": given, **options}
     try:
@@ -136,7 +136,7 @@ def cluster(
 
 
 def jump(variables: Mapping[str, Any]) -> str:
-    """The host bastion as ssh takes it, by those of its VARIABLES that have a value; "" where they say too little."""
+    """Return the bastion as an ssh:// destination, or "" if its variables lack the user or the address."""
     user, there = variables.get("ansible_user"), target("", variables)
     if not user or not there.address:
         return ""
@@ -145,7 +145,7 @@ def jump(variables: Mapping[str, Any]) -> str:
 
 
 def target(name: str, variables: Mapping[str, Any], through: str = "") -> Target:
-    """Where a host answers, by those of its VARIABLES that have a value."""
+    """Build a host's Target from its inventory variables. `through` is the jump host."""
     port = str(variables.get("ansible_port") or variables.get("ansible_ssh_port") or "")
     return Target(
         name,
@@ -159,7 +159,7 @@ def target(name: str, variables: Mapping[str, Any], through: str = "") -> Target
 
 
 def overview(hosts: Sequence[Target]) -> str:
-    """The hosts and roles that were read, control plane and etcd first."""
+    """Format a table of the parsed hosts and their roles, control plane and etcd first."""
     ordered = sorted(hosts, key=lambda host: [group not in host.groups for group in _ROLES])
     rows = [
         (
@@ -180,7 +180,7 @@ def overview(hosts: Sequence[Target]) -> str:
 
 
 def dropped(before: Iterable[Target], after: Iterable[Target]) -> str:
-    """A sentence on the hosts of the inventory that it is going to have no more; "" where there are none."""
+    """Return a message about the hosts that the new inventory would drop, or "" if there are none."""
     names = _not_among(before, after)
     if not names:
         return ""
@@ -198,7 +198,7 @@ def dropped(before: Iterable[Target], after: Iterable[Target]) -> str:
 
 
 def ignored(given: Iterable[Target], there: Iterable[Target]) -> str:
-    """A sentence on the given hosts that an inventory does not get, since the user has changed it; "" without any."""
+    """Return a message about given hosts that are not added because the user has edited the inventory, or ""."""
     names = _not_among(given, there)
     if not names:
         return ""
@@ -209,7 +209,7 @@ def ignored(given: Iterable[Target], there: Iterable[Target]) -> str:
 
 
 def renamed(hosts: Iterable[Target], there: Iterable[Target], file: str) -> str:
-    """A sentence on hosts that another inventory of the directory has under another name; "" without any."""
+    """Return a message about hosts that have a different name in the inventory `file`, or "" if there are none."""
     names = {address: host.name for host in there for address in host.own or (host.address,)}
     found = []
     for host in hosts:
@@ -229,6 +229,6 @@ def renamed(hosts: Iterable[Target], there: Iterable[Target], file: str) -> str:
 
 
 def _not_among(hosts: Iterable[Target], others: Iterable[Target]) -> list[str]:
-    """The names of the hosts that are no machine of the others."""
+    """Return the names of the hosts that share no address with any host in `others`."""
     known = {address for other in others for address in other.own or (other.known_as,)}
     return [host.name for host in hosts if known.isdisjoint(host.own or (host.known_as,))]

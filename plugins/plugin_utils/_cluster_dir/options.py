@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""The options that an inventory is going to have beside its nodes."""
+"""Determine the inventory's options other than its node list."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from .mistakes import InitError
 
 
 def is_users(inventory: Path, last: record.Record, overwrite: Collection[str]) -> bool:
-    """Whether the inventory stays as the user has made it, whatever nodes are given."""
+    """Return whether the user has written or edited the inventory, so that init must leave it unchanged."""
     there = inventory.is_file() and nodes.FILE not in overwrite
     return there and not _is_ours(inventory, last)
 
@@ -34,9 +34,10 @@ def of_inventory(
     last: record.Record,
     overwrite: Collection[str] = (),
 ) -> dict[str, Any]:
-    """Those that are wished for, and those that the inventory has from an earlier run; raises InitError.
+    """Merge the requested options with those that an earlier run wrote to the inventory.
 
-    An inventory that stays as it is takes no wish: without new nodes (entries), or where it is_users.
+    Raises InitError if options are requested but the inventory will not be rewritten: `entries` is empty, or the user
+    has edited the file.
     """
     found = wishes.options(wished)
     there = inventory.is_file()

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What happens to each file of a cluster directory: a file that the user has changed is left alone."""
+"""Plan the action for each file of a cluster directory. Files that the user has changed are left alone."""
 
 from __future__ import annotations
 
@@ -25,20 +25,20 @@ REMOVE = "removed"
 REPLACE = "replaced"
 KEEP = "yours"
 SAME = "same"
-# The files that have another copy of ours at hand, and that a version of Kubespray may have no more.
+# The directory for the files copied from Kubespray's sample, which a later Kubespray may no longer have.
 SAMPLE_FOLDER = "group_vars"
 
 
 @dataclass(frozen=True)
 class Step:
-    """What happens to one file; before and after are its content, None where there is no such file."""
+    """The action for one file. `before` and `after` are its content, or None if the file does not exist."""
 
     path: str
     kind: str
     before: bytes | None
-    # What we would write, whether it is going to be written or not.
+    # The generated content, even if it is not going to be written.
     after: bytes | None
-    # Of a kept file: why it is the user's, and whether ours is not what was written last.
+    # For a kept file: why it belongs to the user, and whether the generated content has changed since the last write.
     why: str = ""
     news: bool = False
 
@@ -48,7 +48,7 @@ class Step:
         return self.kind in (MAKE, UPDATE, REMOVE, REPLACE)
 
     def counts(self) -> tuple[int, int]:
-        """Lines that ours has more and lines that it has not, against what is there."""
+        """Return the number of lines that the generated version adds and removes, compared with the file on disk."""
         lines = list(difflib.ndiff(_lines(self.before), _lines(self.after)))
         return sum(line[0] == "+" for line in lines), sum(line[0] == "-" for line in lines)
 
@@ -64,10 +64,10 @@ def plan(
     written: Mapping[str, str],
     overwrite: Collection[str],
 ) -> list[Step]:
-    """One step for each file, and for each file of the sample that was written and is in it no more.
+    """Return one step per file, including previously written sample files that the sample no longer has.
 
-    With sample None, what the last run has copied is left alone. written holds the checksums of the last run. Raises
-    InitError with every mistake.
+    If `sample` is None, the copied sample files are left alone. `written` holds the checksums from the last run. Raises
+    InitError with all errors.
     """
     wanted = {**files, **(sample or {})}
     gone = [
@@ -118,7 +118,7 @@ def _step(directory: Path, path: str, after: bytes, last: str | None) -> Step:
     if _behind_link(directory, path):
         return Step(path, KEEP, before, after, _LINK, news)
     if before is None:
-        # An inventory is wanted only where nodes are given, which would be nowhere without it.
+        # Recreate a deleted inventory: it is generated only if nodes were given, which would otherwise be lost.
         return (
             Step(path, MAKE, None, after)
             if last is None or path == nodes.FILE
@@ -132,12 +132,12 @@ def _step(directory: Path, path: str, after: bytes, last: str | None) -> Step:
 
 
 def is_sample(path: str) -> bool:
-    """Whether a file of a cluster directory is one of Kubespray's sample."""
+    """Return whether a path in the cluster directory belongs to Kubespray's sample."""
     return path.split("/", 1)[0] == SAMPLE_FOLDER
 
 
 def _read(path: Path) -> bytes | None:
-    """The content, None where there is no such file; OSError also where it is no file."""
+    """Return the file's content, or None if it does not exist. Raises OSError, for example for a directory."""
     try:
         return path.read_bytes()
     except FileNotFoundError:
@@ -145,7 +145,7 @@ def _read(path: Path) -> bytes | None:
 
 
 def _behind_link(directory: Path, path: str) -> bool:
-    """Whether what is written there would end up in another place than it says."""
+    """Return whether the path, or one of its parents inside `directory`, is a symlink."""
     parts = Path(path).parts
     return any(
         os.path.islink(directory.joinpath(*parts[: number + 1])) for number in range(len(parts))
@@ -153,7 +153,7 @@ def _behind_link(directory: Path, path: str) -> bool:
 
 
 def checksums(steps: Collection[Step], written: Mapping[str, str]) -> dict[str, str]:
-    """The checksums to remember: those of what is ours on disk after the steps."""
+    """Return the checksums to record: those of the content that init last wrote to each file."""
     kept = dict(written)
     for step in steps:
         if step.kind == REMOVE:
@@ -163,5 +163,5 @@ def checksums(steps: Collection[Step], written: Mapping[str, str]) -> dict[str, 
     handled = {step.path for step in steps}
     if not any(is_sample(path) for path in handled):
         return kept
-    # Without a file of an older sample that is neither wanted nor there.
+    # Drop the files of an older sample that are neither in the new sample nor on disk.
     return {path: value for path, value in kept.items() if path in handled or not is_sample(path)}

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What the person at the terminal is asked of a new inventory, where it is not given."""
+"""Prompt at the terminal for the inventory options that were not given."""
 
 from __future__ import annotations
 
@@ -29,12 +29,12 @@ Agreed = Callable[[str, bool], "bool | None"]
 
 
 def open_ones(given: Mapping[str, Any]) -> list[str]:
-    """The wishes that nothing is said of."""
+    """Return the names of the options that were not given."""
     return [name for name in _QUESTIONS if name not in given]
 
 
 def first(names: list[str]) -> str:
-    """One question for all of them."""
+    """Return the opening question, which offers the defaults for all of these options."""
     what = {
         "user": "login",
         "port": "port",
@@ -50,7 +50,7 @@ def first(names: list[str]) -> str:
 def answers(
     given: Mapping[str, Any], ask: Ask, agreed: Agreed, say: Callable[[str], None]
 ) -> dict[str, Any]:
-    """The wishes with those that a person has answered; as they are where there is nobody, or the defaults will do."""
+    """Return `given` plus the user's answers. Without a terminal, or if the defaults are accepted, add nothing."""
     names = open_ones(given)
     found = dict(given)
     if not names or agreed(first(names), True) is not False:

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What k8n.cluster.init remembers of a cluster directory, in .k8n/init.json."""
+"""The state that k8n.cluster.init stores for a cluster directory, in .k8n/init.json."""
 
 from __future__ import annotations
 
@@ -23,19 +23,19 @@ FILE = Path(".k8n") / "init.json"
 
 @dataclass(frozen=True)
 class Record:
-    """What was written at the last run, and what Kubespray was then."""
+    """The files that the last init run wrote, and the Kubespray that it used."""
 
-    # Version of the Kubespray whose sample it was; "" before the first run.
+    # The version of the Kubespray whose sample was copied; "" before the first run.
     kubespray: str = ""
     # Path within the directory -> checksum of what was written there.
     files: Mapping[str, str] = field(default_factory=dict)
-    # All variables that this Kubespray knows.
+    # All variables that this Kubespray defines.
     variables: tuple[str, ...] = ()
-    # Variable that a version since the first run does not know any more -> that version and guesses of its new name.
+    # Maps each variable removed since the first run to the version that removed it and guesses of its new name.
     removed: Mapping[str, Mapping[str, Any]] = field(default_factory=dict)
 
     def text(self) -> str:
-        """What is kept of it on disk."""
+        """Serialize the record for init.json."""
         return STATE.dumps(
             {
                 "kubespray": self.kubespray,
@@ -67,12 +67,12 @@ STATE = StateFile(
 
 
 def checksum(content: bytes) -> str:
-    """How a file's content is remembered."""
+    """Return the checksum under which a file's content is recorded."""
     return hashlib.sha256(content).hexdigest()
 
 
 def read(directory: Path) -> Record:
-    """The record of a directory, an empty one where it has none; raises InitError where it is damaged."""
+    """Return the directory's record, or an empty one if it has none. Raises InitError if it is damaged."""
     try:
         return STATE.read(directory) or Record()
     except StateError as exc:

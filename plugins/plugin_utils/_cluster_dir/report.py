@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What init says at its end: the files, the variables that Kubespray lost, and the next command."""
+"""Format init's final report: the files, the variables that Kubespray has removed, and the next commands."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ _NAMED = 5
 
 
 def files(directory: Path, steps: Sequence[Step], version: str, check: bool) -> str:
-    """How many files were made, and each that was changed or left alone."""
+    """Format the file counts, and a table of the files that were changed or kept."""
     counts = [
         f"{number} {kind}"
         for kind in (MAKE, UPDATE, REMOVE, REPLACE)
@@ -72,7 +72,7 @@ def _what(step: Step, version: str) -> str:
 
 
 def difference(step: Step) -> str:
-    """What init would write in place of a file that it leaves alone."""
+    """Return a diff from the user's file to the version that init would write."""
 
     def lines(content: bytes | None) -> list[str]:
         return (content or b"").decode("utf-8", "replace").splitlines()
@@ -91,7 +91,7 @@ def variables(
     fresh: Sequence[str],
     width: int,
 ) -> str:
-    """The variables that Kubespray does not know any more: where they are set, and the other fresh ones by name."""
+    """Format the variables that Kubespray has removed: where the user sets them, then the other `fresh` ones."""
     if not fresh and not uses:
         return ""
     lines = []
@@ -129,7 +129,7 @@ def _named(name: str, guesses: Sequence[str]) -> str:
 
 
 def host_keys(found: Found, check: bool) -> str:
-    """The keys that are trusted from now on, and the hosts that showed none."""
+    """Format the newly trusted host keys, and the hosts that returned no key."""
     lines = []
     if found.added:
         rows = [(target.name, key.fingerprint, key.kind) for target, key in found.added]
@@ -177,7 +177,7 @@ TRUST = "Trust these keys from now on?"
 
 
 def question(found: Found) -> str:
-    """What to ask the person at the terminal about hosts whose keys are not known."""
+    """Return the prompt that offers to fetch the unknown host keys."""
     return (
         f"No SSH host key is known for {counted(len(found.unknown))} ({some(_names(found), _NAMED)}). Fetch the "
         "host keys now, and show the fingerprints?"
@@ -185,7 +185,7 @@ def question(found: Found) -> str:
 
 
 def no_key(found: Found) -> str:
-    """Why a run cannot go on to these hosts."""
+    """Return the error message for hosts that have no known SSH host key."""
     if silent := [f"{word(each.address)} port {each.port}" for each, _why in found.silent]:
         return (
             f"No SSH server responds at {some(silent, _NAMED)}. Check each address, and that the machine is on. For "
@@ -211,10 +211,10 @@ def closing(
     ara: bool,
     config: str | None = None,
 ) -> str:
-    """The last lines: what is there and what to run next.
+    """Format the last lines of the report: a summary and the commands to run next.
 
-    again holds what another run is to be given, too; ara tells whether ARA is to record the runs; config is
-    ANSIBLE_CONFIG, which may still be another directory's.
+    `again` holds the variables to repeat in another init run. `ara` is true if ARA records the runs. `config` is
+    ANSIBLE_CONFIG, which may still point to another directory.
     """
     place = shlex.quote(str(directory))
     script = directory / "activate"
@@ -247,7 +247,7 @@ def closing(
 
 
 def _extra_variable(name: str, value: str) -> str:
-    """The option for an extra variable; Ansible itself would split a bare text at a blank."""
+    """Format an -e option. Values with special characters use JSON, because Ansible splits NAME=VALUE at spaces."""
     if re.fullmatch(r"[\w./:@+~-]+", value):
         return f"-e {name}={value}"
     return f"-e {shlex.quote(json.dumps({name: value}))}"

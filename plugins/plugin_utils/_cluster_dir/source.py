@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Where the sample of the Kubespray in use is taken from."""
+"""Choose the Kubespray from which the sample inventory is copied."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ from .._kubespray.installation.origin import STORE_CREDENTIALS
 from .._text import secrets
 from .mistakes import InitError, expand
 
-# What k8n.cluster.controller has installed into a cluster directory: its source as it was checked out.
+# The Kubespray checkout that k8n.cluster.controller installs into a cluster directory.
 CURRENT = Path(".k8n") / "controller" / "current" / "kubespray"
 
 _VERSION = "kubespray_version"
@@ -35,35 +35,35 @@ _HOW = (
 
 @dataclass(frozen=True)
 class Source:
-    """A checkout on this machine, or else a repository and the version to fetch from it, or neither.
+    """A local checkout (`path`), or a `repository` and `version` to fetch.
 
-    With neither, the sample that was copied at the last run is the one to have.
+    If neither is set, the sample copied by the last run is kept.
     """
 
     path: Path | None
     repository: str = ""
     version: str = ""
-    # Which the version must be, where that is given.
+    # The commit that `version` must point to, if it is pinned.
     commit: str = ""
 
 
 def choose(
     wanted: str, repository: str, directory: Path, installed: Path | None, last: str = ""
 ) -> Source:
-    """Where to take the sample from; raises InitError with every mistake.
+    """Choose the source of the sample. Raises InitError with all errors.
 
-    wanted is a tag, a branch, the path of a checkout, "installed", or "" for the Kubespray in use: the one that
-    k8n.cluster.controller has installed into directory, else the installed collection. last is the version whose
-    sample the directory already has, if that will do.
+    `wanted` is a tag, a branch, the path of a checkout, "installed", or "". "" selects the Kubespray that
+    k8n.cluster.controller installed into `directory`, or else the installed collection. `last` is the version whose
+    sample the directory already has, if that sample may be reused.
     """
     mistakes: list[str] = []
     repository = repository or collection.SOURCE
     local = expand(repository, _SOURCE)
     if local.is_dir():
-        # A plain path would make git ignore the depth.
+        # git ignores --depth for a plain path.
         repository = f"file://{local.resolve()}"
     elif secrets.in_url(repository):
-        # git would get it as an argument, which every user of the machine can read; so not quoted here either.
+        # Every local user can read git's arguments, so reject the URL. The message does not quote it either.
         mistakes.append(
             Fix(
                 f"{_SOURCE}: the URL contains credentials. Remove them, and use a git credential helper.",
@@ -121,7 +121,7 @@ def _choose(
 
 
 def _commit(current: Path) -> str:
-    """The commit of what k8n.cluster.controller has installed, as it has written it down."""
+    """Return the recorded commit of the Kubespray that k8n.cluster.controller has installed."""
     origin = (release.record(current.resolve().parent) or {}).get("origin")
     return str(origin.get("identity")) if isinstance(origin, dict) else ""
 

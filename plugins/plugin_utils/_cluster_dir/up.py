@@ -5,10 +5,10 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""From a list of addresses to a cluster in one command: which directory, which Kubespray, and the run in it.
+"""Support for k8n.cluster.up: choose the directory and the Kubespray, and build the deployment command.
 
-Ansible reads its configuration, its inventory and the group_vars beside it when it starts, and never again. So what has
-made a directory cannot work with it; a child run does.
+Ansible reads its configuration, inventory and group_vars only at startup. So the run that creates a cluster directory
+cannot use it, and starts a child run instead.
 """
 
 from __future__ import annotations
@@ -27,13 +27,13 @@ from . import directory, record, source
 
 PLAYBOOK = "k8n.cluster.up"
 SITE = "site.yml"
-# Without k8n_dir and outside of a cluster directory.
+# The directory name used if k8n_dir is not set and the working directory is not a cluster directory.
 _DEFAULT = "cluster"
 
 
 @dataclass(frozen=True)
 class Command:
-    """A program with its arguments, and what it needs in its environment; typed is how one would call it."""
+    """A command with its extra environment variables. `typed` is the equivalent that a user would type."""
 
     argv: tuple[str, ...]
     environment: Mapping[str, str]
@@ -41,14 +41,14 @@ class Command:
 
 
 def place(given: str, here: Path) -> str:
-    """The directory as it is given, else the cluster directory that here is, else one in here."""
+    """Return `given` if it is set, "." if `here` is a cluster directory, and otherwise the default name."""
     if given.strip():
         return given
     return "." if (here / record.FILE).is_file() else _DEFAULT
 
 
 def mistakes(inventories: Collection[str], limit: str | None) -> list[str]:
-    """What of the command line cannot be meant."""
+    """Return errors for the command-line options that `up` does not support: -i and --limit."""
     found = []
     if inventories:
         found.append(
@@ -64,9 +64,9 @@ def mistakes(inventories: Collection[str], limit: str | None) -> list[str]:
 
 
 def needs_controller(path: Path, wanted: str, installed: str | None) -> bool | None:
-    """Whether Kubespray is to be installed into the directory; None where only the user can know.
+    """Return whether Kubespray must be installed into the directory, or None if the user has to decide.
 
-    wanted is kubespray_version; installed is the version of the collection that this Ansible finds.
+    `wanted` is kubespray_version. `installed` is the version of the collection that this Ansible finds.
     """
     inside = (path / source.CURRENT).is_dir()
     if wanted in ("", "installed"):
@@ -75,7 +75,7 @@ def needs_controller(path: Path, wanted: str, installed: str | None) -> bool | N
 
 
 def no_kubespray(path: Path) -> str:
-    """What to give where nobody can be asked."""
+    """Return the error message for a missing Kubespray if there is no terminal to prompt on."""
     return (
         f"Kubespray is not installed. Set kubespray_version={collection.TESTED_VERSION} (or another tag, branch "
         f"or checkout path) to install it into {path} with its dependencies."
@@ -85,13 +85,13 @@ def no_kubespray(path: Path) -> str:
 def command(
     argv: Sequence[str], playbooks: Collection[str], path: Path, *, become: bool, extra: Mapping[str, object]
 ) -> Command:  # fmt: skip
-    """The run in the directory that has all options of this one.
+    """Build the command that runs site.yml in the cluster directory with all options of the current run.
 
-    argv is this run's command, playbooks those of its arguments that are playbooks, extra its extra variables; become
-    says that it has an option for sudo.
+    `argv` is the current command line, `playbooks` its playbook arguments and `extra` its extra variables. `become` is
+    true if it already has a become option.
     """
     options = [word for word in argv[1:] if word not in playbooks]
-    # python -m ansible wants the name of the command first.
+    # `python -m ansible` needs the subcommand as its first argument.
     first = options[:1] if options[:1] == ["playbook"] else []
     rest = [*options[len(first) :], *([] if become else ["-b"])]
     wanted = {"k8n_fetch_kubeconfig": True, "k8n_report_dir": str(path / "reports")}
@@ -99,11 +99,11 @@ def command(
         rest += ["-e", json.dumps(not_given)]
     words = [str(path / SITE), *rest]
     typed = ("ansible-playbook", *words)
-    # For what that run says of how to go on.
+    # Pass the original command line, so that the child run can tell the user how to resume.
     environment = {TYPED: json.dumps(list(argv))}
     script = path / "activate"
     if script.is_file():
-        # Made by k8n.cluster.controller: the Ansible that its Kubespray wants, with its collections and ansible.cfg.
+        # k8n.cluster.controller's activate script selects the Ansible, collections and ansible.cfg for its Kubespray.
         run = ("sh", "-c", '. "$0" && exec ansible-playbook "$@"', str(script), *words)
         return Command(run, environment, typed)
     environment["ANSIBLE_CONFIG"] = str(path / "ansible.cfg")
@@ -111,13 +111,13 @@ def command(
 
 
 def closing(path: Path) -> str:
-    """For the last screen, after the output of the snapshot."""
+    """Return the final message, which is printed after the snapshot's output."""
     activate = " && . ./activate" if (path / "activate").is_file() else ""
     return f"\nDONE. To work on this cluster:\n  cd {shlex.quote(str(path))}{activate}"
 
 
 def program(called: str) -> list[str]:
-    """This Ansible with this Python, whatever the shell would find."""
+    """Return the command that starts the current Ansible with the current Python, regardless of PATH."""
     if os.path.basename(called) == "__main__.py":
         return [sys.executable, "-m", os.path.basename(os.path.dirname(called))]
     return [sys.executable, called]

@@ -22,15 +22,15 @@ from ansible_collections.k8n.cluster.plugins.module_utils._host.names import nam
 
 from .._text.outside import address
 
-# It sorts first, so every other file overrides it.
+# This name sorts first, so every other file overrides it.
 FILE = Path("group_vars/all/00-upstream-dns.yml")
-# Kubespray's defaults, which an earlier cluster may have left in the file.
+# Kubespray's default cluster DNS addresses, which an earlier cluster may have left in resolv.conf.
 _CLUSTER_DNS = ("169.254.25.10", "10.233.0.0/18", "fd85:ee78:d8a6:8607::1000/116")
 _MAX_SERVERS = 3
 
 
 def shared(resolv_confs: Sequence[str], cluster_dns: Iterable[str]) -> list[str]:
-    """The servers outside the cluster that all these files list. IPv6 only if there is no other."""
+    """Return the non-cluster name servers that every resolv.conf lists. IPv6 is used only if there is no IPv4."""
     excluded = []
     for each in {*_CLUSTER_DNS, "127.0.0.0/8", "0.0.0.0", "::/127", "fe80::/10", *cluster_dns}:
         with suppress(ValueError):

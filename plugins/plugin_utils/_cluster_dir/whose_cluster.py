@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""Whether a run is about the cluster whose directory it is started in."""
+"""Check that a run acts on the cluster whose directory it was started in."""
 
 from __future__ import annotations
 
@@ -19,13 +19,13 @@ from . import directory
 
 
 def inventories() -> list[str]:
-    """Those that are given with -i; without it Ansible has those of the configuration there."""
+    """Return the inventories given with -i, or [] if Ansible uses the configured default."""
     found = list(context.CLIARGS.get("inventory") or ())
     return [] if found == list(C.DEFAULT_HOST_LIST) else found
 
 
 def mistakes() -> list[str]:
-    """What directory.mixed_up says of this run; who gives an inventory has said which cluster is meant."""
+    """Return the errors of directory.mixed_up for this run. With -i the cluster is explicit, so there are none."""
     if inventories():
         return []
     return directory.mixed_up(

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""What else is given of an inventory beside its nodes, as the options of the inventory plugin ip_list."""
+"""Convert init's inventory variables, other than the nodes, to options of the ip_list inventory plugin."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ from .._inventory.names import is_login
 from .._text.outside import OutsideError, bounded, show
 from .mistakes import InitError
 
-# The wish -> the variable of the playbooks.
+# Maps each option to the playbook variable that sets it.
 VARIABLES = {
     "control_plane": "k8n_control_plane",
     "etcd": "k8n_etcd",
@@ -35,12 +35,12 @@ _SEPARATOR = re.compile(r"[,\s]+")
 
 
 def given(values: Mapping[str, Any]) -> dict[str, Any]:
-    """Those wishes that say something."""
+    """Return the options that have a value."""
     return {name: value for name, value in values.items() if value not in (None, "", [], {})}
 
 
 def sound(wishes: Mapping[str, Any]) -> tuple[dict[str, Any], list[str]]:
-    """The wishes of the right form, and the mistakes of the others, so that all the rest can be judged as well."""
+    """Split the options into valid ones and errors, so that one run reports every error."""
     found: dict[str, Any] = {}
     mistakes: list[str] = []
     for name, value in wishes.items():
@@ -53,7 +53,7 @@ def sound(wishes: Mapping[str, Any]) -> tuple[dict[str, Any], list[str]]:
 
 
 def options(wishes: Mapping[str, Any]) -> dict[str, Any]:
-    """The options of ip_list; raises InitError with every mistake of form. What they mean ip_list says itself."""
+    """Convert the values to ip_list options. Raises InitError with all format errors; ip_list checks the rest."""
     mistakes: list[str] = []
     found: dict[str, Any] = {}
     variables: dict[str, Any] = {}
@@ -98,7 +98,7 @@ def _port(value: object) -> int:
 
 
 def _count_or_list(value: object) -> object:
-    """A text of one number is a count; one of addresses or names is a list of them."""
+    """Convert a string to a count if it is a single number, otherwise to a list of addresses or names."""
     if not isinstance(value, str):
         return value
     words = [word for word in _SEPARATOR.split(value) if word]
@@ -106,7 +106,7 @@ def _count_or_list(value: object) -> object:
 
 
 def _zones(value: object) -> object:
-    """A mapping, or a text such as rack1=10.10.1.0/24,rack2=10.10.2.0/24 in which a name may come again."""
+    """Parse a string such as rack1=10.10.1.0/24,rack2=10.10.2.0/24 into a mapping. A zone name may repeat."""
     if not isinstance(value, str):
         return value
     zones: dict[str, list[str]] = {}
@@ -121,7 +121,7 @@ def _zones(value: object) -> object:
 
 
 def kept(text: str) -> dict[str, Any]:
-    """The options in an inventory that init itself has written, which a new list of nodes does not take away."""
+    """Return the options of an inventory that init wrote. They are preserved when the node list is replaced."""
     try:
         data = yaml.safe_load(text)
         bounded(data)
@@ -131,7 +131,7 @@ def kept(text: str) -> dict[str, Any]:
 
 
 def merged(old: Mapping[str, Any], new: Mapping[str, Any]) -> dict[str, Any]:
-    """The old options with the new ones; of the variables for all each counts by itself."""
+    """Merge the new options over the old ones. The variables under vars.all are merged individually."""
     both = {**old, **new}
     if "vars" in old and "vars" in new:
         of_all = {**old["vars"].get(EVERYBODY, {}), **new["vars"][EVERYBODY]}
@@ -140,7 +140,7 @@ def merged(old: Mapping[str, Any], new: Mapping[str, Any]) -> dict[str, Any]:
 
 
 def renamed(mistakes: Iterable[str]) -> list[str]:
-    """What ip_list says of its options, with the names of the playbooks' variables."""
+    """Replace the ip_list option name at the start of each error with the playbook variable's name."""
     names = {
         "nodes": "k8n_nodes",
         "bastion": VARIABLES["jump_host"],

@@ -5,7 +5,7 @@
 # Note that this file is private to the k8n.cluster collection.
 # Do not use it from other collections or standalone plugins/modules!
 
-"""All files of a plan, or none: what was written before an error is taken back."""
+"""Write all files of a plan, and roll back the changes if an error occurs."""
 
 from __future__ import annotations
 
@@ -17,10 +17,10 @@ from . import record
 from .mistakes import InitError
 from .plan import REMOVE, REPLACE, Step
 
-# The directory holds, in time, credentials of the cluster.
+# The directory will hold the cluster's credentials.
 PRIVATE_DIRECTORY = 0o700
 PRIVATE_FILE = 0o600
-# Above the cluster's, as far as the umask has it.
+# The mode for parents of the cluster directory, limited by the umask.
 _SHARED_DIRECTORY = 0o777
 
 
@@ -31,10 +31,10 @@ def apply(
     more: Mapping[str, bytes],
     stamp: str,
 ) -> list[str]:
-    """Write the steps and the further files, make the folders; returns the backups that it made.
+    """Create the directories, apply the steps and write the files in `more`. Return the backup file names.
 
-    What it makes only its owner can read; what is there keeps its mode. Raises InitError after everything is again
-    as it was.
+    New files are readable only by their owner, and existing files keep their mode. On an error, rolls back all changes
+    and raises InitError.
     """
     changes = _Changes()
     backups = []
@@ -53,7 +53,7 @@ def apply(
             elif step.writes and step.after is not None:
                 changes.write(path, step.after, PRIVATE_FILE)
         for name, content in more.items():
-            # What several directories share through a link stays shared.
+            # Write through symlinks, so that a file shared by several cluster directories stays shared.
             changes.write((directory / name).resolve(), content, PRIVATE_FILE)
     except OSError as exc:
         changes.undo()
@@ -62,7 +62,7 @@ def apply(
             "the command again."
         ) from exc
     except BaseException:
-        # Such as Ctrl-C.
+        # Also roll back on Ctrl-C.
         changes.undo()
         raise
     return backups
@@ -73,7 +73,7 @@ def _mode(path: Path) -> int:
 
 
 class _Changes:
-    """Changes of files and folders, and how to take them back."""
+    """Applies changes to files and directories, and records how to undo them."""
 
     def __init__(self) -> None:
         self._back: list[Callable[[], object]] = []
@@ -83,7 +83,7 @@ class _Changes:
             self._back.pop()()
 
     def folder(self, path: Path, mode: int) -> None:
-        """Make a folder and those above it; a folder that is there stays as it is."""
+        """Create a directory and its missing parents. An existing directory is left unchanged."""
         if path.is_dir():
             return
         if not path.parent.is_dir():
@@ -92,7 +92,7 @@ class _Changes:
         self._back.append(path.rmdir)
 
     def write(self, path: Path, content: bytes, mode: int) -> None:
-        """Write a file as a whole or not at all."""
+        """Write a file atomically."""
         before = path.read_bytes() if path.exists() else None
         if before == content:
             return
