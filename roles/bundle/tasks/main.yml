@@ -7,7 +7,7 @@
     fail_msg: "No bundle directory was given. Add: -e k8n_bundle=DIRECTORY"
     quiet: true
 
-# Git writes the address into the folder, and that goes wherever the stick goes.
+# Git stores the URL in the checkout, so credentials in it would travel with the bundle.
 - name: Check that the Kubespray URL has no credentials
   k8n.cluster.fail_with_fix:
     msg: >-
@@ -64,7 +64,7 @@
   register: __bundle_pip
   changed_when: "'Saved ' in __bundle_pip.stdout"
 
-# Of a checkout, from which a collection has to be built, an older one would stay.
+# If this collection is a source checkout, the next task builds it only if no copy exists, so an old copy would stay.
 - name: Remove the previous copy of k8n.cluster from the bundle
   ansible.builtin.file:
     path: "{{ _bundle_dir }}/collections/ansible_collections/k8n/cluster"

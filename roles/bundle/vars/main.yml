@@ -2,5 +2,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 _bundle_own: "{{ role_path | dirname | dirname | realpath }}"
-# As seen from where the command was given, also by the modules that run elsewhere.
+# An absolute path, because some modules run in a different working directory than the command.
 _bundle_dir: "{{ bundle_dir | expanduser | realpath }}"

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# First, since one with the package's own settings has the port that nginx is going to have.
+# Restart the registry first: with its package's default settings, it occupies the port that nginx needs.
 - name: Restart docker-registry
   ansible.builtin.service:
     name: docker-registry

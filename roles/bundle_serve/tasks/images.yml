@@ -21,7 +21,7 @@
   retries: 10
   delay: 1
 
-# Each, since one that is there may lack a layer; what the registry has is not sent again.
+# Push every image, because an existing one may lack a layer. Layers that the registry has are not sent again.
 - name: Put the images into the registry
   ansible.builtin.command:
     argv:

@@ -38,7 +38,7 @@
   ansible.builtin.apt:
     name: [nginx, docker-registry, skopeo]
     install_recommends: false
-    # They start once they are told what to serve.
+    # Do not start the services until they are configured.
     policy_rc_d: 101
   register: __bundle_serve_packages
 
@@ -48,7 +48,7 @@
     state: absent
   when: not __bundle_serve_nginx.stat.exists
 
-# In check mode there is nothing to set up before the packages are there.
+# In check mode, the services cannot be configured if their packages are not installed yet.
 - name: Serve the bundle
   ansible.builtin.include_tasks: serve.yml
   when: not (ansible_check_mode and __bundle_serve_packages is changed)

@@ -27,7 +27,7 @@
     src: registry.yml.j2
     dest: /etc/docker/registry/config.yml
     mode: "0644"
-    # That of the package, or one that you have made.
+    # Keep the previous file, which came from the package or from the user.
     backup: true
   notify: Restart docker-registry
 
@@ -74,7 +74,7 @@
       {{ _bundle_serve_variables | to_nice_yaml(width=1000) }}
     dest: "{{ bundle_serve_group_vars }}"
     mode: "0644"
-    # The one before may be yours.
+    # Keep the previous file, which the user may have written.
     backup: true
   delegate_to: localhost
   vars:

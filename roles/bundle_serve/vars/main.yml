@@ -16,11 +16,11 @@ _bundle_serve_mistakes: >-
         ["There is no directory " ~ (bundle_serve_group_vars | dirname) ~ " for Kubespray's variables. Create it. Move"
          " any " ~ (bundle_serve_group_vars | dirname) ~ ".yml into it, or Ansible will ignore that file."]) }}
 _bundle_serve_manifest: "{{ __bundle_serve_manifest.content | b64decode | from_json }}"
-# By their names below the registry, as Kubespray's own sample for a closed place has them.
+# The images by their path without the registry host, as in Kubespray's sample for air-gapped environments.
 _bundle_serve_images: >-
   {{ dict(_bundle_serve_manifest.images | map('regex_replace', '^[^/]*/', '')
           | zip(_bundle_serve_manifest.images.values())) }}
-# Where the registry itself is, for this machine alone.
+# The port on which the registry itself listens, on localhost only.
 _bundle_serve_filled_port: "{{ bundle_serve_registry_port | int + 1 }}"
 _bundle_serve_registry: "{{ bundle_serve_address }}:{{ bundle_serve_registry_port }}"
 _bundle_serve_places:

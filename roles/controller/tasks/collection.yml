@@ -1,7 +1,8 @@
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# A checkout has to be built; ansible-galaxy does both in one go, and leaves out what is not of the collection.
+# A checkout must be built first. ansible-galaxy builds and installs it, and omits files that are not part of the
+# collection.
 - name: Install a checkout as a collection
   ansible.builtin.command:
     argv:
@@ -15,7 +16,7 @@
       - "{{ _controller_collections }}"
       - "{{ _controller_collection.path }}"
     creates: "{{ _controller_collections }}/ansible_collections/{{ _controller_collection.name }}/MANIFEST.json"
-  # Else it reads all collections of the user, too, and ends at one that is broken.
+  # Otherwise ansible-galaxy also reads the user's other collections, and fails if one of them is broken.
   environment:
     ANSIBLE_COLLECTIONS_PATH: "{{ _controller_collections }}"
     PYTHONPATH: ""

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 - name: Install Kubespray, and roll back on failure
-  # The plan has shown it; here it would be every file of an installation.
+  # controller_plan has already shown the diff. Here it would list every file of the installation.
   diff: false
   block:
     - name: Create the installation directories
@@ -62,7 +62,7 @@
           python: "{{ __controller_verified.python }}"
           ara: "{{ controller_ara | bool }}"
   rescue:
-    # Others may have put something beside it meanwhile.
+    # Remove only the directories that this run created: other files may have been added next to them meanwhile.
     - name: Remove the incomplete installation
       k8n.cluster.controller_folders:
         directory: "{{ __controller_plan.directory }}"

@@ -13,7 +13,7 @@
   register: __controller_git
   when: __controller_plan.origin.kind in ['tag', 'branch']
 
-# It was asked for by its name, and what has that name can change between two questions.
+# Kubespray was fetched by tag or branch name, which may have moved since controller_plan resolved it.
 - name: Verify the fetched Kubespray commit
   ansible.builtin.assert:
     that: __controller_git.after == __controller_plan.origin.identity
@@ -32,7 +32,7 @@
     mode: preserve
   when: __controller_plan.origin.kind == 'path'
 
-# Its history may be larger than all the rest.
+# The history may be larger than the rest of the checkout.
 - name: Remove the git history from the copy
   ansible.builtin.file:
     path: "{{ _controller_kubespray }}/.git"

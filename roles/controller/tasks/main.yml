@@ -18,7 +18,7 @@
     path: "{{ item }}"
     state: absent
   loop: "{{ __controller_plan.half_made }}"
-  # The plan above has it; file would list every file that goes.
+  # controller_plan has already shown the diff. The file module would list every deleted file.
   diff: false
 
 - name: Install Kubespray

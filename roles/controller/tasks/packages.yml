@@ -28,10 +28,10 @@
     args:
       virtualenv: "{{ _controller_venv }}"
       requirements: "{{ __controller_plan.lock_file or _controller_release ~ '/requirements.txt' }}"
-      # A user's PIP_USER or pip.conf may want them in HOME, which pip refuses in a venv.
+      # --no-user overrides a user's PIP_USER or pip.conf, because pip refuses a user install in a venv.
       extra_args: --no-user --no-compile {{ (_controller_hashes + _controller_wheels) | map('quote') | join(' ') }}
     proxy: "{{ controller_proxy }}"
-  # What pip finds there it would not install.
+  # pip would skip the packages that it finds on PYTHONPATH.
   environment:
     PYTHONPATH: ""
   vars:
@@ -39,7 +39,8 @@
     _controller_wheels: >-
       {{ ['--no-index', '--find-links', __controller_plan.wheelhouse] if __controller_plan.wheelhouse else [] }}
 
-# Ansible never reads the byte code of collections, which would take most of pip's time.
+# Compile everything except the collections: Ansible never reads their bytecode, and compiling them would take most of
+# pip's time.
 - name: Compile the packages
   ansible.builtin.command:
     argv:
@@ -52,5 +53,5 @@
       - site-packages/ansible_collections/
       - "{{ _controller_venv }}/lib"
   changed_when: true
-  # As with pip: a package may hold a file that is for another Python.
+  # Ignore failures, as pip does: a package may contain files for another Python version.
   failed_when: false

@@ -5,7 +5,7 @@ _controller_home: "{{ __controller_plan.directory }}/.k8n/controller"
 _controller_release: "{{ __controller_plan.release }}"
 _controller_venv: "{{ _controller_release }}/venv"
 _controller_collections: "{{ _controller_release }}/collections"
-# Where Kubespray is before it is installed as a collection.
+# The location of Kubespray's source before it is installed as a collection.
 _controller_kubespray: >-
   {{ __controller_plan.origin.place if __controller_plan.origin.kind == 'installed'
      else _controller_release ~ '/kubespray' }}

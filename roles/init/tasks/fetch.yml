@@ -11,10 +11,10 @@
 
 - name: Fetch Kubespray
   environment:
-    # A question would wait for an answer that nobody can give.
+    # Nobody could answer a credentials prompt, so git would hang.
     GIT_TERMINAL_PROMPT: "0"
   block:
-    # Where there is no such version, the next task would fetch the whole history before it says so.
+    # If the version does not exist, the next task would fetch the whole history before it fails.
     - name: Look up Kubespray {{ __init_inputs.kubespray_version }}
       ansible.builtin.command:
         argv:

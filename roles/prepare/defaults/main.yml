@@ -16,7 +16,7 @@ prepare_root_user: root
 prepare_root_password: ""
 prepare_root_private_key_file: ""
 
-# What Kubespray is told to leave alone, or does by itself, prepare leaves alone as well.
+# By default, prepare skips the hostname if Kubespray is set to keep it, and time sync if Kubespray manages it.
 prepare_hostname: "{{ override_system_hostname | default(true) }}"
 
 prepare_cluster_hosts: false

@@ -1,8 +1,8 @@
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# A socket-activated sshd reads its configuration at every login: there is nothing to reload then,
-# and starting ssh.service would stop its socket.
+# A socket-activated sshd reads its configuration at every login, so it needs no reload. Starting ssh.service would also
+# stop its socket.
 - name: Reload sshd
   become: true
   ansible.builtin.systemd_service:

@@ -5,7 +5,7 @@
   ansible.builtin.include_tasks: python.yml
   when: __prepare_host.python | length == 0
 
-# Modules need Python, so a check of a host without it ends here.
+# Modules need Python, so check mode stops here on a host without it.
 - name: Configure the hostname and sudo
   when: __prepare_host.python | length > 0 or not ansible_check_mode
   block:
@@ -13,7 +13,7 @@
       ansible.builtin.include_tasks: hosts_line.yml
       when: prepare_hosts_line | bool
 
-    # Before anything else that needs sudo: until the name in the hosts file is the host's, sudo stays slow.
+    # Do this before other tasks that need sudo, which stays slow until the hostname matches the entry in /etc/hosts.
     - name: Set the hostname
       become: true
       ansible.builtin.hostname:

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# A group counts from the next login on, and an open SSH connection is an old login.
+# A new group membership applies only to new logins, so close the open SSH connection.
 - name: Log in again
   ansible.builtin.meta: reset_connection
 

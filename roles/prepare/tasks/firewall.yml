@@ -4,7 +4,7 @@
 - name: Set up the firewall
   become: true
   vars:
-    # The first host waits for all others before it is confirmed.
+    # Scales with the number of hosts, because the first host is confirmed only after all others are enabled.
     _prepare_rollback_after: "{{ __prepare_timeout | int + 10 * ansible_play_hosts_all | length }}"
   module_defaults:
     k8n.cluster.host_firewall:
@@ -45,8 +45,8 @@
         enable: false
       register: __prepare_firewall
 
-    # One host at a time. A bastion's new firewall does not know the connections that it relays until they send again,
-    # so it would drop the result of a task that is running behind it.
+    # One host at a time. A bastion's new firewall does not track the connections that it relays until they send data
+    # again, so it would drop the result of a task that is running on a host behind it.
     - name: Enable the firewall
       k8n.cluster.host_firewall:
         name: "{{ prepare_firewall }}"

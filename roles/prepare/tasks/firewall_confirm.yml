@@ -1,7 +1,7 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# An established connection passes a firewall that drops new ones.
+# Test with a new connection: an established one passes even if the firewall drops new ones.
 - name: Close the SSH connection
   ansible.builtin.meta: reset_connection
 

@@ -6,7 +6,7 @@
   register: __prepare_settings
   run_once: true
 
-# A source list that omits one host must not be applied to the others.
+# A failure stops all hosts: a source list that omits one host must not be applied to the others.
 - name: List the traffic that the firewall must allow
   k8n.cluster.firewall_rules:
     settings: __prepare_settings

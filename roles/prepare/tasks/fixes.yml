@@ -1,8 +1,8 @@
 ---
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Changes nothing: for preflight, which lets pass what this role is going to fix with its variables on this host. Which
-# problems a part of it fixes the checks say themselves (fixed_by_prepare in plugin_utils/_checks/model.py).
+# Changes nothing. preflight uses this list to tolerate the problems that this role will fix on the host. The checks
+# define which part fixes which problem (fixed_by_prepare in plugin_utils/_checks/model.py).
 - name: List the enabled parts of the prepare role
   ansible.builtin.set_fact:
     __prepare_fixes: >-

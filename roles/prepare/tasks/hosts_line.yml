@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# At the top: the installer's "127.0.1.1 NAME" further down must not win.
+# Insert at the top, to take precedence over the OS installer's "127.0.1.1 NAME" line.
 - name: Write this host's own line to /etc/hosts
   become: true
   ansible.builtin.blockinfile:
@@ -17,8 +17,8 @@
     group: root
     mode: "0644"
   vars:
-    # A host that keeps another name needs that one too: it is the one that sudo looks up. It is first where Kubespray
-    # leaves it: the first name of the line is the host's full name.
+    # If the host keeps a different hostname, list that name too, because sudo looks it up. If Kubespray also keeps it,
+    # list it first: the first name on the line is the host's canonical name.
     _prepare_inventory_names: "{{ [inventory_hostname, inventory_hostname.split('.') | first] }}"
     _prepare_present_names: "{{ [] if prepare_hostname | bool else [__prepare_host.hostname] }}"
     _prepare_own_names: >-

@@ -8,7 +8,7 @@
       Remove it from your variables. It will be removed from k8n.cluster in version 1.0.0.
   when: prepare_allow_unsupported_os | bool
 
-# Taken before the blocks below set the variables it is read from: inside them it would refer to itself.
+# Save these values now: the blocks below override the variables that they are read from, which would be recursive.
 - name: Save the current connection settings
   ansible.builtin.set_fact:
     __prepare_timeout: >-
@@ -24,7 +24,7 @@
          else lookup('ansible.builtin.config', 'private_key_file', plugin_type='connection', plugin_name='ssh')
               | default('', true) }}
 
-# A sudo that waits for a dead name server takes 20 to 40 s, Ansible's own timeout is 10 s.
+# sudo takes 20 to 40 s if it waits for a dead name server, but Ansible's default timeout is 10 s.
 - name: Prepare the host with a longer timeout for slow sudo
   vars:
     ansible_ssh_timeout: "{{ __prepare_timeout }}"
@@ -48,7 +48,7 @@
         - _prepare_route in ['su', 'root_login']
         - not ansible_check_mode
 
-    # In check mode nothing was granted, so the way taken above is still the only one.
+    # In check mode, sudo was not granted, so keep using the same way of becoming root as above.
     - name: Configure /etc/hosts, time sync, sshd and the firewall
       ansible.builtin.include_tasks: "via_{{ _prepare_via }}.yml"
       when: __prepare_host.python | length > 0 or not ansible_check_mode

@@ -1,14 +1,14 @@
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Not the module in check mode: it cannot work there on a host without python3-apt.
+# The package module is not used in check mode, where it fails on a host without python3-apt.
 - name: Report that the package would be installed
   ansible.builtin.debug:
     msg: "{{ _prepare_package }} would be installed."
   changed_when: true
   when: ansible_check_mode
 
-# First without a refresh of the package lists: a host without internet may still have the package in its lists.
+# Try without refreshing the package lists first: a host without internet access may still have the package listed.
 - name: Install the package
   become: true
   when: not ansible_check_mode
@@ -17,7 +17,7 @@
       ansible.builtin.package:
         name: "{{ _prepare_package }}"
   rescue:
-    # Other package managers have refreshed them by themselves.
+    # Only apt needs this. Other package managers refresh their lists automatically.
     - name: Refresh the package lists and install the package
       ansible.builtin.apt:
         name: "{{ _prepare_package }}"

@@ -1,8 +1,8 @@
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# One command, read-only and without Python or sudo, so that it works on every host and in check mode.
-# sudo -k: whether it asks for a password must not depend on what someone typed a minute ago.
+# A single read-only command that needs neither Python nor sudo, so that it works on every host and in check mode.
+# sudo -k ignores cached credentials, which would hide that sudo needs a password.
 - name: Detect the OS, Python, sudo and services
   ansible.builtin.raw: |
     PATH=/usr/sbin:/usr/bin:/sbin:/bin LC_ALL=C
@@ -38,10 +38,10 @@
   register: __prepare_probe
   check_mode: false
   changed_when: false
-  # What it said counts, not how it ended: a login without a usable shell is refused below, with the cure.
+  # Only the output matters, not the exit status. A user without a usable shell is refused below, with the fix.
   failed_when: false
 
-# Of whatever else the login printed only the lines "k8n_prepare KEY=VALUE" count.
+# Parse only the lines "k8n_prepare KEY=VALUE", because the login may print other text.
 - name: Save the detected host facts
   ansible.builtin.set_fact:
     __prepare_host: >-
@@ -57,7 +57,7 @@
       - usermod -s /bin/bash {{ ansible_user | default('USER', true) | quote }}
   when: "'time_systemd-timesyncd' not in __prepare_host"
 
-# Where sudo asks for a password only Ansible itself can try: -K is in no variable.
+# If sudo asks for a password, only a task with become can test it: the password from -K is not in any variable.
 - name: Test privilege escalation
   when:
     - __prepare_host.login_uid != '0'

@@ -9,7 +9,7 @@
   changed_when: true
   when: ansible_check_mode
 
-# Without a refresh first: a host without internet may still have the packages in its lists.
+# Try without refreshing the package lists first: a host without internet access may still have the packages listed.
 - name: Install Python
   become: true
   ansible.builtin.raw: |
@@ -36,6 +36,6 @@
   changed_when: true
   when: not ansible_check_mode
 
-# An earlier play that failed without Python has cached the interpreter it did not find.
+# An earlier play that failed without Python may have cached a nonexistent interpreter.
 - name: Reset Python interpreter discovery
   ansible.builtin.meta: clear_facts

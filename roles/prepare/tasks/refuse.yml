@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Everything that would stop this role half-way, before the host is changed: one line for each mistake.
+# Report all errors that would stop this role halfway, one per line, before the host is changed.
 - name: Validate the role's settings for this host
   k8n.cluster.fail_with_fix:
     msg: "{{ _prepare_mistakes.splitlines() | join(' ') }}"
@@ -67,7 +67,7 @@
     _prepare_become_failure: >-
       {{ __prepare_become.stdout | default('') | trim or __prepare_become.msg | default('become failed') }}
 
-# Before any host is changed: a line for one host is written to all others.
+# Validate the names before any host is changed, because each host's line is written to all other hosts.
 - name: Collect the names of the cluster's hosts
   ansible.builtin.include_tasks: cluster_names.yml
   when: prepare_cluster_hosts | bool

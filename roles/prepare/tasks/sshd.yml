@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# In both files: of several MaxSessions the first counts, of several MaxStartups the last (OpenSSH 9.2 and 10.0).
+# Write two files, because sshd uses the first MaxSessions but the last MaxStartups (OpenSSH 9.2 and 10.0).
 - name: Set the sshd connection limits
   become: true
   ansible.builtin.copy:

@@ -19,7 +19,7 @@
   become: true
   when: __prepare_host.sudo | length > 0 or not ansible_check_mode
   block:
-    # The package sudo, which may have come only now, makes the group.
+    # With apt, the sudo package creates the group, so it may exist even though the probe did not find it.
     - name: Add the SSH user to the sudo group
       ansible.builtin.user:
         name: "{{ __prepare_host.login }}"
@@ -37,7 +37,7 @@
         - __prepare_host.packages != 'apt-get'
         - not prepare_passwordless_sudo | bool
 
-    # sudo ignores files in that directory with a dot or a tilde in the name.
+    # The file name is sanitized, because sudo ignores files in sudoers.d with a dot or a tilde in the name.
     - name: Grant passwordless sudo to the SSH user
       ansible.builtin.copy:
         content: |

@@ -9,7 +9,7 @@
       {{ _prepare_time_services | selectattr('value', 'match', 'active ') | map(attribute='key') }}
     _prepare_time_installed: >-
       {{ _prepare_time_services | selectattr('value', 'search', ' (?!not-found)\S') | map(attribute='key') }}
-    # What is installed where there is none: outside of Debian's family timesyncd is no package of its own.
+    # The service to install if the host has none. systemd-timesyncd is a separate package only in the Debian family.
     _prepare_time_new: "{{ 'systemd-timesyncd' if __prepare_host.packages == 'apt-get' else 'chronyd' }}"
     _prepare_time_service: >-
       {{ (_prepare_time_active + _prepare_time_installed + ['time_' ~ _prepare_time_new])
@@ -21,7 +21,7 @@
       vars:
         _prepare_package: "{{ 'systemd-timesyncd' if __prepare_host.packages == 'apt-get' else 'chrony' }}"
 
-    # A container takes its clock from its machine: no time service starts there, and none may set the clock.
+    # A container uses its machine's clock and may not set it, so the service is enabled there but not started.
     - name: Enable the time service
       become: true
       ansible.builtin.systemd_service:
@@ -33,7 +33,7 @@
         - _prepare_time_active | length == 0 or _prepare_time_service == 'systemd-timesyncd'
         - _prepare_time_installed | length > 0 or not ansible_check_mode
   rescue:
-    # A clock that nobody keeps is a warning of preflight, and no reason to end a deploy.
+    # A missing time service is only a preflight warning, so it does not stop a deploy.
     - name: Report that no time service could be set up
       ansible.builtin.debug:
         msg: >-

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: 2026 k8n contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Where a setting has several variable names, the one set here is the last that Ansible reads, which counts.
+# Some settings have several variable names. These are the names with the highest precedence.
 - name: Run as root through su
   ansible.builtin.include_tasks: "{{ _prepare_file }}"
   vars:
